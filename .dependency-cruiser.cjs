@@ -1,6 +1,7 @@
 // The layer walls of the architecture, checked on every build: who may import whom, no cycles, nothing undeclared.
 const allowed = {
   base: [],
+  testing: [],
   api: ['base'],
   cel: ['base', 'api'],
   raft: ['base'],
@@ -43,7 +44,7 @@ const walls = Object.entries(allowed).map(([name, others]) => ({
   },
   to: {
     path: '^packages/',
-    pathNot: `^packages/(${[name, ...others].join('|')})/`,
+    pathNot: `^packages/(${[name, 'testing', ...others].join('|')})/`,
   },
 }));
 
@@ -78,7 +79,7 @@ module.exports = {
       severity: 'error',
       comment: 'the simulation of the store is made of the store, and of the tools in sim',
       from: { path: '^packages/store/src/simulation/' },
-      to: { path: '^packages/', pathNot: '^packages/(store|base|raft|mvcc|store-client|process|sim)/' },
+      to: { path: '^packages/', pathNot: '^packages/(store|base|raft|mvcc|store-client|process|sim|testing)/' },
     },
     {
       name: 'no-simulation-imports',
@@ -130,7 +131,7 @@ module.exports = {
         path: '^packages/',
         pathNot: '\\.test\\.ts$|/testing/|/simulation/|/contract/|^packages/e2e/|^packages/sim/|/trials/',
       },
-      to: { path: '^packages/[^/]+/src/.*testing/' },
+      to: { path: '^packages/[^/]+/src/.*testing/|^packages/testing/' },
     },
   ],
   options: {

@@ -99,6 +99,9 @@ importers:
         specifier: 2.9.1
         version: 2.9.1
     devDependencies:
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../testing
       '@types/js-yaml':
         specifier: 4.0.9
         version: 4.0.9
@@ -203,6 +206,9 @@ importers:
         specifier: 2.9.1
         version: 2.9.1
     devDependencies:
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../testing
       '@types/node':
         specifier: 20.19.43
         version: 20.19.43
@@ -343,6 +349,9 @@ importers:
         specifier: 15.1.3
         version: 15.1.3
     devDependencies:
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../testing
       '@types/dns-packet':
         specifier: 5.6.5
         version: 5.6.5
@@ -425,6 +434,9 @@ importers:
         specifier: 2.9.1
         version: 2.9.1
     devDependencies:
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../testing
       '@kubernetes/client-node':
         specifier: 1.4.0
         version: 1.4.0(bare-buffer@3.7.1)
@@ -512,6 +524,9 @@ importers:
         specifier: 2.9.1
         version: 2.9.1
     devDependencies:
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../testing
       '@types/node':
         specifier: 20.19.43
         version: 20.19.43
@@ -555,6 +570,9 @@ importers:
         specifier: 2.9.1
         version: 2.9.1
     devDependencies:
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../testing
       '@types/node':
         specifier: 20.19.43
         version: 20.19.43
@@ -659,6 +677,9 @@ importers:
         specifier: 2.9.1
         version: 2.9.1
     devDependencies:
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../testing
       '@types/node':
         specifier: 20.19.43
         version: 20.19.43
@@ -684,6 +705,9 @@ importers:
         specifier: 15.1.3
         version: 15.1.3
     devDependencies:
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../testing
       '@types/node':
         specifier: 20.19.43
         version: 20.19.43
@@ -787,6 +811,9 @@ importers:
       '@flotilla/sim':
         specifier: workspace:*
         version: link:../sim
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../testing
       '@grpc/grpc-js':
         specifier: 1.14.7
         version: 1.14.7
@@ -818,12 +845,21 @@ importers:
         specifier: 8.23.0
         version: 8.23.0
     devDependencies:
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../testing
       '@types/node':
         specifier: 20.19.43
         version: 20.19.43
       '@types/ws':
         specifier: 8.18.2
         version: 8.18.2
+
+  packages/testing:
+    devDependencies:
+      '@types/node':
+        specifier: 20.19.43
+        version: 20.19.43
 
   packages/tracing:
     dependencies:

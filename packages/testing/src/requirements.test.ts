@@ -1,0 +1,37 @@
+import assert from 'node:assert/strict';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { findProgram } from './find-program.js';
+import { feature, probe, program, requires } from './requirements.js';
+
+test('a test runs when all requirements are met', () => {
+  assert.deepEqual(requires(program('sh'), feature('a', true), probe('b', 'true')), { skip: false });
+});
+
+test('the reason names the first unmet requirement, and later ones are not checked', () => {
+  const unreachable = feature('b', () => assert.fail('checked'));
+  assert.deepEqual(requires(program('sh', 'no-such-program'), unreachable), { skip: 'requires no-such-program' });
+  assert.deepEqual(requires(probe('luck', 'false')), { skip: 'requires luck' });
+  assert.deepEqual(requires(probe('luck', 'no-such-program')), { skip: 'requires luck' });
+});
+
+test('a feature is checked once', (t) => {
+  const check = t.mock.fn(() => true);
+  const checked = feature('a', check);
+  requires(checked, checked);
+  assert.equal(check.mock.callCount(), 1);
+});
+
+test('only executable files are programs', (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'find program-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  mkdirSync(join(directory, 'directory'));
+  writeFileSync(join(directory, 'text'), '');
+  writeFileSync(join(directory, 'tool'), '', { mode: 0o755 });
+  assert.deepEqual(
+    ['directory', 'text', 'tool'].map((name) => findProgram(name, `/nowhere:${directory}`)),
+    [undefined, undefined, join(directory, 'tool')],
+  );
+});

@@ -1,0 +1,53 @@
+import { spawnSync } from 'node:child_process';
+import { findProgram } from './find-program.js';
+
+/** Something that a test requires. @returns the name of what is missing, or undefined if the requirement is met */
+export type Requirement = () => string | undefined;
+
+/**
+ * Options for `test` and `describe` that skip it, with a reason, unless all requirements are met. Requirements are checked in order, up to the
+ * first that fails.
+ *
+ *     test('mounts an image', requires(rootUser, program('runc')), async () => { … });
+ *     test('resolves a name', { ...requires(program('dig')), timeout: 30_000 }, async () => { … });
+ */
+export function requires(...requirements: readonly Requirement[]): { readonly skip: string | false } {
+  for (const requirement of requirements) {
+    const missing = requirement();
+    if (missing !== undefined) return { skip: `requires ${missing}` };
+  }
+  return { skip: false };
+}
+
+/** Programs on PATH. */
+export function program(...names: readonly string[]): Requirement {
+  return () => names.find((name) => findProgram(name) === undefined);
+}
+
+/** Any other property of the machine. `name` completes "requires …". A function is called at most once. */
+export function feature(name: string, available: boolean | (() => boolean)): Requirement {
+  let result = available;
+  return () => {
+    if (typeof result === 'function') result = result();
+    return result ? undefined : name;
+  };
+}
+
+/** A feature that is available if `command` succeeds. */
+export function probe(name: string, command: string, ...args: readonly string[]): Requirement {
+  return feature(name, () => spawnSync(command, args, { stdio: 'ignore', timeout: 60_000 }).status === 0);
+}
+
+export const rootUser: Requirement = feature('root', () => process.getuid?.() === 0);
+
+/** Root with CAP_SYS_ADMIN, which root in a default container lacks. */
+export const privileged: Requirement = probe('root with CAP_SYS_ADMIN', 'unshare', '--mount', '--net', 'true');
+
+export const userNamespaces: Requirement = probe('user namespaces', 'unshare', '--map-root-user', '--mount', '--net', 'true');
+
+/** For a test that is too slow for the default run. Every other way of running it meets this requirement. */
+export const longRun: Requirement = () => (process.env['FLOTILLA_TEST_QUICK'] === '1' ? '"scripts/test all" (slow)' : undefined);
+
+/** For a test that changes anything outside the checkout and the temp directory, such as users or firewall rules. */
+export const systemChanges: Requirement = () =>
+  process.env['FLOTILLA_TEST_SYSTEM_CHANGES'] === '1' ? undefined : '"scripts/test all" (changes the system)';
