@@ -548,18 +548,21 @@ importers:
       '@flotilla/grpc':
         specifier: workspace:*
         version: link:../grpc
+      '@flotilla/http':
+        specifier: workspace:*
+        version: link:../http
       '@flotilla/images':
         specifier: workspace:*
         version: link:../images
       '@flotilla/process':
         specifier: workspace:*
         version: link:../process
+      '@flotilla/runtimes':
+        specifier: workspace:*
+        version: link:../runtimes
       '@flotilla/tracing':
         specifier: workspace:*
         version: link:../tracing
-      '@lydell/node-pty':
-        specifier: 1.1.0
-        version: 1.1.0
       prom-client:
         specifier: 15.1.3
         version: 15.1.3
@@ -724,6 +727,34 @@ importers:
       fast-check:
         specifier: 4.10.2
         version: 4.10.2
+
+  packages/runtimes:
+    dependencies:
+      '@flotilla/api':
+        specifier: workspace:*
+        version: link:../api
+      '@flotilla/base':
+        specifier: workspace:*
+        version: link:../base
+      '@flotilla/grpc':
+        specifier: workspace:*
+        version: link:../grpc
+      '@flotilla/http':
+        specifier: workspace:*
+        version: link:../http
+      '@flotilla/images':
+        specifier: workspace:*
+        version: link:../images
+      '@flotilla/process':
+        specifier: workspace:*
+        version: link:../process
+      '@lydell/node-pty':
+        specifier: 1.1.0
+        version: 1.1.0
+    devDependencies:
+      '@types/node':
+        specifier: 20.19.43
+        version: 20.19.43
 
   packages/scheduler:
     dependencies:

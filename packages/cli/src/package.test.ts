@@ -19,7 +19,7 @@ test('the package contains what the bundle looks for, and needs nothing else ins
   const wanted = texts.flatMap((text) =>
     [...text.matchAll(named)].map(([, path = '', from = '']) => relative(checkoutRoot, resolve(bundle, dirname(from), path))),
   );
-  assert.ok(wanted.includes('packages/kubelet/launch') && wanted.includes('packages/store-client/proto'), wanted.join());
+  assert.ok(wanted.includes('packages/runtimes/launch') && wanted.includes('packages/store-client/proto'), wanted.join());
   for (const folder of wanted)
     assert.ok(
       packed.some((path) => path.startsWith(`${folder}/`)),

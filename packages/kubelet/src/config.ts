@@ -200,11 +200,6 @@ function runtimeAt(endpoint: string): Pick<KubeletConfig, 'runtime' | 'criSocket
   throw new ConfigError(`--container-runtime-endpoint: "${endpoint}" is not supported, want ${want} or auto`);
 }
 
-/** Where a runtime keeps its records under a root folder. */
-export function runtimeDir(rootDir: string, runtime: 'process' | 'builtin'): string {
-  return join(rootDir, 'runtimes', runtime);
-}
-
 function parseLabel(text: string): [string, string] {
   const at = text.indexOf('=');
   if (at < 1) throw new ConfigError(`--node-labels: invalid label "${text}", want key=value`);

@@ -25,13 +25,6 @@ export const nodeWaitMs = 1_000;
 /** Ours: how many pods sync at the same time; starting processes is work for all cores. */
 export const podSyncsMax = 10;
 
-/** Ours: how often the process runtime looks at /proc for what no file event tells, such as a killed shim. */
-export const relistMs = 2_000;
-/** Ours: how long a shim may take to start its container before that counts as failed. */
-export const startTimeoutMs = 20_000;
-/** Ours: how long after SIGKILL the shim may take to report the exit. */
-export const killTimeoutMs = 3_000;
-
 /** Kubernetes reads no more than this of a probe's answer. */
 export const probeBodyBytesMax = 10_240;
 
@@ -67,33 +60,14 @@ export const forwardedStreamsMax = 2_000;
 export const forwardPairTimeoutMs = 30_000;
 /** Ours: how long a command may take that `/run` is asked for. */
 export const runCommandTimeoutMs = 60_000;
-/** Ours: how long a connection to a pod's port may take to be accepted. */
-export const portForwardConnectTimeoutMs = 10_000;
-/** Ours: how long what opens connections inside of a pod waits for the next one. */
-export const dialerIdleMs = 30_000;
 /** How long a client may go on sending to a pod that has said all: containerd's number. */
 export const forwardedLeaveMs = 1_000;
 
-/** How long a container runtime may take to answer: Kubernetes' `runtimeRequestTimeout`. What waits for a command or a stop waits so much longer. */
-export const runtimeRequestTimeoutMs = 120_000;
-/** A runtime that tells no events is asked for all its pods this often; one that does, as rarely as this in case one is lost. */
-export const runtimeRelistMs = 1_000;
-export const eventedRelistMs = 300_000;
-/** Ours: Kubernetes waits for a pull without end; the runtime itself gives up on one that gets nowhere. */
-export const imagePullTimeoutMs = 24 * 3_600_000;
 /** Ours: Kubernetes waits for a `postStart` hook without end. */
 export const postStartTimeoutMs = 24 * 3_600_000;
-/** Ours: how long a registry may take to give the small image for pod sandboxes, which can be made here as well. */
-export const sandboxImagePullTimeoutMs = 30_000;
-/** How long a kubelet that starts waits for its container runtime: as long as Kubernetes'. */
-export const runtimeConnectTimeoutMs = 120_000;
 /** How often the container runtime is asked how it is, and after how long without an answer the node is not ready: Kubernetes' numbers. */
 export const runtimeCheckMs = 5_000;
 export const runtimeSilenceMaxMs = 30_000;
-/** Ours: how long a containerd may take to answer before `auto` does without it. */
-export const runtimeChoiceTimeoutMs = 5_000;
-/** How often images that nobody uses are looked for: Kubernetes' number. */
-export const imageCollectionMs = 300_000;
 
 /** How long a CSI driver may take to answer: Kubernetes' number. */
 export const csiTimeoutMs = 120_000;

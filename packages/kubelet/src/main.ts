@@ -79,7 +79,7 @@ export const daemon = defineDaemon<KubeletFlags>({
     const [{ ApiClient, loadKubeconfig }, { Kubelet }, { openRuntime }] = await Promise.all([
       import('@flotilla/client'),
       import('./kubelet.js'),
-      import('./runtimes/open-runtime.js'),
+      import('./open-runtime.js'),
     ]);
     const tracer = await tracerOf(config, { clock, random, log });
     const runtime = await openRuntime(config, { clock, log, tracer });

@@ -1,26 +1,7 @@
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Clock, silentLogger } from '@flotilla/base';
-import { runtimeDir } from './config.js';
+import type { Clock } from '@flotilla/base';
+import { stopAllContainers, unmountForeign } from '@flotilla/runtimes';
 import { realPath } from './real-path.js';
-import { cgroupNameOf, openCgroupHome, removeGroups } from './runtimes/builtin/cgroups.js';
-import { HostPorts } from './runtimes/builtin/host-ports.js';
-import { removeDevices } from './runtimes/builtin/host-tools.js';
-import { KeeperProcess } from './runtimes/builtin/keeper-process.js';
-import { parentLauncher } from './runtimes/builtin/parent-launcher.js';
-import { stopLeftPods } from './runtimes/cri/left-pods.js';
-import type { Launcher } from './runtimes/local/container-process.js';
-import { ContainerSet } from './runtimes/local/container-set.js';
-import { containersDir } from './runtimes/local/local-runtime.js';
-import { isAlive, signalQuietly } from './runtimes/local/proc.js';
-import { SandboxStore } from './runtimes/local/sandbox-store.js';
-import { shimLauncher } from './runtimes/process/shim-launcher.js';
-import { stopStrays } from './runtimes/process/strays.js';
-import { StopDeadline } from './runtimes/runtime.js';
-import { unmountForeign } from './volumes/mount-table.js';
-
-/** How long containers may take to end by themselves. */
-const graceMs = 2_000;
 
 /**
  * Ends every container of a root folder without asking anybody, and unmounts their volumes. Their records stay: the next kubelet finds them ended and
@@ -34,36 +15,7 @@ export async function stopPods(
   { clock, remove = false }: { readonly clock: Clock; readonly remove?: boolean },
 ): Promise<number> {
   const rootDir = realPath(folder); // as the kubelet knows it
-  const processes = containersDir(runtimeDir(rootDir, 'process'));
-  const strays = await stopStrays(processes, graceMs, clock);
-  const local =
-    (await stopContainers(processes, shimLauncher, clock)) + (await stopBuiltin(runtimeDir(rootDir, 'builtin'), clock));
-  const left = await stopLeftPods(rootDir, graceMs, clock, remove);
+  const stopped = await stopAllContainers(rootDir, { clock, remove });
   for (const name of ['pods', 'plugins']) await unmountForeign(join(rootDir, name)); // whoever deletes the folder means the folder
-  return strays + local + left;
-}
-
-async function stopContainers(dir: string, launcher: Launcher, clock: Clock): Promise<number> {
-  if (!existsSync(dir)) return 0;
-  const containers = new ContainerSet(dir, launcher, clock, silentLogger);
-  const running = containers.list().filter(({ state }) => state !== 'CONTAINER_EXITED');
-  const deadline = new StopDeadline(clock.monotonicMs() + graceMs);
-  await Promise.all(running.map((container) => containers.stop(container, deadline)));
-  containers.close();
-  return running.length;
-}
-
-/** With what stays while a kubelet is away: the processes that hold pods' namespaces, the keeper of the logs, ports of the node, devices. */
-async function stopBuiltin(dir: string, clock: Clock): Promise<number> {
-  if (!existsSync(dir)) return 0;
-  const keeper = new KeeperProcess(dir, containersDir(dir), clock, silentLogger);
-  keeper.start(); // it writes down the exits
-  const stopped = await stopContainers(containersDir(dir), parentLauncher, clock);
-  for (const { holder } of new SandboxStore(join(dir, 'sandboxes')).list())
-    if (holder !== undefined && isAlive(holder)) signalQuietly(-holder.pid, 'SIGKILL'); // it leads a group
-  keeper.stop();
-  await new HostPorts(dir, silentLogger).apply([]);
-  await removeDevices(dir);
-  removeGroups(openCgroupHome(cgroupNameOf(dir))?.folders ?? []);
   return stopped;
 }

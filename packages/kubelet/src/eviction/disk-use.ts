@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import type { ContainerStats, DiskUse } from '../runtimes/runtime.js';
+import type { ContainerStats, DiskUse } from '@flotilla/runtimes';
 
 const run = promisify(execFile);
 

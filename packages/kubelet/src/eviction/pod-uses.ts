@@ -1,5 +1,5 @@
 import type { Pod } from '@flotilla/api';
-import type { ContainerRuntime, ContainerStats, DiskUse } from '../runtimes/runtime.js';
+import type { ContainerRuntime, ContainerStats, DiskUse } from '@flotilla/runtimes';
 import { bytesIn, filesIn, noDiskUse, writtenBy } from './disk-use.js';
 import type { PodUse } from './rank.js';
 import type { StarvedResource } from './thresholds.js';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { Pod } from '@flotilla/api';
-import type { ContainerRuntime } from '../runtimes/runtime.js';
+import type { ContainerRuntime } from '@flotilla/runtimes';
 import { bytesIn, writtenBy } from './disk-use.js';
 import { hasStorageLimit, storageExcess } from './storage-limits.js';
 

@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { LogWriter, lineBytesMax } from '../runtimes/local/log-writer.js';
+import { LogWriter, lineBytesMax } from '@flotilla/runtimes/testing';
 import { parseLogLine } from './cri-log.js';
 import { type LogOptions, readLog } from './read-log.js';
 

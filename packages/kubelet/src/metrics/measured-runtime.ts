@@ -1,7 +1,7 @@
 import type { Clock } from '@flotilla/base';
 import { Buckets, type Metrics, readHistogram } from '@flotilla/process';
+import type { ContainerRuntime } from '@flotilla/runtimes';
 import { Counter } from 'prom-client';
-import type { ContainerRuntime } from '../runtimes/runtime.js';
 
 /** What Kubernetes calls the runtime's operations. */
 const operations: Partial<Record<keyof ContainerRuntime, string>> = {

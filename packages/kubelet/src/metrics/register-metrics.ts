@@ -1,7 +1,7 @@
 import type { Pod } from '@flotilla/api';
 import type { Metrics } from '@flotilla/process';
+import type { ContainerRuntime, ContainerStatus } from '@flotilla/runtimes';
 import { Gauge } from 'prom-client';
-import type { ContainerRuntime, ContainerStatus } from '../runtimes/runtime.js';
 
 const stateNames: Readonly<Record<ContainerStatus['state'], string>> = {
   CONTAINER_CREATED: 'created',

@@ -1,5 +1,5 @@
+import type { ContainerRuntime } from '@flotilla/runtimes';
 import type { KubeletConfig } from '../config.js';
-import type { ContainerRuntime } from '../runtimes/runtime.js';
 import { readMachineInfo } from './machine.js';
 import type { NodeFacts } from './node-object.js';
 import { reservedOf } from './reserved.js';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ManualClock } from '@flotilla/base';
+import type { Image } from '@flotilla/runtimes';
 import { nodeImagesMs } from '../limits.js';
-import type { Image } from '../runtimes/runtime.js';
 import { NodeImages } from './node-images.js';
 
 test('a node tells of its largest images, and asks for them now and then', async () => {

@@ -1,7 +1,7 @@
 import type { ContainerImage } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
+import type { ContainerRuntime, Image } from '@flotilla/runtimes';
 import { nodeImageNamesMax, nodeImagesMs } from '../limits.js';
-import type { ContainerRuntime, Image } from '../runtimes/runtime.js';
 
 /** The images that a node tells of, so that the scheduler sends pods where theirs are: the largest save the most. @param max -1 for all */
 function toldImages(images: readonly Image[], max: number): readonly ContainerImage[] {

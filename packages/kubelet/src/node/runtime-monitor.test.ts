@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ManualClock, silentLogger } from '@flotilla/base';
+import { type ContainerRuntime, RuntimeError, type RuntimeStatus } from '@flotilla/runtimes';
 import { runtimeCheckMs } from '../limits.js';
-import { type ContainerRuntime, RuntimeError, type RuntimeStatus } from '../runtimes/runtime.js';
 import { RuntimeMonitor } from './runtime-monitor.js';
 
 const well: RuntimeStatus = { runtimeReady: true, networkReady: true, message: '' };

@@ -1,6 +1,6 @@
 import { type Cancel, type Clock, errorMessage, type Logger, sleep } from '@flotilla/base';
+import { type ContainerRuntime, RuntimeError, type RuntimeStatus } from '@flotilla/runtimes';
 import { runtimeCheckMs, runtimeSilenceMaxMs } from '../limits.js';
-import { type ContainerRuntime, RuntimeError, type RuntimeStatus } from '../runtimes/runtime.js';
 import type { Readiness } from './node-object.js';
 
 export interface RuntimeMonitorOptions {

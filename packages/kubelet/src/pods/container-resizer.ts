@@ -1,7 +1,7 @@
 import { totalmem } from 'node:os';
 import { type Container, jsonText, type Pod, type PodSpec, type ResourceRequirements } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
-import type { ContainerRuntime } from '../runtimes/runtime.js';
+import type { ContainerRuntime } from '@flotilla/runtimes';
 import type { Refusal } from './admission.js';
 import type { EventSink } from './event-sink.js';
 import { isSidecar, latestOf, type RuntimePod } from './pod-state.js';

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Container, Pod } from '@flotilla/api';
 import { ManualClock } from '@flotilla/base';
-import type { ContainerConfig, ImageSpec } from '../runtimes/runtime.js';
-import { RuntimeConfigError, RuntimeError } from '../runtimes/runtime.js';
+import type { ContainerConfig, ImageSpec } from '@flotilla/runtimes';
+import { RuntimeConfigError, RuntimeError } from '@flotilla/runtimes';
 import { HollowRuntime } from '../testing/hollow-runtime.js';
 import { ContainerStarter } from './container-starter.js';
 

@@ -3,7 +3,6 @@ import { totalmem } from 'node:os';
 import { type Container, type EphemeralContainer, goDurationText, type Pod } from '@flotilla/api';
 import { type Clock, errorMessage } from '@flotilla/base';
 import { ImageError, parseReference } from '@flotilla/images';
-import { imagePullBackoff } from '../limits.js';
 import {
   type ContainerConfig,
   type ContainerRuntime,
@@ -14,7 +13,8 @@ import {
   type PodSandbox,
   type RegistryCredentials,
   RuntimeConfigError,
-} from '../runtimes/runtime.js';
+} from '@flotilla/runtimes';
+import { imagePullBackoff } from '../limits.js';
 import { type ConfigSource, containerEnv } from './environment.js';
 import type { EventSink } from './event-sink.js';
 import { expand } from './expansion.js';

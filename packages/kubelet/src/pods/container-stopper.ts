@@ -1,7 +1,7 @@
 import type { Pod } from '@flotilla/api';
 import { type Clock, errorMessage } from '@flotilla/base';
-import type { ContainerRuntime, ContainerStatus } from '../runtimes/runtime.js';
-import { StopDeadline } from '../runtimes/runtime.js';
+import type { ContainerRuntime, ContainerStatus } from '@flotilla/runtimes';
+import { StopDeadline } from '@flotilla/runtimes';
 import type { EventSink } from './event-sink.js';
 import { runHook } from './lifecycle-hooks.js';
 import { isSidecar, type RuntimePod } from './pod-state.js';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { Pod } from '@flotilla/api';
-import type { DnsConfig } from '../runtimes/runtime.js';
+import type { DnsConfig } from '@flotilla/runtimes';
 
 export interface ClusterDns {
   /** `--cluster-dns` */
@@ -53,15 +53,6 @@ export function parseResolvConf(text: string): DnsConfig {
     if (keyword === 'options') options.push(...values);
   }
   return { servers, searches, options };
-}
-
-export function formatResolvConf({ servers, searches, options }: DnsConfig): string {
-  const lines = [
-    ...(searches.length > 0 ? [`search ${searches.join(' ')}`] : []),
-    ...servers.map((server) => `nameserver ${server}`),
-    ...(options.length > 0 ? [`options ${options.join(' ')}`] : []),
-  ];
-  return lines.map((line) => `${line}\n`).join('');
 }
 
 /** The host's own settings; none where the file is missing. */

@@ -1,5 +1,5 @@
 import type { Container, EnvVar, EnvVarSource, Pod } from '@flotilla/api';
-import type { EnvEntry } from '../runtimes/runtime.js';
+import type { EnvEntry } from '@flotilla/runtimes';
 import { containerResource, podField } from './downward-fields.js';
 import { expand } from './expansion.js';
 

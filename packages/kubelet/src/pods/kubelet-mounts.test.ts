@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { Container, Pod } from '@flotilla/api';
-import type { PodSandbox } from '../runtimes/runtime.js';
+import type { PodSandbox } from '@flotilla/runtimes';
 import { kubeletMounts, terminationMessageFile } from './kubelet-mounts.js';
 
 test('anybody may write the termination message, wherever the container wants it', async (t) => {

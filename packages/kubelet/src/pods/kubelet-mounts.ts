@@ -1,7 +1,7 @@
 import { chmod, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import type { Container, Pod } from '@flotilla/api';
-import type { Mount } from '../runtimes/runtime.js';
+import type { Mount } from '@flotilla/runtimes';
 import type { ContainerPlace } from './container-starter.js';
 import { hostsFile } from './hosts-file.js';
 

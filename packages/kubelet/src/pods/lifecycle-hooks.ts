@@ -1,8 +1,8 @@
 import { type Container, durationMs, type LifecycleHandler } from '@flotilla/api';
 import { type Clock, sleep, timerMsMax } from '@flotilla/base';
+import type { ContainerRuntime } from '@flotilla/runtimes';
 import { check } from '../probes/check.js';
 import { type HttpTarget, httpGet, httpTarget } from '../probes/http-get.js';
-import type { ContainerRuntime } from '../runtimes/runtime.js';
 
 /** Runs one `postStart` or `preStop` handler. @throws Error saying why it failed */
 export async function runHook(

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Pod, PodSpec } from '@flotilla/api';
-import { formatResolvConf, parseResolvConf, podDns } from './dns-config.js';
+import { formatResolvConf } from '@flotilla/runtimes';
+import { parseResolvConf, podDns } from './dns-config.js';
 import { hostsFile, kernelHostname, podHostname } from './hosts-file.js';
 
 const pod = (spec: Partial<PodSpec>): Pod => ({

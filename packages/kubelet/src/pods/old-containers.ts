@@ -1,4 +1,4 @@
-import type { ContainerRuntime } from '../runtimes/runtime.js';
+import type { ContainerRuntime } from '@flotilla/runtimes';
 import { attemptsOf, type RuntimePod } from './pod-state.js';
 
 /** Of each container the last run and the one before it stay, for `kubectl logs --previous`. */

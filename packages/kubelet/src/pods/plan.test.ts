@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Container, Pod, PodSpec } from '@flotilla/api';
-import type { ContainerStatus, PodSandbox } from '../runtimes/runtime.js';
+import type { ContainerStatus, PodSandbox } from '@flotilla/runtimes';
 import { goDuration, isInitialized, type Plan, type PlanInput, plan } from './plan.js';
 import { specHashOf } from './pod-state.js';
 

@@ -1,5 +1,5 @@
 import { type Container, durationMs, type Pod } from '@flotilla/api';
-import type { ContainerStatus } from '../runtimes/runtime.js';
+import type { ContainerStatus } from '@flotilla/runtimes';
 import { isSidecar, latestOf, podText, type RuntimePod, shouldRestart, specHashOf } from './pod-state.js';
 
 export interface PlanInput {

@@ -1,7 +1,7 @@
 import type { Pod } from '@flotilla/api';
 import { type Clock, errorMessage, type Logger } from '@flotilla/base';
+import { type ContainerRuntime, type PodSandbox, StopDeadline } from '@flotilla/runtimes';
 import { attachLookMs, postStartTimeoutMs } from '../limits.js';
-import { type ContainerRuntime, type PodSandbox, StopDeadline } from '../runtimes/runtime.js';
 import { VolumeError, type VolumeManager, VolumePending } from '../volumes/volume-manager.js';
 import { type ContainerStarter, StartError } from './container-starter.js';
 import type { EventSink } from './event-sink.js';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { type Container, durationMs, type Pod } from '@flotilla/api';
+import type { ContainerStatus, PodSandbox } from '@flotilla/runtimes';
 import { gracePeriodSecondsDefault } from '../limits.js';
-import type { ContainerStatus, PodSandbox } from '../runtimes/runtime.js';
 
 /** What the runtime has of one pod. */
 export interface RuntimePod {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { type Container, type ContainerStatus, type CSIDriver, type Event, kinds, type Pod, type PodSpec } from '@flotilla/api';
 import { GrpcError } from '@flotilla/grpc';
-import { pidsWithEnvironment } from '../runtimes/local/proc.js';
+import { pidsWithEnvironment } from '@flotilla/runtimes/testing';
 import { FolderDriver } from '../testing/folder-driver.js';
 import { type TestNode, testNode, until } from '../testing/test-node.js';
 

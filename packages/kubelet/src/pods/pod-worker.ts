@@ -1,10 +1,10 @@
 import { durationMs, equalJson, type Pod } from '@flotilla/api';
 import { backoffMs, type Cancel, type Clock, type Logger, type Random } from '@flotilla/base';
+import { type ContainerRuntime, RuntimeError, StopDeadline } from '@flotilla/runtimes';
 import { podRetry, slowStartMs } from '../limits.js';
 import type { EndedLogs } from '../logs/ended-logs.js';
 import type { PodTimes } from '../metrics/pod-times.js';
 import type { ProbeManager } from '../probes/probe-manager.js';
-import { type ContainerRuntime, RuntimeError, StopDeadline } from '../runtimes/runtime.js';
 import { podStatus } from '../status/pod-status.js';
 import type { StatusWriter } from '../status/status-writer.js';
 import { withTerminationMessages } from '../status/termination-messages.js';

@@ -1,6 +1,6 @@
 import type { Node, Pod } from '@flotilla/api';
+import type { ContainerRuntime, PodSandbox } from '@flotilla/runtimes';
 import { orphanGraceSeconds, podSyncsMax } from '../limits.js';
-import type { ContainerRuntime, PodSandbox } from '../runtimes/runtime.js';
 import { type Refusal, refusalOf, resizeRefusalOf } from './admission.js';
 import { podUid, type RuntimePod } from './pod-state.js';
 import { PodWorker, type PodWorkerDeps, type Termination } from './pod-worker.js';

@@ -1,6 +1,6 @@
 import type { Pod } from '@flotilla/api';
 import { credentialsFor } from '@flotilla/images';
-import type { RegistryCredentials } from '../runtimes/runtime.js';
+import type { RegistryCredentials } from '@flotilla/runtimes';
 import type { ConfigSource } from './environment.js';
 import type { EventSink } from './event-sink.js';
 

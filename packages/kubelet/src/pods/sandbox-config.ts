@@ -1,5 +1,5 @@
 import type { Pod } from '@flotilla/api';
-import type { PodSandboxConfig, PortMapping } from '../runtimes/runtime.js';
+import type { PodSandboxConfig, PortMapping } from '@flotilla/runtimes';
 import { type ClusterDns, podDns, readHostDns } from './dns-config.js';
 import { kernelHostname } from './hosts-file.js';
 import { podUid } from './pod-state.js';

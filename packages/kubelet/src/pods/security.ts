@@ -1,5 +1,5 @@
 import { type Container, type Pod, quantityMilliValue, quantityValue } from '@flotilla/api';
-import type { ContainerResources, ContainerSecurity, PodSandboxConfig, SecurityProfile } from '../runtimes/runtime.js';
+import type { ContainerResources, ContainerSecurity, PodSandboxConfig, SecurityProfile } from '@flotilla/runtimes';
 import { criticalPriority } from './critical.js';
 
 /** What the pod and the container ask for together; the container's own words win. */

@@ -1,5 +1,5 @@
 import type { Pod, Service } from '@flotilla/api';
-import type { EnvEntry } from '../runtimes/runtime.js';
+import type { EnvEntry } from '@flotilla/runtimes';
 
 /**
  * The variables that tell a container where Services are: those of its namespace (unless `enableServiceLinks` is false) and the API's own.

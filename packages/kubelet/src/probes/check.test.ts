@@ -6,8 +6,8 @@ import { buffer } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import type { Probe } from '@flotilla/api';
 import { systemClock } from '@flotilla/process';
+import type { ContainerRuntime } from '@flotilla/runtimes';
 import { runHook } from '../pods/lifecycle-hooks.js';
-import type { ContainerRuntime } from '../runtimes/runtime.js';
 import { check } from './check.js';
 
 const runtime = undefined as unknown as ContainerRuntime; // only for probes that run a command

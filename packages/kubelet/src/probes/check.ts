@@ -1,6 +1,6 @@
 import type { ContainerPort, Probe } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
-import { type ContainerRuntime, RuntimeError } from '../runtimes/runtime.js';
+import { type ContainerRuntime, RuntimeError } from '@flotilla/runtimes';
 import { checkGrpc } from './check-grpc.js';
 import { checkHttp, checkTcp } from './check-network.js';
 import { httpTarget } from './http-get.js';

@@ -1,9 +1,9 @@
 import type { Container, Pod, Probe } from '@flotilla/api';
 import type { Clock, Random } from '@flotilla/base';
+import type { ContainerRuntime, ContainerStatus } from '@flotilla/runtimes';
 import type { ProbeResults } from '../metrics/probe-results.js';
 import type { EventSink } from '../pods/event-sink.js';
 import type { RuntimePod } from '../pods/pod-state.js';
-import type { ContainerRuntime, ContainerStatus } from '../runtimes/runtime.js';
 import { check } from './check.js';
 import { type ProbeKind, ProbeWorker } from './probe-worker.js';
 

@@ -2,10 +2,10 @@ import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import type { Pod } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
+import type { ContainerRuntime, ContainerStatus } from '@flotilla/runtimes';
 import { type LogOptions, readLog } from '../logs/read-log.js';
 import { attemptsOf } from '../pods/pod-state.js';
 import { runtimePodOf } from '../pods/pod-workers.js';
-import type { ContainerRuntime, ContainerStatus } from '../runtimes/runtime.js';
 import { HttpError } from './http-error.js';
 import type { RouteRequest } from './server.js';
 

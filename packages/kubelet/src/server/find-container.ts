@@ -1,7 +1,7 @@
 import type { Pod } from '@flotilla/api';
+import type { ContainerRuntime, ContainerStatus, PodSandbox } from '@flotilla/runtimes';
 import { latestOf } from '../pods/pod-state.js';
 import { runtimePodOf } from '../pods/pod-workers.js';
-import type { ContainerRuntime, ContainerStatus, PodSandbox } from '../runtimes/runtime.js';
 import { HttpError } from './http-error.js';
 
 export interface PodDeps {

@@ -1,8 +1,8 @@
 import { cpus } from 'node:os';
 import type { Pod } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
+import type { ContainerRuntime } from '@flotilla/runtimes';
 import { readMachine } from '../node/machine.js';
-import type { ContainerRuntime } from '../runtimes/runtime.js';
 import type { VolumeStats } from '../volumes/csi/volume-stats.js';
 
 export interface StatsDeps {

@@ -1,9 +1,9 @@
 import { jsonText, type Pod } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
 import { type Metrics, metricsText } from '@flotilla/process';
+import type { ContainerRuntime } from '@flotilla/runtimes';
 import type { EndedLogs } from '../logs/ended-logs.js';
 import type { Readiness } from '../node/node-object.js';
-import type { ContainerRuntime } from '../runtimes/runtime.js';
 import type { VolumeStats } from '../volumes/csi/volume-stats.js';
 import { containerLogs } from './container-logs.js';
 import { endedLogRoute } from './ended-log-route.js';

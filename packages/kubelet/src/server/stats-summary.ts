@@ -1,4 +1,4 @@
-import type { ContainerStats, ContainerStatus } from '../runtimes/runtime.js';
+import type { ContainerStats, ContainerStatus } from '@flotilla/runtimes';
 import { readUsage, type StatsDeps } from './read-usage.js';
 
 /** Kubernetes' stats summary (`stats/v1alpha1`): CPU and memory of the node and of each container, as far as /proc tells. */

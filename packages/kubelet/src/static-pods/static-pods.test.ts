@@ -3,7 +3,7 @@ import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { kinds, type Pod } from '@flotilla/api';
-import { pidsWithEnvironment } from '../runtimes/local/proc.js';
+import { pidsWithEnvironment } from '@flotilla/runtimes/testing';
 import { loseStore, type TestNode, testNode, until } from '../testing/test-node.js';
 
 const timeout = 30_000;

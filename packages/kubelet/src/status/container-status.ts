@@ -7,8 +7,8 @@ import type {
   VolumeMount,
   VolumeMountStatus,
 } from '@flotilla/api';
+import type { ContainerStatus } from '@flotilla/runtimes';
 import { attemptsOf, type RuntimePod } from '../pods/pod-state.js';
-import type { ContainerStatus } from '../runtimes/runtime.js';
 import { apiTime } from './api-time.js';
 
 /** What a container's status needs to know beside the runtime. */

@@ -1,11 +1,11 @@
 import { open } from 'node:fs/promises';
 import type { Container, Pod } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
+import type { ContainerStatus } from '@flotilla/runtimes';
 import { terminationLogTail, terminationMessageBytesMax, terminationMessagesOfPodBytesMax } from '../limits.js';
 import { readLog } from '../logs/read-log.js';
 import { terminationMessageFile } from '../pods/kubelet-mounts.js';
 import type { RuntimePod } from '../pods/pod-state.js';
-import type { ContainerStatus } from '../runtimes/runtime.js';
 
 /**
  * Adds to each ended container the last word that it left at its `terminationMessagePath`; or the end of its log, if it failed without one

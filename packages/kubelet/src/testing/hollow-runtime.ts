@@ -7,7 +7,7 @@ import {
   type PodSandbox,
   type PodSandboxConfig,
   RuntimeError,
-} from '../runtimes/runtime.js';
+} from '@flotilla/runtimes';
 
 /** Pods of a hollow node have addresses that nobody asks. */
 const podAddress = '192.0.2.1';

@@ -1,3 +1,3 @@
-export { containerdConfiguration, whyNoContainerd } from './containerd.js';
+export { containerdConfiguration, whyNoContainerd } from '@flotilla/runtimes/testing';
 export { FolderDriver, runHere } from './folder-driver.js';
 export { type HollowNodeOptions, runHollowNode } from './hollow-node.js';

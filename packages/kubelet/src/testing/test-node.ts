@@ -15,7 +15,7 @@ import { resolveConfiguration } from '../configuration/resolve.js';
 import { readThresholds } from '../eviction/thresholds.js';
 import { Kubelet } from '../kubelet.js';
 import { endedLogsByDefault } from '../limits.js';
-import { openRuntime } from '../runtimes/open-runtime.js';
+import { openRuntime } from '../open-runtime.js';
 import { stopPods } from '../stop-pods.js';
 
 export interface TestNode {

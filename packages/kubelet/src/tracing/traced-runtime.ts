@@ -1,5 +1,5 @@
+import type { ContainerConfig, ContainerRuntime, ImageSpec } from '@flotilla/runtimes';
 import type { Attributes, Tracer } from '@flotilla/tracing';
-import type { ContainerConfig, ContainerRuntime, ImageSpec } from '../runtimes/runtime.js';
 
 const [runtimeService, imageService] = ['runtime.v1.RuntimeService', 'runtime.v1.ImageService'];
 

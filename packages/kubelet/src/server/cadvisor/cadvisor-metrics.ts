@@ -1,6 +1,6 @@
 import { type Container, type Pod, quantityMilliValue, quantityValue } from '@flotilla/api';
+import type { ContainerStats, ContainerStatus } from '@flotilla/runtimes';
 import { readMachineInfo } from '../../node/machine.js';
-import type { ContainerStats, ContainerStatus } from '../../runtimes/runtime.js';
 import { metricText, type Sample } from '../prometheus-text.js';
 import { readUsage, type StatsDeps } from '../read-usage.js';
 import { type CgroupCounters, cgroupCounters } from './cgroup-counters.js';

@@ -1,6 +1,6 @@
 import type { Readable, Writable } from 'node:stream';
 import { finished, pipeline } from 'node:stream/promises';
-import type { AttachedProcess } from '../../runtimes/runtime.js';
+import type { AttachedProcess } from '@flotilla/runtimes';
 import { endText, failureText } from './command-status.js';
 import type { RemoteStreams } from './remote-streams.js';
 import { terminalSizes } from './terminal-size.js';

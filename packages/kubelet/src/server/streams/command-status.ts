@@ -1,5 +1,5 @@
 import { errorMessage } from '@flotilla/base';
-import type { CommandEnd } from '../../runtimes/runtime.js';
+import type { CommandEnd } from '@flotilla/runtimes';
 
 /** From this protocol on, what became of a command is told as a Status; before, as text, and nothing when all went well. */
 const statusProtocols: ReadonlySet<string> = new Set(['v4.channel.k8s.io', 'v4.base64.channel.k8s.io', 'v5.channel.k8s.io']);

@@ -4,9 +4,9 @@ import { createServer, type IncomingMessage, request } from 'node:http';
 import { type AddressInfo, connect, createServer as createTcpServer, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { after, before, test } from 'node:test';
+import { SpdyConnection } from '@flotilla/http/spdy';
 import { WebSocket } from 'ws';
 import { forwardPorts } from './port-forward.js';
-import { SpdyConnection } from './spdy/connection.js';
 
 /** More than connections hold. */
 const much = Buffer.alloc(16_000_000, 'much');

@@ -2,12 +2,12 @@ import type { Duplex } from 'node:stream';
 import { finished, pipeline } from 'node:stream/promises';
 import { setTimeout } from 'node:timers/promises';
 import { errorMessage } from '@flotilla/base';
+import type { SpdyStream } from '@flotilla/http/spdy';
+import { SpdyConnection } from '@flotilla/http/spdy';
+import { RuntimeError } from '@flotilla/runtimes';
 import { createWebSocketStream } from 'ws';
 import { forwardedLeaveMs, forwardedStreamsMax, forwardPairTimeoutMs } from '../../limits.js';
-import { RuntimeError } from '../../runtimes/runtime.js';
 import { HttpError } from '../http-error.js';
-import { SpdyConnection } from './spdy/connection.js';
-import type { SpdyStream } from './spdy/stream.js';
 import { acceptSpdy, acceptWebSocket, negotiate, type UpgradeRequest, upgradeKind } from './upgrade.js';
 import { base64Channels, binaryChannels, ChannelSocket } from './websocket/channels.js';
 

@@ -1,7 +1,7 @@
 import type { Duplex, Readable, Writable } from 'node:stream';
+import type { SpdyStream } from '@flotilla/http/spdy';
+import { SpdyConnection } from '@flotilla/http/spdy';
 import { commandStreamsMax, streamCreationTimeoutMs } from '../../limits.js';
-import { SpdyConnection } from './spdy/connection.js';
-import type { SpdyStream } from './spdy/stream.js';
 import { acceptSpdy, acceptWebSocket, negotiate, type UpgradeRequest, upgradeKind } from './upgrade.js';
 import { base64Channels, binaryChannels, ChannelSocket } from './websocket/channels.js';
 

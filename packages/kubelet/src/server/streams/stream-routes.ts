@@ -1,6 +1,6 @@
 import type { ServerResponse } from 'node:http';
+import type { AttachedProcess, StreamOptions } from '@flotilla/runtimes';
 import { runCommandTimeoutMs } from '../../limits.js';
-import type { AttachedProcess, StreamOptions } from '../../runtimes/runtime.js';
 import { findRunning, findSandbox, type PodDeps } from '../find-container.js';
 import { HttpError } from '../http-error.js';
 import type { Route, RouteRequest } from '../server.js';

@@ -1,5 +1,5 @@
 import type { Readable } from 'node:stream';
-import type { TerminalSize } from '../../runtimes/runtime.js';
+import type { TerminalSize } from '@flotilla/runtimes';
 
 /** Far longer than a size is; whoever sends more without a document's end sends no sizes. */
 const pendingBytesMax = 4_096;

@@ -1,6 +1,6 @@
 import { chmod, stat } from 'node:fs/promises';
 import { quantityValue } from '@flotilla/api';
-import { mountTmpfs, readMounts } from '../mount-table.js';
+import { mountTmpfs, readMounts } from '@flotilla/runtimes';
 import type { VolumePlugin } from './plugin.js';
 
 /** A folder that lives as long as its pod, on disk or in memory. */

@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises';
+import { readMounts } from '@flotilla/runtimes';
 import { mountDevice } from '../mount-device.js';
-import { readMounts } from '../mount-table.js';
 import { VolumeError } from '../payload.js';
 import type { VolumePlugin } from './plugin.js';
 

@@ -1,4 +1,4 @@
-import { mountNfs, readMounts } from '../mount-table.js';
+import { mountNfs, readMounts } from '@flotilla/runtimes';
 import { VolumeError } from '../payload.js';
 import type { VolumePlugin } from './plugin.js';
 

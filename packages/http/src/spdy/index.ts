@@ -1,0 +1,2 @@
+export { SpdyConnection } from './connection.js';
+export { SpdyStream } from './stream.js';

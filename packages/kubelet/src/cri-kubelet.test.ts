@@ -1,0 +1,189 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { readdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { after, before, type TestContext, test } from 'node:test';
+import { type ConfigMap, type CSIDriver, kinds, type Pod, type PodSpec } from '@flotilla/api';
+import { systemClock } from '@flotilla/process';
+import { ContainerdHost, whyNoContainerd } from '@flotilla/runtimes/testing';
+import { stopPods } from './stop-pods.js';
+import { FolderDriver } from './testing/folder-driver.js';
+import { nodeName, testNode, until } from './testing/test-node.js';
+
+const missing = whyNoContainerd();
+const options = { skip: missing ?? false, timeout: 60_000 };
+let host: ContainerdHost;
+
+before(async () => {
+  if (missing === undefined) host = await ContainerdHost.start();
+});
+after(async () => {
+  if (missing === undefined) await host.stop();
+});
+
+async function startNode(t: TestContext, folder?: string) {
+  const { cgroupRoot, containerd } = host;
+  const subject = await testNode(t, { runtime: 'cri', criSocket: containerd.socketPath, cgroupRoot }, {}, folder);
+  t.after(() => host.clear(nodeName));
+  const start = async () => {
+    const stop = await subject.start();
+    await until(() => subject.node() !== undefined);
+    if (subject.node()?.spec.podCIDR === undefined) subject.assignRange('10.199.4.0/24');
+    await until(() => subject.node()?.status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True');
+    return stop;
+  };
+  return { subject, start };
+}
+
+function script(text: string): PodSpec {
+  const container = { name: 'main', image: 'test/busybox', command: ['/bin/sh', '-c', text], imagePullPolicy: 'Never' };
+  return { containers: [container], restartPolicy: 'Never', terminationGracePeriodSeconds: 1 };
+}
+
+const main = (pod: Pod | undefined) => pod?.status?.containerStatuses?.[0];
+
+test('a pod runs in containerd, is shown and logged, and ends', options, async (t) => {
+  const { subject, start } = await startNode(t);
+  await start();
+  assert.match(subject.node()?.status?.nodeInfo?.containerRuntimeVersion ?? '', /^containerd:\/\/\d/);
+  subject.addPod('short', {
+    ...script('echo hello; cat /conf/key; exit 3'),
+    containers: [{ ...script('cat /conf/key; exit 3').containers[0]!, volumeMounts: [{ name: 'conf', mountPath: '/conf' }] }],
+    volumes: [{ name: 'conf', configMap: { name: 'conf' } }],
+  });
+  const metadata = { name: 'conf', namespace: 'default' };
+  subject.api.storage.put(kinds.configMaps, {
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata,
+    data: { key: 'value' },
+  } as ConfigMap);
+  const ended = await subject.untilPod('short', ({ status }) => status?.phase === 'Failed');
+  assert.equal(main(ended)?.state?.terminated?.exitCode, 3);
+  assert.match(main(ended)?.containerID ?? '', /^containerd:\/\/[0-9a-f]{64}$/);
+  assert.match(ended.status?.podIP ?? '', /^10\.199\.4\./);
+  assert.deepEqual(await subject.get('/containerLogs/default/short/main', 'admin'), { code: 200, body: 'value' });
+});
+
+test('an image that has no possible name is told from one that is not there', options, async (t) => {
+  const { subject, start } = await startNode(t);
+  await start();
+  const [container] = script('').containers;
+  subject.addPod('named', { containers: [{ ...container!, image: 'Not/A/Name' }] });
+  const waits = (reason: string) => (pod: Pod) => main(pod)?.state?.waiting?.reason === reason;
+  const named = await subject.untilPod('named', waits('InvalidImageName'));
+  assert.match(main(named)?.state?.waiting?.message ?? '', /couldn't parse image name "Not\/A\/Name": .* must be lowercase/);
+  subject.addPod('missing', { containers: [{ ...container!, image: 'not/here' }] });
+  await subject.untilPod('missing', waits('ErrImageNeverPull'));
+});
+
+test('neither a new kubelet nor a new containerd ends a pod or starts one twice', options, async (t) => {
+  const { subject, start } = await startNode(t);
+  const stop = await start();
+  subject.addPod('long', script('echo up; while [ ! -e /go ]; do sleep 0.05; done; exit 5'));
+  const before = await subject.untilPod('long', (pod) => main(pod)?.state?.running !== undefined);
+  await stop();
+  await host.containerd.stop();
+  await host.containerd.start();
+  const stopAgain = await start();
+  await host.containerd.stop();
+  await host.containerd.start();
+  const runtime = await host.open(nodeName);
+  const [container, ...others] = await runtime.listContainers();
+  assert.deepEqual(others, []);
+  assert.equal(main(before)?.containerID, `containerd://${container?.id}`);
+  await runtime.execSync(container!.id, ['touch', '/go'], 5_000);
+  await runtime.close();
+  const ended = await subject.untilPod('long', ({ status }) => status?.phase === 'Failed');
+  assert.deepEqual([main(ended)?.state?.terminated?.exitCode, main(ended)?.restartCount], [5, 0]);
+  assert.equal(main(ended)?.containerID, main(before)?.containerID);
+  await stopAgain();
+});
+
+test('a pod whose sandbox has died begins again in another one', options, async (t) => {
+  const { subject, start } = await startNode(t);
+  const stop = await start();
+  subject.addPod('unlucky', { ...script('sleep 600'), restartPolicy: 'Always' });
+  await subject.untilPod('unlucky', (pod) => main(pod)?.state?.running !== undefined);
+  const runtime = await host.open(nodeName);
+  const [sandbox] = await runtime.listPodSandboxes();
+  for (const pid of await pidsOf(sandbox!.id)) process.kill(pid, 'SIGKILL');
+  await subject.untilPod('unlucky', (pod) => main(pod)?.restartCount === 1 && main(pod)?.state?.running !== undefined);
+  const states = (await runtime.listPodSandboxes()).map(({ state }) => state);
+  assert.deepEqual(states, ['SANDBOX_READY', 'SANDBOX_NOTREADY']);
+  await runtime.close();
+  await stop();
+});
+
+/** The processes whose group is named after a container or sandbox. */
+async function pidsOf(id: string): Promise<number[]> {
+  const pids = (await readdir('/proc')).filter((name) => /^\d+$/.test(name));
+  const groups = await Promise.all(pids.map((pid) => readFile(`/proc/${pid}/cgroup`, 'utf8').catch(() => '')));
+  return pids.filter((_pid, index) => groups[index]?.includes(id)).map(Number);
+}
+
+test('what a kubelet has left running can be ended without it', options, async (t) => {
+  const { subject, start } = await startNode(t);
+  const stop = await start();
+  subject.addPod('left', script('sleep 600'));
+  await subject.untilPod('left', (pod) => main(pod)?.state?.running !== undefined);
+  await stop();
+  assert.equal(await stopPods(subject.rootDir, { clock: systemClock }), 1);
+  assert.equal(await stopPods(subject.rootDir, { clock: systemClock }), 0);
+});
+
+test('a CSI driver in a pod mounts volumes for other pods', options, async (t) => {
+  const { subject, start } = await startNode(t, await host.shared());
+  await start();
+  const hostPath = (name: string, path: string) => ({ name, hostPath: { path, type: 'DirectoryOrCreate' } });
+  const seen = '/var/lib/kubelet'; // as in the manifests of public drivers
+  subject.addPod('driver', {
+    ...script(''),
+    containers: [
+      {
+        ...script('while :; do sleep 0.1; done').containers[0]!,
+        securityContext: { privileged: true },
+        volumeMounts: [
+          { name: 'kubelet', mountPath: seen, mountPropagation: 'Bidirectional' },
+          { name: 'data', mountPath: '/data' },
+        ],
+      },
+    ],
+    volumes: [hostPath('kubelet', seen), hostPath('data', join(subject.rootDir, 'data'))],
+  });
+  const pod = await subject.untilPod('driver', (one) => main(one)?.state?.running !== undefined);
+  const runtime = await host.open(nodeName);
+  const name = 'folders.example.com';
+  const driver = new FolderDriver({
+    ...{ name, nodeId: 'n', dataDir: '/data', rootDir: subject.rootDir, seenRootDir: seen },
+    async run(command) {
+      const id = main(pod)?.containerID?.replace(/^containerd:\/\//, '') ?? '';
+      const { exitCode, stderr } = await runtime.execSync(id, ['busybox', ...command], 10_000);
+      if (exitCode !== 0) throw new Error(stderr);
+    },
+  });
+  t.after(async () => {
+    await driver.stop();
+    await runtime.close();
+  });
+  await driver.start();
+  const spec = { attachRequired: false, volumeLifecycleModes: ['Ephemeral'] };
+  subject.api.storage.put(kinds.csiDrivers, {
+    apiVersion: 'storage.k8s.io/v1',
+    kind: 'CSIDriver',
+    metadata: { name },
+    spec,
+  } as CSIDriver);
+  const [writer] = script('echo hello > /box/file; cat /box/file').containers;
+  const volumes = [{ name: 'box', csi: { driver: name } }];
+  subject.addPod('writer', {
+    ...script(''),
+    containers: [{ ...writer!, volumeMounts: [{ name: 'box', mountPath: '/box' }] }],
+    volumes,
+  });
+  await subject.untilPod('writer', ({ status }) => status?.phase === 'Succeeded');
+  const [volume = ''] = await readdir(join(subject.rootDir, 'data'));
+  assert.equal(await readFile(join(subject.rootDir, 'data', volume, 'file'), 'utf8'), 'hello\n');
+  await until(() => driver.calls.some(({ method }) => method === 'unpublish'));
+  await until(() => !readFileSync('/proc/self/mountinfo', 'utf8').includes('kubernetes.io~csi'));
+});

@@ -1,0 +1,77 @@
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Clock, Logger } from '@flotilla/base';
+import { ConfigError } from '@flotilla/process';
+import type { Housekeeping } from '@flotilla/runtimes';
+import { type ContainerRuntime, chooseRuntime, RuntimeError, runtimeDir } from '@flotilla/runtimes';
+import type { Tracer } from '@flotilla/tracing';
+import type { KubeletConfig } from './config.js';
+import type { KubeletSettings } from './configuration/kubelet-configuration.js';
+
+/**
+ * The runtime that `--container-runtime-endpoint` names, with whatever it still runs.
+ * @throws ConfigError for a root folder that cannot be used, a bad image catalogue, or a machine that cannot run it
+ */
+export async function openRuntime(
+  config: KubeletConfig,
+  { clock, log, tracer }: { readonly clock: Clock; readonly log: Logger; readonly tracer?: Tracer | undefined },
+): Promise<ContainerRuntime> {
+  const { rootDir, imageCatalog, imageDir, imageProxy, registries, criSocket, settings } = config;
+  const housekeeping = housekeepingOf(settings);
+  const { bytesMax: logBytesMax, filesMax: logFilesMax } = housekeeping.logs;
+  try {
+    const runtime = config.runtime === 'auto' ? await chooseRuntime(criSocket, log) : config.runtime;
+    if (runtime === 'cri') {
+      mkdirSync(rootDir, { recursive: true, mode: 0o750 });
+      const { openCri, rememberPods } = await import('@flotilla/runtimes/cri');
+      const { nodeName, nodeIp: hostIp, cgroupRoot, sandboxImage } = config;
+      rememberPods(rootDir, { socketPath: criSocket, nodeName });
+      const node = { nodeName, hostIp, rootDir, cgroupRoot, sandboxImage };
+      const headers = tracer && (() => tracer.headers()); // containerd traces, too
+      return await openCri(criSocket, { ...node, housekeeping, clock, log, headers });
+    }
+    const dir = runtimeDir(rootDir, runtime);
+    mkdirSync(dir, { recursive: true, mode: 0o750 });
+    const options = { dir, logBytesMax, logFilesMax, clock, log };
+    if (runtime === 'builtin') {
+      const [{ BuiltinRuntime }, { readRegistryHosts }] = await Promise.all([
+        import('@flotilla/runtimes/builtin'),
+        import('@flotilla/images'),
+      ]);
+      const hosts = registries === undefined ? {} : await readRegistryHosts(registries);
+      return await BuiltinRuntime.open({
+        ...options,
+        collection: housekeeping.images,
+        imageDir,
+        seccompDir: join(rootDir, 'seccomp'),
+        registries: { hosts, ...(imageProxy !== undefined && { proxy: imageProxy }) },
+      });
+    }
+    const { ProcessRuntime, builtInCatalog } = await import('@flotilla/runtimes/process');
+    const imageCatalogs = imageCatalog === undefined ? [builtInCatalog] : [builtInCatalog, imageCatalog];
+    return new ProcessRuntime({ ...options, imageCatalogs });
+  } catch (error) {
+    if (error instanceof RuntimeError) throw new ConfigError(error.message);
+    const { code } = error as NodeJS.ErrnoException; // fs errors carry a code
+    if (code === 'EACCES' || code === 'EROFS' || code === 'ENOTDIR' || code === 'EEXIST')
+      throw new ConfigError(`--root-dir: ${rootDir} cannot be written to: ${code}`);
+    throw error;
+  }
+}
+
+function housekeepingOf(settings: KubeletSettings): Housekeeping {
+  const { imageGCHighThresholdPercent, imageGCLowThresholdPercent, imageMinimumGCAge, imageMaximumGCAge } = settings;
+  return {
+    logs: {
+      bytesMax: settings.containerLogMaxSize,
+      filesMax: settings.containerLogMaxFiles,
+      everyMs: settings.containerLogMonitorInterval,
+    },
+    images: {
+      imageGCHighThresholdPercent,
+      imageGCLowThresholdPercent,
+      imageMinimumGCAgeMs: imageMinimumGCAge,
+      imageMaximumGCAgeMs: imageMaximumGCAge,
+    },
+  };
+}

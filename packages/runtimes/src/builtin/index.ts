@@ -1,0 +1,1 @@
+export { BuiltinRuntime } from './builtin-runtime.js';

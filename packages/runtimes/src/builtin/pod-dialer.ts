@@ -1,0 +1,98 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { Socket } from 'node:net';
+import { fileURLToPath } from 'node:url';
+import type { Cancel, Clock } from '@flotilla/base';
+import { dialerIdleMs, portForwardConnectTimeoutMs } from '../limits.js';
+import { RuntimeError } from '../runtime.js';
+
+const program = fileURLToPath(new URL('./pod-dialer-program.js', import.meta.url));
+
+export interface DialRequest {
+  readonly id: number;
+  readonly port: number;
+}
+
+/** Comes with the open socket, unless it was refused. */
+export interface DialAnswer {
+  readonly id: number;
+  readonly refused?: string;
+}
+
+interface Waiting {
+  resolve(socket: Socket): void;
+  reject(error: Error): void;
+}
+
+/**
+ * Opens connections to a pod's own localhost. Who makes a socket decides its network, and a process of Node.js cannot change its own: a child in
+ * the pod's network makes them and hands them over. It stays for the next connection, and goes when there is none for a while.
+ */
+export class PodDialer {
+  readonly #holderPid: number;
+  readonly #clock: Clock;
+  readonly #waiting = new Map<number, Waiting>();
+  #child: ChildProcess | undefined;
+  #lastId = 0;
+  #cancelIdle: Cancel = () => {};
+
+  /** @param holderPid a process in the pod's network namespace */
+  constructor(holderPid: number, clock: Clock) {
+    this.#holderPid = holderPid;
+    this.#clock = clock;
+  }
+
+  /** @throws RuntimeError when nobody listens there */
+  async connect(port: number): Promise<Socket> {
+    this.#cancelIdle();
+    this.#child ??= this.#start();
+    const id = ++this.#lastId;
+    const child = this.#child;
+    let cancel: Cancel = () => {};
+    try {
+      return await new Promise<Socket>((resolve, reject) => {
+        this.#waiting.set(id, { resolve, reject });
+        cancel = this.#clock.after(portForwardConnectTimeoutMs, () =>
+          reject(new RuntimeError(`connect ETIMEDOUT 127.0.0.1:${port}`)),
+        );
+        child.send({ id, port } satisfies DialRequest, (error) => error !== null && reject(error));
+      });
+    } finally {
+      cancel();
+      this.#waiting.delete(id);
+      if (this.#waiting.size === 0) this.#cancelIdle = this.#clock.after(dialerIdleMs, () => this.close());
+    }
+  }
+
+  /** Gives the pod's network free. */
+  close(): void {
+    this.#cancelIdle();
+    this.#child?.kill('SIGKILL');
+    this.#child = undefined;
+  }
+
+  #start(): ChildProcess {
+    const node = [process.execPath, '--max-old-space-size=32', '--max-semi-space-size=1', program];
+    const child = spawn('nsenter', ['--target', String(this.#holderPid), '--net', '--', ...node], {
+      stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
+      cwd: '/',
+      env: { PATH: process.env['PATH'] ?? '' },
+    });
+    child.on('message', ({ id, refused }: DialAnswer, socket) => {
+      const waiting = this.#waiting.get(id);
+      if (socket instanceof Socket) {
+        if (waiting === undefined) socket.destroy();
+        socket.allowHalfOpen = true;
+        waiting?.resolve(socket);
+      } else waiting?.reject(new RuntimeError(refused ?? 'the connection was closed at once'));
+    });
+    const leave = (problem: string) => {
+      if (this.#child === child) this.#child = undefined;
+      for (const { reject } of this.#waiting.values()) reject(new RuntimeError(problem));
+    };
+    child.once('error', (error) => leave(error.message));
+    child.once('exit', () => leave('the network of the pod is gone'));
+    child.unref();
+    child.channel?.unref();
+    return child;
+  }
+}

@@ -1,0 +1,59 @@
+import { type Decoded, type Encodable, type Fields, GrpcClient, GrpcError, type Message, type Method } from '@flotilla/grpc';
+import { runtimeRequestTimeoutMs } from '../limits.js';
+import { RuntimeError } from '../runtime.js';
+
+/** Calls to a container runtime. What it refuses, or that it cannot be reached, is a RuntimeError in Kubernetes' words. */
+export class CriClient {
+  readonly endpoint: string;
+  readonly #grpc: GrpcClient;
+
+  /** @param headers of calls that are made now, such as the trace that they belong to */
+  constructor(socketPath: string, headers?: () => Readonly<Record<string, string>>) {
+    this.endpoint = `unix://${socketPath}`;
+    this.#grpc = new GrpcClient({ socketPath }, headers);
+  }
+
+  /** @throws RuntimeError */
+  async call<Q extends Fields, A extends Fields>(
+    method: Method<Q, A>,
+    request: Encodable<Message<Q>>,
+    timeoutMs = runtimeRequestTimeoutMs,
+  ): Promise<Decoded<Message<A>>> {
+    try {
+      return await this.#grpc.call(method, request, { timeoutMs });
+    } catch (error) {
+      throw error instanceof GrpcError ? new RuntimeError(error.message, { cause: error }) : error;
+    }
+  }
+
+  /** The same for what the runtime may not have: undefined then. */
+  async find<Q extends Fields, A extends Fields>(
+    method: Method<Q, A>,
+    request: Encodable<Message<Q>>,
+    timeoutMs?: number,
+  ): Promise<Decoded<Message<A>> | undefined> {
+    try {
+      return await this.call(method, request, timeoutMs);
+    } catch (error) {
+      if (isCode(error, 'NotFound')) return undefined;
+      throw error;
+    }
+  }
+
+  stream<Q extends Fields, A extends Fields>(
+    method: Method<Q, A>,
+    request: Encodable<Message<Q>>,
+    signal: AbortSignal,
+  ): AsyncIterable<Decoded<Message<A>>> {
+    return this.#grpc.stream(method, request, { signal });
+  }
+
+  close(): void {
+    this.#grpc.close();
+  }
+}
+
+export function isCode(error: unknown, ...codes: readonly GrpcError['code'][]): boolean {
+  const failure = error instanceof RuntimeError ? error.cause : error;
+  return failure instanceof GrpcError && codes.includes(failure.code);
+}

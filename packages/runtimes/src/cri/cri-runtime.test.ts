@@ -1,0 +1,342 @@
+import assert from 'node:assert/strict';
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Readable } from 'node:stream';
+import { after, before, type TestContext, test } from 'node:test';
+import { silentLogger, sleep } from '@flotilla/base';
+import { pushImage, startRegistry } from '@flotilla/images/testing';
+import { systemClock } from '@flotilla/process';
+import type { ContainerConfig, ContainerSecurity } from '../runtime.js';
+import { pod, type RuntimeUnderTest, run, runtimeContract, shell, untilLog, untilState } from '../runtime-contract.js';
+import { whyNoContainerd } from '../testing/containerd.js';
+import { ContainerdHost } from '../testing/containerd-runtime.js';
+import type { CriRuntime } from './cri-runtime.js';
+import { LogRotation } from './log-rotation.js';
+
+const missing = whyNoContainerd();
+const options = { skip: missing ?? false, timeout: 60_000 };
+let host: ContainerdHost;
+
+before(async () => {
+  if (missing === undefined) host = await ContainerdHost.start();
+});
+after(async () => {
+  if (missing === undefined) await host.stop();
+});
+
+async function open(t: TestContext): Promise<RuntimeUnderTest> {
+  const dir = await mkdtemp(join(tmpdir(), 'flotilla-cri-pods-'));
+  const opened: CriRuntime[] = [];
+  const reopen = async () => {
+    await opened.at(-1)?.close();
+    opened.push(await host.open('node-1'));
+    return opened.at(-1)!;
+  };
+  t.after(async () => {
+    await opened.at(-1)?.close();
+    await host.clear('node-1');
+    await rm(dir, { recursive: true });
+  });
+  return {
+    dir,
+    clock: systemClock,
+    runtime: await reopen(),
+    echoImage: 'test/echo',
+    shellImage: 'test/busybox',
+    root: '',
+    reopen,
+  };
+}
+
+if (missing === undefined) runtimeContract('containerd', open);
+
+let pods = 0;
+
+/** Runs a script to its end in a pod of its own. @returns what it printed */
+async function outputOf(
+  subject: RuntimeUnderTest,
+  script: string,
+  more: Partial<ContainerConfig> = {},
+  security: Partial<ContainerSecurity> = {},
+) {
+  const plain = shell(subject, script);
+  const config = { ...plain, ...more, security: { ...plain.security, ...security } };
+  await untilState(subject, await run(subject, config, `p${++pods}`), 'CONTAINER_EXITED');
+  return lines(await readFile(config.logPath, 'utf8').finally(() => rm(config.logPath)));
+}
+
+/** A record tagged `P` is continued by the next one. */
+function lines(log: string): string[] {
+  let text = '';
+  for (const record of log.split('\n')) {
+    const [, tag, rest] = /^\S+ \S+ ([FP]) (.*)$/.exec(record) ?? [];
+    if (tag !== undefined) text += tag === 'F' ? `${rest}\n` : rest;
+  }
+  return text.split('\n').filter((line) => line !== '');
+}
+
+async function textOf(stream: Readable | undefined): Promise<string> {
+  let text = '';
+  for await (const chunk of stream ?? []) text += String(chunk);
+  return text;
+}
+
+test('a container is whom the image or the pod names, and may do what it may', options, async (t) => {
+  const subject = await open(t);
+  const who = 'id -u; id -g; id -G; grep -E "CapEff|NoNewPrivs|Seccomp:" /proc/self/status | cut -f2';
+  const ada = { image: { image: 'test/ada', command: [] } };
+  assert.deepEqual(await outputOf(subject, who), ['0', '0', '0', '00000000a80425fb', '0', '2']);
+  assert.deepEqual(await outputOf(subject, who, ada), ['1000', '1001', '1001 2000', '0000000000000000', '0', '2']);
+  assert.deepEqual(
+    await outputOf(subject, who, {}, { runAsUser: 7, runAsGroup: 8, supplementalGroups: [9], noNewPrivileges: true }),
+    ['7', '8', '8 9', '0000000000000000', '1', '2'],
+  );
+  const unconfined = { type: 'Unconfined', localhost: '' } as const;
+  assert.deepEqual(
+    await outputOf(subject, who, {}, { dropCapabilities: ['ALL'], addCapabilities: ['NET_ADMIN'], seccomp: unconfined }),
+    ['0', '0', '0', '0000000000001000', '0', '0'],
+  );
+  await assert.rejects(
+    outputOf(subject, who, {}, { runAsNonRoot: true }),
+    /container has runAsNonRoot and image will run as root/,
+  );
+  await assert.rejects(outputOf(subject, who, ada, { runAsNonRoot: true }), /image has non-numeric user \(ada\), cannot verify/);
+});
+
+test('a seccomp profile of the node holds', options, async (t) => {
+  const subject = await open(t);
+  await mkdir(join(host.rootDir, 'seccomp'), { recursive: true });
+  const syscalls = [{ names: ['mkdir', 'mkdirat'], action: 'SCMP_ACT_ERRNO' }];
+  const profile = { defaultAction: 'SCMP_ACT_ALLOW', syscalls };
+  await writeFile(join(host.rootDir, 'seccomp', 'no-folders.json'), JSON.stringify(profile));
+  const seccomp = { type: 'Localhost', localhost: 'no-folders.json' } as const;
+  assert.deepEqual(await outputOf(subject, 'mkdir /tmp/a 2>&1; touch /tmp/b && echo made', {}, { seccomp }), [
+    "mkdir: can't create directory '/tmp/a': Operation not permitted",
+    'made',
+  ]);
+});
+
+test('the host keeps its kernel to itself, unless the container is privileged', options, async (t) => {
+  const subject = await open(t);
+  const script = 'touch /file 2>/dev/null || echo read-only; cat /proc/kcore 2>/dev/null | wc -c; ls /sys/firmware | wc -l';
+  assert.deepEqual(await outputOf(subject, script, {}, { readOnlyRootFilesystem: true }), ['read-only', '0', '0']);
+  const plain = pod('privileged');
+  const sandbox = await subject.runtime.runPodSandbox({ ...plain, security: { ...plain.security, privileged: true } });
+  const config = shell(
+    subject,
+    'grep CapBnd /proc/self/status | cut -f2; ls /sys/firmware | wc -l; mount -t tmpfs none /tmp && echo mounted',
+  );
+  const privileged = { ...config, security: { ...config.security, privileged: true } };
+  const id = await subject.runtime.createContainer(sandbox.id, privileged);
+  await subject.runtime.startContainer(id);
+  await untilState(subject, id, 'CONTAINER_EXITED');
+  const [capabilities, firmware, mounted] = lines(await readFile(config.logPath, 'utf8'));
+  assert.ok(BigInt(`0x${capabilities}`) > 0xa80425fbn && Number(firmware) > 0, `${capabilities} ${firmware}`);
+  assert.equal(mounted, 'mounted');
+});
+
+test('a pod has its name, its DNS, its sysctls; processes are shared when it says so', options, async (t) => {
+  const subject = await open(t);
+  const { runtime } = subject;
+  const sysctls = { 'net.ipv4.ip_unprivileged_port_start': '7' };
+  const sandbox = await runtime.runPodSandbox({ ...pod('a'), shareProcesses: true, sysctls });
+  const start = async (name: string, script: string) => {
+    const config = { ...shell(subject, script), name, logPath: join(subject.dir, `${name}.log`) };
+    const id = await runtime.createContainer(sandbox.id, config);
+    await runtime.startContainer(id);
+    return { id, config };
+  };
+  await start('other', 'sleep 4321');
+  const { id, config } = await start(
+    'main',
+    'hostname; cat /etc/resolv.conf /proc/sys/net/ipv4/ip_unprivileged_port_start; while ! ps | grep -q "sleep 432[1]"; do sleep 0.05; done',
+  );
+  await untilState(subject, id, 'CONTAINER_EXITED');
+  assert.deepEqual(lines(await readFile(config.logPath, 'utf8')), [
+    'a',
+    'search default.svc.cluster.local',
+    'nameserver 10.96.0.10',
+    'options ndots:5',
+    '7',
+  ]);
+});
+
+test('a handler that the runtime does not have is refused, another one runs pods', options, async (t) => {
+  const { runtime } = await open(t);
+  await assert.rejects(runtime.runPodSandbox({ ...pod('a'), runtimeHandler: 'none' }), /no runtime for "none" is configured/);
+  const { state } = await runtime.runPodSandbox({ ...pod('b'), runtimeHandler: 'other' });
+  assert.equal(state, 'SANDBOX_READY');
+});
+
+test('exec has streams of its own, an exit code, and a terminal if asked', options, async (t) => {
+  const subject = await open(t);
+  const id = await run(subject, shell(subject, 'sleep 600'));
+  const all = { stdin: true, stdout: true, stderr: true, tty: false };
+  const plain = await subject.runtime.exec(id, ['sh', '-c', 'cat; echo oh >&2; exit 3'], all);
+  plain.stdin?.end('x'.repeat(1_000_000));
+  const [out, err, end] = await Promise.all([textOf(plain.stdout), textOf(plain.stderr), plain.ended]);
+  assert.deepEqual([out.length, err, end], [1_000_000, 'oh\n', { exitCode: 3 }]);
+  const terminal = await subject.runtime.exec(id, ['sh', '-c', 'read line; stty size; [ -t 1 ] && echo "$line"'], {
+    ...all,
+    tty: true,
+  });
+  terminal.resize({ width: 101, height: 33 });
+  terminal.stdin?.write('hello\n');
+  assert.match(await textOf(terminal.stdout), /hello\r\n$/);
+  assert.deepEqual(await terminal.ended, { exitCode: 0 });
+  const none = await subject.runtime.exec(id, ['/none'], all);
+  await assert.rejects(none.ended, /\/none.*no such file or directory/);
+});
+
+test('attach joins in on a running container', options, async (t) => {
+  const subject = await open(t);
+  const config = { ...shell(subject, 'read line; echo "got $line"'), stdin: true, stdinOnce: true };
+  const id = await run(subject, config);
+  const attached = await subject.runtime.attach(id, { stdin: true, stdout: true, stderr: true });
+  attached.stdin?.end('this\n');
+  assert.equal(await textOf(attached.stdout), 'got this\n');
+  await attached.ended;
+  await untilState(subject, id, 'CONTAINER_EXITED');
+  await assert.rejects(subject.runtime.attach(id, { stdin: false, stdout: true, stderr: true }), /is not running/);
+});
+
+test('attach to a terminal has its size, too', options, async (t) => {
+  const subject = await open(t);
+  const waitForSize = 'while [ "$(stty size)" != "33 101" ]; do sleep 0.05; done';
+  const config = { ...shell(subject, `${waitForSize}; read line; echo "got $line"`), stdin: true, tty: true };
+  const id = await run(subject, config);
+  const attached = await subject.runtime.attach(id, { stdin: true, stdout: true, stderr: true });
+  attached.resize({ width: 101, height: 33 });
+  attached.stdin?.write('this\n');
+  assert.match(await textOf(attached.stdout), /got this\r\n$/);
+  await untilState(subject, id, 'CONTAINER_EXITED');
+});
+
+test('connections reach what listens in a pod, and are told when nobody does', options, async (t) => {
+  const subject = await open(t);
+  const config = shell(subject, 'echo up; while :; do echo from inside | nc -l -p 80; done');
+  const id = await run(subject, config);
+  const { podSandboxId } = (await subject.runtime.containerStatus(id))!;
+  await untilLog(subject, config, 'up');
+  const answerOf = async (port: number) => {
+    const connection = await subject.runtime.portForward(podSandboxId, port);
+    connection.end('from outside\n');
+    return textOf(connection);
+  };
+  // nc may not be there yet, and it leaves as soon as it has heard the end, maybe without a word.
+  let text = '';
+  while (text === '') text = await answerOf(80).catch(() => '');
+  assert.equal(text, 'from inside\n');
+  await untilLog(subject, config, 'from outside');
+  await assert.rejects(answerOf(81), /connection refused/);
+  const waiting = await subject.runtime.portForward(podSandboxId, 81);
+  waiting.write('a client that waits for its answer');
+  await assert.rejects(textOf(waiting), /connection refused/);
+});
+
+test('images are pulled, shown and removed', options, async (t) => {
+  const subject = await open(t);
+  const registry = await startRegistry();
+  t.after(() => registry.stop());
+  const layer = join(subject.dir, 'layer');
+  await mkdir(layer);
+  await writeFile(join(layer, 'file'), 'content');
+  const { digest } = await pushImage(registry.url, 'some/thing:1', { layers: [layer] });
+  const image = { image: `${registry.host}/some/thing:1`, command: [] };
+  assert.equal(await subject.runtime.imageStatus(image), undefined);
+  const pulled = await subject.runtime.pullImage(image, []);
+  assert.equal(pulled.ref, `${registry.host}/some/thing@${digest}`);
+  assert.deepEqual(await subject.runtime.imageStatus(image), pulled);
+  assert.ok((await subject.runtime.listImages()).some(({ names }) => names.includes(image.image)));
+  await subject.runtime.removeImage(image);
+  await subject.runtime.removeImage(image);
+  assert.equal(await subject.runtime.imageStatus(image), undefined);
+});
+
+test('the images that come with Flotilla are made here, whatever their tag', options, async (t) => {
+  const subject = await open(t);
+  const image = { image: 'flotilla/pause:any', command: [] };
+  assert.equal(await subject.runtime.imageStatus(image), undefined);
+  const { names } = await subject.runtime.pullImage(image, []);
+  assert.ok(names.includes('docker.io/flotilla/pause:any'), names.join());
+  assert.deepEqual(await outputOf(subject, 'echo made', { image }), ['made']);
+});
+
+test('a long log is continued in another file, and nothing is lost', options, async (t) => {
+  const subject = await open(t);
+  const config = shell(subject, 'i=0; while [ $i -lt 20000 ]; do i=$((i+1)); echo line $i; done; echo over; sleep 600');
+  await run(subject, config);
+  const { runtime } = subject;
+  const rotation = new LogRotation({
+    clock: systemClock,
+    log: silentLogger,
+    bytesMax: 100_000,
+    filesMax: 5,
+    everyMs: 60_000,
+    containers: () => runtime.listContainers(),
+    reopen: (id) => (runtime as CriRuntime).reopenLog(id),
+  });
+  t.after(() => rotation.close());
+  const dir = join(subject.dir, 'logs', 'main');
+  const all = async () => {
+    const names = (await readdir(dir)).sort((a, b) => (a === '0.log' ? 1 : b === '0.log' ? -1 : a.localeCompare(b)));
+    return Promise.all(names.map((name) => readFile(join(dir, name), 'utf8')));
+  };
+  while ((await readdir(dir)).length < 2) await rotation.rotate();
+  while (!(await all()).join('').includes(' over\n')) await sleep(systemClock, 20);
+  assert.deepEqual(lines((await all()).join('')), [...Array.from({ length: 20_000 }, (_, i) => `line ${i + 1}`), 'over']);
+});
+
+test('a container that uses up its memory is killed, and its status says why', options, async (t) => {
+  const subject = await open(t);
+  const plain = shell(subject, 'a=xxxxxxxx; while :; do a=$a$a; done');
+  const id = await run(subject, { ...plain, resources: { ...plain.resources, memoryBytes: 16 * 1024 * 1024 } });
+  const ended = await untilState(subject, id, 'CONTAINER_EXITED');
+  assert.equal(ended.exitCode, 137);
+  while ((await subject.runtime.containerStatus(id))?.reason !== 'OOMKilled') await sleep(systemClock, 20);
+});
+
+test('a running container gets other limits', options, async (t) => {
+  const subject = await open(t);
+  const { runtime } = subject;
+  const config = shell(subject, 'sleep 600');
+  const id = await run(subject, config);
+  const cpuMillis = 250;
+  await runtime.updateContainerResources(id, { ...config.resources, memoryBytes: 64 * 1024 * 1024, cpuMillis });
+  const read = 'cd /sys/fs/cgroup; cat memory/memory.limit_in_bytes cpu/cpu.cfs_quota_us 2>/dev/null || cat memory.max cpu.max';
+  const { stdout } = await runtime.execSync(id, ['sh', '-c', read], 10_000);
+  assert.match(stdout, /^67108864\n25000\b/);
+});
+
+test('what other nodes and tools run is not seen', options, async (t) => {
+  const { runtime } = await open(t);
+  const neighbour = await host.open('node-2');
+  t.after(async () => {
+    await neighbour.close();
+    await host.clear('node-2');
+  });
+  const theirs = await neighbour.runPodSandbox({ ...pod('a'), nodeName: 'node-2' });
+  const ours = await runtime.runPodSandbox(pod('b'));
+  assert.deepEqual(
+    (await runtime.listPodSandboxes()).map(({ id }) => id),
+    [ours.id],
+  );
+  assert.deepEqual((await runtime.podStatus('uid-a')).sandboxes, []);
+  assert.equal((await neighbour.listPodSandboxes())[0]?.id, theirs.id);
+});
+
+test('a runtime that is started anew finds all containers as they were', options, async (t) => {
+  const subject = await open(t);
+  const config = shell(subject, 'echo up; while [ ! -e /go ]; do sleep 0.05; done; exit 5');
+  const id = await run(subject, config);
+  await untilLog(subject, config, 'up');
+  const before = await subject.runtime.containerStatus(id);
+  await host.containerd.stop();
+  await assert.rejects(subject.runtime.containerStatus(id), /rpc error: code = Unavailable/);
+  await host.containerd.start();
+  while ((await subject.runtime.status().catch(() => undefined))?.networkReady !== true) await sleep(systemClock, 50);
+  assert.deepEqual(await subject.runtime.containerStatus(id), before);
+  await subject.runtime.execSync(id, ['touch', '/go'], 5_000);
+  assert.equal((await untilState(subject, id, 'CONTAINER_EXITED')).exitCode, 5);
+});

@@ -1,0 +1,226 @@
+import assert from 'node:assert/strict';
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { type Logger, ManualClock, silentLogger } from '@flotilla/base';
+import { GrpcError } from '@flotilla/grpc';
+import { TestService } from '@flotilla/grpc/testing';
+import { systemClock } from '@flotilla/process';
+import { chooseRuntime } from '../choose-runtime.js';
+import { defaultHousekeeping } from '../housekeeping.js';
+import { runtimeConnectTimeoutMs } from '../limits.js';
+import type { RegistryCredentials } from '../runtime.js';
+import { writeCniConfig } from './cni-config.js';
+import { CriClient } from './cri-client.js';
+import { ImageCollector } from './image-collector.js';
+import { Images } from './images.js';
+import { labels } from './labels.js';
+import { openCri } from './open-cri.js';
+import { imageService } from './protocol/image-service.js';
+import { runtimeService } from './protocol/runtime-service.js';
+import { Relist } from './relist.js';
+import { readRuntimeFacts } from './runtime-facts.js';
+
+/** A runtime of which a test says what it answers. */
+async function fakeRuntime(t: TestContext) {
+  const dir = await mkdtemp(join(tmpdir(), 'flotilla-cri-fake-'));
+  const socketPath = join(dir, 'cri.sock');
+  const service = new TestService();
+  const client = new CriClient(socketPath);
+  t.after(async () => {
+    client.close();
+    await service.close();
+    await rm(dir, { recursive: true });
+  });
+  return { dir, socketPath, service, client };
+}
+
+function recorder(): { readonly log: Logger; readonly said: string[] } {
+  const said: string[] = [];
+  const say = (_fields: object, message?: string) => void said.push(message ?? '');
+  return { log: { ...silentLogger, info: say, warn: say }, said };
+}
+
+const housekeeping = defaultHousekeeping();
+const version = { runtimeName: 'fake', runtimeVersion: '1.0.0' };
+
+test('auto takes containerd if that speaks CRI, and says why not', async (t) => {
+  const { socketPath, service } = await fakeRuntime(t);
+  const { log, said } = recorder();
+  assert.equal(await chooseRuntime(socketPath, log), 'builtin');
+  assert.match(said.pop() ?? '', /no containerd here/);
+  await service.listen(socketPath);
+  assert.equal(await chooseRuntime(socketPath, log), 'builtin');
+  assert.match(said.pop() ?? '', /CRI plugin switched off .* as Docker installs it/);
+  service.on(runtimeService.version, () => version);
+  assert.equal(await chooseRuntime(socketPath, log), 'cri');
+});
+
+test('a runtime that comes later than its kubelet is waited for, one without CRI is not', async (t) => {
+  const { dir, socketPath, service } = await fakeRuntime(t);
+  const clock = new ManualClock();
+  const { log, said } = recorder();
+  const options = { nodeName: 'n', hostIp: '', rootDir: dir, cgroupRoot: '', sandboxImage: '', housekeeping, clock, log };
+  const opening = openCri(socketPath, options);
+  while (said.length === 0) await new Promise(setImmediate);
+  service.on(runtimeService.version, () => version);
+  await service.listen(socketPath);
+  clock.advance(runtimeConnectTimeoutMs / 2);
+  const runtime = await opening;
+  assert.deepEqual([runtime.name, runtime.version], ['fake', '1.0.0']);
+  await runtime.close();
+  service.on(runtimeService.version, () => {
+    throw new GrpcError('Unimplemented', 'unknown service runtime.v1.RuntimeService');
+  });
+  await assert.rejects(
+    openCri(socketPath, options),
+    /CRI v1 runtime API is not implemented for endpoint "unix:.*unknown service/,
+  );
+});
+
+test('changes are heard of at once where the runtime tells events, and by comparing where it does not', async (t) => {
+  const { socketPath, service, client } = await fakeRuntime(t);
+  const item = (id: string, uid: string, state: 'CONTAINER_RUNNING' | 'CONTAINER_EXITED') => ({
+    id,
+    state,
+    labels: { [labels.podUid]: uid },
+  });
+  let containers = [item('1', 'a', 'CONTAINER_RUNNING'), item('2', 'b', 'CONTAINER_RUNNING')];
+  let tell = () => {};
+  service
+    .on(runtimeService.listPodSandbox, () => ({}))
+    .on(runtimeService.listContainers, () => ({ containers }))
+    .onStream(runtimeService.getContainerEvents, async function* () {
+      await new Promise<void>((resolve) => {
+        tell = resolve;
+      });
+      yield { containerId: '1', podSandboxStatus: { labels: { [labels.podUid]: 'c' } } };
+    });
+  await service.listen(socketPath);
+  const relist = new Relist({ client, nodeName: 'n', clock: systemClock, log: silentLogger });
+  t.after(() => relist.close());
+  const heard: string[] = [];
+  relist.onChange((uid) => heard.push(uid));
+  while (service.calls.length < 3) await new Promise(setImmediate);
+  tell();
+  while (heard.length === 0) await new Promise(setImmediate);
+  containers = [item('2', 'b', 'CONTAINER_EXITED'), item('3', 'd', 'CONTAINER_RUNNING')];
+  while (heard.length < 4) await new Promise(setImmediate);
+  assert.deepEqual(heard, ['c', 'b', 'd', 'a']);
+});
+
+test('images that nobody uses go when the disk is full, the sandbox image and pinned ones stay', async (t) => {
+  const { socketPath, service, client } = await fakeRuntime(t);
+  const removed: string[] = [];
+  const size = 10;
+  const images = [
+    { id: 'used', size },
+    { id: 'used-by-name', repoTags: ['docker.io/library/web:1'], size },
+    { id: 'pause', repoTags: ['registry/pause:1'], size },
+    { id: 'pinned', size, pinned: true },
+    { id: 'idle', size },
+    { id: 'idle-too', size },
+  ];
+  service
+    .on(imageService.listImages, () => ({ images }))
+    .on(imageService.imageFsInfo, () => ({ imageFilesystems: [{ fsId: { mountpoint: '/images' } }] }))
+    .on(runtimeService.listContainers, () => ({
+      containers: [{ imageRef: 'used' }, { image: { image: 'docker.io/library/web:1' } }],
+    }))
+    .on(imageService.removeImage, ({ image }) => {
+      removed.push(image?.image ?? '');
+      return {};
+    });
+  await service.listen(socketPath);
+  const clock = new ManualClock();
+  let availableBytes = 16;
+  const collector = new ImageCollector({
+    client,
+    clock,
+    log: silentLogger,
+    sandboxImage: 'registry/pause:1',
+    policy: housekeeping.images,
+    diskOf: async () => ({ capacityBytes: 100, availableBytes }),
+  });
+  assert.deepEqual(await collector.collect(), []);
+  clock.advance(200_000);
+  availableBytes = 5;
+  assert.deepEqual(await collector.collect(), ['idle', 'idle-too']);
+  assert.deepEqual(removed, ['idle', 'idle-too']);
+  collector.close();
+});
+
+test('credentials are tried one after the other', async (t) => {
+  const { socketPath, service, client } = await fakeRuntime(t);
+  const tried: string[] = [];
+  service
+    .on(imageService.imageStatus, ({ image }) => ({ image: { id: 'sha256:1', repoTags: [image?.image ?? ''], size: 1 } }))
+    .on(imageService.pullImage, ({ auth }) => {
+      tried.push(auth?.username ?? 'nobody');
+      if (auth?.password !== 'right') throw new GrpcError('Unknown', 'pull access denied');
+      return { imageRef: 'sha256:1' };
+    });
+  await service.listen(socketPath);
+  const images = new Images(client, systemClock);
+  const pull = (...credentials: RegistryCredentials[]) => images.pull({ image: 'registry/web:1' }, credentials);
+  await assert.rejects(pull(), /rpc error: code = Unknown desc = pull access denied/);
+  const [wrong, right] = [
+    { username: 'ada', password: 'wrong' },
+    { username: 'bob', password: 'right' },
+  ];
+  assert.equal((await pull(wrong, right)).ref, 'sha256:1');
+  assert.deepEqual(tried, ['nobody', 'ada', 'bob']);
+});
+
+test('pods get a network where nobody else gives them one', async (t) => {
+  const { dir } = await fakeRuntime(t);
+  const confDir = join(dir, 'net.d');
+  const { log, said } = recorder();
+  const options = { podCidr: '10.244.3.0/24', confDir, binDirs: [dir], leasesDir: '/leases', log };
+  await writeCniConfig(options);
+  assert.match(said.pop() ?? '', /CNI plugins are not installed/);
+  for (const plugin of ['ptp', 'host-local', 'portmap']) await writeFile(join(dir, plugin), '');
+  await writeCniConfig(options);
+  const [file = ''] = await readdir(confDir);
+  const written = JSON.parse(await readFile(join(confDir, file), 'utf8')) as { plugins: { type: string; ipam?: object }[] };
+  assert.deepEqual(
+    written.plugins.map(({ type }) => type),
+    ['ptp', 'portmap'],
+  );
+  assert.deepEqual(written.plugins[0]?.ipam, {
+    type: 'host-local',
+    dataDir: '/leases',
+    ranges: [[{ subnet: '10.244.3.0/24' }]],
+    routes: [{ dst: '0.0.0.0/0' }],
+  });
+  await rm(confDir, { recursive: true });
+  await mkdir(confDir);
+  await writeFile(join(confDir, '10-flannel.conflist'), '{}');
+  await writeCniConfig(options);
+  assert.deepEqual(await readdir(confDir), ['10-flannel.conflist']);
+});
+
+test('how a runtime makes its groups is asked of it, or read in what it tells of itself', async (t) => {
+  const { socketPath, service, client } = await fakeRuntime(t);
+  const runc = (SystemdCgroup: boolean) => ({
+    config: JSON.stringify({
+      sandboxImage: 'pause:1',
+      containerd: { defaultRuntimeName: 'runc', runtimes: { runc: { options: { SystemdCgroup } } } },
+    }),
+  });
+  let info: Record<string, string> = runc(true);
+  service.on(runtimeService.status, () => ({ info }));
+  await service.listen(socketPath);
+  assert.deepEqual(await readRuntimeFacts(client), {
+    cgroupDriver: 'SYSTEMD',
+    sandboxImage: 'pause:1',
+    cniConfDir: '/etc/cni/net.d',
+    cniBinDirs: ['/opt/cni/bin', '/usr/lib/cni'],
+  });
+  info = runc(false);
+  assert.equal((await readRuntimeFacts(client)).cgroupDriver, 'CGROUPFS');
+  info = { config: 'storage = "overlay"' };
+  service.on(runtimeService.runtimeConfig, () => ({ linux: { cgroupDriver: 'SYSTEMD' as const } }));
+  assert.equal((await readRuntimeFacts(client)).cgroupDriver, 'SYSTEMD');
+});

@@ -1,0 +1,90 @@
+import { statfs } from 'node:fs/promises';
+import { type Cancel, type Clock, errorMessage, type Logger } from '@flotilla/base';
+import { type CollectionPolicy, type Disk, planCollection, urgent } from '@flotilla/images';
+import { imageCollectionMs } from '../limits.js';
+import type { CriClient } from './cri-client.js';
+import { imageService } from './protocol/image-service.js';
+import { runtimeService } from './protocol/runtime-service.js';
+
+export interface ImageCollectorOptions {
+  readonly client: CriClient;
+  readonly clock: Clock;
+  readonly log: Logger;
+  /** `--pod-infra-container-image`: stays though no container names it. */
+  readonly sandboxImage: string;
+  readonly policy: CollectionPolicy;
+  /** Of the file system that a folder is on. */
+  diskOf?(path: string): Promise<Disk>;
+}
+
+/** Deletes images that no container uses when their disk gets full, the longest unused first, as Kubernetes' kubelet does. */
+export class ImageCollector {
+  readonly #options: ImageCollectorOptions;
+  /** Since when an image is known, and when it was last seen in use. */
+  readonly #seen = new Map<string, { readonly addedMs: number; readonly lastUsedMs: number }>();
+  #cancel: Cancel;
+
+  constructor(options: ImageCollectorOptions) {
+    this.#options = options;
+    this.#cancel = this.#later();
+  }
+
+  close(): void {
+    this.#cancel();
+    this.#cancel = () => {};
+  }
+
+  /** @returns the ids of the images that were deleted */
+  async collect(policy: CollectionPolicy = this.#options.policy): Promise<readonly string[]> {
+    const { client, clock, log, sandboxImage, diskOf = diskAt } = this.#options;
+    const [{ images }, { containers }, { imageFilesystems }] = await Promise.all([
+      client.call(imageService.listImages, {}),
+      client.call(runtimeService.listContainers, {}), // of all who use the runtime
+      client.call(imageService.imageFsInfo, {}),
+    ]);
+    const nowMs = clock.wallMs();
+    const used = new Set(containers.flatMap(({ image, imageRef }) => [imageRef, image?.image ?? '']));
+    const seen = images.map(({ id, repoTags, repoDigests, size, pinned }) => {
+      const names = [id, ...repoTags, ...repoDigests];
+      const inUse = names.some((name) => used.has(name));
+      const before = this.#seen.get(id) ?? { addedMs: nowMs, lastUsedMs: 0 };
+      return {
+        ...before,
+        ...(inUse && { lastUsedMs: nowMs }),
+        id,
+        sizeBytes: size,
+        stays: inUse || pinned || names.includes(sandboxImage),
+      };
+    });
+    this.#seen.clear();
+    for (const image of seen) this.#seen.set(image.id, image);
+    const path = imageFilesystems[0]?.fsId?.mountpoint;
+    if (path === undefined) return [];
+    const unused = seen.filter(({ stays }) => !stays);
+    const { remove, freedBytes, wantedBytes } = planCollection(unused, await diskOf(path), policy, nowMs);
+    for (const id of remove) await client.find(imageService.removeImage, { image: { image: id } });
+    if (remove.length > 0) log.info({ images: remove.length, freedBytes }, 'images that nobody uses were deleted');
+    if (freedBytes < wantedBytes)
+      log.warn({ wantedBytes, freedBytes }, 'failed to garbage collect required amount of images: not enough of them are unused');
+    return remove;
+  }
+
+  /** Deletes all that nobody uses, but for what has just come. */
+  async collectAll(): Promise<void> {
+    await this.collect(urgent(this.#options.policy));
+  }
+
+  #later(): Cancel {
+    const { clock, log } = this.#options;
+    return clock.after(imageCollectionMs, async () => {
+      const cancel = this.#cancel;
+      await this.collect().catch((error: unknown) => log.warn({ error: errorMessage(error) }, 'images could not be cleaned up'));
+      if (this.#cancel === cancel) this.#cancel = this.#later();
+    });
+  }
+}
+
+async function diskAt(path: string): Promise<Disk> {
+  const { blocks, bavail, bsize } = await statfs(path);
+  return { capacityBytes: blocks * bsize, availableBytes: bavail * bsize };
+}

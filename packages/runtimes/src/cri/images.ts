@@ -1,0 +1,111 @@
+import { type Clock, errorMessage, sleep } from '@flotilla/base';
+import { findOwnImage, type LocalImage } from '@flotilla/images';
+import { imagePullTimeoutMs } from '../limits.js';
+import { checkNonRoot } from '../non-root.js';
+import { type ContainerConfig, type Image, type ImageSpec, type RegistryCredentials, RuntimeError } from '../runtime.js';
+import type { ImageUser } from './container-config.js';
+import type { CriClient } from './cri-client.js';
+import { importImage } from './import-image.js';
+import { imageService } from './protocol/image-service.js';
+
+/** Until a runtime has noticed what was imported. */
+const noticeTries = 100;
+
+/** The images of a runtime. */
+export class Images {
+  readonly #client: CriClient;
+  readonly #clock: Clock;
+  /** Images of our own that this kubelet has made: they are of the machine's present programs. */
+  readonly #own = new Map<string, Promise<void>>();
+
+  constructor(client: CriClient, clock: Clock) {
+    this.#client = client;
+    this.#clock = clock;
+  }
+
+  async status({ image }: Pick<ImageSpec, 'image'>): Promise<Image | undefined> {
+    const found = await this.#find(image);
+    return found === undefined ? undefined : toImage(found);
+  }
+
+  async pull(
+    { image }: Pick<ImageSpec, 'image'>,
+    credentials: readonly RegistryCredentials[],
+    timeoutMs = imagePullTimeoutMs,
+  ): Promise<Image> {
+    const own = await this.#pullOwn(image);
+    if (own !== undefined) return own;
+    let failure: unknown;
+    for (const auth of credentials.length === 0 ? [undefined] : credentials) {
+      try {
+        const { imageRef } = await this.#client.call(imageService.pullImage, { image: { image }, auth }, timeoutMs);
+        return (await this.status({ image: imageRef })) ?? { ref: imageRef, sizeBytes: 0, names: [image] };
+      } catch (error) {
+        failure = error;
+      }
+    }
+    throw failure;
+  }
+
+  /** @throws Error when the runtime takes none: only containerd does */
+  async import(image: LocalImage): Promise<void> {
+    await importImage(this.#client.endpoint, image);
+    for (let tries = 0; (await this.status({ image: image.name })) === undefined; tries++) {
+      if (tries === noticeTries) throw new Error(`${image.name} was imported, but the runtime does not show it`);
+      await sleep(this.#clock, 50);
+    }
+  }
+
+  async list(): Promise<readonly Image[]> {
+    return (await this.#client.call(imageService.listImages, {})).images.map(toImage);
+  }
+
+  async remove({ image }: Pick<ImageSpec, 'image'>): Promise<void> {
+    await this.#client.find(imageService.removeImage, { image: { image } });
+  }
+
+  /** Whom a container runs as if its pod does not say. @throws RuntimeConfigError when that is root and must not be */
+  async userFor(config: ContainerConfig): Promise<ImageUser> {
+    const found = await this.#find(config.image.image);
+    const uid = found?.uid?.value;
+    const username = found?.username ?? '';
+    checkNonRoot(config, username || String(uid ?? ''), config.security.runAsUser ?? uid ?? 0);
+    return { uid, username };
+  }
+
+  /** No registry has the images that come with Flotilla. */
+  async #pullOwn(image: string): Promise<Image | undefined> {
+    const found = await findOwnImage(image);
+    if (found === undefined) return undefined;
+    const made = this.#own.get(image) ?? this.import(found);
+    this.#own.set(image, made);
+    try {
+      await made;
+    } catch (error) {
+      this.#own.delete(image);
+      throw new RuntimeError(errorMessage(error), { cause: error });
+    }
+    const status = await this.status({ image });
+    if (status !== undefined) return status;
+    this.#own.delete(image); // somebody has removed it since
+    return this.#pullOwn(image);
+  }
+
+  async #find(image: string) {
+    return (await this.#client.call(imageService.imageStatus, { image: { image } })).image;
+  }
+}
+
+function toImage({
+  id,
+  repoTags,
+  repoDigests,
+  size,
+}: {
+  readonly id: string;
+  readonly repoTags: readonly string[];
+  readonly repoDigests: readonly string[];
+  readonly size: number;
+}): Image {
+  return { ref: repoDigests[0] ?? id, sizeBytes: size, names: [...repoTags, ...repoDigests] };
+}

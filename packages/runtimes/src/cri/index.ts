@@ -1,0 +1,2 @@
+export { rememberPods } from './left-pods.js';
+export { openCri } from './open-cri.js';

@@ -1,0 +1,47 @@
+import { type Clock, errorMessage, type Logger, sleep } from '@flotilla/base';
+import { runtimeConnectTimeoutMs, runtimeRelistMs } from '../limits.js';
+import { RuntimeError } from '../runtime.js';
+import { CriClient, isCode } from './cri-client.js';
+import { CriRuntime, type CriRuntimeOptions } from './cri-runtime.js';
+import { runtimeService } from './protocol/runtime-service.js';
+
+interface OpenCriOptions extends Omit<CriRuntimeOptions, 'client'> {
+  /** See `CriClient`. */
+  readonly headers?: ConstructorParameters<typeof CriClient>[1];
+}
+
+/**
+ * The runtime behind a socket. One that does not answer yet is waited for: after a boot it may come later than its kubelet.
+ * @throws RuntimeError when it never comes, or does not speak CRI v1
+ */
+export async function openCri(socketPath: string, options: OpenCriOptions): Promise<CriRuntime> {
+  const client = new CriClient(socketPath, options.headers);
+  try {
+    return new CriRuntime({ ...options, client }, await firstAnswer(client, options.clock, options.log));
+  } catch (error) {
+    client.close();
+    throw error;
+  }
+}
+
+async function firstAnswer(client: CriClient, clock: Clock, log: Logger) {
+  const endMs = clock.monotonicMs() + runtimeConnectTimeoutMs;
+  for (let tries = 0; ; tries++) {
+    try {
+      return await client.call(runtimeService.version, {}, endMs - clock.monotonicMs());
+    } catch (error) {
+      const why = errorMessage(error);
+      if (isCode(error, 'Unimplemented'))
+        throw new RuntimeError(
+          `validate service connection: CRI v1 runtime API is not implemented for endpoint "${client.endpoint}": ${why}`,
+        );
+      // Whatever else it says, it may still be starting.
+      if (clock.monotonicMs() >= endMs)
+        throw new RuntimeError(
+          `validate service connection: validate CRI v1 runtime API for endpoint "${client.endpoint}": ${why}`,
+        );
+      if (tries === 0) log.warn({ endpoint: client.endpoint, error: why }, 'waiting for the container runtime');
+      await sleep(clock, runtimeRelistMs);
+    }
+  }
+}

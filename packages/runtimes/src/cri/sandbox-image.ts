@@ -1,0 +1,26 @@
+import { errorMessage, type Logger } from '@flotilla/base';
+import { sandboxImagePullTimeoutMs } from '../limits.js';
+import type { Images } from './images.js';
+import { pauseProgram } from './pause-program.js';
+
+/**
+ * Without the image of the process that holds a pod's namespaces, a runtime starts no pod. It is pulled, or, where no registry can be reached,
+ * made here and handed to containerd. What fails is left for the runtime to tell.
+ */
+export async function ensureSandboxImage(image: string, images: Images, log: Logger): Promise<void> {
+  if ((await images.status({ image })) !== undefined) return;
+  try {
+    await images.pull({ image }, [], sandboxImagePullTimeoutMs);
+    return;
+  } catch (error) {
+    log.info({ image, error: errorMessage(error) }, 'the image for pod sandboxes cannot be pulled; importing one made here');
+  }
+  const program = pauseProgram();
+  if (program === undefined) return;
+  const files = [{ path: '/pause', program }];
+  try {
+    await images.import({ name: image, files, config: { Entrypoint: ['/pause'], User: '65535:65535' } });
+  } catch (error) {
+    log.warn({ image, error: errorMessage(error) }, 'the image for pod sandboxes cannot be imported');
+  }
+}

@@ -1,0 +1,113 @@
+import { mkdir } from 'node:fs/promises';
+import type { Decoded } from '@flotilla/grpc';
+import { runtimeRequestTimeoutMs } from '../limits.js';
+import { type PodSandbox, type PodSandboxConfig, RuntimeError } from '../runtime.js';
+import type { CriClient } from './cri-client.js';
+import { labels } from './labels.js';
+import { cgroupParent, removePodCgroup } from './pod-cgroups.js';
+import { runtimeService } from './protocol/runtime-service.js';
+import type { sandboxItem } from './protocol/sandbox-messages.js';
+import type { RuntimeFacts } from './runtime-facts.js';
+import { type CriSandboxConfig, criSandboxConfig, readSandboxConfig } from './sandbox-config.js';
+
+export interface SandboxesOptions {
+  readonly client: CriClient;
+  readonly nodeName: string;
+  /** The address of pods with the host's network. */
+  readonly hostIp: string;
+  /** `--cgroup-root` */
+  readonly cgroupRoot: string;
+  /** Makes sure that the runtime has what a sandbox needs. */
+  prepare(): Promise<RuntimeFacts>;
+}
+
+/** What does not change as long as a sandbox is there. */
+interface Known {
+  readonly ips: readonly string[];
+  readonly config: CriSandboxConfig;
+}
+
+/** The sandboxes that a runtime has of this node's pods. */
+export class Sandboxes {
+  readonly #options: SandboxesOptions;
+  readonly #known = new Map<string, Known>();
+
+  constructor(options: SandboxesOptions) {
+    this.#options = options;
+  }
+
+  async run(config: PodSandboxConfig): Promise<PodSandbox> {
+    const { client, prepare, cgroupRoot, nodeName } = this.#options;
+    // The runtime tells sandboxes of one pod apart by their attempt.
+    const before = await this.#items(config.podUid);
+    const attempts = before.map(({ metadata }) => (metadata?.attempt ?? 0) + 1);
+    // One that has ended by itself still has its address.
+    for (const { id, state } of before) if (state === 'SANDBOX_NOTREADY') await this.stop(id);
+    const parent = cgroupParent((await prepare()).cgroupDriver, cgroupRoot, config);
+    await mkdir(config.logDirectory, { recursive: true, mode: 0o755 });
+    const { podSandboxId } = await client.call(
+      runtimeService.runPodSandbox,
+      {
+        config: criSandboxConfig({ ...config, nodeName }, Math.max(0, ...attempts), parent),
+        runtimeHandler: config.runtimeHandler,
+      },
+      2 * runtimeRequestTimeoutMs,
+    );
+    const sandbox = (await this.list(config.podUid)).find(({ id }) => id === podSandboxId);
+    if (sandbox === undefined) throw new RuntimeError(`sandbox ${podSandboxId} has gone`);
+    return sandbox;
+  }
+
+  async stop(id: string): Promise<void> {
+    await this.#options.client.find(runtimeService.stopPodSandbox, { podSandboxId: id });
+  }
+
+  async remove(id: string): Promise<void> {
+    const parent = (await this.#know(id))?.config.linux?.cgroupParent;
+    await this.stop(id); // gives its address back
+    await this.#options.client.find(runtimeService.removePodSandbox, { podSandboxId: id });
+    this.#known.delete(id);
+    if (parent !== undefined) removePodCgroup(parent);
+  }
+
+  /** Newest first. @param podUid of all pods if there is none */
+  async list(podUid?: string): Promise<readonly PodSandbox[]> {
+    const items = [...(await this.#items(podUid))].sort((a, b) => b.createdAt - a.createdAt);
+    const sandboxes = await Promise.all(
+      items.map(async ({ id, metadata, createdAt, state }) => {
+        const known = await this.#know(id);
+        if (known === undefined || metadata === undefined) return []; // removed meanwhile
+        const { uid, namespace, name } = metadata;
+        const { ips } = known;
+        return [{ id, podUid: uid, namespace, name, ip: ips[0] ?? '', ips, createdAtMs: Math.floor(createdAt / 1e6), state }];
+      }),
+    );
+    return sandboxes.flat();
+  }
+
+  /** @throws RuntimeError when it is not there */
+  async configOf(id: string): Promise<CriSandboxConfig> {
+    const known = await this.#know(id);
+    if (known === undefined) throw new RuntimeError(`pod sandbox ${id} not found`);
+    return known.config;
+  }
+
+  async #items(podUid?: string): Promise<readonly Decoded<typeof sandboxItem>[]> {
+    const labelSelector = { [labels.node]: this.#options.nodeName, ...(podUid !== undefined && { [labels.podUid]: podUid }) };
+    return (await this.#options.client.call(runtimeService.listPodSandbox, { filter: { labelSelector } })).items;
+  }
+
+  async #know(id: string): Promise<Known | undefined> {
+    const before = this.#known.get(id);
+    if (before !== undefined) return before;
+    const status = (await this.#options.client.find(runtimeService.podSandboxStatus, { podSandboxId: id }))?.status;
+    if (status === undefined) return undefined;
+    const config = readSandboxConfig(status);
+    const onHost = config.linux?.securityContext?.namespaceOptions?.network === 'NODE';
+    const { ip = '', additionalIps = [] } = status.network ?? {};
+    const ips = onHost ? [this.#options.hostIp] : [ip, ...additionalIps.map((one) => one.ip)].filter((one) => one !== '');
+    const known = { ips, config };
+    this.#known.set(id, known);
+    return known;
+  }
+}

@@ -1,0 +1,115 @@
+import { once } from 'node:events';
+import { request as requestHttp } from 'node:http';
+import { request as requestHttps } from 'node:https';
+import { Duplex, Readable, Writable } from 'node:stream';
+import type { SpdyStream } from '@flotilla/http/spdy';
+import { SpdyConnection } from '@flotilla/http/spdy';
+import { streamCreationTimeoutMs } from '../limits.js';
+import { type AttachedProcess, type CommandEnd, RuntimeError, type StreamOptions } from '../runtime.js';
+
+const commandProtocol = 'v4.channel.k8s.io';
+const forwardProtocol = 'portforward.k8s.io';
+
+/** The client's side of exec and attach: a stream for each of the process' own, one for what becomes of it, one for the terminal's size. */
+export async function connectCommand(url: string, { stdin, stdout, stderr, tty }: StreamOptions): Promise<AttachedProcess> {
+  const connection = await openSpdy(url, commandProtocol);
+  const open = (streamType: string) => connection.open(new Map([['streamtype', streamType]]));
+  const outcome = open('error');
+  const streams = {
+    stdin: stdin ? open('stdin') : undefined,
+    stdout: stdout ? open('stdout') : undefined,
+    stderr: stderr && !tty ? open('stderr') : undefined,
+  };
+  const sizes = tty ? open('resize') : undefined;
+  outcome.end(); // we have nothing to say on it
+  streams.stdout?.end();
+  streams.stderr?.end();
+  const ended = commandEnd(outcome);
+  ended.then(
+    () => connection.closed,
+    () => connection.destroy(),
+  );
+  return {
+    ...streams,
+    ended,
+    resize: ({ width, height }) => void sizes?.write(JSON.stringify({ Width: width, Height: height })),
+    detach: () => connection.destroy(),
+  };
+}
+
+/** A connection to a port of a pod. That nobody listens there is told where the answer would end. */
+export async function connectPort(url: string, port: number): Promise<Duplex> {
+  const connection = await openSpdy(url, forwardProtocol);
+  const open = (streamtype: string) =>
+    connection.open(new Map(Object.entries({ streamtype, port: String(port), requestid: '0' })));
+  const errors = open('error');
+  errors.end();
+  const failure = readText(errors);
+  const data = open('data');
+  const answer = async function* () {
+    try {
+      yield* data;
+    } catch {
+      // reset: there is no more to come
+    }
+    const text = await failure;
+    if (text !== '') throw new RuntimeError(text.replace(/^error forwarding port \d+ to pod [^ ]*, uid [^ ]*: /, '')); // said by our callers
+  };
+  // What cannot be written is not worth an error of its own: the answer says why.
+  const question = new Writable({
+    write: (chunk: Buffer, _encoding, done) => void data.write(chunk, () => done()),
+    final: (done) => void data.end(() => done()),
+  });
+  const both = Duplex.from({ readable: Readable.from(answer()), writable: question });
+  both.once('close', () => connection.close());
+  return both;
+}
+
+async function openSpdy(address: string, protocol: string): Promise<SpdyConnection> {
+  const url = new URL(address);
+  const request = (url.protocol === 'https:' ? requestHttps : requestHttp)(url, {
+    method: 'POST',
+    headers: { connection: 'Upgrade', upgrade: 'SPDY/3.1', 'x-stream-protocol-version': protocol },
+    agent: false,
+  });
+  request.setTimeout(streamCreationTimeoutMs, () => request.destroy(new Error('timed out')));
+  request.end();
+  const upgraded = once(request, 'upgrade') as Promise<[unknown, Duplex, Buffer]>; // by its documentation
+  const answered = once(request, 'response').then(async ([response]) => {
+    const text = await readText(response as Readable);
+    throw new RuntimeError(`unable to upgrade connection: ${text.trim()}`);
+  });
+  const [, socket, head] = await Promise.race([upgraded, answered]).catch((error: unknown) => {
+    if (error instanceof RuntimeError) throw error;
+    throw new RuntimeError(`error dialing backend: ${String(error)}`, { cause: error });
+  });
+  request.setTimeout(0);
+  if (head.length > 0) socket.unshift(head);
+  return new SpdyConnection(socket, { role: 'client', streamsMax: 0, onStream: () => {} });
+}
+
+/** The Status that ends a command, as the protocol has it from version 4 on. @throws RuntimeError when it could not be run */
+async function commandEnd(stream: SpdyStream): Promise<CommandEnd> {
+  const text = await readText(stream);
+  if (text === '') return { exitCode: 0 };
+  const { status, message, reason, details } = JSON.parse(text) as {
+    readonly status?: string;
+    readonly message?: string;
+    readonly reason?: string;
+    readonly details?: { readonly causes?: readonly { readonly reason?: string; readonly message?: string }[] };
+  };
+  if (status === 'Success') return { exitCode: 0 };
+  const exitCode = details?.causes?.find((cause) => cause.reason === 'ExitCode')?.message;
+  if (reason === 'NonZeroExitCode' && exitCode !== undefined) return { exitCode: Number(exitCode) };
+  throw new RuntimeError(message ?? text);
+}
+
+async function readText(stream: Readable): Promise<string> {
+  const chunks: Buffer[] = [];
+  try {
+    for await (const chunk of stream) chunks.push(chunk as Buffer);
+  } catch {
+    // cut off: what has come is all there is
+  }
+  return Buffer.concat(chunks).toString();
+}

@@ -1,0 +1,181 @@
+import { type FSWatcher, readdirSync, renameSync, rmSync, watch } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { type Cancel, type Clock, type Logger, sleep } from '@flotilla/base';
+import { killTimeoutMs, relistMs } from '../limits.js';
+import type { StopDeadline } from '../runtime.js';
+import { type ContainerRecord, type ExitRecord, makeDir, readJson, specFile } from './container-files.js';
+import { ContainerProcess, type Launcher } from './container-process.js';
+
+interface Watched {
+  readonly container: ContainerProcess;
+  readonly watcher: FSWatcher | undefined;
+  readonly listeners: Set<() => void>;
+}
+
+/** The containers of one folder, their state kept fresh by file events and, where no file tells, by a look at /proc every few seconds. */
+export class ContainerSet {
+  readonly dir: string;
+  readonly #clock: Clock;
+  readonly #log: Logger;
+  readonly #launcher: Launcher;
+  readonly #watched = new Map<string, Watched>();
+  readonly #listeners = new Set<(podUid: string) => void>();
+  #cancelRelist: Cancel | undefined;
+
+  /** Takes over what the folder holds. */
+  constructor(dir: string, launcher: Launcher, clock: Clock, log: Logger) {
+    this.dir = dir;
+    this.#launcher = launcher;
+    this.#clock = clock;
+    this.#log = log;
+    makeDir(dir);
+    for (const name of readdirSync(dir)) this.#adopt(name);
+    this.#relist();
+  }
+
+  get(id: string): ContainerProcess | undefined {
+    const watched = this.#watched.get(id);
+    if (watched !== undefined) this.#refresh(watched);
+    return watched?.container;
+  }
+
+  list(): ContainerProcess[] {
+    return [...this.#watched.values()].map((watched) => {
+      this.#refresh(watched);
+      return watched.container;
+    });
+  }
+
+  listOf(podUid: string): ContainerProcess[] {
+    const own = [...this.#watched.values()].filter(({ container }) => container.record.podUid === podUid);
+    return own.map((watched) => {
+      this.#refresh(watched);
+      return watched.container;
+    });
+  }
+
+  /** Takes up a container whose folder and record are there. */
+  add(record: ContainerRecord): void {
+    const container = new ContainerProcess(join(this.dir, record.id), record, this.#launcher);
+    container.refresh();
+    const { dir, state } = container;
+    const watcher = state === 'CONTAINER_EXITED' ? undefined : this.#watch(dir, () => this.#refresh(watched));
+    const watched: Watched = { container, watcher, listeners: new Set() };
+    this.#watched.set(record.id, watched);
+  }
+
+  /** Forgets a container that has ended, and its files. */
+  async delete({ dir, record }: ContainerProcess): Promise<void> {
+    this.#watched.get(record.id)?.watcher?.close();
+    this.#watched.delete(record.id);
+    // Renamed first: a shim that is only now starting finds its folder gone and does nothing, instead of half of it.
+    const gone = `${dir}.removed`;
+    renameSync(dir, gone);
+    await rm(gone, { recursive: true, force: true });
+  }
+
+  /** Declares an exit that no shim will report. */
+  declareExit(container: ContainerProcess, exit: ExitRecord): void {
+    container.declareExit(exit);
+    const watched = this.#watched.get(container.record.id);
+    if (watched !== undefined) this.#notify(watched);
+  }
+
+  /** Asks a container to end, and kills it at the deadline. Resolves when it has ended. */
+  async stop(container: ContainerProcess, deadline: StopDeadline): Promise<void> {
+    const ended = () => container.state === 'CONTAINER_EXITED';
+    const signal = container.record.stopSignal ?? 'SIGTERM';
+    if (!ended() && deadline.atMs > this.#clock.monotonicMs() && container.signal(signal))
+      await this.waitUntilDeadline(container, ended, deadline);
+    await this.kill(container);
+  }
+
+  /** Kills a container with all that belongs to it. Resolves when it has ended. */
+  async kill(container: ContainerProcess): Promise<void> {
+    const ended = () => this.get(container.record.id)?.exit !== undefined || container.exit !== undefined;
+    if (ended()) return;
+    container.killAll();
+    if (container.state === 'CONTAINER_RUNNING') await this.waitUntil(container, ended, killTimeoutMs);
+    if (ended()) return;
+    container.killShim();
+    if (ended()) return;
+    const finishedAtMs = this.#clock.wallMs();
+    const message = 'killed before it started';
+    this.declareExit(container, { exitCode: 137, signal: 9, reason: 'Error', message, startedAtMs: undefined, finishedAtMs });
+  }
+
+  /** Resolves when the condition holds or the deadline, which may move, has passed. */
+  async waitUntilDeadline(container: ContainerProcess, condition: () => boolean, deadline: StopDeadline): Promise<void> {
+    for (;;) {
+      const remainingMs = deadline.atMs - this.#clock.monotonicMs();
+      if (remainingMs <= 0 || condition()) return;
+      const moved = new AbortController();
+      const stopListening = deadline.onChange(() => moved.abort());
+      await this.waitUntil(container, condition, remainingMs, moved.signal);
+      stopListening();
+    }
+  }
+
+  /** Resolves when the condition, asked at each change of the container, holds, the time is over or the signal aborts. */
+  async waitUntil(container: ContainerProcess, condition: () => boolean, timeoutMs: number, signal?: AbortSignal): Promise<void> {
+    const watched = this.#watched.get(container.record.id);
+    if (watched === undefined) return;
+    this.#refresh(watched);
+    if (condition()) return;
+    const done = new AbortController();
+    const check = () => condition() && done.abort();
+    watched.listeners.add(check);
+    signal?.addEventListener('abort', () => done.abort(), { once: true });
+    await sleep(this.#clock, timeoutMs, done.signal).catch(() => {});
+    watched.listeners.delete(check);
+    this.#refresh(watched);
+  }
+
+  /** @returns how to stop listening */
+  onChange(listener: (podUid: string) => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  close(): void {
+    this.#cancelRelist?.();
+    for (const { watcher } of this.#watched.values()) watcher?.close();
+  }
+
+  /** Where the system has no watches left, the look at /proc and the files every few seconds has to do. */
+  #watch(dir: string, onEvent: () => void): FSWatcher | undefined {
+    try {
+      const watcher = watch(dir, { persistent: false }, onEvent);
+      watcher.on('error', (error) => this.#log.warn({ err: error, dir }, 'container folder is no longer watched'));
+      return watcher;
+    } catch (error) {
+      this.#log.warn({ err: error, dir }, 'container folder cannot be watched');
+      return undefined;
+    }
+  }
+
+  #adopt(name: string): void {
+    const dir = join(this.dir, name);
+    const record = readJson<ContainerRecord>(dir, specFile);
+    if (record?.id === name) this.add(record);
+    else rmSync(dir, { recursive: true, force: true }); // a creation or removal that a crash cut short
+  }
+
+  /** The only caller of a known container's `refresh`: a change that is seen is told, whoever happened to look. */
+  #refresh(watched: Watched): void {
+    if (watched.container.refresh()) this.#notify(watched);
+  }
+
+  #notify({ container, watcher, listeners }: Watched): void {
+    if (container.state === 'CONTAINER_EXITED') watcher?.close();
+    for (const listener of [...listeners]) listener();
+    for (const listener of this.#listeners) listener(container.record.podUid);
+  }
+
+  /** The safety net under the file events: a shim killed with SIGKILL writes no file. */
+  #relist(): void {
+    for (const watched of this.#watched.values()) this.#refresh(watched);
+    this.#cancelRelist = this.#clock.after(relistMs, () => this.#relist());
+  }
+}

@@ -1,0 +1,275 @@
+import { randomBytes } from 'node:crypto';
+import { mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { Duplex } from 'node:stream';
+import type { Clock, Logger } from '@flotilla/base';
+import { connectTcp } from '@flotilla/process';
+import { portForwardConnectTimeoutMs, startTimeoutMs } from '../limits.js';
+import {
+  type AttachedProcess,
+  type ContainerConfig,
+  type ContainerResources,
+  type ContainerRuntime,
+  type ContainerStats,
+  type ContainerStatus,
+  type ExecResult,
+  type Image,
+  type ImageSpec,
+  type PodRuntimeStatus,
+  type PodSandbox,
+  type PodSandboxConfig,
+  type RegistryCredentials,
+  RuntimeError,
+  type RuntimeStatus,
+  type StopDeadline,
+  type StreamOptions,
+} from '../runtime.js';
+import { attachToContainer } from './attach.js';
+import { type ContainerRecord, type ExitRecord, makeDir, specFile, writeJson } from './container-files.js';
+import type { ContainerProcess, Launcher } from './container-process.js';
+import { ContainerSet } from './container-set.js';
+import { type Command, runCommand, startCommand } from './exec.js';
+import { removeLogs } from './remove-logs.js';
+import { type SandboxRecord, SandboxStore } from './sandbox-store.js';
+
+export interface LocalRuntimeOptions {
+  /** Where records and the containers' folders live; survives the kubelet. */
+  readonly dir: string;
+  readonly logBytesMax: number;
+  readonly logFilesMax: number;
+  readonly clock: Clock;
+  readonly log: Logger;
+}
+
+/** Where a runtime keeps a folder per container. */
+export function containersDir(runtimeDir: string): string {
+  return join(runtimeDir, 'containers');
+}
+
+/**
+ * What runtimes have in common that start their containers themselves: records in files, a parent for each container, and exits that are
+ * seen whoever was there to see them.
+ */
+export abstract class LocalRuntime implements ContainerRuntime {
+  abstract readonly name: string;
+  abstract readonly version: string;
+  abstract readonly ownRoot: boolean;
+  protected readonly options: LocalRuntimeOptions;
+  protected readonly sandboxes: SandboxStore;
+  protected readonly containers: ContainerSet;
+
+  /** Takes over whatever the folder holds from an earlier kubelet. */
+  constructor(options: LocalRuntimeOptions, launcher: Launcher) {
+    this.options = options;
+    this.sandboxes = new SandboxStore(join(options.dir, 'sandboxes'));
+    this.containers = new ContainerSet(containersDir(options.dir), launcher, options.clock, options.log);
+  }
+
+  abstract imageStatus(image: ImageSpec): Promise<Image | undefined>;
+  abstract pullImage(image: ImageSpec, credentials: readonly RegistryCredentials[]): Promise<Image>;
+  abstract listImages(): Promise<readonly Image[]>;
+  abstract removeImage(image: ImageSpec): Promise<void>;
+  abstract updateContainerResources(containerId: string, resources: ContainerResources): Promise<void>;
+  abstract removeUnusedImages(): Promise<void>;
+  abstract imageFolder(): Promise<string | undefined>;
+  abstract containerStats(): Promise<ReadonlyMap<string, ContainerStats>>;
+
+  /** What a new pod's containers are to join. */
+  protected abstract makeSandbox(config: PodSandboxConfig): Promise<PodSandbox>;
+  /** Lays out the container's folder, which is there, and says what its parent is to run. */
+  protected abstract prepare(identity: ContainerIdentity, config: ContainerConfig): Promise<ContainerRecord>;
+  /** The command as a child of the kubelet that runs inside the container. */
+  protected abstract inContainer(container: ContainerProcess, command: readonly string[], tty: boolean): Command;
+
+  /** With all that the container has written. */
+  protected containerDir(id: string): string {
+    return join(containersDir(this.options.dir), id);
+  }
+
+  async status(): Promise<RuntimeStatus> {
+    const networkReady = this.sandboxes.podCidr !== undefined;
+    return { runtimeReady: true, networkReady, message: networkReady ? '' : 'node has no podCIDR yet' };
+  }
+
+  async updateRuntimeConfig(podCidr: string): Promise<void> {
+    this.sandboxes.podCidr = podCidr;
+  }
+
+  async runPodSandbox(config: PodSandboxConfig): Promise<PodSandbox> {
+    const { runtimeHandler: handler } = config;
+    // Who asks for stronger walls, or weaker ones, must not get ours unawares.
+    if (handler !== '' && handler !== this.name)
+      throw new RuntimeError(`no runtime for ${JSON.stringify(handler)} is configured`);
+    return this.makeSandbox(config);
+  }
+
+  async stopPodSandbox(sandboxId: string): Promise<void> {
+    this.sandboxes.markNotReady(sandboxId);
+    await Promise.all(this.containersOf(sandboxId).map((container) => this.containers.kill(container)));
+  }
+
+  async removePodSandbox(sandboxId: string): Promise<void> {
+    await this.stopPodSandbox(sandboxId);
+    for (const { record } of this.containersOf(sandboxId)) await this.removeContainer(record.id);
+    this.sandboxes.remove(sandboxId);
+  }
+
+  async listPodSandboxes(): Promise<readonly PodSandbox[]> {
+    return this.sandboxes.list().map((record) => this.describe(record));
+  }
+
+  async podStatus(podUid: string): Promise<PodRuntimeStatus> {
+    const sandboxes = this.sandboxes.list().filter((record) => record.podUid === podUid);
+    return {
+      sandboxes: sandboxes.sort((a, b) => b.createdAtMs - a.createdAtMs).map((record) => this.describe(record)),
+      containers: this.containers.listOf(podUid).map((container) => container.status()),
+    };
+  }
+
+  async createContainer(sandboxId: string, config: ContainerConfig): Promise<string> {
+    const sandbox = this.sandboxes.get(sandboxId);
+    if (sandbox === undefined) throw new RuntimeError(`pod sandbox ${sandboxId} not found`);
+    const id = randomBytes(32).toString('hex');
+    const dir = join(this.containers.dir, id);
+    makeDir(dir);
+    try {
+      const record = await this.prepare({ id, dir, sandbox }, config);
+      mkdirSync(dirname(config.logPath), { recursive: true, mode: 0o700 });
+      writeJson(dir, specFile, record);
+      this.containers.add(record);
+      return id;
+    } catch (error) {
+      rmSync(dir, { recursive: true, force: true });
+      throw error;
+    }
+  }
+
+  async startContainer(containerId: string): Promise<void> {
+    const container = this.#require(containerId);
+    if (container.state !== 'CONTAINER_CREATED') return;
+    container.spawnShim();
+    await this.containers.waitUntil(container, () => container.state !== 'CONTAINER_CREATED', startTimeoutMs);
+    if (container.state === 'CONTAINER_CREATED') {
+      container.killShim();
+      this.containers.declareExit(container, startFailure(container.dir, this.options.clock.wallMs()));
+    }
+    if (container.exit?.reason === 'StartError')
+      throw new RuntimeError(container.exit.message ?? 'the container could not be started');
+  }
+
+  async stopContainer(containerId: string, deadline: StopDeadline): Promise<void> {
+    const container = this.containers.get(containerId);
+    if (container === undefined) return;
+    await this.containers.stop(container, deadline);
+  }
+
+  async removeContainer(containerId: string): Promise<void> {
+    const container = this.containers.get(containerId);
+    if (container === undefined) return;
+    await this.containers.kill(container);
+    if (this.containers.get(containerId) === undefined) return; // somebody else removed it meanwhile
+    await this.containers.delete(container);
+    removeLogs(container.record.logPath);
+  }
+
+  async listContainers(): Promise<readonly ContainerStatus[]> {
+    return this.containers.list().map((container) => container.status());
+  }
+
+  async containerStatus(containerId: string): Promise<ContainerStatus | undefined> {
+    return this.containers.get(containerId)?.status();
+  }
+
+  async execSync(containerId: string, command: readonly string[], timeoutMs: number): Promise<ExecResult> {
+    return runCommand(this.inContainer(this.#requireRunning(containerId), command, false), timeoutMs);
+  }
+
+  async exec(containerId: string, command: readonly string[], streams: StreamOptions): Promise<AttachedProcess> {
+    return startCommand(this.inContainer(this.#requireRunning(containerId), command, streams.tty), streams);
+  }
+
+  async attach(containerId: string, streams: Omit<StreamOptions, 'tty'>): Promise<AttachedProcess> {
+    return attachToContainer(this.#requireRunning(containerId), streams);
+  }
+
+  async portForward(sandboxId: string, port: number): Promise<Duplex> {
+    const sandbox = this.sandboxes.get(sandboxId);
+    if (sandbox?.state !== 'SANDBOX_READY') throw new RuntimeError(`sandbox ${sandboxId} is not running`);
+    return connectTcp({ host: sandbox.ip, port }, portForwardConnectTimeoutMs, this.options.clock);
+  }
+
+  onChange(listener: (podUid: string) => void): () => void {
+    return this.containers.onChange(listener);
+  }
+
+  async close(): Promise<void> {
+    this.containers.close();
+  }
+
+  /** The sandbox as it is now, whatever its record says. */
+  protected describe(record: SandboxRecord): PodSandbox {
+    return toSandbox(record);
+  }
+
+  protected containersOf(sandboxId: string): ContainerProcess[] {
+    return this.containers.list().filter(({ record }) => record.sandboxId === sandboxId);
+  }
+
+  #requireRunning(containerId: string): ContainerProcess {
+    const container = this.#require(containerId);
+    if (container.state !== 'CONTAINER_RUNNING') throw new RuntimeError(`container ${containerId} is not running`);
+    return container;
+  }
+
+  #require(containerId: string): ContainerProcess {
+    const container = this.containers.get(containerId);
+    if (container === undefined) throw new RuntimeError(`container ${containerId} not found`);
+    return container;
+  }
+}
+
+/** What is known of a container before it is prepared. */
+export interface ContainerIdentity {
+  readonly id: string;
+  readonly dir: string;
+  readonly sandbox: SandboxRecord;
+}
+
+/** What a container's record says whatever runs it. */
+export function commonRecord(
+  { id, sandbox }: ContainerIdentity,
+  config: ContainerConfig,
+  { logBytesMax, logFilesMax, clock }: LocalRuntimeOptions,
+): Omit<ContainerRecord, 'imageRef' | 'argv' | 'env' | 'cwd'> {
+  const { name, attempt, specHash, stdin, stdinOnce, tty, logPath } = config;
+  return {
+    id,
+    sandboxId: sandbox.id,
+    podUid: sandbox.podUid,
+    namespace: sandbox.namespace,
+    podName: sandbox.name,
+    image: config.image.image,
+    createdAtMs: clock.wallMs(),
+    name,
+    attempt,
+    specHash,
+    stdin,
+    stdinOnce,
+    tty,
+    logPath,
+    logBytesMax,
+    logFilesMax,
+  };
+}
+
+export function toSandbox(record: SandboxRecord): PodSandbox {
+  const { id, podUid, namespace, name, ip, createdAtMs, state } = record;
+  return { id, podUid, namespace, name, ip, ips: [ip], createdAtMs, state };
+}
+
+/** The parent has not reported in time; what it printed, if anything, tells why. */
+function startFailure(dir: string, finishedAtMs: number): ExitRecord {
+  const errors = readFileSync(join(dir, 'shim.err'), 'utf8').trim();
+  const message = `the container's parent did not start it in ${startTimeoutMs / 1_000}s${errors === '' ? '' : `: ${errors.slice(-500)}`}`;
+  return { exitCode: 128, signal: undefined, reason: 'StartError', message, startedAtMs: undefined, finishedAtMs };
+}

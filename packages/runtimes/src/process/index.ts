@@ -1,0 +1,2 @@
+export { builtInCatalog } from './image-catalog.js';
+export { ProcessRuntime } from './process-runtime.js';

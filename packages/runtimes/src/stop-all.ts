@@ -1,0 +1,65 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Clock, silentLogger } from '@flotilla/base';
+import { cgroupNameOf, openCgroupHome, removeGroups } from './builtin/cgroups.js';
+import { HostPorts } from './builtin/host-ports.js';
+import { removeDevices } from './builtin/host-tools.js';
+import { KeeperProcess } from './builtin/keeper-process.js';
+import { parentLauncher } from './builtin/parent-launcher.js';
+import { stopLeftPods } from './cri/left-pods.js';
+import type { Launcher } from './local/container-process.js';
+import { ContainerSet } from './local/container-set.js';
+import { containersDir } from './local/local-runtime.js';
+import { isAlive, signalQuietly } from './local/proc.js';
+import { SandboxStore } from './local/sandbox-store.js';
+import { shimLauncher } from './process/shim-launcher.js';
+import { stopStrays } from './process/strays.js';
+import { StopDeadline } from './runtime.js';
+import { runtimeDir } from './runtime-dir.js';
+
+/** How long containers may take to end by themselves. */
+const graceMs = 2_000;
+
+/**
+ * Ends every container of a root folder without asking anybody. Their records stay: the next kubelet finds them ended and
+ * starts them again.
+ * Containers whose records somebody deleted are ended too.
+ * @param remove for a root folder that is about to be deleted: leaves no records elsewhere
+ * @returns how many were running
+ */
+export async function stopAllContainers(
+  rootDir: string,
+  { clock, remove = false }: { readonly clock: Clock; readonly remove?: boolean },
+): Promise<number> {
+  const processes = containersDir(runtimeDir(rootDir, 'process'));
+  const strays = await stopStrays(processes, graceMs, clock);
+  const local =
+    (await stopContainers(processes, shimLauncher, clock)) + (await stopBuiltin(runtimeDir(rootDir, 'builtin'), clock));
+  const left = await stopLeftPods(rootDir, graceMs, clock, remove);
+  return strays + local + left;
+}
+
+async function stopContainers(dir: string, launcher: Launcher, clock: Clock): Promise<number> {
+  if (!existsSync(dir)) return 0;
+  const containers = new ContainerSet(dir, launcher, clock, silentLogger);
+  const running = containers.list().filter(({ state }) => state !== 'CONTAINER_EXITED');
+  const deadline = new StopDeadline(clock.monotonicMs() + graceMs);
+  await Promise.all(running.map((container) => containers.stop(container, deadline)));
+  containers.close();
+  return running.length;
+}
+
+/** With what stays while a kubelet is away: the processes that hold pods' namespaces, the keeper of the logs, ports of the node, devices. */
+async function stopBuiltin(dir: string, clock: Clock): Promise<number> {
+  if (!existsSync(dir)) return 0;
+  const keeper = new KeeperProcess(dir, containersDir(dir), clock, silentLogger);
+  keeper.start(); // it writes down the exits
+  const stopped = await stopContainers(containersDir(dir), parentLauncher, clock);
+  for (const { holder } of new SandboxStore(join(dir, 'sandboxes')).list())
+    if (holder !== undefined && isAlive(holder)) signalQuietly(-holder.pid, 'SIGKILL'); // it leads a group
+  keeper.stop();
+  await new HostPorts(dir, silentLogger).apply([]);
+  await removeDevices(dir);
+  removeGroups(openCgroupHome(cgroupNameOf(dir))?.folders ?? []);
+  return stopped;
+}

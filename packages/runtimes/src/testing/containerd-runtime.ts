@@ -1,0 +1,75 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { readdirSync } from 'node:fs';
+import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { silentLogger, sleep } from '@flotilla/base';
+import { systemClock } from '@flotilla/process';
+import { removeGroups } from '../builtin/cgroups.js';
+import type { CriRuntime } from '../cri/cri-runtime.js';
+import { importImage } from '../cri/import-image.js';
+import { openCri } from '../cri/open-cri.js';
+import { defaultHousekeeping } from '../housekeeping.js';
+import { readMounts } from '../mount-table.js';
+import { busyboxImages } from './busybox-images.js';
+import { TestContainerd } from './containerd.js';
+
+/** A containerd with the images of the tests, and runtimes that speak to it; shared by the tests of a file. */
+export class ContainerdHost {
+  readonly rootDir: string;
+  readonly containerd: TestContainerd;
+  /** A group of its own, so that nothing is left of it. */
+  readonly cgroupRoot = `flotilla-test-${process.pid}`;
+
+  readonly #shared: string[] = [];
+
+  private constructor(rootDir: string) {
+    this.rootDir = rootDir;
+    this.containerd = new TestContainerd(join(rootDir, 'containerd'));
+  }
+
+  static async start(): Promise<ContainerdHost> {
+    const host = new ContainerdHost(await mkdtemp(join(tmpdir(), 'flotilla-cri-')));
+    await host.containerd.start();
+    for (const image of busyboxImages) await importImage(`unix://${host.containerd.socketPath}`, image);
+    return host;
+  }
+
+  async open(nodeName: string): Promise<CriRuntime> {
+    const { rootDir, cgroupRoot, containerd } = this;
+    const housekeeping = defaultHousekeeping();
+    const common = { hostIp: '127.60.0.1', sandboxImage: '', housekeeping, clock: systemClock, log: silentLogger };
+    const runtime = await openCri(containerd.socketPath, { ...common, nodeName, rootDir, cgroupRoot });
+    await runtime.updateRuntimeConfig('10.199.2.0/24');
+    while (!(await runtime.status()).networkReady) await sleep(systemClock, 20);
+    return runtime;
+  }
+
+  /** A folder whose mounts are seen in containers and theirs in it, as hosts have it that CSI drivers run on. */
+  async shared(): Promise<string> {
+    const folder = join(this.rootDir, 'shared');
+    await mkdir(folder);
+    execFileSync('mount', ['--bind', folder, folder]);
+    execFileSync('mount', ['--make-shared', folder]);
+    this.#shared.push(folder);
+    return folder;
+  }
+
+  /** Removes all pods of a node. */
+  async clear(nodeName: string): Promise<void> {
+    const runtime = await this.open(nodeName);
+    for (const { id } of await runtime.listPodSandboxes()) await runtime.removePodSandbox(id);
+    await runtime.close();
+  }
+
+  /** Everything has to be gone by then. */
+  async stop(): Promise<void> {
+    await this.containerd.stop();
+    for (const folder of this.#shared) execFileSync('umount', [folder]);
+    const mounts = (await readMounts()).filter(({ path }) => path.startsWith(this.rootDir));
+    assert.deepEqual(mounts, []);
+    removeGroups(readdirSync('/sys/fs/cgroup').map((name) => join('/sys/fs/cgroup', name, this.cgroupRoot)));
+    await rm(this.rootDir, { recursive: true });
+  }
+}
