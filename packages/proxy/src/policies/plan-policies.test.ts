@@ -46,7 +46,7 @@ const golden: Record<string, { spec: NetworkPolicySpec; rules: string[] }> = {
       podSelector: { matchLabels: { app: 'web' } },
       ingress: [{ from: [{ podSelector: { matchLabels: { app: 'db' } } }], ports: [{ port: 80 }] }],
     },
-    rules: ['ip saddr @pods/… meta l4proto . th dport { tcp . 80 } accept'],
+    rules: ['ip saddr @pods/… tcp dport { 80 } accept'],
   },
   'a network without some of it, ranges that overlap, and a name': {
     spec: {
@@ -65,7 +65,8 @@ const golden: Record<string, { spec: NetworkPolicySpec; rules: string[] }> = {
       ],
     },
     rules: [
-      'ip saddr 10.0.0.0/8 ip saddr != { 10.1.0.0/16 } meta l4proto . th dport { tcp . 8000-9500, udp . 0-65535 } accept',
+      'ip saddr 10.0.0.0/8 ip saddr != { 10.1.0.0/16 } tcp dport { 8000-9500 } accept',
+      'ip saddr 10.0.0.0/8 ip saddr != { 10.1.0.0/16 } udp dport { 0-65535 } accept',
       'ip saddr 10.0.0.0/8 ip saddr != { 10.1.0.0/16 } ip daddr . meta l4proto . th dport { 10.244.1.2 . tcp . 8080 } accept',
     ],
   },

@@ -75,6 +75,11 @@ for (const [family, addresses, everywhere] of [
         'b→a host→a a→b a→far a→world',
       ],
       [
+        'a port range, and another protocol',
+        { ...forA, ingress: [{ ports: [{ port: 8081, endPort: 9000 }, { protocol: 'UDP' }] }] },
+        'b→a:8081 host→a a→b a→far a→world',
+      ],
+      [
         'another namespace',
         { ...forA, ingress: [{ from: [{ namespaceSelector: { matchLabels: { team: 'ops' } } }] }] },
         'far→a host→a a→b a→far a→world',

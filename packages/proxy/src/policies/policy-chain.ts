@@ -79,7 +79,7 @@ function portTexts(ports: readonly NetworkPolicyPort[], ip: string, called: () =
   const { numbers, names } = portMatches(ports);
   const named = names.length === 0 ? [] : called().flatMap((pod) => names.flatMap((name) => namedPorts(pod, name)));
   return [
-    ...(numbers.length === 0 ? [] : [`meta l4proto . th dport { ${numbers.join(', ')} }`]),
+    ...numbers,
     ...(named.length === 0 ? [] : [`${ip} daddr . meta l4proto . th dport { ${[...new Set(named)].join(', ')} }`]),
   ];
 }

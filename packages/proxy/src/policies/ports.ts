@@ -2,7 +2,10 @@ import type { NetworkPolicyPort } from '@flotilla/api';
 
 /** Ports of a policy's rule. */
 export interface PortMatches {
-  /** As elements of an nft set: `tcp . 80`, `udp . 5000-5010`. */
+  /**
+   * One nft match per protocol: `udp dport { 53, 5000-5010 }`. With nft 1.0.6, current kernels reject a single interval set that has the
+   * protocol in its key.
+   */
   readonly numbers: readonly string[];
   /** Each pod decides for itself which number these are. */
   readonly names: readonly { readonly protocol: string; readonly name: string }[];
@@ -23,7 +26,10 @@ export function portMatches(ports: readonly NetworkPolicyPort[]): PortMatches {
     else ranges.push(range);
   }
   return {
-    numbers: ranges.map(({ protocol, first, last }) => `${protocol} . ${first === last ? first : `${first}-${last}`}`),
+    numbers: [...new Set(ranges.map(({ protocol }) => protocol))].map((protocol) => {
+      const own = ranges.filter((range) => range.protocol === protocol);
+      return `${protocol} dport { ${own.map(({ first, last }) => (first === last ? first : `${first}-${last}`)).join(', ')} }`;
+    }),
     names: ports.flatMap(({ protocol = 'TCP', port }) => (typeof port === 'string' ? [{ protocol, name: port }] : [])),
   };
 }

@@ -47,7 +47,7 @@ const golden: Record<string, { rule: Rule; commands: string }> = {
       add element T endpoints-sctp { 10.96.0.10 . 80 . 0 : 10.244.1.2 . 8080 }
       add element T masqueraded { 10.96.0.10 . sctp . 80 : goto masquerade-all }
       add element T guarded { 10.96.0.10 . sctp . 80 }
-      add element T admitted { 10.96.0.10 . sctp . 80 . 10.0.0.0/8, 10.96.0.10 . sctp . 80 . 192.0.2.0/24 }`,
+      add element T admitted-sctp { 10.96.0.10 . 80 . 10.0.0.0/8, 10.96.0.10 . 80 . 192.0.2.0/24 }`,
   },
   'source ranges of the other family alone admit nobody': {
     rule: rule([], { sourceRanges: ['fd00::/64'] }),

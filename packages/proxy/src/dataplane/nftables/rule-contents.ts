@@ -21,7 +21,7 @@ export function ruleContents(rule: Rule, ip: string): Contents {
   if (rule.masquerade === 'host') elements.push({ set: 'masqueraded', key, value: 'goto masquerade-host' });
   if (rule.sourceRanges.length > 0) elements.push({ set: 'guarded', key });
   for (const range of widestRanges(rule.sourceRanges, ip === 'ip' ? 'IPv4' : 'IPv6'))
-    elements.push({ set: 'admitted', key: `${key} . ${range}` });
+    elements.push({ set: `admitted-${rule.protocol.toLowerCase()}`, key: `${rule.address} . ${rule.port} . ${range}` });
   for (const pod of rule.ownPods) elements.push({ set: 'hairpins', key: `${key} . ${pod} . ${pod}` });
   return {
     elements: [...answered.flatMap((part) => part.elements), ...elements],

@@ -3,6 +3,8 @@ import { familyWords, type IpFamily } from '../../plan/ip-address.js';
 /** How the kubelet names the links of its pods. */
 const podLinks = 'pod*';
 
+const protocols = ['tcp', 'udp', 'sctp'] as const;
+
 export const servicesTable = 'flotilla-services';
 
 /** Slots of targets for clients inside the cluster begin here, where those for all others cannot reach. */
@@ -34,14 +36,16 @@ export function renderServicesTable(family: IpFamily, { podRange, serviceRange }
     `map services { type ${frontend} : verdict; }`,
     `map services-inside { type ${frontend} : verdict; }`,
     // One a protocol: nft understands no maps to a port of any.
-    ...['tcp', 'udp', 'sctp'].map((protocol) => {
+    ...protocols.map((protocol) => {
       const target = `${ip} daddr . ${protocol} dport`;
       return `map endpoints-${protocol} { typeof ${target} . numgen random mod 65536 : ${target}; }`;
     }),
     `map refused { type ${frontend} : verdict; }`,
     `map masqueraded { type ${frontend} : verdict; }`,
     `set guarded { type ${frontend}; }`,
-    `set admitted { type ${frontend} . ${address}; flags interval; }`,
+    // One per protocol. For `meta l4proto` in the key of an interval set, nft 1.0.6 emits a byte swap of a single byte, which current kernels
+    // reject. `ip6 nexthdr` is no substitute: it stops at the first extension header.
+    ...protocols.map((protocol) => `set admitted-${protocol} { type ${address} . inet_service . ${address}; flags interval; }`),
     `set hairpins { type ${frontend} . ${address} . ${address}; }`,
 
     // Who is not answered. Before translation, while the destination is still the Service's.
@@ -51,8 +55,12 @@ export function renderServicesTable(family: IpFamily, { podRange, serviceRange }
     ...ifRange(podRange, `${ip} saddr ${podRange} return`),
     'drop',
     '}',
+    'chain source-ranges {',
+    ...protocols.map((protocol) => `${ip} daddr . ${protocol} dport . ${ip} saddr @admitted-${protocol} return`),
+    'drop',
+    '}',
     'chain admission {',
-    `${destination} @guarded ${destination} . ${ip} saddr != @admitted drop`,
+    `${destination} @guarded jump source-ranges`,
     `${destination} vmap @refused`,
     '}',
     'chain admission-prerouting { type filter hook prerouting priority -110; ct state new jump admission; }',
