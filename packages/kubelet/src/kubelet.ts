@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { isMirror, type Node, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
-import type { Clock, Logger, Random } from '@flotilla/base';
+import { type Clock, type Logger, type Random, sleep } from '@flotilla/base';
 import { type AccessTtls, type ApiClient, type Informer, InformerFactory } from '@flotilla/client';
 import { EventRecorder } from '@flotilla/controller-kit';
 import { type Metrics, reloadingTls } from '@flotilla/process';
@@ -11,7 +11,7 @@ import type { KubeletSettings } from './configuration/kubelet-configuration.js';
 import { pressureRefusal } from './eviction/admit.js';
 import type { EvictionManager } from './eviction/eviction-manager.js';
 import { makeEviction } from './eviction/make-eviction.js';
-import { statusRetry } from './limits.js';
+import { lastStatusTimeoutMs, statusRetry } from './limits.js';
 import { EndedLogs } from './logs/ended-logs.js';
 import { measuredRuntime } from './metrics/measured-runtime.js';
 import { podTimes } from './metrics/pod-times.js';
@@ -26,6 +26,7 @@ import { RuntimeMonitor } from './node/runtime-monitor.js';
 import { podEvents } from './pods/api-events.js';
 import { deletePod } from './pods/delete-pod.js';
 import { makePodStarter } from './pods/make-pod-starter.js';
+import { podUid } from './pods/pod-state.js';
 import type { Termination } from './pods/pod-worker.js';
 import { PodWorkers } from './pods/pod-workers.js';
 import { sysctlRefusal } from './pods/sysctls.js';
@@ -35,6 +36,7 @@ import { routes } from './server/routes.js';
 import { type RunningServer, startServer } from './server/server.js';
 import { planShutdown } from './shutdown/plan-shutdown.js';
 import { shutDownPods, shutdownRefusal } from './shutdown/shutdown.js';
+import { reportProgress } from './shutdown/termination-progress.js';
 import { StaticPods } from './static-pods/static-pods.js';
 import { StatusWriter } from './status/status-writer.js';
 import { PodTraces } from './tracing/pod-traces.js';
@@ -174,6 +176,16 @@ export class Kubelet {
       this.#endedLogs.close();
       await Promise.all([server.close(), this.#runtime.close()]);
     }
+  }
+
+  /** Terminates all pods as a deletion does, but leaves them in the API: the next kubelet treats them as after a reboot. Needs no API. */
+  async terminatePods(): Promise<void> {
+    const { clock, log, signal } = this.#deps;
+    const pods = await this.#workers.halt();
+    log.info({ pods: pods.length }, 'terminating all pods');
+    await reportProgress(this.#config.rootDir, pods, log);
+    const reported = Promise.allSettled(pods.map(({ pod }) => this.#statuses.flush(podUid(pod))));
+    await Promise.race([reported, sleep(clock, lastStatusTimeoutMs, signal).catch(() => {})]);
   }
 
   /** Ends the node's pods in order, if it was given time for that; from then on it takes none. */

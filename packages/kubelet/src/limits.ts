@@ -77,3 +77,6 @@ export const pluginLookMs = 10_000;
 export const attachWaitMs = 123_000;
 /** Ours: how soon is looked again whether they are. */
 export const attachLookMs = 500;
+
+/** How long a kubelet that has terminated all pods tries to report their status: the API may be down already. */
+export const lastStatusTimeoutMs = 2_000;

@@ -68,7 +68,11 @@ export const daemon = defineDaemon<KubeletFlags>({
         stopPodsOf((self.optsWithGlobals() as KubeletFlags).rootDir, remove),
       );
   },
-  async run(flags, { clock, random, log, metrics, signal }, isGiven) {
+  async run(flags, { clock, random, log, metrics, signal: stopped }, isGiven) {
+    const terminationRequested = new Promise((resolve) => process.on('SIGUSR2', resolve));
+    const terminated = new AbortController();
+    const signal = AbortSignal.any([stopped, terminated.signal]);
+    process.umask(0o022); // containers of any user read what the kubelet creates
     keepHeapSmall();
     const members = flags.config === undefined ? {} : await readConfigurationFile(flags.config);
     const config = readConfig(flags, {
@@ -98,7 +102,12 @@ export const daemon = defineDaemon<KubeletFlags>({
     process.once('SIGPWR', () => shutdown.abort());
     const hostShutdown = shutdown.signal;
     try {
-      await new Kubelet(config, { client, runtime, clock, random, log, metrics, tracer, signal, hostShutdown }).run();
+      const kubelet = new Kubelet(config, { client, runtime, clock, random, log, metrics, tracer, signal, hostShutdown });
+      void terminationRequested
+        .then(() => kubelet.terminatePods())
+        .catch((error: unknown) => log.error({ err: error }, 'failed to terminate pods; run "flotilla kubelet stop-pods"'))
+        .finally(() => terminated.abort());
+      await kubelet.run();
     } finally {
       await client.close();
       await tracer?.close();

@@ -37,6 +37,16 @@ export async function stopContainers(deps: StopperDeps, pod: Pod, runtime: Runti
   await Promise.all(ending);
 }
 
+/** Stops all containers of a pod within one grace period, then its sandbox. */
+export async function stopPod(deps: StopperDeps, pod: Pod, runtime: RuntimePod, graceMs: number): Promise<void> {
+  const deadline = new StopDeadline(deps.clock.monotonicMs() + graceMs);
+  const stops = runtime.containers
+    .filter(({ state }) => state === 'CONTAINER_RUNNING')
+    .map((status) => ({ status, message: `Stopping container ${status.name}`, deadline }));
+  await stopContainers(deps, pod, runtime, stops);
+  if (runtime.sandbox !== undefined) await deps.runtime.stopPodSandbox(runtime.sandbox.id);
+}
+
 async function stopOne(
   deps: StopperDeps,
   pod: Pod,

@@ -204,3 +204,19 @@ test('ephemeral containers start once the pod has its sandbox, run once, and kee
   assert.deepEqual(started(decide({ ...spec, restartPolicy: 'Always' }, [status(app, 'running'), status(debug, 1)])), []);
   assert.deepEqual(decide(spec, [status(app, 0), status(debug, 'running')]).finished, { phase: 'Succeeded' });
 });
+
+test('init containers and sidecars run again, in order, in a new sandbox', () => {
+  const spec = { initContainers: [sidecar, init] };
+  const old = [sidecar, init, app].map((container) => status(container, 0, { podSandboxId: 'old' }));
+  const stopped = decide(spec, old, {
+    runtime: { sandbox: { ...sandbox, id: 'old', state: 'SANDBOX_NOTREADY' }, containers: old },
+  });
+  assert.deepEqual([summary(stopped), stopped.createSandbox], ['+side#1', true]);
+  const withSidecar = [...old, status(sidecar, 'running', { attempt: 1 })];
+  assert.equal(summary(decide(spec, withSidecar)), '+init#1');
+  assert.equal(summary(decide(spec, [...withSidecar, status(init, 'running', { attempt: 1 })])), '');
+  assert.equal(summary(decide(spec, [...withSidecar, status(init, 1, { attempt: 1 })])), '+init#2');
+  assert.equal(summary(decide(spec, [...withSidecar, status(init, 0, { attempt: 1 })])), '+app#1');
+  assert.equal(summary(decide({ ...spec, restartPolicy: 'OnFailure' }, old)), '=Succeeded');
+  assert.equal(summary(decide({}, [status(app, 'created', { podSandboxId: 'old' })])), '+app#1');
+});

@@ -87,7 +87,13 @@ function leftBehind({ sandbox, containers }: RuntimePod): readonly Kill[] {
   return containers.filter(({ state }) => state === 'CONTAINER_RUNNING').map((status) => ({ status, message }));
 }
 
-/** Whether init containers, done once, need not be asked about again: their records may be gone after a while. */
+/** The containers of the pod's ready sandbox. Whatever init containers prepared in an earlier one (network, tmpfs) may be lost. */
+function inReadySandbox({ sandbox, containers }: RuntimePod): RuntimePod {
+  const id = sandbox?.state === 'SANDBOX_READY' ? sandbox.id : undefined;
+  return { sandbox, containers: containers.filter(({ podSandboxId }) => podSandboxId === id) };
+}
+
+/** Whether the init containers have completed. An app container proves it even when their records are gone. */
 export function isInitialized(pod: Pod, runtime: RuntimePod, isStarted: (containerId: string) => boolean): boolean {
   if (pod.spec.containers.some((container) => latestOf(runtime, container.name) !== undefined)) return true;
   return (pod.spec.initContainers ?? []).every((container) => {
@@ -115,7 +121,7 @@ function finish(input: PlanInput, draft: Draft): Finish | undefined {
     const status = latestOf(runtime, container.name);
     return !isSidecar(container) && status?.state === 'CONTAINER_EXITED' && status.exitCode !== 0 && policy === 'Never';
   });
-  if (failedInit && !isInitialized(pod, runtime, input.isStarted)) return { phase: 'Failed' };
+  if (failedInit && !isInitialized(pod, inReadySandbox(runtime), input.isStarted)) return { phase: 'Failed' };
   const ends = pod.spec.containers.map((container) => latestOf(runtime, container.name));
   const over = ends.every((status) => status?.state === 'CONTAINER_EXITED' && !shouldRestart(policy, status.exitCode ?? 0));
   if (!over || ends.length === 0) return undefined;
@@ -124,7 +130,8 @@ function finish(input: PlanInput, draft: Draft): Finish | undefined {
 
 /** @returns whether the pod's main containers may run */
 function planInit(input: PlanInput, draft: Draft): boolean {
-  const { pod, runtime } = input;
+  const { pod } = input;
+  const runtime = inReadySandbox(input.runtime);
   const initContainers = pod.spec.initContainers ?? [];
   const initialized = isInitialized(pod, runtime, input.isStarted);
   for (const container of initContainers) {
@@ -135,7 +142,8 @@ function planInit(input: PlanInput, draft: Draft): boolean {
       return false;
     }
     if (initialized || (status?.state === 'CONTAINER_EXITED' && status.exitCode === 0)) continue;
-    planContainer(input, container, pod.spec.restartPolicy === 'Never' ? 'Never' : 'OnFailure', draft);
+    // `finish` has already failed the pod if its restart policy forbids another attempt.
+    planContainer(input, container, status === undefined ? 'Always' : pod.spec.restartPolicy, draft);
     return false;
   }
   return true;
@@ -146,7 +154,11 @@ function planContainer(input: PlanInput, container: Container, restartPolicy: st
   if (status === undefined) {
     draft.start.push({ container, attempt: 0, createdId: undefined, previousFinishedAtMs: undefined });
   } else if (status.state === 'CONTAINER_CREATED') {
-    draft.start.push({ container, attempt: status.attempt, createdId: status.id, previousFinishedAtMs: undefined });
+    const isUsable = inReadySandbox(input.runtime).containers.includes(status);
+    const start = isUsable
+      ? { attempt: status.attempt, createdId: status.id }
+      : { attempt: status.attempt + 1, createdId: undefined };
+    draft.start.push({ container, ...start, previousFinishedAtMs: undefined });
   } else if (status.state === 'CONTAINER_RUNNING') {
     planRunning(input, container, status, restartPolicy, draft);
   } else if (shouldRestart(restartPolicy, status.exitCode ?? 0)) {

@@ -54,6 +54,7 @@ export class PodStarter {
     try {
       // Volumes first: a pod without them gets neither an address nor a process.
       const volumes = await this.#deps.volumes.prepare(pod);
+      if (context.signal.aborted) return [];
       const known = next.createSandbox ? undefined : runtime.sandbox;
       const sandbox = known ?? (await context.limit(() => this.#createSandbox(pod)));
       const failures: StartFailure[] = [];
@@ -104,7 +105,8 @@ export class PodStarter {
       // Registries and hooks may take their time: other pods start meanwhile.
       if (start.createdId === undefined) await unlessAborted(containers.pull(pod, container), signal);
       if (signal.aborted) return undefined;
-      const id = await limit(() => containers.start(pod, sandbox, start, volumes));
+      const id = await limit(async () => (signal.aborted ? undefined : containers.start(pod, sandbox, start, volumes)));
+      if (id === undefined) return undefined;
       log.info({ pod: podKey(pod), container: container.name, attempt, id: id.slice(0, 12) }, 'container started');
       await unlessAborted(this.#postStart(pod, start, id, sandbox.ip, signal), signal);
       return undefined;

@@ -1,56 +1,16 @@
 import { durationMs, equalJson, type Pod } from '@flotilla/api';
-import { backoffMs, type Cancel, type Clock, type Logger, type Random } from '@flotilla/base';
-import { type ContainerRuntime, RuntimeError, StopDeadline } from '@flotilla/runtimes';
+import { backoffMs, type Cancel } from '@flotilla/base';
+import { RuntimeError, StopDeadline } from '@flotilla/runtimes';
 import { podRetry, slowStartMs } from '../limits.js';
-import type { EndedLogs } from '../logs/ended-logs.js';
-import type { PodTimes } from '../metrics/pod-times.js';
-import type { ProbeManager } from '../probes/probe-manager.js';
+import { saveCheckpoint } from '../shutdown/pod-checkpoint.js';
 import { podStatus } from '../status/pod-status.js';
-import type { StatusWriter } from '../status/status-writer.js';
 import { withTerminationMessages } from '../status/termination-messages.js';
-import type { PodTraces } from '../tracing/pod-traces.js';
-import type { VolumeManager } from '../volumes/volume-manager.js';
-import type { Refusal } from './admission.js';
 import { ContainerResizer } from './container-resizer.js';
-import { stopContainers } from './container-stopper.js';
-import type { EventSink } from './event-sink.js';
+import { stopContainers, stopPod } from './container-stopper.js';
 import { removeOldContainers } from './old-containers.js';
 import { type Finish, type Plan, plan } from './plan.js';
-import type { PodStarter } from './pod-starter.js';
 import { graceMs, isFinished, isTerminating, podKey, podText, podUid, type RuntimePod } from './pod-state.js';
-import type { RestartBackoff } from './restart-backoff.js';
-
-export interface PodWorkerDeps {
-  readonly runtime: ContainerRuntime;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Logger;
-  readonly events: EventSink;
-  readonly probes: ProbeManager;
-  readonly statuses: StatusWriter;
-  readonly volumes: VolumeManager;
-  readonly endedLogs: EndedLogs;
-  readonly starter: PodStarter;
-  readonly backoff: RestartBackoff;
-  readonly hostIp: string;
-  readonly times: PodTimes;
-  /** Absent: nothing is traced. */
-  readonly traces?: PodTraces | undefined;
-  /** A pod is looked at again at least this often, whatever happens. */
-  readonly resyncMs: number;
-  readonly shutdown: AbortSignal;
-  /** Why the node will not have the pod, if so. */
-  refusal(pod: Pod): Refusal | undefined;
-  /** Why the node cannot give the pod the resources that it asks for by now. */
-  resizeRefusal(pod: Pod): Refusal | undefined;
-  /** The API's last word on a pod: DELETE without grace, if it is still this pod. */
-  deletePod(pod: Pod): Promise<void>;
-  runtimePod(uid: string): Promise<RuntimePod>;
-  /** Runs a piece of work when there is room for it: bounds how many containers start at once. */
-  limit<T>(work: () => Promise<T>): Promise<T>;
-  /** The pod is gone from the API, from the runtime and from disk. */
-  finished(uid: string): void;
-}
+import type { PodWorkerDeps } from './pod-worker-deps.js';
 
 /** The node puts an end to a pod that the API still wants. */
 export interface Termination {
@@ -72,6 +32,10 @@ export class PodWorker {
   #cancelTimer: Cancel | undefined;
   /** Of the containers that are ending right now; once the whole pod is, there is one for all. */
   #deadlines: readonly StopDeadline[] = [];
+  #stopping: Promise<void> = Promise.resolve();
+  /** The node is being stopped: the worker syncs no more. */
+  #halted = false;
+  #hasCheckpoint = false;
   #terminated = false;
   #admitted: boolean;
   #finish: Finish | undefined;
@@ -147,6 +111,19 @@ export class PodWorker {
     });
   }
 
+  /** Terminates the containers and the sandbox, and leaves the pod to the next kubelet. Does not wait for a sync that hangs on the API. */
+  async halt(): Promise<void> {
+    const { runtimePod, probes } = this.#deps;
+    const uid = podUid(this.#pod);
+    this.#halted = true;
+    this.#starting.abort();
+    probes.stopLivenessOf(uid);
+    await this.#stopping.catch(() => {}); // no preStop hook runs twice
+    await stopPod(this.#deps, this.#pod, await runtimePod(uid), this.#graceMs);
+    this.#waiting.clear();
+    if (this.#admitted) await this.#publish();
+  }
+
   wake(): void {
     this.#dirty = true;
     if (!this.#busy) void this.#run();
@@ -196,11 +173,13 @@ export class PodWorker {
   async #sync(): Promise<number | undefined> {
     const { runtimePod, statuses } = this.#deps;
     const runtime = await runtimePod(podUid(this.#pod));
+    if (this.#halted) return undefined;
     if (this.#gone) return this.#tearDown(runtime);
     if (isTerminating(this.#pod)) return this.#terminate(runtime);
     if (this.#finish !== undefined || isFinished(statuses.withNewestStatus(this.#pod))) return this.#end(runtime);
     this.#admit();
     if (!this.#admitted) return this.#end(runtime);
+    this.#hasCheckpoint ||= saveCheckpoint(this.#deps.volumes.podDir(this.#pod), this.#pod, this.#deps.log);
     const next = this.#plan(runtime);
     if (next.finished !== undefined) {
       this.#finish = next.finished;
@@ -260,6 +239,7 @@ export class PodWorker {
   /** @returns after how many milliseconds each failed start is to be tried again */
   async #carryOut(next: Plan, runtime: RuntimePod): Promise<number[]> {
     const { clock, events, limit, starter, statuses } = this.#deps;
+    if (this.#halted) return [];
     for (const [name, { reason }] of next.waiting) {
       if (reason !== 'CrashLoopBackOff') continue;
       const message = `Back-off restarting failed container ${name} in pod ${podText(this.#pod)}`;
@@ -271,7 +251,8 @@ export class PodWorker {
         return { status, message, deadline: new StopDeadline(clock.monotonicMs() + ms) };
       });
       this.#deadlines = stops.map(({ deadline }) => deadline);
-      await stopContainers(this.#deps, this.#pod, runtime, stops);
+      this.#stopping = stopContainers(this.#deps, this.#pod, runtime, stops);
+      await this.#stopping;
       this.#deadlines = [];
       this.#dirty = true; // what was killed may have to be started again
       return [];
@@ -343,7 +324,8 @@ export class PodWorker {
     const deadline = this.#deadlines[0] ?? new StopDeadline(this.#deps.clock.monotonicMs() + this.#graceMs);
     this.#deadlines = [deadline];
     const stops = running.map((status) => ({ status, message: `Stopping container ${status.name}`, deadline }));
-    await stopContainers(this.#deps, this.#pod, runtime, stops);
+    this.#stopping = stopContainers(this.#deps, this.#pod, runtime, stops);
+    await this.#stopping;
   }
 
   /** @param known what the runtime has of the pod, if it is not to be asked */

@@ -1,9 +1,13 @@
 import type { Node, Pod } from '@flotilla/api';
 import type { ContainerRuntime, PodSandbox } from '@flotilla/runtimes';
 import { orphanGraceSeconds, podSyncsMax } from '../limits.js';
+import { readCheckpoint } from '../shutdown/pod-checkpoint.js';
+import type { TerminatingPod } from '../shutdown/termination-progress.js';
 import { type Refusal, refusalOf, resizeRefusalOf } from './admission.js';
-import { podUid, type RuntimePod } from './pod-state.js';
-import { PodWorker, type PodWorkerDeps, type Termination } from './pod-worker.js';
+import { stopPod } from './container-stopper.js';
+import { graceMs, podKey, podUid, type RuntimePod } from './pod-state.js';
+import { PodWorker, type Termination } from './pod-worker.js';
+import type { PodWorkerDeps } from './pod-worker-deps.js';
 import { preempted, victimsOf } from './preemption.js';
 
 export interface PodWorkersDeps extends Omit<PodWorkerDeps, 'limit' | 'finished' | 'runtimePod' | 'refusal' | 'resizeRefusal'> {
@@ -25,6 +29,7 @@ export class PodWorkers {
   /** Who waits for a pod's end. */
   readonly #ends = new Map<string, () => void>();
   #active = 0;
+  #halted = false;
 
   constructor(deps: PodWorkersDeps) {
     this.#deps = deps;
@@ -33,7 +38,7 @@ export class PodWorkers {
   update(pod: Pod): void {
     const worker = this.#workers.get(podUid(pod));
     if (worker !== undefined) worker.update(pod);
-    else this.#workers.set(podUid(pod), new PodWorker(this.#workerDeps(), pod));
+    else if (!this.#halted) this.#workers.set(podUid(pod), new PodWorker(this.#workerDeps(), pod));
   }
 
   /** @returns whether there is anything of it to be taken down */
@@ -82,10 +87,33 @@ export class PodWorkers {
   }
 
   #removeOrphan(sandbox: PodSandbox, why: string): void {
+    if (this.#halted || this.#workers.has(sandbox.podUid)) return;
     this.#deps.log.info({ pod: `${sandbox.namespace}/${sandbox.name}`, uid: sandbox.podUid }, why);
     const worker = new PodWorker(this.#workerDeps(), orphanPod(sandbox));
     this.#workers.set(sandbox.podUid, worker);
     worker.remove();
+  }
+
+  /** Begins to terminate every pod, also those that the API has not listed yet. No container starts from now on. */
+  async halt(): Promise<readonly TerminatingPod[]> {
+    const { runtime, volumes, log } = this.#deps;
+    this.#halted = true;
+    const pods = new Map<string, TerminatingPod>();
+    const add = (pod: Pod, stop: Promise<void>) => {
+      const stopped = stop.catch((error: unknown) => log.error({ err: error, pod: podKey(pod) }, 'failed to terminate the pod'));
+      pods.set(podUid(pod), { pod, stopped });
+    };
+    for (const worker of this.#workers.values()) add(worker.pod, worker.halt());
+    for (const { podUid: uid, namespace, name } of await runtime.listPodSandboxes()) {
+      if (pods.has(uid)) continue;
+      const named: Pod = { apiVersion: 'v1', kind: 'Pod', metadata: { uid, namespace, name }, spec: { containers: [] } };
+      const pod = { ...named, spec: await readCheckpoint(volumes.podDir(named)) };
+      add(
+        pod,
+        runtimePodOf(runtime, uid).then((found) => stopPod(this.#deps, pod, found, graceMs(pod))),
+      );
+    }
+    return [...pods.values()];
   }
 
   close(): void {

@@ -25,6 +25,8 @@ export interface TestNode {
   start(): Promise<() => Promise<void>>;
   /** The machine is about to go down. */
   shutDown(): void;
+  /** What SIGUSR2 does to the running kubelet. */
+  terminatePods(): Promise<void>;
   /** @returns code and body of a request to the kubelet's server */
   get(path: string, as: 'admin' | 'nobody'): Promise<{ code: number; body: string }>;
   addPod(name: string, spec: PodSpec): Pod;
@@ -63,6 +65,7 @@ export async function testNode(
     await stopPods(rootDir, { clock: systemClock });
     await rm(rootDir, { recursive: true, force: true, maxRetries: 10 }); // the last pod may still be on its way out
   });
+  let kubelet: Kubelet | undefined;
   const node: TestNode = {
     api,
     rootDir,
@@ -109,7 +112,7 @@ export async function testNode(
         thresholds: readThresholds(resolved.settings, {}),
         ...overrides,
       };
-      const running = new Kubelet(config, {
+      kubelet = new Kubelet(config, {
         client,
         runtime: await openRuntime(config, { clock: systemClock, log: silentLogger }),
         clock: systemClock,
@@ -118,7 +121,8 @@ export async function testNode(
         metrics: createMetrics(),
         signal,
         hostShutdown: hostShutdown.signal,
-      }).run();
+      });
+      const running = kubelet.run();
       const stop = async () => {
         stops.delete(stop);
         controller.abort();
@@ -128,6 +132,7 @@ export async function testNode(
       stops.add(stop);
       return stop;
     },
+    terminatePods: () => defined(kubelet, 'a kubelet was started').terminatePods(),
     shutDown: () => hostShutdown.abort(),
     get: (path, as) =>
       httpsGet({

@@ -1,0 +1,58 @@
+import assert from 'node:assert/strict';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { loseStore, testNode, until } from '../testing/test-node.js';
+
+for (const hasApi of [true, false]) {
+  const kubelet = hasApi ? 'a running kubelet' : 'a kubelet that has never reached the API';
+  test(`${kubelet} terminates pods gracefully, and the next one initializes them again`, { timeout: 60_000 }, async (t) => {
+    const node = await testNode(t);
+    let stop = await node.start();
+    await until(() => node.node() !== undefined);
+    node.assignRange('127.61.9.0/24');
+    const [log, release, progress] = [
+      join(node.rootDir, 'log'),
+      join(node.rootDir, 'go'),
+      join(node.rootDir, 'terminating.json'),
+    ];
+    const lines = () => (existsSync(log) ? readFileSync(log, 'utf8').trim().split('\n') : []);
+    const sh = (script: string) => ['/bin/sh', '-c', `exec >>"$0"; ${script}`, log, release];
+    const serve = (name: string) =>
+      sh(
+        `trap 'until [ -e "$1" ]; do sleep 0.05; done; echo ${name}-term; exit' TERM; echo ${name}; while :; do sleep 0.05; done`,
+      );
+    node.addPod('db', {
+      terminationGracePeriodSeconds: 600,
+      initContainers: [
+        { name: 'init', image: 'shell', command: sh('echo init') },
+        { name: 'side', image: 'shell', command: serve('side'), restartPolicy: 'Always' },
+      ],
+      containers: [
+        { name: 'app', image: 'shell', command: serve('app'), lifecycle: { preStop: { exec: { command: sh('echo hook') } } } },
+      ],
+    });
+    await until(() => lines().length === 3 && node.pod('db')?.status?.phase === 'Running');
+    let restoreApi = () => {};
+    if (!hasApi) {
+      await stop();
+      restoreApi = loseStore(node);
+      stop = await node.start();
+    }
+
+    const terminated = node.terminatePods();
+    await until(() => lines().includes('hook') && existsSync(progress));
+    assert.deepEqual(JSON.parse(readFileSync(progress, 'utf8')), [{ pod: 'default/db', graceSeconds: 600 }]);
+    writeFileSync(release, '');
+    await terminated;
+    await stop();
+    assert.deepEqual(lines().slice(3), ['hook', 'app-term', 'side-term']);
+    assert.equal(existsSync(progress), false);
+    assert.equal(node.pod('db')?.status?.phase, 'Running');
+
+    restoreApi();
+    await node.start();
+    await until(() => lines().length === 9);
+    assert.equal(lines()[6], 'init');
+  });
+}

@@ -1,0 +1,35 @@
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Pod } from '@flotilla/api';
+import type { Logger } from '@flotilla/base';
+import { graceMs, podKey } from '../pods/pod-state.js';
+import { replaceFile } from '../replace-file.js';
+
+export interface TerminatingPod {
+  readonly pod: Pod;
+  /** Never rejects. */
+  readonly stopped: Promise<void>;
+}
+
+/** Waits for the pods, and meanwhile lists those that still run in `<root-dir>/terminating.json`, which `flotilla down` shows. */
+export async function reportProgress(rootDir: string, pods: readonly TerminatingPod[], log: Logger): Promise<void> {
+  const path = join(rootDir, 'terminating.json');
+  const running = new Set(pods.map(({ pod }) => pod));
+  const report = () => {
+    const entries = [...running].map((pod) => ({ pod: podKey(pod), graceSeconds: graceMs(pod) / 1_000 }));
+    try {
+      replaceFile(path, JSON.stringify(entries));
+    } catch (error) {
+      log.warn({ err: error, path }, 'failed to report which pods are still terminating');
+    }
+  };
+  report();
+  await Promise.all(
+    pods.map(async ({ pod, stopped }) => {
+      await stopped;
+      running.delete(pod);
+      report();
+    }),
+  );
+  rmSync(path, { force: true });
+}
