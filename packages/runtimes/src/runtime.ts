@@ -14,11 +14,15 @@ export interface ContainerRuntime {
 
   /** What the runtime still waits for, if anything: the node is Ready, and pods run, once both conditions hold. */
   status(): Promise<RuntimeStatus>;
+  /** What the runtime can enforce for pods of a RuntimeClass handler (empty: the default). Absent: nothing of it. */
+  features?(handler: string): Promise<RuntimeFeatures>;
   /** Tells the node's range of pod addresses, at first and whenever it changes. A runtime whose pods get their addresses elsewhere ignores it. */
   updateRuntimeConfig(podCidr: string): Promise<void>;
 
   /** @throws RuntimeError when no address is free */
   runPodSandbox(config: PodSandboxConfig): Promise<PodSandbox>;
+  /** Changes the weight and limits of the pod's cgroup. Absent where pods have none. */
+  updatePodResources?(sandboxId: string, resources: PodResources): Promise<void>;
   /** Kills whatever still runs in the sandbox, at once. Idempotent. */
   stopPodSandbox(sandboxId: string): Promise<void>;
   /** Removes a stopped sandbox with its containers and gives its address back. Idempotent. */
@@ -82,6 +86,18 @@ export interface RuntimeStatus {
   readonly message: string;
 }
 
+/** The kubelet stops a pod that requires a missing feature, or records a Warning event, before it calls the runtime. */
+export interface RuntimeFeatures {
+  readonly recursiveReadOnlyMounts: boolean;
+  readonly userNamespaces: boolean;
+  readonly supplementalGroupsPolicy: boolean;
+  readonly appArmor: boolean;
+  readonly seLinux: boolean;
+  readonly seccomp: boolean;
+  /** CPU and memory limits are enforced by cgroups. */
+  readonly resourceLimits: boolean;
+}
+
 export interface PodSandboxConfig {
   readonly podUid: string;
   readonly namespace: string;
@@ -108,7 +124,25 @@ export interface PodSandboxConfig {
   /** Ports of the host that lead to the pod. */
   readonly portMappings: readonly PortMapping[];
   /** Of the pod as a whole. */
-  readonly security: Pick<ContainerSecurity, 'runAsUser' | 'runAsGroup' | 'supplementalGroups' | 'privileged'>;
+  readonly security: Pick<
+    ContainerSecurity,
+    'runAsUser' | 'runAsGroup' | 'supplementalGroups' | 'privileged' | 'seLinux' | 'supplementalGroupsPolicy'
+  >;
+  /** Of the pod's cgroup. Undefined: the lowest weight and no limits. */
+  readonly resources?: PodResources | undefined;
+  /** `hostUsers: false`: the pod gets a user namespace with this mapping, and all mounts of its containers are ID-mapped. */
+  readonly userNamespace?: IdRange | undefined;
+}
+
+/** The host's UIDs and GIDs to which those of a user namespace are mapped, from 0 on. */
+export interface IdRange {
+  readonly hostId: number;
+  readonly length: number;
+}
+
+export interface PodResources extends Pick<ContainerResources, 'memoryBytes' | 'cpuMillis' | 'cpuRequestMillis'> {
+  /** Maximum number of processes and threads. */
+  readonly pids: number | undefined;
 }
 
 export interface PortMapping {
@@ -188,6 +222,17 @@ export interface ContainerSecurity {
   readonly seccomp: SecurityProfile;
   /** Undefined: as the runtime does it. */
   readonly appArmor: SecurityProfile | undefined;
+  readonly seLinux?: SeLinuxOptions | undefined;
+  /** `Strict` omits the groups that the image's `/etc/group` gives the user. Default: `Merge`. */
+  readonly supplementalGroupsPolicy?: 'Merge' | 'Strict' | undefined;
+}
+
+/** Parts of an SELinux label; the runtime chooses those that are missing. */
+export interface SeLinuxOptions {
+  readonly user?: string;
+  readonly role?: string;
+  readonly type?: string;
+  readonly level?: string;
 }
 
 export interface SecurityProfile {
@@ -205,6 +250,8 @@ export interface ContainerResources {
   readonly cpuRequestMillis: number | undefined;
   /** Whom the kernel kills first when memory is short: -1000 (never) to 1000. */
   readonly oomScoreAdj: number;
+  /** On cgroup v2 the OOM killer kills all processes of the container (`memory.oom.group`) unless this is set. */
+  readonly singleProcessOomKill?: boolean | undefined;
 }
 
 export interface EnvEntry {
@@ -220,6 +267,10 @@ export interface Mount {
   readonly propagation?: 'HostToContainer' | 'Bidirectional' | undefined;
   /** A disk that the container uses without a file system: it needs the right to. */
   readonly isDevice?: boolean;
+  /** Mounts below it are read-only as well. Only with `readOnly` and without propagation. */
+  readonly recursiveReadOnly?: boolean;
+  /** On a host with SELinux, the files get the container's label. */
+  readonly selinuxRelabel?: boolean;
 }
 
 export interface ContainerStatus {

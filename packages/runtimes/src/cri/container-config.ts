@@ -1,10 +1,12 @@
 import { join, relative } from 'node:path';
 import type { Encodable } from '@flotilla/grpc';
+import { cpuPeriodMicros, cpuQuotaMicros, cpuShares } from '../pod-cgroups.js';
 import type { ContainerConfig, ContainerResources, Mount, SecurityProfile } from '../runtime.js';
 import { annotations, labels } from './labels.js';
+import { cgroupSupport } from './pod-cgroups.js';
 import type { containerConfig } from './protocol/container-messages.js';
 import type { linuxResources } from './protocol/shared-messages.js';
-import { type CriSandboxConfig, userOf } from './sandbox-config.js';
+import type { CriSandboxConfig } from './sandbox-config.js';
 
 /** Whom an image names as its user. */
 export interface ImageUser {
@@ -14,7 +16,7 @@ export interface ImageUser {
 
 /** The parts of `/proc` and `/sys` that say too much, and those that only the host may change: Kubernetes' lists. */
 const maskedPaths = [
-  ...['asound', 'acpi', 'kcore', 'keys', 'latency_stats', 'timer_list', 'timer_stats', 'sched_debug', 'scsi'].map(
+  ...['asound', 'acpi', 'interrupts', 'kcore', 'keys', 'latency_stats', 'timer_list', 'timer_stats', 'sched_debug', 'scsi'].map(
     (name) => `/proc/${name}`,
   ),
   '/sys/firmware',
@@ -32,9 +34,11 @@ export function criContainerConfig(
 ): Encodable<typeof containerConfig> {
   const { name, attempt, image, security, resources } = config;
   const podLabels = sandbox.labels ?? {};
-  const runAsUser = security.runAsUser ?? imageUser.uid;
+  const runAsUser = security.runAsUser ?? imageUser.uid ?? (imageUser.username === '' ? 0 : undefined);
   const namespaces = sandbox.linux?.securityContext?.namespaceOptions;
   const joins = config.targetId !== undefined && namespaces?.pid === 'CONTAINER';
+  const { uids, gids } = namespaces?.userNamespace ?? {};
+  const idMappings = uids && gids && { uidMappings: [uids], gidMappings: [gids] };
   return {
     metadata: { name, attempt },
     image: { image: image.image, userSpecifiedImage: image.image },
@@ -42,7 +46,7 @@ export function criContainerConfig(
     args: config.args,
     workingDir: config.workingDir,
     envs: config.envs.map((entry) => ({ key: entry.name, value: entry.value })),
-    mounts: config.mounts.filter(({ isDevice }) => isDevice !== true).map(criMount),
+    mounts: config.mounts.filter(({ isDevice }) => isDevice !== true).map((mount) => ({ ...criMount(mount), ...idMappings })),
     devices: config.mounts
       .filter(({ isDevice }) => isDevice === true)
       .map(({ hostPath, containerPath, readOnly }) => ({ hostPath, containerPath, permissions: readOnly ? 'r' : 'mrw' })),
@@ -68,10 +72,13 @@ export function criContainerConfig(
         capabilities: { addCapabilities: security.addCapabilities, dropCapabilities: security.dropCapabilities },
         privileged: security.privileged,
         namespaceOptions: joins ? { ...namespaces, pid: 'TARGET', targetId: config.targetId } : namespaces,
-        ...userOf({ runAsUser, runAsGroup: security.runAsGroup }),
+        ...(runAsUser !== undefined && { runAsUser: { value: runAsUser } }),
+        ...(security.runAsGroup !== undefined && { runAsGroup: { value: security.runAsGroup } }),
         runAsUsername: runAsUser === undefined ? imageUser.username : '',
         readonlyRootfs: security.readOnlyRootFilesystem,
         supplementalGroups: security.supplementalGroups,
+        supplementalGroupsPolicy: security.supplementalGroupsPolicy,
+        selinuxOptions: security.seLinux,
         noNewPrivs: security.noNewPrivileges,
         maskedPaths: security.unmaskedProc ? [] : maskedPaths,
         readonlyPaths: security.unmaskedProc ? [] : readonlyPaths,
@@ -82,33 +89,38 @@ export function criContainerConfig(
   };
 }
 
-const cpuPeriodMicros = 100_000;
-
-/** Kubernetes' conversions: thousandths of a core become shares of 1024 a core, and microseconds in each period. */
-export function criResources({
-  memoryBytes,
-  cpuMillis,
-  cpuRequestMillis = 0,
-  oomScoreAdj,
-}: ContainerResources): Encodable<typeof linuxResources> {
+/** Containers never swap, as with Kubernetes' default `NoSwap`. */
+export function criResources(
+  resources: ContainerResources,
+  { version, swap } = cgroupSupport(),
+): Encodable<typeof linuxResources> {
+  const { memoryBytes, cpuMillis, cpuRequestMillis, oomScoreAdj, singleProcessOomKill = false } = resources;
   return {
-    cpuShares: Math.min(262_144, Math.max(2, Math.floor((cpuRequestMillis * 1_024) / 1_000))),
-    ...(cpuMillis !== undefined && {
-      cpuPeriod: cpuPeriodMicros,
-      cpuQuota: Math.max(1_000, Math.floor((cpuMillis * cpuPeriodMicros) / 1_000)),
-    }),
+    cpuShares: cpuShares(cpuRequestMillis),
+    ...(cpuMillis !== undefined && { cpuPeriod: cpuPeriodMicros, cpuQuota: cpuQuotaMicros(cpuMillis) }),
     memoryLimitInBytes: memoryBytes,
+    ...(swap && { memorySwapLimitInBytes: memoryBytes }), // memory and swap together
+    ...(version === 2 && {
+      unified: { ...(swap && { 'memory.swap.max': '0' }), ...(!singleProcessOomKill && { 'memory.oom.group': '1' }) },
+    }),
     oomScoreAdj,
   };
 }
 
-function criMount({ hostPath, containerPath, readOnly, propagation }: Mount) {
+function criMount({ hostPath, containerPath, readOnly, propagation, recursiveReadOnly, selinuxRelabel }: Mount) {
   const modes = {
     HostToContainer: 'PROPAGATION_HOST_TO_CONTAINER',
     Bidirectional: 'PROPAGATION_BIDIRECTIONAL',
     None: 'PROPAGATION_PRIVATE',
   } as const;
-  return { hostPath, containerPath, readonly: readOnly, propagation: modes[propagation ?? 'None'] };
+  return {
+    hostPath,
+    containerPath,
+    readonly: readOnly,
+    recursiveReadOnly,
+    selinuxRelabel,
+    propagation: modes[propagation ?? 'None'],
+  };
 }
 
 function criProfile({ type, localhost }: SecurityProfile, dir: string) {

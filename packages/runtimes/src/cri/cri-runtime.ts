@@ -12,10 +12,12 @@ import type {
   ExecResult,
   Image,
   ImageSpec,
+  PodResources,
   PodRuntimeStatus,
   PodSandbox,
   PodSandboxConfig,
   RegistryCredentials,
+  RuntimeFeatures,
   RuntimeStatus,
   StopDeadline,
   StreamOptions,
@@ -102,6 +104,10 @@ export class CriRuntime implements ContainerRuntime {
     };
   }
 
+  async features(handler: string): Promise<RuntimeFeatures> {
+    return (await this.#facts()).features(handler);
+  }
+
   async updateRuntimeConfig(podCidr: string): Promise<void> {
     const { rootDir, log } = this.#options;
     const { cniConfDir: confDir, cniBinDirs: binDirs } = await this.#facts();
@@ -112,6 +118,10 @@ export class CriRuntime implements ContainerRuntime {
 
   runPodSandbox(config: PodSandboxConfig): Promise<PodSandbox> {
     return this.#sandboxes.run(config);
+  }
+
+  updatePodResources(sandboxId: string, resources: PodResources): Promise<void> {
+    return this.#sandboxes.updateResources(sandboxId, resources);
   }
 
   stopPodSandbox(sandboxId: string): Promise<void> {

@@ -210,9 +210,12 @@ test('how a runtime makes its groups is asked of it, or read in what it tells of
     }),
   });
   let info: Record<string, string> = runc(true);
-  service.on(runtimeService.status, () => ({ info }));
+  service.on(runtimeService.status, () => ({ info, runtimeHandlers: [{ name: '', features: { userNamespaces: true } }] }));
   await service.listen(socketPath);
-  assert.deepEqual(await readRuntimeFacts(client), {
+  const { features, ...facts } = await readRuntimeFacts(client);
+  assert.deepEqual([features('').userNamespaces, features('kata').userNamespaces], [true, false]);
+  assert.equal(features('').supplementalGroupsPolicy, false);
+  assert.deepEqual(facts, {
     cgroupDriver: 'SYSTEMD',
     sandboxImage: 'pause:1',
     cniConfDir: '/etc/cni/net.d',

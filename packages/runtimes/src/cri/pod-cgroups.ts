@@ -1,25 +1,113 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { removeGroups } from '../builtin/cgroups.js';
-import type { PodSandboxConfig } from '../runtime.js';
+import { execFile } from 'node:child_process';
+import { existsSync, mkdirSync, readdirSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { promisify } from 'node:util';
+import { errorMessage } from '@flotilla/base';
+import {
+  applyPodCgroup,
+  type CgroupOwner,
+  cpuWeight,
+  enableControllers,
+  podCgroupPath,
+  qosWeight,
+  readCgroupFile,
+  removePodCgroup,
+} from '../pod-cgroups.js';
+import { type PodResources, RuntimeError } from '../runtime.js';
 import type { CgroupDriver } from './runtime-facts.js';
 
-/** Kubernetes' groups: `kubepods`, in it one for each class of pods but the guaranteed, in those one for each pod. */
-function podCgroup({ podUid, cgroupParent }: Pick<PodSandboxConfig, 'podUid' | 'cgroupParent'>): readonly string[] {
-  return ['kubepods', ...(cgroupParent === '' ? [] : [cgroupParent]), `pod${podUid}`];
+// A CRI runtime manages the cgroups of containers only. Those of pods and QoS classes are the kubelet's job.
+
+const mounted = '/sys/fs/cgroup';
+
+export interface CgroupSupport {
+  readonly version: 1 | 2;
+  /** The kernel accounts swap per cgroup; otherwise a runtime may fail on a swap limit. */
+  readonly swap: boolean;
 }
 
-/** How the runtime is told below which group a pod belongs. @param root `--cgroup-root` */
-export function cgroupParent(driver: CgroupDriver, root: string, pod: Pick<PodSandboxConfig, 'podUid' | 'cgroupParent'>): string {
-  const path = podCgroup(pod);
-  // A slice's name is its whole path, in which `-` leads downwards.
-  if (driver === 'SYSTEMD') return `${path.map((part) => part.replaceAll('-', '_')).join('-')}.slice`;
-  return join('/', root, ...path);
+export function cgroupSupport(): CgroupSupport {
+  if (!existsSync(join(mounted, 'cgroup.controllers')))
+    return { version: 1, swap: existsSync(join(mounted, 'memory/memory.memsw.limit_in_bytes')) };
+  return { version: 2, swap: readdirSync(mounted).some((name) => existsSync(join(mounted, name, 'memory.swap.max'))) };
 }
 
-/** Removes a pod's own group; the runtime removes only those of containers, and systemd its slices. */
-export function removePodCgroup(parent: string, root = mounted): void {
-  if (parent.startsWith('/')) removeGroups(hierarchies(root).map((hierarchy) => join(hierarchy, parent)));
+/** The pod's cgroup as the runtime's cgroup driver spells it. @param root `--cgroup-root` */
+export function cgroupParent(driver: CgroupDriver, root: string, pod: CgroupOwner): string {
+  const path = join('kubepods', podCgroupPath(pod));
+  // A slice's name is its whole path, with `-` as the separator.
+  return driver === 'SYSTEMD' ? `${path.replaceAll('-', '_').replaceAll('/', '-')}.slice` : join('/', root, path);
+}
+
+/** Creates or updates the pod's cgroup. @param parent from `cgroupParent` @throws RuntimeError */
+export async function configureCgroup(parent: string, resources: PodResources): Promise<void> {
+  const { version } = cgroupSupport();
+  if (parent.endsWith('.slice')) {
+    await systemctl('set-property', '--runtime', parent, ...sliceProperties(version, resources));
+    await systemctl('start', parent);
+    return updateQosSlice(parent);
+  }
+  const { home, pod } = parseParent(parent);
+  const limited = hierarchies().filter((dir) => version === 2 || ['cpu', 'memory', 'pids'].includes(basename(dir)));
+  if (version === 2) createAncestors(home);
+  applyPodCgroup({ version, folders: limited.map((dir) => join(dir, home)) }, pod, resources);
+}
+
+/** Only for a pod without a ready sandbox: stopping a slice kills its processes. @throws RuntimeError */
+export async function releaseCgroup(parent: string): Promise<void> {
+  if (!parent.endsWith('.slice')) {
+    const { home, pod } = parseParent(parent);
+    removePodCgroup({ version: cgroupSupport().version, folders: hierarchies().map((dir) => join(dir, home)) }, pod);
+  } else if (hierarchies().some((dir) => existsSync(join(dir, slicePath(parent))))) {
+    await systemctl('stop', parent);
+    await systemctl('revert', '--no-reload', parent); // removes the drop-ins of set-property
+    await updateQosSlice(parent);
+  }
+}
+
+/** systemd owns the files of a slice's cgroup and would overwrite direct changes. See systemd.resource-control(5). */
+function sliceProperties(version: 1 | 2, { memoryBytes, cpuMillis, cpuRequestMillis, pids }: PodResources): string[] {
+  return [
+    weightProperty(version, cpuWeight(version, cpuRequestMillis)),
+    `CPUQuota=${cpuMillis === undefined ? '' : `${Math.ceil(cpuMillis / 10)}%`}`,
+    `MemoryMax=${memoryBytes ?? 'infinity'}`,
+    `TasksMax=${pids ?? 'infinity'}`,
+  ];
+}
+
+function weightProperty(version: 1 | 2, weight: number): string {
+  return `${version === 1 ? 'CPUShares' : 'CPUWeight'}=${weight}`;
+}
+
+async function updateQosSlice(podSlice: string): Promise<void> {
+  const qos = /^kubepods-(burstable|besteffort)-/.exec(podSlice)?.[1];
+  if (qos === undefined) return;
+  const { version } = cgroupSupport();
+  const slice = `kubepods-${qos}.slice`;
+  const weight = qosWeight(version, qos, join(mounted, version === 1 ? 'cpu' : '', slicePath(slice)));
+  await systemctl('set-property', '--runtime', slice, weightProperty(version, weight));
+}
+
+async function systemctl(...args: readonly string[]): Promise<void> {
+  await promisify(execFile)('systemctl', args).catch((error: unknown) => {
+    throw new RuntimeError(`failed to configure the pod's systemd slice: ${errorMessage(error).trim()}`, { cause: error });
+  });
+}
+
+function parseParent(parent: string): { readonly home: string; readonly pod: CgroupOwner } {
+  const [, home, qos = '', podUid] = /^(.*\/kubepods)\/(?:(\w+)\/)?pod([^/]+)$/.exec(parent) ?? [];
+  if (home === undefined || podUid === undefined) throw new RuntimeError(`"${parent}" is not the cgroup of a pod`);
+  return { home, pod: { podUid, cgroupParent: qos } };
+}
+
+/** cgroup v2: a controller must be enabled at every level from the root down. */
+function createAncestors(home: string): void {
+  let dir = mounted;
+  for (const part of home.split('/').slice(0, -1)) {
+    dir = join(dir, part);
+    mkdirSync(dir, { recursive: true });
+    enableControllers(dir);
+  }
 }
 
 /** How many processes a container has now, and one of them; none where nobody counts them. */
@@ -27,14 +115,14 @@ export function processesOf(
   parent: string,
   containerId: string,
 ): { readonly processes: number; readonly pid: number | undefined } {
-  // containerd's and CRI-O's names, below a group of files and below a slice of systemd.
+  // containerd's and CRI-O's names, with the cgroupfs and the systemd driver.
   const groups = parent.startsWith('/')
     ? [join(parent, containerId), join(parent, `crio-${containerId}`)]
     : ['cri-containerd', 'crio'].map((runtime) => join(slicePath(parent), `${runtime}-${containerId}.scope`));
   for (const hierarchy of hierarchies())
     for (const group of groups) {
-      const processes = Number(readText(join(hierarchy, group, 'pids.current')));
-      const pid = Number.parseInt(readText(join(hierarchy, group, 'cgroup.procs')), 10);
+      const processes = Number(readCgroupFile(join(hierarchy, group, 'pids.current')));
+      const pid = Number.parseInt(readCgroupFile(join(hierarchy, group, 'cgroup.procs')), 10);
       if (processes > 0) return { processes, pid: pid > 0 ? pid : undefined };
     }
   return { processes: 0, pid: undefined };
@@ -46,18 +134,8 @@ function slicePath(slice: string): string {
   return join(...parts.map((_part, index) => `${parts.slice(0, index + 1).join('-')}.slice`));
 }
 
-const mounted = '/sys/fs/cgroup';
-
-/** One folder a controller, or one for all. */
-function hierarchies(root = mounted): readonly string[] {
-  if (existsSync(join(root, 'cgroup.controllers'))) return [root];
-  return existsSync(root) ? readdirSync(root).map((name) => join(root, name)) : [];
-}
-
-function readText(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return '';
-  }
+/** One directory per controller on cgroup v1, a single one on v2. */
+function hierarchies(): readonly string[] {
+  if (existsSync(join(mounted, 'cgroup.controllers'))) return [mounted];
+  return existsSync(mounted) ? readdirSync(mounted).map((name) => join(mounted, name)) : [];
 }

@@ -1,3 +1,5 @@
+import { hasAppArmor, hasSeLinux } from '../host-security.js';
+import type { RuntimeFeatures } from '../runtime.js';
 import type { CriClient } from './cri-client.js';
 import { isCode } from './cri-client.js';
 import { runtimeService } from './protocol/runtime-service.js';
@@ -11,11 +13,14 @@ export interface RuntimeFacts {
   readonly sandboxImage: string | undefined;
   readonly cniConfDir: string;
   readonly cniBinDirs: readonly string[];
+  features(handler: string): RuntimeFeatures;
 }
 
 /** What containerd tells of itself; all of it may be missing. */
 interface ContainerdConfig {
   readonly sandboxImage?: string;
+  readonly enableSelinux?: boolean;
+  readonly disableApparmor?: boolean;
   readonly containerd?: {
     readonly defaultRuntimeName?: string;
     readonly runtimes?: Readonly<Record<string, { readonly options?: { readonly SystemdCgroup?: boolean } | null }>>;
@@ -28,8 +33,8 @@ interface CniConfig {
 }
 
 export async function readRuntimeFacts(client: CriClient): Promise<RuntimeFacts> {
-  const { info } = await client.call(runtimeService.status, { verbose: true });
-  const { containerd, sandboxImage } = parse<ContainerdConfig>(info['config']);
+  const { info, runtimeHandlers, features } = await client.call(runtimeService.status, { verbose: true });
+  const { containerd, sandboxImage, enableSelinux = true, disableApparmor = false } = parse<ContainerdConfig>(info['config']);
   const { PluginDirs, PluginConfDir } = parse<CniConfig>(info['cniconfig']);
   const options = containerd?.runtimes?.[containerd.defaultRuntimeName ?? '']?.options;
   return {
@@ -37,6 +42,16 @@ export async function readRuntimeFacts(client: CriClient): Promise<RuntimeFacts>
     sandboxImage,
     cniConfDir: PluginConfDir ?? '/etc/cni/net.d',
     cniBinDirs: PluginDirs ?? ['/opt/cni/bin', '/usr/lib/cni'],
+    features: (handler) => ({
+      recursiveReadOnlyMounts: false,
+      userNamespaces: false,
+      ...runtimeHandlers.find(({ name }) => name === handler)?.features,
+      supplementalGroupsPolicy: features?.supplementalGroupsPolicy ?? false,
+      appArmor: !disableApparmor && hasAppArmor(),
+      seLinux: enableSelinux && hasSeLinux(),
+      seccomp: true,
+      resourceLimits: true,
+    }),
   };
 }
 

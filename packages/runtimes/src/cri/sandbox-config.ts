@@ -26,6 +26,8 @@ export function criSandboxConfig(config: PodSandboxConfig, attempt: number, cgro
         namespaceOptions: namespaceOptions(config),
         privileged: security.privileged,
         supplementalGroups: security.supplementalGroups,
+        supplementalGroupsPolicy: security.supplementalGroupsPolicy,
+        selinuxOptions: security.seLinux,
         seccomp: { profileType: 'RuntimeDefault' },
         ...userOf(security),
       },
@@ -53,13 +55,10 @@ export function readSandboxConfig(shown: {
   return { ...plain, labels: shown.labels, annotations: shown.annotations };
 }
 
-function namespaceOptions({
-  hostAddress,
-  hostPid,
-  hostIpc,
-  shareProcesses,
-}: Pick<PodSandboxConfig, 'hostAddress' | 'hostPid' | 'hostIpc' | 'shareProcesses'>) {
+function namespaceOptions({ hostAddress, hostPid, hostIpc, shareProcesses, userNamespace }: PodSandboxConfig) {
+  const mapping = userNamespace && { ...userNamespace, containerId: 0 };
   return {
+    ...(mapping !== undefined && { userNamespace: { mode: 'POD', uids: mapping, gids: mapping } as const }),
     network: hostAddress === undefined ? 'POD' : 'NODE',
     ipc: hostIpc ? 'NODE' : 'POD',
     pid: hostPid ? 'NODE' : shareProcesses ? 'POD' : 'CONTAINER',
@@ -67,13 +66,7 @@ function namespaceOptions({
 }
 
 /** CRI refuses a group without a user. */
-export function userOf({
-  runAsUser,
-  runAsGroup,
-}: {
-  readonly runAsUser: number | undefined;
-  readonly runAsGroup: number | undefined;
-}) {
+function userOf({ runAsUser, runAsGroup }: { readonly runAsUser: number | undefined; readonly runAsGroup: number | undefined }) {
   if (runAsUser === undefined) return {};
   return { runAsUser: { value: runAsUser }, ...(runAsGroup !== undefined && { runAsGroup: { value: runAsGroup } }) };
 }

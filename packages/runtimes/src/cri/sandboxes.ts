@@ -1,10 +1,10 @@
 import { mkdir } from 'node:fs/promises';
 import type { Decoded } from '@flotilla/grpc';
 import { runtimeRequestTimeoutMs } from '../limits.js';
-import { type PodSandbox, type PodSandboxConfig, RuntimeError } from '../runtime.js';
+import { type PodResources, type PodSandbox, type PodSandboxConfig, RuntimeError } from '../runtime.js';
 import type { CriClient } from './cri-client.js';
 import { labels } from './labels.js';
-import { cgroupParent, removePodCgroup } from './pod-cgroups.js';
+import { cgroupParent, configureCgroup, releaseCgroup } from './pod-cgroups.js';
 import { runtimeService } from './protocol/runtime-service.js';
 import type { sandboxItem } from './protocol/sandbox-messages.js';
 import type { RuntimeFacts } from './runtime-facts.js';
@@ -44,30 +44,45 @@ export class Sandboxes {
     // One that has ended by itself still has its address.
     for (const { id, state } of before) if (state === 'SANDBOX_NOTREADY') await this.stop(id);
     const parent = cgroupParent((await prepare()).cgroupDriver, cgroupRoot, config);
+    if (config.resources !== undefined) await configureCgroup(parent, config.resources);
     await mkdir(config.logDirectory, { recursive: true, mode: 0o755 });
-    const { podSandboxId } = await client.call(
-      runtimeService.runPodSandbox,
-      {
-        config: criSandboxConfig({ ...config, nodeName }, Math.max(0, ...attempts), parent),
-        runtimeHandler: config.runtimeHandler,
-      },
-      2 * runtimeRequestTimeoutMs,
-    );
+    const { podSandboxId } = await client
+      .call(
+        runtimeService.runPodSandbox,
+        {
+          config: criSandboxConfig({ ...config, nodeName }, Math.max(0, ...attempts), parent),
+          runtimeHandler: config.runtimeHandler,
+        },
+        2 * runtimeRequestTimeoutMs,
+      )
+      .catch(async (error: unknown) => {
+        await this.#releaseCgroup(config.podUid, parent).catch(() => {});
+        throw error;
+      });
     const sandbox = (await this.list(config.podUid)).find(({ id }) => id === podSandboxId);
     if (sandbox === undefined) throw new RuntimeError(`sandbox ${podSandboxId} has gone`);
     return sandbox;
   }
 
+  async updateResources(id: string, resources: PodResources): Promise<void> {
+    await configureCgroup((await this.configOf(id)).linux?.cgroupParent ?? '', resources);
+  }
+
   async stop(id: string): Promise<void> {
+    const { metadata, linux } = (await this.#know(id))?.config ?? {};
     await this.#options.client.find(runtimeService.stopPodSandbox, { podSandboxId: id });
+    if (metadata?.uid && linux?.cgroupParent) await this.#releaseCgroup(metadata.uid, linux.cgroupParent);
   }
 
   async remove(id: string): Promise<void> {
-    const parent = (await this.#know(id))?.config.linux?.cgroupParent;
-    await this.stop(id); // gives its address back
+    await this.stop(id); // releases its address
     await this.#options.client.find(runtimeService.removePodSandbox, { podSandboxId: id });
     this.#known.delete(id);
-    if (parent !== undefined) removePodCgroup(parent);
+  }
+
+  /** All sandboxes of a pod share its cgroup. */
+  async #releaseCgroup(podUid: string, parent: string): Promise<void> {
+    if ((await this.#items(podUid)).every(({ state }) => state !== 'SANDBOX_READY')) await releaseCgroup(parent);
   }
 
   /** Newest first. @param podUid of all pods if there is none */

@@ -1,5 +1,13 @@
 import { choice, flag, integer, integers, Message, many, one, text, textMap, texts } from '@flotilla/grpc';
-import { imageSpec, linuxResources, namespaceOption, number64, securityProfile } from './shared-messages.js';
+import {
+  idMapping,
+  imageSpec,
+  linuxResources,
+  namespaceOption,
+  number64,
+  securityProfile,
+  seLinuxOption,
+} from './shared-messages.js';
 
 const metadata = new Message({ name: text(1), attempt: integer(2) });
 
@@ -7,7 +15,11 @@ const mount = new Message({
   containerPath: text(1),
   hostPath: text(2),
   readonly: flag(3),
+  selinuxRelabel: flag(4),
   propagation: choice(5, ['PROPAGATION_PRIVATE', 'PROPAGATION_HOST_TO_CONTAINER', 'PROPAGATION_BIDIRECTIONAL']),
+  uidMappings: many(6, idMapping),
+  gidMappings: many(7, idMapping),
+  recursiveReadOnly: flag(8),
 });
 
 const device = new Message({ containerPath: text(1), hostPath: text(2), permissions: text(3) });
@@ -16,6 +28,7 @@ const security = new Message({
   capabilities: one(1, new Message({ addCapabilities: texts(1), dropCapabilities: texts(2) })),
   privileged: flag(2),
   namespaceOptions: one(3, namespaceOption),
+  selinuxOptions: one(4, seLinuxOption),
   runAsUser: one(5, number64),
   runAsUsername: text(6),
   readonlyRootfs: flag(7),
@@ -26,6 +39,7 @@ const security = new Message({
   readonlyPaths: texts(14),
   seccomp: one(15, securityProfile),
   apparmor: one(16, securityProfile),
+  supplementalGroupsPolicy: choice(17, ['Merge', 'Strict']),
 });
 
 export const containerConfig = new Message({

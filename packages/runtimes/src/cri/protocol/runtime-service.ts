@@ -24,6 +24,10 @@ function method<Q extends Fields, A extends Fields>(name: string, request: Messa
 const sandboxId = new Message({ podSandboxId: text(1) });
 const containerId = new Message({ containerId: text(1) });
 const url = new Message({ url: text(1) });
+const runtimeHandler = new Message({
+  name: text(1),
+  features: one(2, new Message({ recursiveReadOnlyMounts: flag(1), userNamespaces: flag(2) })),
+});
 const condition = new Message({ type: text(1), status: flag(2), reason: text(3), message: text(4) });
 
 /** What this kubelet calls of CRI's `RuntimeService`. */
@@ -36,7 +40,12 @@ export const runtimeService = {
   status: method(
     'Status',
     new Message({ verbose: flag(1) }),
-    new Message({ status: one(1, new Message({ conditions: many(1, condition) })), info: textMap(2) }),
+    new Message({
+      status: one(1, new Message({ conditions: many(1, condition) })),
+      info: textMap(2),
+      runtimeHandlers: many(3, runtimeHandler),
+      features: one(4, new Message({ supplementalGroupsPolicy: flag(1) })),
+    }),
   ),
   runtimeConfig: method(
     'RuntimeConfig',

@@ -1,5 +1,5 @@
 import { choice, flag, integer, integers, Message, many, one, text, textMap } from '@flotilla/grpc';
-import { dnsConfig, namespaceOption, number64, securityProfile } from './shared-messages.js';
+import { dnsConfig, namespaceOption, number64, securityProfile, seLinuxOption } from './shared-messages.js';
 
 const sandboxMetadata = new Message({ name: text(1), uid: text(2), namespace: text(3), attempt: integer(4) });
 
@@ -12,11 +12,13 @@ const portMapping = new Message({
 
 const sandboxSecurity = new Message({
   namespaceOptions: one(1, namespaceOption),
+  selinuxOptions: one(2, seLinuxOption),
   runAsUser: one(3, number64),
   runAsGroup: one(8, number64),
   supplementalGroups: integers(5),
   privileged: flag(6),
   seccomp: one(9, securityProfile),
+  supplementalGroupsPolicy: choice(11, ['Merge', 'Strict']),
 });
 
 export const sandboxConfig = new Message({

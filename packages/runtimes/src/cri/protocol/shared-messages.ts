@@ -4,7 +4,7 @@ import { choice, integer, Message, one, text, textMap, texts } from '@flotilla/g
 
 export const nothing = new Message({});
 export const number64 = new Message({ value: integer(1) });
-const idMapping = new Message({ hostId: integer(1), containerId: integer(2), length: integer(3) });
+export const idMapping = new Message({ hostId: integer(1), containerId: integer(2), length: integer(3) });
 const userNamespace = new Message({ mode: namespaceMode(1), uids: one(2, idMapping), gids: one(3, idMapping) });
 
 function namespaceMode(number: number) {
@@ -24,6 +24,8 @@ export const securityProfile = new Message({
   localhostRef: text(2),
 });
 
+export const seLinuxOption = new Message({ user: text(1), role: text(2), type: text(3), level: text(4) });
+
 export const imageSpec = new Message({ image: text(1), annotations: textMap(2), userSpecifiedImage: text(18) });
 
 export const linuxResources = new Message({
@@ -32,6 +34,8 @@ export const linuxResources = new Message({
   cpuShares: integer(3),
   memoryLimitInBytes: integer(4),
   oomScoreAdj: integer(5),
+  unified: textMap(9),
+  memorySwapLimitInBytes: integer(10),
 });
 
 export const dnsConfig = new Message({ servers: texts(1), searches: texts(2), options: texts(3) });

@@ -1,0 +1,119 @@
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { errorMessage } from '@flotilla/base';
+import { type PodResources, type PodSandboxConfig, RuntimeError } from './runtime.js';
+
+/** The cgroup that holds all pods of a node: Kubernetes' `kubepods`. */
+export interface PodsCgroup {
+  readonly version: 1 | 2;
+  /** Its directory in each hierarchy. */
+  readonly folders: readonly string[];
+}
+
+export type CgroupOwner = Pick<PodSandboxConfig, 'podUid' | 'cgroupParent'>;
+
+export const cpuPeriodMicros = 100_000;
+
+/** `burstable/pod<uid>`, relative to the cgroup of all pods. Guaranteed pods have no QoS cgroup. */
+export function podCgroupPath({ podUid, cgroupParent }: CgroupOwner): string {
+  return join(cgroupParent, `pod${podUid}`);
+}
+
+/** 1024 shares per core, within the kernel's range. */
+export function cpuShares(requestMillis = 0): number {
+  return Math.min(262_144, Math.max(2, Math.floor((requestMillis * 1_024) / 1_000)));
+}
+
+/** Microseconds per period; the kernel accepts no less than 1 ms. */
+export function cpuQuotaMicros(limitMillis: number): number {
+  return Math.max(1_000, Math.floor((limitMillis * cpuPeriodMicros) / 1_000));
+}
+
+/** The value of `cpu.shares` (v1) or `cpu.weight` (v2), by Kubernetes' conversion. */
+export function cpuWeight(version: 1 | 2, requestMillis: number | undefined): number {
+  const shares = cpuShares(requestMillis);
+  return version === 1 ? shares : 1 + Math.floor(((shares - 2) * 9_999) / 262_142);
+}
+
+/** Creates or updates a pod's cgroup, and the weight of its QoS class. Controllers that are missing are skipped. @throws RuntimeError */
+export function applyPodCgroup({ version, folders }: PodsCgroup, pod: CgroupOwner, resources: PodResources | undefined): void {
+  try {
+    for (const home of folders) {
+      const dir = join(home, podCgroupPath(pod));
+      mkdirSync(dir, { recursive: true });
+      if (version === 2) for (const level of new Set([home, join(home, pod.cgroupParent), dir])) enableControllers(level);
+      for (const [file, value] of Object.entries(cgroupFiles(version, resources ?? {}))) writeIfPresent(join(dir, file), value);
+      updateQosWeight(version, home, pod.cgroupParent);
+    }
+  } catch (error) {
+    throw new RuntimeError(`failed to configure the pod's cgroup: ${errorMessage(error)}`, { cause: error });
+  }
+}
+
+/** Removes a pod's cgroup unless it still has processes. Idempotent. */
+export function removePodCgroup({ version, folders }: PodsCgroup, pod: CgroupOwner): void {
+  for (const home of folders) {
+    if (removeCgroup(join(home, podCgroupPath(pod)))) updateQosWeight(version, home, pod.cgroupParent);
+  }
+}
+
+/** BestEffort pods together get the lowest weight, Burstable pods the sum of theirs. @param dir the cgroup of the QoS class */
+export function qosWeight(version: 1 | 2, qos: string, dir: string): number {
+  const [least, most] = [cpuWeight(version, 0), cpuWeight(version, Number.POSITIVE_INFINITY)];
+  if (qos === 'besteffort') return least;
+  const sum = childrenOf(dir).reduce((total, child) => total + Number(readCgroupFile(join(child, weightFile(version)))), 0);
+  return Math.min(most, Math.max(least, sum));
+}
+
+/** cgroup v2: lets the children of a cgroup use the controllers that pods need, as far as it has them. */
+export function enableControllers(dir: string): void {
+  const namesIn = (file: string) => readCgroupFile(join(dir, file)).trim().split(' ');
+  const [available, enabled] = [namesIn('cgroup.controllers'), namesIn('cgroup.subtree_control')];
+  const missing = ['cpu', 'memory', 'pids'].filter((name) => available.includes(name) && !enabled.includes(name));
+  if (missing.length > 0) writeFileSync(join(dir, 'cgroup.subtree_control'), missing.map((name) => `+${name}`).join(' '));
+}
+
+/** @returns the empty string if the cgroup or the controller is missing */
+export function readCgroupFile(path: string): string {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch {
+    return '';
+  }
+}
+
+function cgroupFiles(version: 1 | 2, resources: Partial<PodResources>): Readonly<Record<string, string | number>> {
+  const { memoryBytes, cpuMillis, cpuRequestMillis, pids } = resources;
+  const quota = cpuMillis === undefined ? undefined : cpuQuotaMicros(cpuMillis);
+  const common = { [weightFile(version)]: cpuWeight(version, cpuRequestMillis), 'pids.max': pids ?? 'max' };
+  if (version === 2) return { ...common, 'memory.max': memoryBytes ?? 'max', 'cpu.max': `${quota ?? 'max'} ${cpuPeriodMicros}` };
+  return { ...common, 'memory.limit_in_bytes': memoryBytes ?? -1, 'cpu.cfs_quota_us': quota ?? -1 };
+}
+
+function updateQosWeight(version: 1 | 2, home: string, qos: string): void {
+  const file = join(home, qos, weightFile(version));
+  if (qos !== '' && existsSync(file)) writeFileSync(file, String(qosWeight(version, qos, join(home, qos))));
+}
+
+function weightFile(version: 1 | 2): string {
+  return version === 1 ? 'cpu.shares' : 'cpu.weight';
+}
+
+function writeIfPresent(path: string, value: string | number): void {
+  if (existsSync(path)) writeFileSync(path, String(value));
+}
+
+function childrenOf(dir: string): readonly string[] {
+  if (!existsSync(dir)) return [];
+  return readdirSync(dir, { withFileTypes: true }).flatMap((entry) => (entry.isDirectory() ? [join(dir, entry.name)] : []));
+}
+
+function removeCgroup(dir: string): boolean {
+  try {
+    for (const child of childrenOf(dir)) removeCgroup(child);
+    rmdirSync(dir);
+    return true;
+  } catch {
+    return false; // missing, or its last process is still exiting
+  }
+}
