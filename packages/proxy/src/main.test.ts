@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { eventually } from '@flotilla/client/testing';
+import { feature, requires } from '@flotilla/testing';
 import type { Options } from './config.js';
 import { type Made, startApi, startProxy } from './testing/host-processes.js';
 import { pod, policy } from './testing/policy-objects.js';
@@ -100,8 +101,55 @@ test('connections outlive the proxy, and --cleanup takes away all that is ours a
   assert.deepEqual(await state(), before);
 });
 
+for (const proxyMode of ['nftables', 'userspace'])
+  test(`a Service is no way around a NetworkPolicy: ${proxyMode}`, { skip: namespacesMissing }, async (t) => {
+    const { hostPid, host, podA, podB } = await makeTestHosts(t);
+    const directory = mkdtempSync(join(tmpdir(), 'flotilla-proxy-'));
+    t.after(() => rmSync(directory, { recursive: true }));
+    const ports = [
+      { name: 'open', port: 8080 },
+      { name: 'closed', port: 8081 },
+    ];
+    for (const { name, port } of ports) await podA.serve(addresses.podA, name, port);
+    const metadata = { name: 'web', labels: { 'kubernetes.io/service-name': 'web' } };
+    const endpoints = [{ addresses: [addresses.podA], nodeName: 'node-1' }];
+    const api = await startApi(hostPid, directory, [
+      node('node-1', addresses.host, addresses.ranges[0]),
+      ['services', 'shop', { metadata, spec: { clusterIP: service, ports } }],
+      ['endpointSlices', 'shop', { metadata, addressType: 'IPv4', ports, endpoints }],
+      ['pods', 'shop', pod('shop/a', addresses.podA, {})],
+      ['pods', 'shop', pod('shop/b', addresses.podB, {})],
+      ['networkPolicies', 'shop', policy('shop/one-port', { podSelector: {}, ingress: [{ ports: [{ port: 8080 }] }] })],
+    ]);
+    t.after(() => api.process.disconnect());
+    const proxy = startProxy(hostPid, { ...optionsFor(api.kubeconfig), proxyMode });
+    t.after(() => proxy.kill('SIGKILL'));
+    await eventually(
+      'the node reaches both ports',
+      async () => (await host.ask(service, 8081).catch(String)) === 'closed',
+      startMs,
+    );
+    for (const address of [service, addresses.podA]) {
+      await eventually(
+        'the allowed port responds',
+        async () => (await podB.ask(address, 8080).catch(String)) === 'open',
+        startMs,
+      );
+    }
+    await assert.rejects(podB.ask(service, 8081));
+    await eventually(
+      'the pod IP is closed too',
+      () =>
+        podB.ask(addresses.podA, 8081).then(
+          () => false,
+          () => true,
+        ),
+      startMs,
+    );
+  });
+
 const bridgeSetting = '/proc/sys/net/bridge/bridge-nf-call-iptables';
-const skip = namespacesMissing || (existsSync(bridgeSetting) ? false : 'needs br_netfilter');
+const skip = namespacesMissing || requires(feature('br_netfilter', existsSync(bridgeSetting))).skip;
 
 test('policies hold between pods that a network plugin has put on one bridge, too', { skip }, async (t) => {
   const { hostPid, podA, podB, run, runInPods } = await makeTestHosts(t);

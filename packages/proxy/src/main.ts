@@ -12,17 +12,21 @@ import {
   restClientMetrics,
   serveHealth,
 } from '@flotilla/process';
-import { type Options, readConfig } from './config.js';
+import { type Config, type Options, readConfig } from './config.js';
 import { servicesTable } from './dataplane/nftables/services-table.js';
+import { nftablesProblem } from './dataplane/nftables/support.js';
 import { openDataPlane } from './dataplane/open-data-plane.js';
 import { CommandError, runCommand } from './host/command.js';
 import { removeTables } from './kernel-table/remove-tables.js';
 import { resyncMs, syncStuckMs } from './limits.js';
 import { registerMetrics, syncTimes } from './metrics.js';
 import { zoneLabel } from './plan/endpoints.js';
+import { isInCidr, isLoopback } from './plan/ip-address.js';
 import { ownRanges, planRoutes } from './plan/plan-routes.js';
+import type { Flow } from './plan/rule.js';
 import { openPodFirewall } from './policies/open-pod-firewall.js';
 import { podsTable } from './policies/pods-table.js';
+import { policiesProblem } from './policies/support.js';
 import { Proxier } from './proxier.js';
 import { refusePodClash, refuseServiceClash } from './routes/clashing-route.js';
 import { Overlay } from './routes/overlay.js';
@@ -50,6 +54,13 @@ export const daemon = defineDaemon<Options>({
     command.option('--service-cluster-ip-range <cidr>', 'addresses of all Services', '10.96.0.0/16');
     listFlag(command, 'nodeport-addresses', 'CIDRs of the addresses that answer to node ports (default: the internal ones)');
     booleanFlag(command, 'cleanup', 'remove the rules and routes of this program from the host and exit', false);
+    command
+      .command('check')
+      .description("print, as JSON, why this host's kernel cannot route Services or enforce NetworkPolicies; changes nothing")
+      .action(async () => {
+        const problems = { services: await nftablesProblem(runCommand), policies: await policiesProblem(runCommand) };
+        process.stdout.write(`${JSON.stringify(problems)}\n`);
+      });
   },
   run: (options, context) => operatorsFault(() => run(options, context)),
 });
@@ -85,10 +96,10 @@ async function run(options: Options, context: DaemonContext): Promise<void> {
   };
   const rulesLoop = new SyncLoop('applying rules', applyRules, context);
   const onChanged = () => rulesLoop.changed();
-  const [dataPlane, firewall] = await Promise.all([
-    openDataPlane(config, { clock, random, log, run: runCommand, routes, onChanged }),
-    openPodFirewall(config, { ...context, client, nodes: informers.nodes, nodeName, run: runCommand }),
-  ]);
+  const firewall = await openPodFirewall(config, { ...context, client, nodes: informers.nodes, nodeName, run: runCommand });
+  // As in the kernel's rules, the node's own traffic is always allowed.
+  const allows = (flow: Flow) => isLoopback(flow.client) || firewall.allows(flow) || isOwnAddress(flow.client, config);
+  const dataPlane = await openDataPlane(config, { clock, random, log, run: runCommand, routes, onChanged, allows });
   const healthPorts = new HealthPorts(log);
   const proxier = new Proxier({
     ...informers,
@@ -120,6 +131,9 @@ async function run(options: Options, context: DaemonContext): Promise<void> {
       sync: () => {
         if (rulesLoop.lagMs > syncStuckMs) throw new Error(`changes wait since ${Math.round(rulesLoop.lagMs / 1_000)} s`);
       },
+    },
+    pages: {
+      '/degraded': () => ({ code: 200, text: JSON.stringify({ services: dataPlane.reason, policies: firewall.problem }) }),
     },
     metrics: context.metrics,
     log,
@@ -199,6 +213,11 @@ function resync({ clock }: DaemonContext, loops: readonly Loop[]): () => void {
   };
   again();
   return () => cancel();
+}
+
+/** In userspace mode the Service CIDR is local, so the node connects to a cluster IP from that same IP. */
+function isOwnAddress(address: string, { serviceRange }: Config): boolean {
+  return isInCidr(address, serviceRange.text) || hostAddresses().includes(address);
 }
 
 function hostAddresses(): readonly string[] {

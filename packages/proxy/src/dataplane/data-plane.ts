@@ -15,6 +15,8 @@ export interface RuleFailure {
  */
 export interface DataPlane {
   readonly name: 'nftables' | 'userspace';
+  /** Why this data plane is used instead of nftables. */
+  readonly reason?: string | undefined;
   /** False while another process of this host answers on the addresses that all nodes of the host share. */
   readonly servesServiceRange: boolean;
   /** Never called again before it has settled. @returns the rules that could not be made true; the others are. */

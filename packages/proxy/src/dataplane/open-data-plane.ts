@@ -20,7 +20,7 @@ export interface DataPlaneDeps extends UserspaceDeps {
  * @throws ConfigError when this host cannot do what was asked for. @throws CommandError without the right to set routes
  */
 export async function openDataPlane(config: Config, deps: DataPlaneDeps): Promise<DataPlane> {
-  const problem = config.proxyMode === 'userspace' ? 'asked for' : await problemOf(config, deps.run);
+  const problem = config.proxyMode === 'userspace' ? '--proxy-mode=userspace is set' : await problemOf(config, deps.run);
   if (problem === undefined) {
     deps.log.info({ mode: 'nftables' }, 'Services are served by the kernel');
     await deps.routes.makeTranslatable(config.serviceRange);
@@ -31,9 +31,9 @@ export async function openDataPlane(config: Config, deps: DataPlaneDeps): Promis
     );
   }
   if (config.proxyMode === 'nftables') throw new ConfigError(`--proxy-mode=nftables: ${problem}`);
-  deps.log.info({ mode: 'userspace', why: problem }, 'Services are relayed by this process');
+  deps.log.warn({ mode: 'userspace', why: problem }, 'Services are relayed by this process');
   if (!config.loopbackServices) await removeTables([servicesTable], deps.run);
-  return openUserspace(config.serviceRange, deps);
+  return openUserspace(config.serviceRange, deps, problem);
 }
 
 async function problemOf({ loopbackServices, serviceRange }: Config, run: RunCommand): Promise<string | undefined> {

@@ -36,3 +36,8 @@ export function firstAddress(range: Ipv4Range): string {
 export function isLoopback(address: string): boolean {
   return isIpv4(address) ? address.startsWith('127.') : address === '::1';
 }
+
+export function isInCidr(address: string, cidr: string): boolean {
+  const [range, host] = [parseCidr(cidr), parseCidr(`${address}/${isIpv4(address) ? 32 : 128}`)];
+  return range !== undefined && host !== undefined && cidrContains(range, host);
+}

@@ -6,6 +6,13 @@ export interface Target {
   readonly port: number;
 }
 
+/** A connection from a client IP to one endpoint of a Service. */
+export interface Flow {
+  readonly client: string;
+  readonly target: Target;
+  readonly protocol: Protocol;
+}
+
 export type RuleKind = 'clusterIP' | 'externalIP' | 'loadBalancerIP' | 'nodePort';
 
 /**

@@ -33,6 +33,7 @@ async function setUp(t: TestContext, { clock = testClock, clusterCidr = options.
   const written: string[] = [];
   const run = async (_program: string, args: readonly string[], input = '') => {
     if (!nft) throw new CommandError('nft is not installed', true);
+    if (input.includes('flotilla-services')) throw new CommandError('policies must not need the Services table');
     if (args[0] === '-f') written.push(input);
     return args[0] === 'list' && written.length > 0 ? 'table ip flotilla-pods\n' : '';
   };

@@ -1,11 +1,16 @@
 import type { Config } from '../config.js';
-import { nftablesProblem } from '../dataplane/nftables/support.js';
 import { firstAddress, isLoopback } from '../plan/ip-address.js';
+import type { Flow } from '../plan/rule.js';
 import { PodFirewall, type PodFirewallDeps } from './pod-firewall.js';
 import { warnOfPolicies } from './policy-warnings.js';
+import { policiesProblem } from './support.js';
 
 /** What guards the pods of this node, or complains that nobody does. */
 export interface PodGuard {
+  /** Why NetworkPolicies are not enforced; undefined while they are. */
+  readonly problem: string | undefined;
+  /** Whether the userspace data plane may relay a connection. */
+  allows(flow: Flow): boolean;
   /** The node or the host may have changed. */
   changed(): void;
   /** Until the signal aborts. */
@@ -16,10 +21,15 @@ export async function openPodFirewall(
   { podRange, podRange6 }: Config,
   deps: Omit<PodFirewallDeps, 'podRanges'>,
 ): Promise<PodGuard> {
-  const warn = (problem: string): PodGuard => ({ changed: () => {}, run: (signal) => warnOfPolicies(problem, deps, signal) });
+  const warn = (problem: string): PodGuard => ({
+    problem,
+    allows: () => true,
+    changed: () => {},
+    run: (signal) => warnOfPolicies(problem, deps, signal),
+  });
   if (podRange === undefined && podRange6 === undefined) return warn('its proxy was not told --cluster-cidr');
   if (podRange !== undefined && isLoopback(firstAddress(podRange))) return warn('its pods have no network of their own');
-  const problem = await nftablesProblem(deps.run);
+  const problem = await policiesProblem(deps.run);
   if (problem !== undefined) return warn(problem);
   const podRanges = { ...(podRange && { IPv4: podRange.text }), ...(podRange6 && { IPv6: podRange6 }) };
   return new PodFirewall({ ...deps, podRanges });

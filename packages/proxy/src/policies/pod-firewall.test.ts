@@ -5,6 +5,8 @@ import { silentLogger } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
 import { namespace, pod, policy } from '../testing/policy-objects.js';
 import { addresses as addresses4, addresses6, makeTestHosts, namespacesMissing } from '../testing/test-hosts.js';
+import { allowsFlow } from './allows-flow.js';
+import { PodGroups } from './pod-groups.js';
 import { PolicyTable } from './policy-table.js';
 
 for (const [family, addresses, everywhere] of [
@@ -20,11 +22,12 @@ for (const [family, addresses, everywhere] of [
       pod('shop/b', addresses.podB, { app: 'b' }),
       pod('ops/far', addresses.farPod, { app: 'far' }, { nodeName: 'node-2' }),
     ];
+    const namespaces = [namespace('shop'), namespace('ops', { team: 'ops' })];
     const apply = (policies: readonly NetworkPolicy[], known = pods) =>
       table.apply({
         policies,
         pods: known,
-        namespaces: [namespace('shop'), namespace('ops', { team: 'ops' })],
+        namespaces,
         nodeName: 'node-1',
         nodeRanges: [near],
       });
@@ -93,6 +96,19 @@ for (const [family, addresses, everywhere] of [
     for (const [title, spec, expected] of cases) {
       await apply([policy('shop/p', spec)]);
       assert.equal(await through(), expected, title);
+      const groups = new PodGroups(pods, namespaces, 'node-1', family);
+      const ips: Record<string, string> = {
+        a: addresses.podA,
+        b: addresses.podB,
+        far: addresses.farPod,
+        world: addresses.outside,
+      };
+      const relayed = everybody.split(' ').filter((way) => {
+        const [from = '', to = '', port = 8080] = way.split(/[→:]/);
+        const flow = { client: ips[from]!, target: { ip: ips[to]!, port: Number(port) }, protocol: 'TCP' } as const;
+        return from === 'host' || allowsFlow(flow, [policy('shop/p', spec)], groups, [near]);
+      });
+      assert.equal(relayed.join(' '), expected, `the userspace relay agrees with the kernel: ${title}`);
     }
 
     const denyAll = policy('shop/deny', { podSelector: {}, policyTypes: ['Ingress', 'Egress'] });

@@ -1,11 +1,15 @@
 import { type Namespace, type NetworkPolicy, type Node, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
+import { errorMessage } from '@flotilla/base';
 import { type Informer, InformerFactory, type ObjectReader } from '@flotilla/client';
 import type { RunCommand } from '../host/command.js';
 import { policiesWaitMs } from '../limits.js';
 import { type IpFamily, ipFamily } from '../plan/ip-address.js';
 import { podCidrs } from '../plan/plan-routes.js';
+import type { Flow } from '../plan/rule.js';
 import { SyncLoop } from '../sync-loop.js';
+import { allowsFlow } from './allows-flow.js';
 import { BridgedPods } from './bridged-pods.js';
+import { PodGroups } from './pod-groups.js';
 import { PolicyTable } from './policy-table.js';
 import { type PolicyWarningsDeps, warnOfPolicies } from './policy-warnings.js';
 
@@ -36,6 +40,8 @@ export class PodFirewall {
   #warning: { readonly problem: string; readonly stop: AbortController } | undefined;
   #signal = new AbortController().signal;
   #peers: Peers | undefined;
+  /** For relayed connections; built on demand, dropped at every change. */
+  readonly #groups = new Map<IpFamily, PodGroups>();
   /** Whether pods are kept from all traffic until their policies are known. */
   #wait: 'off' | 'on' | 'over' = 'off';
 
@@ -50,7 +56,25 @@ export class PodFirewall {
   }
 
   /** To be called when this node got another pod range, and now and then. */
-  readonly changed = (): void => this.#loop.changed();
+  readonly changed = (): void => {
+    this.#groups.clear();
+    this.#loop.changed();
+  };
+
+  get problem(): string | undefined {
+    return this.#wait === 'over' && !this.#isTold() ? 'timed out listing NetworkPolicies' : this.#warning?.problem;
+  }
+
+  allows(flow: Flow): boolean {
+    if (!this.#isTold()) return this.#wait === 'over';
+    const { nodes, nodeName } = this.#deps;
+    const family = ipFamily(flow.target.ip) ?? 'IPv4';
+    const groups =
+      this.#groups.get(family) ??
+      new PodGroups(this.#peers?.pods.list() ?? [], this.#peers?.namespaces.list() ?? [], nodeName, family);
+    this.#groups.set(family, groups);
+    return allowsFlow(flow, this.#policies.list(), groups, podCidrs(nodes.get(nodeName)));
+  }
 
   /** Until the signal aborts. What is in the kernel stays. */
   async run(signal: AbortSignal): Promise<void> {
@@ -81,9 +105,12 @@ export class PodFirewall {
     const ranges = podCidrs(nodes.get(nodeName));
     for (const [family, table] of this.#tables) {
       const nodeRanges = ranges.filter((range) => ipFamily(range.split('/')[0] ?? '') === family);
-      await table.apply({ policies, pods, namespaces, nodeName, nodeRanges });
+      await table.apply({ policies, pods, namespaces, nodeName, nodeRanges }).catch((error: unknown) => {
+        this.#warn(errorMessage(error).split('\n')[0]);
+        throw error;
+      });
     }
-    if (policies.length > 0) this.#warn(await this.#bridged.problem());
+    this.#warn(policies.length > 0 ? await this.#bridged.problem() : undefined);
     return true;
   }
 
@@ -106,7 +133,10 @@ export class PodFirewall {
 
   #giveUp(): void {
     if (this.#wait !== 'on' || this.#isTold()) return;
-    this.#deps.log.error({ waitedMs: policiesWaitMs }, 'network policies cannot be read: pods are let through without');
+    this.#deps.log.error(
+      { waitedMs: policiesWaitMs },
+      'timed out listing NetworkPolicies; pod traffic is allowed until they sync',
+    );
     this.#wait = 'over';
     this.changed();
   }

@@ -11,7 +11,7 @@ import {
 import type { Contents } from '../kernel-table/contents.js';
 import { familyWords, type IpFamily, widestRanges } from '../plan/ip-address.js';
 import type { NetworkPod, PodGroups } from './pod-groups.js';
-import { portMatches } from './ports.js';
+import { namedPortNumbers, portMatches } from './ports.js';
 
 export type Direction = 'ingress' | 'egress';
 
@@ -62,7 +62,7 @@ export function policyRules(
   });
 }
 
-function peersOf(rule: NetworkPolicyIngressRule & NetworkPolicyEgressRule): readonly NetworkPolicyPeer[] {
+export function peersOf(rule: NetworkPolicyIngressRule & NetworkPolicyEgressRule): readonly NetworkPolicyPeer[] {
   return rule.from ?? rule.to ?? [];
 }
 
@@ -86,12 +86,7 @@ function portTexts(ports: readonly NetworkPolicyPort[], ip: string, called: () =
 
 function namedPorts({ pod, ip }: NetworkPod, wanted: { readonly protocol: string; readonly name: string }): readonly string[] {
   if (ip === undefined) return [];
-  const sidecars = (pod.spec?.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always');
-  return [...(pod.spec?.containers ?? []), ...sidecars].flatMap(({ ports = [] }) =>
-    ports
-      .filter(({ name, protocol = 'TCP' }) => name === wanted.name && protocol === wanted.protocol)
-      .map(({ containerPort }) => `${ip} . ${wanted.protocol.toLowerCase()} . ${containerPort}`),
-  );
+  return namedPortNumbers(pod, wanted).map((port) => `${ip} . ${wanted.protocol.toLowerCase()} . ${port}`);
 }
 
 interface PeerSetName {

@@ -1,4 +1,4 @@
-import type { NetworkPolicyPort } from '@flotilla/api';
+import type { NetworkPolicyPort, Pod } from '@flotilla/api';
 
 /** Ports of a policy's rule. */
 export interface PortMatches {
@@ -32,6 +32,15 @@ export function portMatches(ports: readonly NetworkPolicyPort[]): PortMatches {
     }),
     names: ports.flatMap(({ protocol = 'TCP', port }) => (typeof port === 'string' ? [{ protocol, name: port }] : [])),
   };
+}
+
+/** The numbers that a named port has in a pod's containers and sidecars. */
+export function namedPortNumbers(pod: Pod, wanted: PortMatches['names'][number]): readonly number[] {
+  const sidecars = (pod.spec?.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always');
+  return [...(pod.spec?.containers ?? []), ...sidecars]
+    .flatMap(({ ports = [] }) => ports)
+    .filter(({ name, protocol = 'TCP' }) => name === wanted.name && protocol === wanted.protocol)
+    .map(({ containerPort }) => containerPort);
 }
 
 function compare(a: string, b: string): number {

@@ -41,7 +41,10 @@ if (given !== undefined && process.argv[1] === fileURLToPath(import.meta.url)) {
   process.once('disconnect', () => process.exit());
   if ('api' in task) {
     const cluster = await FakeCluster.start();
-    for (const [kind, namespace, object] of task.api) cluster.storage.create(kinds[kind], namespace, object as KubernetesObject);
+    for (const [kind, namespace, object] of task.api) {
+      const { metadata } = cluster.storage.create(kinds[kind], namespace, object as KubernetesObject);
+      if (kind === 'pods') cluster.storage.update(kinds.pods, namespace, metadata.name, object, true); // create drops the status
+    }
     process.send?.(cluster.writeKubeconfig(task.folder));
   } else {
     const stop = new AbortController();

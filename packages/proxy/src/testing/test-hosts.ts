@@ -1,12 +1,13 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { TestContext } from 'node:test';
+import { privileged, program, requires } from '@flotilla/testing';
 import { type RunCommand, runCommand } from '../host/command.js';
 import { remoteSockets } from './remote-sockets.js';
 import type { Sockets } from './sockets.js';
 
 /** Why tests with network namespaces cannot run here; false when they can. */
-export const namespacesMissing = process.getuid?.() === 0 ? false : 'needs root, to make network namespaces';
+export const namespacesMissing = requires(privileged, program('ip', 'nft', 'conntrack')).skip;
 
 /** A host with two pods, as the kubelet connects them, and a neighbour, which is another node with a pod and also the world outside. */
 export interface TestHosts {

@@ -1,5 +1,5 @@
 import type { Clock, Logger, Random } from '@flotilla/base';
-import type { Rule } from '../../plan/rule.js';
+import type { Flow, Rule } from '../../plan/rule.js';
 
 /** The sockets that serve one rule. */
 export interface RulePort {
@@ -18,4 +18,6 @@ export interface PortDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
+  /** Whether NetworkPolicies allow a connection. Absent: all are allowed. */
+  readonly allows?: (flow: Flow) => boolean;
 }

@@ -80,6 +80,7 @@ export class TcpPort implements RulePort {
     const from = client.remoteAddress ?? '';
     for (let target = this.#picker.pick(from, tried); target !== undefined; target = this.#picker.pick(from, tried)) {
       tried.add(targetKey(target));
+      if (this.#deps.allows?.({ client: from, target, protocol: 'TCP' }) === false) continue;
       const timeoutMs = tried.size < this.#picker.size ? connectTimeoutMs : lastConnectTimeoutMs;
       let upstream: Socket;
       try {

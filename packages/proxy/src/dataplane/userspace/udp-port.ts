@@ -86,7 +86,8 @@ export class UdpPort implements RulePort {
   #open(from: RemoteInfo): Session | undefined {
     if (!isAdmitted(this.#rule, from.address)) return undefined;
     const target = this.#picker.pick(from.address, new Set());
-    if (target === undefined) return undefined;
+    if (target === undefined || this.#deps.allows?.({ client: from.address, target, protocol: 'UDP' }) === false)
+      return undefined;
     const client = `${from.address} ${from.port}`;
     const upstream = createSocket(isIPv6(target.ip) ? 'udp6' : 'udp4');
     const session: Session = { target: targetKey(target), upstream, early: [], seenMs: 0 };

@@ -10,6 +10,7 @@ import { UdpPort } from './udp-port.js';
 export interface UserspaceOptions extends PortDeps {
   /** Whether this process may listen on addresses that the proxies of all nodes of a host share: all but node ports. */
   readonly claim: Pick<RangeClaim, 'held' | 'close'>;
+  readonly reason?: string | undefined;
 }
 
 /**
@@ -24,6 +25,10 @@ export class UserspaceDataPlane implements DataPlane {
 
   constructor(options: UserspaceOptions) {
     this.#options = options;
+  }
+
+  get reason(): string | undefined {
+    return this.#options.reason;
   }
 
   get servesServiceRange(): boolean {

@@ -1,0 +1,57 @@
+import type { NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort } from '@flotilla/api';
+import { isInCidr } from '../plan/ip-address.js';
+import type { Flow } from '../plan/rule.js';
+import type { PodGroups } from './pod-groups.js';
+import { type Direction, decides, peersOf } from './policy-chain.js';
+import { namedPortNumbers } from './ports.js';
+
+/**
+ * Evaluates NetworkPolicies for a connection that the userspace data plane relays. The kernel's rules cannot: they see one connection to
+ * the node and another from it, and both are always allowed.
+ * @param nodeRanges this node's pod CIDRs; a client in them that is not yet known as a pod is denied
+ */
+export function allowsFlow(
+  flow: Flow,
+  policies: readonly NetworkPolicy[],
+  groups: PodGroups,
+  nodeRanges: readonly string[],
+): boolean {
+  const { client, target, protocol } = flow;
+  if (policies.length === 0 || client === target.ip) return true;
+  const podAt = (address: string) => groups.all.find(({ ip }) => ip === address)?.pod;
+  if (podAt(client) === undefined && nodeRanges.some((range) => isInCidr(client, range))) return false;
+  const targetPod = podAt(target.ip);
+  const matchesPort = ({ protocol: wanted = 'TCP', port, endPort }: NetworkPolicyPort): boolean => {
+    if (wanted !== protocol) return false;
+    if (typeof port === 'string')
+      return targetPod !== undefined && namedPortNumbers(targetPod, { protocol, name: port }).includes(target.port);
+    return port === undefined || (target.port >= port && target.port <= (endPort ?? port));
+  };
+  const matchesPeer = (
+    { ipBlock, namespaceSelector, podSelector }: NetworkPolicyPeer,
+    namespace: string,
+    address: string,
+  ): boolean =>
+    ipBlock === undefined
+      ? groups.select(namespaceSelector ?? namespace, podSelector).some(({ ip }) => ip === address)
+      : isInCidr(address, ipBlock.cidr) && !(ipBlock.except ?? []).some((cidr) => isInCidr(address, cidr));
+  const allows = (direction: Direction, subject: string, peer: string): boolean => {
+    const isolating = policies.filter(
+      (policy) =>
+        decides(policy, direction) &&
+        matchesPeer({ podSelector: policy.spec.podSelector ?? {} }, policy.metadata.namespace ?? '', subject),
+    );
+    return noneOrSome(isolating, ({ metadata: { namespace = '' }, spec }) =>
+      (spec[direction] ?? []).some(
+        (rule) =>
+          noneOrSome(rule.ports ?? [], matchesPort) && noneOrSome(peersOf(rule), (one) => matchesPeer(one, namespace, peer)),
+      ),
+    );
+  };
+  return allows('egress', client, target.ip) && allows('ingress', target.ip, client);
+}
+
+/** An empty list of policies, peers or ports restricts nothing. */
+function noneOrSome<T>(list: readonly T[], matches: (item: T) => boolean): boolean {
+  return list.length === 0 || list.some(matches);
+}

@@ -1,0 +1,39 @@
+import type { NetworkPolicy, Pod } from '@flotilla/api';
+import type { RunCommand } from '../host/command.js';
+import { checkTable } from '../kernel-table/check-table.js';
+import { PolicyPlanner } from './plan-policies.js';
+import { podsTable, renderPodsTable } from './pods-table.js';
+
+const podCidr = '192.0.2.0/25';
+const metadata = { namespace: 'default', name: 'sample' };
+const pod: Pod = {
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata,
+  spec: { nodeName: 'sample', containers: [{ name: 'sample', ports: [{ name: 'http', containerPort: 8_080 }] }] },
+  status: { podIP: '192.0.2.2' },
+};
+const policy: NetworkPolicy = {
+  apiVersion: 'networking.k8s.io/v1',
+  kind: 'NetworkPolicy',
+  metadata,
+  spec: {
+    podSelector: {},
+    ingress: [
+      {
+        from: [{ podSelector: {} }, { ipBlock: { cidr: '198.51.100.0/24', except: ['198.51.100.0/28', '198.51.100.64/28'] } }],
+        ports: [{ port: 'http' }, { port: 80 }, { port: 5_000, endPort: 5_010 }, { protocol: 'UDP' }, { protocol: 'SCTP' }],
+      },
+    ],
+  },
+};
+
+/** @returns why this host cannot enforce NetworkPolicies; undefined if it can */
+export function policiesProblem(run: RunCommand): Promise<string | undefined> {
+  const inputs = { policies: [policy], pods: [pod], namespaces: [], nodeName: 'sample', nodeRanges: [podCidr] };
+  const contents = [...new PolicyPlanner('IPv4').plan(inputs).values()];
+  return checkTable(
+    { subject: 'NetworkPolicies', name: `ip ${podsTable}`, empty: renderPodsTable('IPv4', podCidr), contents },
+    run,
+  );
+}
