@@ -139,7 +139,7 @@ test('a client that does not read stops its backend from sending: nothing piles 
 
 test('connections to a dead backend are cut, those to a merely unready one are not', async (t) => {
   const server = await startServer(t, (socket) => socket.write('watching'));
-  const { port, backends, balancer } = await startBalancer(t, [server.port]);
+  const { port, backends, balancer } = await startBalancer(t, [server.port, server.port]);
   const backend = backends[0]!;
   const socket = await open(port);
   await once(socket, 'data');
@@ -158,7 +158,7 @@ test('a dead backend is let go even while a client that reads nothing blocks its
   const server = await startServer(t, (socket) => {
     for (let i = 0; i < 64; i++) socket.write(chunk);
   });
-  const { port, backends, balancer } = await startBalancer(t, [server.port]);
+  const { port, backends, balancer } = await startBalancer(t, [server.port, server.port]);
   const backend = backends[0]!;
   const socket = await open(port);
   await once(socket, 'readable');
@@ -229,4 +229,25 @@ test('draining lets a connection finish, and then resets what is left', async (t
   finishing.end();
   await closed;
   await assert.rejects(open(port), /ECONNREFUSED/);
+});
+
+test('the last backend keeps its connections, however slow, until another one is up', async (t) => {
+  const server = await startServer(t, (socket) => socket.pipe(socket));
+  const { port, backends, balancer } = await startBalancer(t, [server.port, server.port]);
+  const socket = await open(port);
+  const echo = async (text: string) => {
+    socket.write(text);
+    return String((await once(socket, 'data'))[0]);
+  };
+  const check = (backend: Backend, outcome: 'ok' | 'unreachable') => {
+    for (let i = 0; i < 3; i++) balancer.checked(backend, backend.observe({ outcome, detail: outcome, latencyMs: 1 }, 0));
+  };
+  await echo('connected');
+  check(backends[1]!, 'unreachable');
+  check(backends[0]!, 'unreachable');
+  assert.equal(await echo('still connected'), 'still connected');
+  const reset = once(socket, 'error');
+  check(backends[1]!, 'ok');
+  check(backends[0]!, 'unreachable');
+  assert.equal((await reset)[0].code, 'ECONNRESET');
 });

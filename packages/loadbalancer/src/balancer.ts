@@ -79,13 +79,17 @@ export class Balancer {
     await stopped;
   }
 
-  /** Takes in that a check ended: established connections to a dead backend are cut, so that clients resume elsewhere. */
+  /**
+   * Handles the result of a health check. Connections to a dead backend are reset so that clients resume on another one. While no other is
+   * up they stay: a backend that is only slow also fails its checks, and reconnecting clients would slow it further.
+   */
   checked(backend: Backend, transition: Transition | undefined): void {
     if (transition !== undefined) {
       this.#report(backend, transition);
       this.changed();
     }
     if (!backend.dead || backend.connections.size === 0) return;
+    if (!this.#deps.pool.backends.some(({ state, options }) => state === 'up' && options.weight > 0)) return;
     this.#deps.log.warn(
       { backend: backend.name, connections: backend.connections.size },
       'backend is dead, closing its connections',
