@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { rootCertificates } from 'node:tls';
-import { Agent, buildConnector, type Dispatcher, EnvHttpProxyAgent } from 'undici';
+import { buildConnector, type Dispatcher, EnvHttpProxyAgent, Pool } from 'undici';
 import { ImageError } from '../image-error.js';
 import { bodyTimeoutMs, connectTimeoutMs, headersTimeoutMs } from '../limits.js';
 import { tunnelConnector } from './connect-tunnel.js';
 import type { RegistrySettings } from './settings.js';
 
-/** How connections to one registry are made: directly, or by the way out that the settings or the environment name. */
+/** The HTTP client for one registry. It honours `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`. */
 export function openTransport(domain: string, settings: RegistrySettings): Dispatcher {
   const { ca, insecure = false } = settings.hosts?.[domain] ?? {};
   const tls = {
@@ -14,17 +14,21 @@ export function openTransport(domain: string, settings: RegistrySettings): Dispa
     ...(ca !== undefined && { ca: [...rootCertificates, readCertificates(ca)] }),
   };
   const timeouts = { headersTimeout: headersTimeoutMs, bodyTimeout: bodyTimeoutMs };
-  if (settings.proxy !== undefined) {
-    const socketPath = /^unix:(?:\/\/)?(\/.+)$/.exec(settings.proxy)?.[1];
-    if (socketPath === undefined)
-      throw new ImageError('InvalidArgument', `proxy "${settings.proxy}" must be of the form unix:///path`);
-    const secure = buildConnector({ ...tls, timeout: connectTimeoutMs });
-    return new Agent({ ...timeouts, connect: tunnelConnector(socketPath, secure, connectTimeoutMs) });
-  }
   const direct = process.env['no_proxy'] ?? process.env['NO_PROXY'] ?? '';
   // Like Go's programs, never through a proxy to this machine itself.
   const noProxy = direct === '*' ? direct : [direct, 'localhost', '127.0.0.1', '[::1]'].join(',');
-  return new EnvHttpProxyAgent({ ...timeouts, connect: { ...tls, timeout: connectTimeoutMs }, requestTls: tls, noProxy });
+  const connect = connectorFor(settings, tls);
+  const clientFactory = (httpProxy: URL) => new Pool(httpProxy, { connect: connectorFor(settings, {}) });
+  return new EnvHttpProxyAgent({ ...timeouts, connect, clientFactory, requestTls: tls, noProxy });
+}
+
+/** Connects to a registry or to an HTTP proxy: directly, or through the Unix socket that leads out of this network namespace. */
+function connectorFor({ proxy }: RegistrySettings, tls: buildConnector.BuildOptions): buildConnector.connector {
+  const direct = buildConnector({ ...tls, timeout: connectTimeoutMs });
+  if (proxy === undefined) return direct;
+  const socketPath = /^unix:(?:\/\/)?(\/.+)$/.exec(proxy)?.[1];
+  if (socketPath === undefined) throw new ImageError('InvalidArgument', `proxy "${proxy}" must be of the form unix:///path`);
+  return tunnelConnector(socketPath, direct, connectTimeoutMs);
 }
 
 function readCertificates(path: string): string {
