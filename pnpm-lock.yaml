@@ -284,6 +284,9 @@ importers:
         specifier: workspace:*
         version: link:../process
     devDependencies:
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../testing
       '@types/node':
         specifier: 20.19.43
         version: 20.19.43
@@ -655,6 +658,9 @@ importers:
         specifier: 0.2.2
         version: 0.2.2
     devDependencies:
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../testing
       '@types/node':
         specifier: 20.19.43
         version: 20.19.43

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { execFile, spawnSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { Resolver } from 'node:dns/promises';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,6 +10,7 @@ import { apiVersionOf, definitions, type EndpointSlice, type KubernetesObject, k
 import { silentLogger } from '@flotilla/base';
 import { eventually, FakeCluster, testClock, testRandom } from '@flotilla/client/testing';
 import { createMetrics, type DaemonContext } from '@flotilla/process';
+import { program, requires } from '@flotilla/testing';
 import { parseAllDocuments } from 'yaml';
 import type { Options } from './config.js';
 import { daemon } from './main.js';
@@ -114,9 +115,7 @@ test('an API server takes the manifest', async (context) => {
   );
 });
 
-const digFound = spawnSync('dig', ['-v']).status === 0;
-
-test('dig over UDP and TCP', { skip: digFound ? false : 'dig is not installed' }, async (context) => {
+test('dig over UDP and TCP', requires(program('dig')), async (context) => {
   const { address, create } = await setUp(context);
   create('namespaces', 'default', {});
   create('services', 'out', { type: 'ExternalName', externalName: 'www.example.com' });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
+import { fileRequires, longRun } from '@flotilla/testing';
 import {
   ApiextensionsV1Api,
   CustomObjectsApi,
@@ -16,6 +16,8 @@ import {
 } from '@kubernetes/client-node';
 import { checkout, TestCluster } from './harness/cluster.js';
 import { eventually } from './harness/eventually.js';
+
+const { after, before, test } = fileRequires(longRun);
 
 const namespace = 'default';
 const group = 'example.com';

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
-import { after, before, test } from 'node:test';
+import { fileRequires, longRun } from '@flotilla/testing';
 import {
   ApiException,
   Attach,
@@ -23,6 +23,8 @@ import {
 import { TestCluster } from './harness/cluster.js';
 import { eventually } from './harness/eventually.js';
 import { startMetricsServer, usage } from './harness/metrics-server.js';
+
+const { after, before, test } = fileRequires(longRun);
 
 const namespace = 'default';
 const pod = 'talks';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { fileRequires, program } from '@flotilla/testing';
 import {
   ApiException,
   AppsV1Api,
@@ -15,6 +15,8 @@ import {
 import { TestCluster } from './harness/cluster.js';
 import { output } from './harness/command.js';
 import { eventually } from './harness/eventually.js';
+
+const { after, before, test } = fileRequires(program('curl'));
 
 const namespace = 'default';
 let cluster: TestCluster;

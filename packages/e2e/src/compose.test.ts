@@ -2,13 +2,15 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, before, describe, test } from 'node:test';
+import { fileRequires, systemChanges } from '@flotilla/testing';
 import { checkout } from './harness/cluster.js';
 import { output, run } from './harness/command.js';
 import { proveDenial } from './harness/denial.js';
 import { DockerEngine } from './harness/docker-engine.js';
 import { eventually } from './harness/eventually.js';
 import { kubectlBinaries } from './harness/kubectl.js';
+
+const { after, before, describe, test } = fileRequires(systemChanges);
 
 const image = 'flotilla-base:e2e';
 /** Ports that a cluster of this machine's user does not have. */

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, before, describe, test } from 'node:test';
+import { fileRequires, longRun, program } from '@flotilla/testing';
 import { eventually } from './harness/eventually.js';
 import { TestMachines } from './harness/machines.js';
+import { machineHosts } from './harness/requirements.js';
 
-const missing = ['sshd', 'containerd', 'runc'].find((program) => spawnSync('sh', ['-c', `command -v ${program}`]).status !== 0);
+const { after, before, describe, test } = fileRequires(longRun, machineHosts, program('ssh', 'sshd', 'containerd'));
 
-describe('a cluster is made over SSH', { skip: missing === undefined ? false : `${missing} is not installed` }, () => {
+describe('a cluster is made over SSH', () => {
   let machines: TestMachines;
   let folder: string;
   before(async () => {

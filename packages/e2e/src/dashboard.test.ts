@@ -1,12 +1,21 @@
 import assert from 'node:assert/strict';
-import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { feature, fileRequires, longRun, program } from '@flotilla/testing';
 import type { Browser, Page } from 'playwright-core';
 import { findBrowser, startBrowser } from './harness/browser.js';
 import { flotilla, TestCluster } from './harness/cluster.js';
 import { run } from './harness/command.js';
 import { eventually } from './harness/eventually.js';
+import { namespaceHosts, recentKubectl } from './harness/requirements.js';
 import { webPagePod } from './harness/web-page-pod.js';
+
+const { after, before, describe, test } = fileRequires(
+  longRun,
+  namespaceHosts,
+  recentKubectl,
+  program('curl'),
+  feature('Chromium', findBrowser() !== undefined),
+);
 
 const executable = findBrowser();
 const hack = '<img src=x onerror="window.hacked=1">';
@@ -25,7 +34,7 @@ function manifest(image: string): string {
   });
 }
 
-describe('the dashboard in a real browser', { skip: executable === undefined && 'there is no Chromium' }, () => {
+describe('the dashboard in a real browser', () => {
   let cluster: TestCluster;
   let browser: Browser;
   let page: Page;

@@ -1,14 +1,16 @@
 import assert from 'node:assert/strict';
-import { after, before, describe, test } from 'node:test';
 import { type ConfigMap, kinds } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
+import { fileRequires, longRun, program } from '@flotilla/testing';
 import { AcknowledgedWriter } from './harness/acknowledged-writer.js';
 import { TestCluster } from './harness/cluster.js';
 import { output } from './harness/command.js';
-import { EtcdCluster, etcdMissing } from './harness/etcd-cluster.js';
+import { EtcdCluster } from './harness/etcd-cluster.js';
 import { eventually } from './harness/eventually.js';
 
-describe('a cluster on an external etcd', { skip: etcdMissing }, () => {
+const { after, before, describe, test } = fileRequires(longRun, program('etcd', 'etcdctl', 'kubectl'));
+
+describe('a cluster on an external etcd', () => {
   let etcd: EtcdCluster;
   let cluster: TestCluster;
   let client: ApiClient;

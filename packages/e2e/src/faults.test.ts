@@ -1,13 +1,16 @@
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, afterEach, before, beforeEach, describe, test } from 'node:test';
 import { type ConfigMap, kinds, type Namespace, type Pod, StatusError } from '@flotilla/api';
 import type { ApiClient, WatchEvent } from '@flotilla/client';
+import { fileRequires, longRun, program } from '@flotilla/testing';
 import { AcknowledgedWriter } from './harness/acknowledged-writer.js';
 import { type ProcessStatus, TestCluster } from './harness/cluster.js';
 import { output } from './harness/command.js';
 import { eventually } from './harness/eventually.js';
+import { recentKubectl } from './harness/requirements.js';
+
+const { after, afterEach, before, beforeEach, describe, test } = fileRequires(longRun, recentKubectl, program('curl', 'etcdctl'));
 
 /** Short leases and grace periods: what is tested is that they are kept, not how long a default is. */
 const leaseSeconds = 6;

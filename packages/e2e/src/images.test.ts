@@ -2,13 +2,22 @@ import assert from 'node:assert/strict';
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, before, describe, test } from 'node:test';
 import { startRegistry, type TestRegistry } from '@flotilla/images/testing';
+import { fileRequires, privileged, program, systemChanges } from '@flotilla/testing';
 import { checkout, TestCluster } from './harness/cluster.js';
 import { output, run } from './harness/command.js';
 import { eventually } from './harness/eventually.js';
 import { OrdinaryUser } from './harness/ordinary-user.js';
 import { pushPublicImages } from './harness/public-images.js';
+import { namespaceHosts, recentKubectl } from './harness/requirements.js';
+
+const { after, before, describe, test } = fileRequires(
+  systemChanges,
+  privileged,
+  namespaceHosts,
+  recentKubectl,
+  program('busybox', 'curl', 'debootstrap', 'docker-registry', 'newuidmap'),
+);
 
 let folder: string;
 let registry: TestRegistry;

@@ -2,11 +2,14 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { after, before, describe, test } from 'node:test';
+import { fileRequires, longRun } from '@flotilla/testing';
 import { TestCluster } from './harness/cluster.js';
 import { run } from './harness/command.js';
 import { eventually } from './harness/eventually.js';
 import { type KubectlBinary, kubectlBinaries } from './harness/kubectl.js';
+import { recentKubectl } from './harness/requirements.js';
+
+const { after, before, describe, test } = fileRequires(longRun, recentKubectl);
 
 const sleeper = { name: 'main', image: 'any', command: ['sh', '-c', 'exec sleep 1000000'] };
 

@@ -2,11 +2,14 @@ import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, describe, test } from 'node:test';
+import { fileRequires, longRun, program } from '@flotilla/testing';
 import { TestCluster } from './harness/cluster.js';
 import { run } from './harness/command.js';
 import { eventually } from './harness/eventually.js';
 import { type KubectlBinary, kubectlBinaries } from './harness/kubectl.js';
+import { recentKubectl } from './harness/requirements.js';
+
+const { after, before, describe, test } = fileRequires(longRun, recentKubectl, program('openssl'));
 
 let cluster: TestCluster;
 before(async () => {

@@ -4,12 +4,15 @@ import { createHash, randomBytes } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, before, describe, test } from 'node:test';
+import { fileRequires, longRun, program } from '@flotilla/testing';
 import { TestCluster } from './harness/cluster.js';
 import { type CommandOptions, run } from './harness/command.js';
 import { eventually } from './harness/eventually.js';
 import { type KubectlBinary, kubectlBinaries } from './harness/kubectl.js';
 import { startMetricsServer } from './harness/metrics-server.js';
+import { recentKubectl } from './harness/requirements.js';
+
+const { after, before, describe, test } = fileRequires(longRun, recentKubectl, program('curl', 'script'));
 
 let cluster: TestCluster;
 before(async () => {

@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { fileRequires, longRun } from '@flotilla/testing';
 import { TestCluster } from './harness/cluster.js';
 import { eventually } from './harness/eventually.js';
 import { FolderStorage, folderDriver, folderManifest, kubeletFolders } from './harness/folder-storage.js';
 import { startMetricsServer } from './harness/metrics-server.js';
+import { recentKubectl } from './harness/requirements.js';
+
+const { after, before, test } = fileRequires(longRun, recentKubectl);
 
 let cluster: TestCluster;
 before(async () => {

@@ -1,23 +1,13 @@
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, before, describe, test } from 'node:test';
+import { fileRequires, longRun, program, requires } from '@flotilla/testing';
 import { TestCluster } from './harness/cluster.js';
 import { output, run } from './harness/command.js';
+import { recentKubectl } from './harness/requirements.js';
 
-/** @returns for `skip`: why a tool's test is left out, or false */
-function missing(program: string, ...version: readonly string[]): string | false {
-  return spawnSync(program, version).status === 0 ? false : `${program} is not installed`;
-}
-
-const tools = {
-  helm: missing('helm', 'version'),
-  stern: missing('stern', '--version'),
-  kustomize: missing('kustomize', 'version'),
-  flux: missing('flux', 'version', '--client'),
-};
+const { after, before, describe, test } = fileRequires(longRun, recentKubectl);
 
 const container = (script: string) => `{name: main, image: none, command: [/bin/sh, -c, ${JSON.stringify(script)}]}`;
 const chart: Readonly<Record<string, string>> = {
@@ -78,7 +68,7 @@ describe('tools that people bring along', () => {
   });
   const helm = (...args: readonly string[]) => run('helm', args, { env, cwd: folder });
 
-  test('helm installs, upgrades, rolls back and uninstalls', { skip: tools.helm }, async () => {
+  test('helm installs, upgrades, rolls back and uninstalls', requires(program('helm')), async () => {
     const wait = ['--wait', '--timeout=50s'];
     const installed = await helm('install', 'a', './shop', ...wait);
     assert.equal(installed.code, 0, installed.stderr);
@@ -98,13 +88,13 @@ describe('tools that people bring along', () => {
     assert.equal(await cluster.kubectl(['get', 'deployments,replicasets,boats', '-o', 'name']), '');
   });
 
-  test('stern follows the pods of a Deployment', { skip: tools.stern || tools.helm }, async () => {
+  test('stern follows the pods of a Deployment', requires(program('stern', 'helm')), async () => {
     assert.equal((await helm('install', 'logs', './shop', '--set=replicas=2', '--wait', '--timeout=50s')).code, 0);
     const text = await output('stern', ['deploy/logs', '--no-follow', '--template={{.Message}}{{"\\n"}}'], { env });
     assert.deepEqual(text.trim().split(/\n+/), ['up', 'up']);
   });
 
-  test('what kustomize builds is applied, and pruned', { skip: tools.kustomize }, async () => {
+  test('what kustomize builds is applied, and pruned', requires(program('kustomize')), async () => {
     const build = async (value: string) => {
       const kustomization = {
         configMapGenerator: [{ name: 'conf', literals: [`a=${value}`], options: { labels: { set: 'k' } } }],
@@ -118,7 +108,7 @@ describe('tools that people bring along', () => {
     assert.match(await build('2'), /^configmap\/conf-\w+ created\nconfigmap\/conf-\w+ pruned\n$/);
   });
 
-  test('flux finds the cluster fit for it, and its objects are taken', { skip: tools.flux }, async () => {
+  test('flux finds the cluster fit for it, and its objects are taken', requires(program('flux')), async () => {
     await output('flux', ['check', '--pre'], { env });
     const stdin = await output('flux', ['install', '--export'], { env });
     const applied = await cluster.kubectl(['apply', '--server-side', '-f', '-'], { stdin });

@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { fileRequires, longRun, privileged } from '@flotilla/testing';
 import { type Belongings, belongingsOf } from './harness/belongings.js';
 import { TestCluster } from './harness/cluster.js';
 import { eventually } from './harness/eventually.js';
+import { namespaceHosts, recentKubectl } from './harness/requirements.js';
+
+const { after, before, test } = fileRequires(longRun, privileged, namespaceHosts, recentKubectl);
 
 const rounds = 5;
 const podsPerRound = 100;

@@ -3,10 +3,13 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, before, describe, test } from 'node:test';
+import { fileRequires, longRun, program } from '@flotilla/testing';
 import { eventually } from './harness/eventually.js';
 import { MachineWriter } from './harness/machine-writer.js';
 import { TestMachines } from './harness/machines.js';
+import { machineHosts } from './harness/requirements.js';
+
+const { after, before, describe, test } = fileRequires(longRun, machineHosts, program('faketime'));
 
 const virtualIp = '10.77.0.100';
 /** Of balancers that are no control planes. */

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
-import { after, before, describe, test } from 'node:test';
+import { fileRequires, longRun } from '@flotilla/testing';
 import { eventually } from './harness/eventually.js';
 import { TestMachines } from './harness/machines.js';
+import { machineHosts } from './harness/requirements.js';
+
+const { after, before, describe, test } = fileRequires(longRun, machineHosts);
 
 const virtualIp = '10.77.0.100';
 const kubeconfig = '--kubeconfig=/var/lib/flotilla/kubeconfig';

@@ -1,19 +1,12 @@
-import { after, before, describe, test } from 'node:test';
 import { whyNoContainerd } from '@flotilla/kubelet/testing';
-import { TestCluster } from './harness/cluster.js';
+import { fileRequires, longRun } from '@flotilla/testing';
 import { proveDenial } from './harness/denial.js';
 import { TestMachines } from './harness/machines.js';
+import { namespaceHosts, recentKubectl } from './harness/requirements.js';
+
+const { after, before, describe, test } = fileRequires(longRun, namespaceHosts, recentKubectl);
 
 describe('a policy that denies all denies all', () => {
-  describe('between hosts made of namespaces', () => {
-    let cluster: TestCluster;
-    before(async () => {
-      cluster = await TestCluster.start({ hosts: 'namespaces', nodes: 2, controlPlanes: 1, bare: true });
-    });
-    after(() => cluster?.wipe());
-    test('from the first packet on', () => proveDenial((...args) => cluster.kubectl(args)));
-  });
-
   describe('on a machine with containerd and CNI', { skip: whyNoContainerd() ?? false }, () => {
     let machines: TestMachines;
     before(async () => {

@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
+import { fileRequires, longRun, program } from '@flotilla/testing';
 import { checkout, TestCluster } from './harness/cluster.js';
 import { eventually } from './harness/eventually.js';
 import { Prometheus } from './harness/prometheus.js';
+import { recentKubectl } from './harness/requirements.js';
+
+const { after, before, test } = fileRequires(longRun, recentKubectl, program('prometheus'));
 
 let cluster: TestCluster;
 let prometheus: Prometheus;

@@ -1,7 +1,9 @@
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
+import { fileRequires, longRun, probe } from '@flotilla/testing';
 import { checkout, TestCluster } from './harness/cluster.js';
 import { output } from './harness/command.js';
+
+const { after, before, test } = fileRequires(longRun, probe('python3-kubernetes', '/usr/bin/python3', '-c', 'import kubernetes'));
 
 let cluster: TestCluster;
 before(async () => {

@@ -4,10 +4,12 @@ import { chmod, mkdtemp, rm } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, before, describe, test } from 'node:test';
+import { fileRequires, program } from '@flotilla/testing';
 import { flotilla, TestCluster } from './harness/cluster.js';
 import { output, run } from './harness/command.js';
 import { eventually } from './harness/eventually.js';
+
+const { after, before, describe, test } = fileRequires(program('curl', 'etcdctl', 'kubectl', 'pgrep'));
 
 describe('flotilla up, status, env, down', () => {
   let cluster: TestCluster;

@@ -4,8 +4,10 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, describe, test } from 'node:test';
+import { fileRequires, program } from '@flotilla/testing';
 import { Authority, askForCertificate, SigningRequest } from './index.js';
+
+const { after, describe, test } = fileRequires(program('openssl'));
 
 const folder = mkdtempSync(join(tmpdir(), 'flotilla-pki-'));
 after(() => rmSync(folder, { recursive: true, force: true }));

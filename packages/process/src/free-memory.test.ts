@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { test } from 'node:test';
+import { feature, requires } from '@flotilla/testing';
 import { trimAddon } from './trim-addon.js';
 
 /** Lets go of 100 MB, but for a small piece every now and then, which keeps glibc from giving any of it back. */
@@ -33,7 +34,7 @@ function isGlibc(): boolean {
 }
 
 test('free memory between pieces that are in use goes back to the system', {
-  skip: (trimAddon(process.arch) === undefined || !isGlibc()) && 'needs glibc on x64 or arm64',
+  ...requires(feature('glibc on x64 or arm64', trimAddon(process.arch) !== undefined && isGlibc())),
 }, () => {
   const before = readdirSync(tmpdir()).filter((name) => name.startsWith('flotilla-trim-'));
   const text = execFileSync(process.execPath, ['--expose-gc', '--input-type=module', '--eval', script], { encoding: 'utf8' });

@@ -1,2 +1,4 @@
+export * from './file-requires.js';
 export * from './find-program.js';
+export * from './host-network.js';
 export * from './requirements.js';

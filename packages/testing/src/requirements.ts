@@ -51,3 +51,9 @@ export const longRun: Requirement = () => (process.env['FLOTILLA_TEST_QUICK'] ==
 /** For a test that changes anything outside the checkout and the temp directory, such as users or firewall rules. */
 export const systemChanges: Requirement = () =>
   process.env['FLOTILLA_TEST_SYSTEM_CHANGES'] === '1' ? undefined : '"scripts/test all" (changes the system)';
+
+/** For a test that changes links, routes or firewall rules of the network namespace that it runs in. */
+export const isolatedNetwork: Requirement = feature(
+  'the network namespace that scripts/test creates',
+  () => process.env['FLOTILLA_TEST_HOST_NETWORK'] !== undefined,
+);

@@ -5,6 +5,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { program, requires } from '@flotilla/testing';
 import { parse } from 'yaml';
 import { localCluster } from '../topology/cluster.js';
 import { ensureClusterPki } from './cluster-pki.js';
@@ -66,7 +67,7 @@ test('what was made while the clock was ahead is made anew, its authority too', 
   assert.equal(await ensureClusterPki(folder, cluster, nowMs), 0);
 });
 
-test('an authority that OpenSSL made is used, never replaced, and asked for its key', async (t) => {
+test('an authority that OpenSSL made is used, never replaced, and asked for its key', requires(program('openssl')), async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-'));
   t.after(() => rmSync(folder, { recursive: true }));
   const [cert, key] = [join(folder, 'ca.crt'), join(folder, 'ca.key')];

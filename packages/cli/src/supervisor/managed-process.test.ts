@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { silentLogger } from '@flotilla/base';
 import { systemClock, systemRandom } from '@flotilla/process';
+import { privileged, requires } from '@flotilla/testing';
 import type { ProcessSpec } from '../topology/process-spec.js';
 import { endLeftovers } from './leftovers.js';
 import { ManagedProcess } from './managed-process.js';
@@ -58,7 +59,7 @@ test('a process that dies is started again, and one that is stopped is not', asy
 });
 
 test('a process that was paused in its host goes on, and can be stopped', {
-  skip: process.getuid?.() !== 0 && 'needs root, to enter a namespace',
+  ...requires(privileged),
 }, async (t) => {
   const entrance = ['nsenter', `--target=${process.pid}`, '--pid', '--'];
   const { managed, logFile } = manage(t, 'setInterval(() => console.log("alive"), 20)', entrance);

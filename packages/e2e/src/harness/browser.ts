@@ -1,5 +1,4 @@
-import { accessSync, constants } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { findProgram } from '@flotilla/testing';
 import { type Browser, chromium } from 'playwright-core';
 
 const names = ['chromium', 'chromium-browser', 'google-chrome'];
@@ -14,19 +13,9 @@ const quiet = [
 
 /** @returns the path of a browser that tests can drive, if this machine has one */
 export function findBrowser(): string | undefined {
-  const folders = (process.env['PATH'] ?? '').split(delimiter);
-  return names.flatMap((name) => folders.map((folder) => join(folder, name))).find(isProgram);
+  return names.map((name) => findProgram(name)).find((path) => path !== undefined);
 }
 
 export function startBrowser(executablePath: string): Promise<Browser> {
   return chromium.launch({ executablePath, args: quiet });
-}
-
-function isProgram(path: string): boolean {
-  try {
-    accessSync(path, constants.X_OK);
-    return true;
-  } catch {
-    return false;
-  }
 }

@@ -51,7 +51,8 @@ export async function proveDenial(kubectl: (...args: readonly string[]) => Promi
   const addressOf = (name: string) => inNamespace('get', 'pod', name, '-o', 'jsonpath={.status.podIP}');
   const ask = (from: string, to: string) => inNamespace('exec', from, '--', 'node', '-e', knock(to));
   const said = async (name: string) => {
-    await inNamespace('wait', `pod/${name}`, '--for=jsonpath={.status.phase}=Succeeded', '--timeout=60s');
+    const phase = () => inNamespace('get', 'pod', name, '-o', 'jsonpath={.status.phase}');
+    await eventually(`${name} succeeds`, async () => assert.equal(await phase(), 'Succeeded'), 60_000);
     return inNamespace('logs', name);
   };
   try {

@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
@@ -6,9 +6,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { output } from './command.js';
 import { eventually } from './eventually.js';
-
-/** For the tests that need one: the reason to skip them, or false. */
-export const etcdMissing = spawnSync('etcd', ['--version']).status === 0 ? false : 'etcd is not installed';
 
 interface EtcdMember {
   readonly name: string;

@@ -1,31 +1,41 @@
-import { existsSync, readdirSync, realpathSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { readdirSync, realpathSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
+import { findProgram } from '@flotilla/testing';
 
 /** One kubectl binary of this machine. */
 export interface KubectlBinary {
   readonly path: string;
-  /** `1.27`; empty when its file name does not tell. */
+  /** `1.27`. */
   readonly version: string;
 }
 
-/**
- * The kubectl binaries to test with: the oldest and the newest of those that stand beside the one on PATH as
- * `kubectl.1.27`, or that one alone.
- * @throws when there is none: the tests that need it must not pass without it
- */
+let minor: number | undefined;
+
+/** @returns the minor version of the first kubectl on PATH, or 0 if there is none */
+export function kubectlMinor(): number {
+  const version = (): string => spawnSync('kubectl', ['version', '--client', '--output=json'], { encoding: 'utf8' }).stdout ?? '';
+  minor ??= Number(/"gitVersion": "v1\.(\d+)/.exec(version())?.[1] ?? 0);
+  return minor;
+}
+
+/** The kubectl binaries to test with: the oldest of those named like `kubectl.1.27` next to any kubectl on PATH, if any, then the first on PATH. */
 export function kubectlBinaries(): readonly KubectlBinary[] {
-  const found = (process.env['PATH'] ?? '').split(delimiter).map((folder) => join(folder, 'kubectl'));
-  const first = found.find((path) => existsSync(path));
-  if (first === undefined) throw new Error('kubectl is not on PATH; on Debian, "apt-get install kubernetes-client" has one');
-  const folder = dirname(realpathSync(first));
-  const versioned = readdirSync(folder)
-    .flatMap((file) => {
-      const version = /^kubectl\.(1\.\d+)$/.exec(file)?.[1];
-      return version === undefined ? [] : [{ path: join(folder, file), version }];
-    })
+  const installed = (process.env['PATH'] ?? '').split(delimiter).flatMap((directory) => findProgram('kubectl', directory) ?? []);
+  const versioned = installed
+    .map((path) => dirname(realpathSync(path)))
+    .flatMap((directory) =>
+      readdirSync(directory).flatMap((file) => {
+        const version = /^kubectl\.(1\.\d+)$/.exec(file)?.[1];
+        return version === undefined ? [] : [{ path: join(directory, file), version }];
+      }),
+    )
     .sort((a, b) => Number(a.version.slice(2)) - Number(b.version.slice(2)));
-  const oldest = versioned[0];
-  const newest = versioned.at(-1);
-  if (oldest === undefined || newest === undefined) return [{ path: first, version: '' }];
-  return oldest === newest ? [oldest] : [oldest, newest];
+  const [first = 'kubectl'] = installed;
+  // A kubectl with such neighbours only dispatches to them, at the cost of a request.
+  const newest = versioned.findLast(({ path }) => dirname(path) === dirname(realpathSync(first))) ?? {
+    path: first,
+    version: `1.${kubectlMinor()}`,
+  };
+  return [...versioned.slice(0, 1).filter(({ path }) => path !== newest.path), newest];
 }

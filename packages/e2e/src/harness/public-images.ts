@@ -2,6 +2,7 @@ import { mkdir, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { pushImage } from '@flotilla/images/testing';
+import { findProgram, onHostNetwork } from '@flotilla/testing';
 import { output } from './command.js';
 
 const debianRoot = fileURLToPath(new URL('../../scripts/debian-root', import.meta.url));
@@ -15,8 +16,7 @@ const buildTimeoutMs = 600_000;
  */
 export async function pushPublicImages(registry: string, folder: string): Promise<void> {
   const debian = join(folder, 'debian');
-  const [program = '', ...leading] = [...outside(), debianRoot];
-  await output(program, [...leading, debian, 'nginx-light,redis-server,python3,curl'], { timeoutMs: buildTimeoutMs });
+  await output(...onHostNetwork(debianRoot, [debian, 'nginx-light,redis-server,python3,curl']), { timeoutMs: buildTimeoutMs });
   const [nginx, redis, busybox] = await Promise.all([nginxLayer(folder), redisLayer(folder), busyboxLayer(folder)]);
   const layers = [join(folder, 'debian.tar.gz')];
   await output('tar', ['-C', debian, '--numeric-owner', '--one-file-system', '-czf', layers[0]!, '.'], {
@@ -32,12 +32,6 @@ export async function pushPublicImages(registry: string, folder: string): Promis
     layers: [...layers, redis],
     config: { Entrypoint: ['docker-entrypoint.sh'], Cmd: ['redis-server'], WorkingDir: '/data', Env: [path] },
   });
-}
-
-/** @returns what to put before a command that needs the machine's own network, when this process has another (`own-network.ts`) */
-function outside(): readonly string[] {
-  const pid = process.env['FLOTILLA_OUTSIDE_PID'];
-  return pid === undefined ? [] : ['nsenter', `--net=/proc/${pid}/ns/net`];
 }
 
 async function nginxLayer(folder: string): Promise<string> {
@@ -71,12 +65,12 @@ exec "$@"
   return layer;
 }
 
-async function busyboxLayer(folder: string): Promise<string> {
+export async function busyboxLayer(folder: string): Promise<string> {
   const layer = join(folder, 'busybox');
   await mkdir(join(layer, 'bin'), { recursive: true });
   await mkdir(join(layer, 'etc'));
-  await output('cp', ['/bin/busybox', join(layer, 'bin/busybox')]);
-  for (const program of (await output('/bin/busybox', ['--list'])).trim().split('\n'))
+  await output('cp', [findProgram('busybox')!, join(layer, 'bin/busybox')]);
+  for (const program of (await output('busybox', ['--list'])).trim().split('\n'))
     if (program !== 'busybox') await symlink('busybox', join(layer, 'bin', program));
   await writeFile(join(layer, 'etc/passwd'), 'root:x:0:0:root:/root:/bin/sh\n');
   return layer;

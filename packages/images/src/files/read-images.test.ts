@@ -3,13 +3,15 @@ import { execFile } from 'node:child_process';
 import { cp, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
 import { promisify } from 'node:util';
 import { silentLogger } from '@flotilla/base';
+import { fileRequires, program } from '@flotilla/testing';
 import { ImageStore } from '../store/image-store.js';
 import { pushImage } from '../testing/push-image.js';
 import { realClock } from '../testing/real-clock.js';
 import { startRegistry, type TestRegistry } from '../testing/start-registry.js';
+
+const { after, before, test } = fileRequires(program('docker-registry', 'skopeo'));
 
 const run = promisify(execFile);
 let dir: string;

@@ -15,8 +15,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { privileged, requires, rootUser } from '@flotilla/testing';
 import { ImageError } from '../image-error.js';
-import { runInUserNamespace, userNamespaceRefusal } from '../testing/user-namespace.js';
+import { runInUserNamespace, subordinateIds } from '../testing/user-namespace.js';
 import { type TarEntry, writeTar } from './tar-writer.js';
 import { unpackLayer } from './unpack.js';
 import { fileRights } from './user-namespace.js';
@@ -112,20 +113,19 @@ function assertMerged(listing: string) {
   assert.equal(found.get('b'), '750');
 }
 
-const isRoot = process.getuid?.() === 0;
-const refusal = await userNamespaceRefusal();
+const mappedIds = await subordinateIds();
 
-test('overlayfs sees what a layer deletes: as root', { skip: isRoot ? false : 'needs root' }, () => {
+test('overlayfs sees what a layer deletes: as root', requires(privileged), () => {
   const program = ['--input-type=module', '-e', overlayProgram, overlayFolder(), ''];
   assertMerged(execFileSync('unshare', ['--mount', process.execPath, ...program], { encoding: 'utf8' }));
 });
 
-test('overlayfs sees what a layer deletes: in a user namespace', { skip: refusal ?? false }, async () => {
+test('overlayfs sees what a layer deletes: in a user namespace', requires(mappedIds), async () => {
   const program = ['--input-type=module', '-e', overlayProgram, overlayFolder(), ',userxattr'];
   assertMerged(await runInUserNamespace([process.execPath, ...program]));
 });
 
-test('owners, modes, hard links, links and long names stay', { skip: isRoot ? false : 'needs root' }, async () => {
+test('owners, modes, hard links, links and long names stay', requires(rootUser), async () => {
   const long = `${'long-folder-name/'.repeat(20)}file`;
   const capability = Buffer.from('0100000200040000000000000000000000000000', 'hex'); // cap_net_bind_service=ep
   const { folder, result } = await unpack([

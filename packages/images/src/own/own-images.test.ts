@@ -5,9 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { silentLogger } from '@flotilla/base';
+import { privileged, requires } from '@flotilla/testing';
 import { ImageStore } from '../store/image-store.js';
 import { realClock } from '../testing/real-clock.js';
-import { runInUserNamespace, userNamespaceRefusal } from '../testing/user-namespace.js';
+import { runInUserNamespace, subordinateIds } from '../testing/user-namespace.js';
 import { ensureOwnImages } from './own-images.js';
 import { packLocalImage } from './pack-local-image.js';
 
@@ -31,8 +32,8 @@ test('Flotilla makes its own images, which no pull asks a registry for', async (
   assert.equal((await store.list()).length, 2);
 });
 
-const refusal = await userNamespaceRefusal();
-const inside = process.getuid?.() === 0 ? {} : { skip: 'chroot needs root' };
+const mappedIds = await subordinateIds();
+const inside = requires(privileged);
 
 test('their programs run with nothing but the image', inside, async () => {
   const images = await ensureOwnImages(store);
@@ -52,7 +53,7 @@ test('their programs run with nothing but the image', inside, async () => {
 });
 
 test('flotilla/pause ends at once when it is told to, as the first process of a container', {
-  skip: refusal ?? false,
+  ...requires(mappedIds),
 }, async () => {
   const pause = (await ensureOwnImages(store))[1]!;
   const root = join(store.layersDir, pause.layers[0]!);

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { silentLogger } from '@flotilla/base';
+import { program, requires } from '@flotilla/testing';
 import { ImageStore } from '../store/image-store.js';
 import { startFakeRegistry } from '../testing/fake-registry.js';
 import { realClock } from '../testing/real-clock.js';
@@ -106,7 +107,7 @@ test('images come through the socket, those of a registry on localhost too', asy
   await stop();
 });
 
-test('a plain name means docker.io, over TLS with the registry itself', async (t) => {
+test('a plain name means docker.io, over TLS with the registry itself', requires(program('openssl')), async (t) => {
   const dir = makeFolder(t);
   const [key, cert] = [join(dir, 'key.pem'), join(dir, 'cert.pem')];
   const subject = ['-subj', '/CN=test', '-addext', 'subjectAltName=DNS:registry-1.docker.io'];

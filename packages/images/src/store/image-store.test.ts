@@ -3,14 +3,16 @@ import { execFileSync } from 'node:child_process';
 import { copyFile, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
 import { silentLogger } from '@flotilla/base';
+import { fileRequires, findProgram, program, requires, rootUser } from '@flotilla/testing';
 import { ImageError } from '../image-error.js';
 import { packLocalImage } from '../own/pack-local-image.js';
 import { pushImage } from '../testing/push-image.js';
 import { realClock } from '../testing/real-clock.js';
 import { startRegistry, type TestRegistry } from '../testing/start-registry.js';
 import { ImageStore } from './image-store.js';
+
+const { after, before, test } = fileRequires(program('docker-registry'));
 
 let dir: string;
 let registry: TestRegistry;
@@ -71,12 +73,10 @@ test('a name that looks like the beginning of an id is a name first', async () =
   assert.equal((await store.find(id.slice(7, 20)))?.id, id);
 });
 
-test('the programs of an image run', { skip: process.getuid?.() === 0 ? false : 'chroot needs root' }, async () => {
+test('the programs of an image run', requires(rootUser, program('busybox')), async () => {
   const layer = join(dir, 'busybox');
   await mkdir(join(layer, 'bin'), { recursive: true });
-  await copyFile('/usr/bin/busybox', join(layer, 'bin/busybox')).catch(() =>
-    copyFile('/bin/busybox', join(layer, 'bin/busybox')),
-  );
+  await copyFile(findProgram('busybox')!, join(layer, 'bin/busybox'));
   await symlink('busybox', join(layer, 'bin/sh'));
   await pushImage(registry.url, 'busybox', { layers: [layer], config: { Cmd: ['sh'] } });
   const store = await openStore('busybox');

@@ -7,10 +7,11 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { silentLogger } from '@flotilla/base';
+import { requires } from '@flotilla/testing';
 import { writeTar } from '../layers/tar-writer.js';
 import { startFakeRegistry } from '../testing/fake-registry.js';
 import { realClock } from '../testing/real-clock.js';
-import { runInUserNamespace, userNamespaceRefusal } from '../testing/user-namespace.js';
+import { runInUserNamespace, subordinateIds } from '../testing/user-namespace.js';
 import { ImageStore } from './image-store.js';
 
 /** Two files: the second is on its way when the first is there. */
@@ -66,7 +67,7 @@ test('a pull that was killed in the middle is finished by the next process', asy
 });
 
 test('a full disk is told, freed again, and room is all that a second try needs', {
-  skip: (await userNamespaceRefusal()) ?? false,
+  ...requires(await subordinateIds()),
 }, async (t) => {
   const { dir, registry, name } = await start(t);
   const script = `

@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
-import { existsSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
+import { feature, type Requirement } from '@flotilla/testing';
 
 /**
  * Runs a program as root of a user namespace with 65,536 user ids and a mount namespace of its own, as the clusters of ordinary users do: for tests.
@@ -29,11 +30,8 @@ export function runInUserNamespace(command: readonly string[]): Promise<string> 
   });
 }
 
-/** Why a test with one cannot run here, if so. */
-export async function userNamespaceRefusal(): Promise<string | undefined> {
-  if (!existsSync('/proc/self/ns/user')) return 'no user namespaces';
-  return runInUserNamespace(['mount', '-t', 'tmpfs', 'none', '/mnt']).then(
-    () => undefined,
-    (error: Error) => `this machine refuses user namespaces: ${error.message.trim()}`,
-  );
+/** For tests that call `runInUserNamespace`. */
+export async function subordinateIds(): Promise<Requirement> {
+  const [{ status }] = await Promise.allSettled([runInUserNamespace(['mount', '-t', 'tmpfs', 'none', '/mnt'])]);
+  return feature('user namespaces with subordinate IDs (uidmap)', status === 'fulfilled');
 }

@@ -13,6 +13,7 @@ import {
   type Volume,
 } from '@flotilla/api';
 import { ManualClock } from '@flotilla/base';
+import { feature, requires, rootUser } from '@flotilla/testing';
 import { ClaimedVolumes } from './claims.js';
 import { VolumeError, VolumeManager } from './volume-manager.js';
 
@@ -261,7 +262,7 @@ test('a folder of an NFS server is mounted with the options of its volume', asyn
 const disk = ['/dev/loop0', '/dev/vda', '/dev/sda'].find((path) => existsSync(path));
 
 test("a pod's own disk gets a file system when it has none, and is mounted", {
-  skip: disk === undefined && 'no disks',
+  ...requires(feature('a block device', disk !== undefined)),
 }, async (t) => {
   const local = volume({ local: { path: disk ?? '' }, mountOptions: ['noatime'] });
   const { dir, manager } = await open(t, { data: claim('disk'), disk: local }, true);
@@ -285,7 +286,7 @@ test("a pod's own disk gets a file system when it has none, and is mounted", {
 });
 
 test('a disk without a file system is a device in containers, and nothing else', {
-  skip: disk === undefined && 'no disks',
+  ...requires(feature('a block device', disk !== undefined)),
 }, async (t) => {
   const block = (path: string) => volume({ local: { path }, volumeMode: 'Block' });
   const { dir, manager } = await open(t, { data: claim('disk'), disk: block(disk ?? '') }, true);
@@ -321,7 +322,7 @@ test("a service account's token is for those who run in the pod", async (t) => {
 });
 
 test('new files of a volume belong to the group of the pod for as long as it lives', {
-  skip: process.getuid?.() !== 0,
+  ...requires(rootUser),
 }, async (t) => {
   const { manager } = await open(t, {}, true);
   const pod = podWith([{ name: 'v', emptyDir: {} }]);

@@ -1,15 +1,10 @@
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { isIP } from 'node:net';
+import { generateKeyPairSync } from 'node:crypto';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createCertificate, type Identity, type TestSubject } from './test-certificate.js';
 
-export interface TestSubject {
-  readonly commonName: string;
-  readonly organizations?: readonly string[];
-  /** IP addresses and DNS names. */
-  readonly hosts?: readonly string[];
-}
+export type { TestSubject };
 
 /** A certificate and its key, as files and as PEM texts. */
 export interface TestPair {
@@ -19,38 +14,35 @@ export interface TestPair {
   readonly key: string;
 }
 
-/**
- * A throw-away certificate authority for tests. What it issues is good for servers and clients, for a day; its files go when
- * the process ends. Runs `openssl`, version 3 or later.
- */
+/** A CA for tests. Its certificates are valid for servers and clients for a day. Its files are deleted when the process exits. */
 export class TestAuthority {
-  /** The authority's own: its `cert` is what the other side has to trust. */
+  /** The CA's own pair: peers must trust its `cert`. */
   readonly pair: TestPair;
-  readonly #folder = mkdtempSync(join(root(), 'authority-'));
+  readonly #identity: Identity;
+  readonly #directory = mkdtempSync(join(root(), 'authority-'));
   #issued = 0;
 
   constructor(commonName = 'test authority') {
-    this.pair = create(join(this.#folder, 'ca'), { commonName }, ['-addext', 'keyUsage=critical,keyCertSign,digitalSignature']);
+    this.#identity = withKey({ commonName });
+    this.pair = this.#write('ca', this.#identity);
   }
 
   issue(subject: TestSubject): TestPair {
-    const hosts = (subject.hosts ?? []).map((host) => `${isIP(host) === 0 ? 'DNS' : 'IP'}:${host}`);
-    return create(join(this.#folder, String(++this.#issued)), subject, [
-      ...['-CA', this.pair.certFile, '-CAkey', this.pair.keyFile],
-      ...['-addext', 'basicConstraints=critical,CA:FALSE', '-addext', 'extendedKeyUsage=serverAuth,clientAuth'],
-      ...(hosts.length === 0 ? [] : ['-addext', `subjectAltName=${hosts.join(',')}`]),
-    ]);
+    return this.#write(String(++this.#issued), withKey(subject));
+  }
+
+  #write(name: string, subject: Identity): TestPair {
+    const [certFile, keyFile] = [join(this.#directory, `${name}.crt`), join(this.#directory, `${name}.key`)];
+    const cert = createCertificate(subject, this.#identity);
+    const key = subject.privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
+    writeFileSync(certFile, cert);
+    writeFileSync(keyFile, key, { mode: 0o600 });
+    return { certFile, keyFile, cert, key };
   }
 }
 
-function create(file: string, { commonName, organizations = [] }: TestSubject, more: readonly string[]): TestPair {
-  const [certFile, keyFile] = [`${file}.crt`, `${file}.key`];
-  const subject = [...organizations.map((name) => `/O=${name}`), `/CN=${commonName}`].join('');
-  const newKey = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes', '-keyout', keyFile];
-  execFileSync('openssl', ['req', '-x509', ...newKey, '-out', certFile, '-days', '1', '-subj', subject, ...more], {
-    stdio: 'pipe',
-  });
-  return { certFile, keyFile, cert: readFileSync(certFile, 'utf8'), key: readFileSync(keyFile, 'utf8') };
+function withKey(subject: TestSubject): Identity {
+  return { ...subject, privateKey: generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey };
 }
 
 let madeRoot: string | undefined;

@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import test from 'node:test';
+import test, { describe } from 'node:test';
 import { type Clock, type Random, silentLogger } from '@flotilla/base';
+import { longRun, program, requires } from '@flotilla/testing';
 import { contractSuite, failoverSuite } from '../contract/index.js';
 import { openDetected } from '../detect/detected-store.js';
 import type { KeyValueStore } from '../key-value-store.js';
 import { openEtcd } from './etcd-store.js';
-import { etcdMissing, RealEtcd } from './real-etcd.test.js';
+import { RealEtcd } from './real-etcd.test.js';
 
 const clock: Clock = {
   monotonicMs: () => performance.now(),
@@ -23,8 +24,7 @@ const connect = (endpoints: readonly string[]): KeyValueStore => openEtcd({ endp
 
 const key = new Uint8Array(Buffer.from('a'));
 
-if (etcdMissing) test('a real etcd', { skip: etcdMissing }, () => {});
-else {
+describe('a real etcd', requires(longRun, program('etcd', 'etcdctl')), () => {
   contractSuite('etcd', async () => {
     const etcd = await RealEtcd.start();
     return { kv: connect(etcd.endpoints), close: () => etcd.close() };
@@ -128,4 +128,4 @@ else {
     await kv.close();
     await etcd.close();
   });
-}
+});

@@ -1,14 +1,11 @@
 import assert from 'node:assert/strict';
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-
-/** For the tests that need one: the reason to skip them, or false. */
-export const etcdMissing = spawnSync('etcd', ['--version']).status === 0 ? false : 'etcd is not installed';
 
 interface Member {
   readonly name: string;

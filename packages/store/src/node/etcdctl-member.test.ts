@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
-import { execFile, spawnSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { program, requires } from '@flotilla/testing';
 import { eventually, findLeader, MemberProcess, startCluster } from './process-cluster.test.js';
 
-const found = spawnSync('etcdctl', ['version'], { env: { ...process.env, ETCDCTL_API: '3' } }).status === 0;
-const options = { timeout: 120_000, skip: found ? false : 'etcdctl is not installed' };
+const options = { timeout: 120_000, ...requires(program('etcdctl')) };
 
 /** Runs stock etcdctl. @returns what it printed; rejects with what it complained of */
 function etcdctlOn(members: readonly MemberProcess[]): (args: string) => Promise<string> {

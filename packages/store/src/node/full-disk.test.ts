@@ -4,8 +4,11 @@ import { randomBytes } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
+import type { TestContext } from 'node:test';
+import { fileRequires, privileged } from '@flotilla/testing';
 import { eventually, findLeader, type MemberProcess, startCluster } from './process-cluster.test.js';
+
+const { test } = fileRequires(privileged);
 
 /** A cluster whose first member has a disk of its own, of `mebibytes`. */
 function startOnSmallDisk(t: TestContext, mebibytes: number, net: string, size: number) {

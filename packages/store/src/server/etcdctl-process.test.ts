@@ -1,9 +1,8 @@
-import { execFile, spawnSync } from 'node:child_process';
-
-const found = spawnSync('etcdctl', ['version'], { env: { ...process.env, ETCDCTL_API: '3' } }).status === 0;
+import { execFile } from 'node:child_process';
+import { program, requires } from '@flotilla/testing';
 
 /** For tests that drive the stock etcdctl. */
-export const withEtcdctl = { timeout: 60_000, skip: found ? false : 'etcdctl is not installed' };
+export const withEtcdctl = { timeout: 60_000, ...requires(program('etcdctl')) };
 
 /**
  * Runs `etcdctl` in the clear against `endpoints`, comma-separated.

@@ -1,12 +1,10 @@
 import assert from 'node:assert/strict';
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-
-export const etcdFound = spawnSync('etcd', ['--version']).status === 0;
 
 /** A real etcd of one member, alone, on ports of its own. */
 export async function startEtcd(flags: readonly string[] = []) {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { longRun, requires } from '@flotilla/testing';
 import { mutations } from './mutations/index.js';
 import { SimulationFailure, type SimulationOptions, simulate } from './simulation.js';
 
@@ -22,7 +23,7 @@ for (const [members, seeds] of [
   [3, seedsFrom(1, 100)],
   [5, seedsFrom(1, 30)],
 ] as const) {
-  test(`${members} members keep every promise through whatever happens`, async () => {
+  test(`${members} members keep every promise through whatever happens`, requires(longRun), async () => {
     let [commands, answered, terms] = [0, 0, 0];
     for (const seed of seeds) {
       const result = await run({ seed, members });
@@ -42,7 +43,7 @@ test('a seed is a history', async () => {
 });
 
 for (const { name, broken, plant, faults } of mutations) {
-  test(`the checkers notice the bug: ${name}`, async () => {
+  test(`the checkers notice the bug: ${name}`, requires(longRun), async () => {
     for (const seed of seedsFrom(1, 20)) {
       try {
         await simulate({ seed, members: 3, plant: plant(), ...(faults === undefined ? {} : { faults }) });

@@ -6,6 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { after, before, describe, test } from 'node:test';
 import { deflateSync, gzipSync } from 'node:zlib';
 import { TestAuthority } from '@flotilla/process/testing';
+import { requires, rootUser } from '@flotilla/testing';
 import { TestServer } from '../../testing/api-servers.js';
 
 const address = '127.22.7.6';
@@ -16,7 +17,7 @@ const plain = [createServer(answer), createServer(answer)] as const;
 /** Nobody knows who vouches for a pod. */
 const serverPair = new TestAuthority('unknown').issue({ commonName: 'pod', hosts: [] });
 const secure = createSecureServer({ cert: serverPair.cert, key: serverPair.key }, answer);
-const lowPorts = process.getuid?.() === 0 ? {} : { skip: 'ports below 1024 need root' };
+const lowPorts = requires(rootUser);
 
 let server: TestServer;
 

@@ -5,9 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { pushImage, startRegistry } from '@flotilla/images/testing';
+import { program, requires } from '@flotilla/testing';
 import { flotillaCommand } from '../../checkout.js';
 
-test('images are pulled, listed and removed by the command line', async (t) => {
+test('images are pulled, listed and removed by the command line', requires(program('docker-registry')), async (t) => {
   const dir = mkdtempSync(join(tmpdir(), 'flotilla-cli-image-'));
   const registry = await startRegistry();
   t.after(async () => {

@@ -4,17 +4,19 @@ import { X509Certificate } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, afterEach, before, beforeEach, describe, test } from 'node:test';
 import { type CertificateSigningRequest, kinds } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { eventually } from '@flotilla/client/testing';
 import { Authority } from '@flotilla/pki';
+import { fileRequires, program } from '@flotilla/testing';
 import { type RunningControllers, startControllers } from '../../testing/running-controllers.js';
 import { certificateApprovingController } from './approving.js';
 import { isOutdated } from './cleaner.js';
 import type { Request } from './requests.js';
 import { type Asked, apiServerClient, kubeletClient, kubeletServing, signerRules } from './signer-rules.js';
 import { certificateSigningController, validity } from './signing.js';
+
+const { after, afterEach, before, beforeEach, describe, test } = fileRequires(program('openssl'));
 
 const folder = mkdtempSync(join(tmpdir(), 'flotilla-signing-'));
 after(() => rmSync(folder, { recursive: true, force: true }));

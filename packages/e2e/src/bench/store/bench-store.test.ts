@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { fileRequires, longRun } from '@flotilla/testing';
 import { output } from '../../harness/command.js';
 import type { Row } from '../measuring/report.js';
+
+const { test } = fileRequires(longRun);
 
 const main = fileURLToPath(new URL('../main.js', import.meta.url));
 

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { pick, type Random, randomInt, seededRandom } from '@flotilla/base';
+import { program, requires } from '@flotilla/testing';
 import { serveForTest } from '../serve-for-test.test.js';
-import { etcdFound, startEtcd } from '../start-etcd.test.js';
+import { startEtcd } from '../start-etcd.test.js';
 
 /*
  * Users and roles changed by chance, on a real etcd and on our store, while those users read and write: the answers have
@@ -10,7 +11,7 @@ import { etcdFound, startEtcd } from '../start-etcd.test.js';
  */
 
 const seed = Number(process.env['SEED'] ?? 1);
-const options = { timeout: 60_000, skip: etcdFound ? false : 'etcd is not installed' };
+const options = { timeout: 60_000, ...requires(program('etcd')) };
 
 test(`users may do what they may on etcd, seed ${seed}`, options, async () => {
   const etcd = await startEtcd(['--bcrypt-cost', '4']);

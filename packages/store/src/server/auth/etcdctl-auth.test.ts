@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
-import { execFile, spawnSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import test from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { program, requires } from '@flotilla/testing';
 import { serveForTest, testTls } from '../serve-for-test.test.js';
-import { etcdFound, startEtcd } from '../start-etcd.test.js';
+import { startEtcd } from '../start-etcd.test.js';
 
 /*
  * A story of etcdctl commands, told to a real etcd and to our store: what is printed has to be the same, word for word.
  */
 
 const environment = { ...process.env, ETCDCTL_API: '3', ETCDCTL_COMMAND_TIMEOUT: '20s' };
-const found = spawnSync('etcdctl', ['version'], { env: environment }).status === 0;
-const options = { timeout: 120_000, skip: found ? false : 'etcdctl is not installed' };
+const options = { timeout: 120_000, ...requires(program('etcdctl')) };
 const file = fileURLToPath(new URL('../../../testdata/auth.txt', import.meta.url));
 
 test('etcdctl tells our store about users and roles', options, async () => {
@@ -24,7 +24,7 @@ test('etcdctl tells our store about users and roles', options, async () => {
   }
 });
 
-test('etcdctl tells etcd the same', { ...options, skip: found && etcdFound ? false : 'etcd is not installed' }, async () => {
+test('etcdctl tells etcd the same', { ...options, ...requires(program('etcd', 'etcdctl')) }, async () => {
   const etcd = await startEtcd();
   try {
     const told = await tell(etcd.url);

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { program, requires } from '@flotilla/testing';
 import { serveForTest } from '../serve-for-test.test.js';
-import { etcdFound, startEtcd } from '../start-etcd.test.js';
+import { startEtcd } from '../start-etcd.test.js';
 
 /* The same locks and elections in a real etcd and in our store: the answers have to be the same. */
 
@@ -50,7 +51,7 @@ const steps: readonly (Step | Waiting | 'answered')[] = [
   ['/v3/election/leader', { name: b64('E') }],
 ];
 
-test('locks and elections answer what etcd’s answer', { timeout: 30_000, skip: etcdFound ? false : 'no etcd' }, async () => {
+test('locks and elections answer what etcd’s answer', { timeout: 30_000, ...requires(program('etcd')) }, async () => {
   const etcd = await startEtcd();
   const ours = await serveForTest();
   try {

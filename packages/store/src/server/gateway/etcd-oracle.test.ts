@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { pick, type Random, randomInt, seededRandom } from '@flotilla/base';
+import { program, requires } from '@flotilla/testing';
 import { serveForTest } from '../serve-for-test.test.js';
-import { etcdFound, startEtcd } from '../start-etcd.test.js';
+import { startEtcd } from '../start-etcd.test.js';
 
 /*
  * The same requests, made up by chance, go to a real etcd and to our store: the answers have to be the same, byte for
@@ -13,7 +14,7 @@ const seed = Number(process.env['SEED'] ?? 1);
 
 test(`answers what etcd answers, seed ${seed}`, {
   timeout: 60_000,
-  skip: etcdFound ? false : 'etcd is not installed',
+  ...requires(program('etcd')),
 }, async () => {
   const etcd = await startEtcd();
   const ours = await serveForTest();

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { connect } from 'node:net';
 import test from 'node:test';
 import type { AbortSignalLike } from '@flotilla/base';
 import type { ApplyResult } from '@flotilla/mvcc';
+import { probe, requires } from '@flotilla/testing';
 import { credentials } from '@grpc/grpc-js';
 import type { MemberStatus } from '../../member.js';
 import { LoneMember } from '../lone-member.js';
@@ -209,9 +210,7 @@ test('a client that talks nonsense is left; others are not disturbed', { timeout
   });
 });
 
-const python = spawnSync('/usr/bin/python3', ['-c', 'import grpc']).status === 0;
-
-test('Python’s grpcio', { timeout, skip: python ? false : 'python3-grpcio is not installed' }, async () => {
+test('Python’s grpcio', { timeout, ...requires(probe('python3-grpcio', '/usr/bin/python3', '-c', 'import grpc')) }, async () => {
   await withServer({}, async (_, { port }) => {
     const script = `
 import grpc

@@ -1,12 +1,11 @@
 import assert from 'node:assert/strict';
-import { execFile, spawnSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import test from 'node:test';
+import { program, requires } from '@flotilla/testing';
 import { serveForTest } from '../serve-for-test.test.js';
-import { etcdFound, startEtcd } from '../start-etcd.test.js';
+import { startEtcd } from '../start-etcd.test.js';
 
 /* Stock etcdctl, given a real etcd and our store: what it prints, complains of and ends with has to be the same. */
-
-const ctlFound = spawnSync('etcdctl', ['version'], { env: { ...process.env, ETCDCTL_API: '3' } }).status === 0;
 
 /** Commands in turn, and what some read from the standard input. */
 const commands: readonly (string | readonly [command: string, input: string])[] = [
@@ -27,7 +26,7 @@ const commands: readonly (string | readonly [command: string, input: string])[] 
   ...['user list', 'role list', 'auth enable', 'user get u', 'role get r', 'get x --from-key --keys-only'],
 ];
 
-test('etcdctl cannot tell', { timeout: 120_000, skip: etcdFound && ctlFound ? false : 'etcd is not installed' }, async () => {
+test('etcdctl cannot tell', { timeout: 120_000, ...requires(program('etcd', 'etcdctl')) }, async () => {
   const etcd = await startEtcd();
   const ours = await serveForTest();
   try {

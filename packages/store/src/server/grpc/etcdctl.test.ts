@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { execFile, spawn, spawnSync } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import test, { after, before } from 'node:test';
+import { program, requires } from '@flotilla/testing';
 import { serveForTest, testTls } from '../serve-for-test.test.js';
 
-const found = spawnSync('etcdctl', ['version'], { env: { ...process.env, ETCDCTL_API: '3' } }).status === 0;
-const options = { timeout: 30_000, skip: found ? false : 'etcdctl is not installed' };
+const options = { timeout: 30_000, ...requires(program('etcdctl')) };
 
 let server: Awaited<ReturnType<typeof serveForTest>>;
 before(async () => {

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { createServer } from 'node:net';
 import test, { after, before } from 'node:test';
 import { gzipSync } from 'node:zlib';
+import { program, requires } from '@flotilla/testing';
 import { serveForTest } from '../serve-for-test.test.js';
-import { etcdFound, startEtcd } from '../start-etcd.test.js';
+import { startEtcd } from '../start-etcd.test.js';
 import { Http2Connection } from './http2/connection.js';
 import type { Header } from './http2/hpack-decoder.js';
 import { assertOk, framed, keyHex, put, RawClient, range } from './raw-client.test.js';
@@ -149,7 +150,7 @@ test('what is refused, and how', { timeout: 30_000 }, async () => {
   for (const refusal of refusals) await check(server.url, refusal);
 });
 
-test('etcd refuses it in the same words', { timeout: 30_000, skip: etcdFound ? false : 'etcd is not installed' }, async () => {
+test('etcd refuses it in the same words', { timeout: 30_000, ...requires(program('etcd')) }, async () => {
   const etcd = await startEtcd();
   for (const refusal of refusals) if (refusal.newer === undefined) await check(etcd.url, refusal);
   await etcd.stop();
@@ -232,7 +233,7 @@ test('Node.js’s encoder of headers and our decoder agree on every character', 
 });
 
 test('curl is told what is wrong', {
-  skip: spawnSync('curl', ['--version']).status === 0 ? false : 'curl is not installed',
+  ...requires(program('curl')),
 }, async () => {
   // Without a body: of a refusal that comes while it still sends one, curl sometimes shows nothing.
   const type = 'content-type: application/x-www-form-urlencoded';

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { pick, type Random, randomInt, seededRandom } from '@flotilla/base';
+import { program, requires } from '@flotilla/testing';
 import { serveForTest } from '../serve-for-test.test.js';
-import { etcdFound, startEtcd } from '../start-etcd.test.js';
+import { startEtcd } from '../start-etcd.test.js';
 import { type DuplexTestStream, GrpcClient, type Message } from './grpc-client.test.js';
 
 /*
@@ -15,7 +16,7 @@ const bytes = (text: string) => Buffer.from(text, 'latin1');
 const keys = ['a', 'ab', 'b', 'b\xff', 'c/1', 'c/2', 'd'];
 const ends = ['', '', '\0', 'a', 'b', 'c', 'c0', 'zz'];
 
-test(`watches tell what etcd’s tell, seed ${seed}`, { timeout: 60_000, skip: etcdFound ? false : 'no etcd' }, async () => {
+test(`watches tell what etcd’s tell, seed ${seed}`, { timeout: 60_000, ...requires(program('etcd')) }, async () => {
   const etcd = await startEtcd();
   const ours = await serveForTest();
   const stores = [new Watched(new URL(etcd.url).host), new Watched(`127.0.0.1:${ours.port}`)];

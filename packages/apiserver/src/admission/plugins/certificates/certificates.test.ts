@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { after, before, test } from 'node:test';
+import { fileRequires, program } from '@flotilla/testing';
 import { certificateBlocks } from '../../../auth/certificate-blocks.js';
 import { type Call, TestServer } from '../../../testing/api-servers.js';
 import { serverPair } from '../../../testing/certificates.js';
 import { certificatesProblem } from './issued-certificate.js';
 import { parsePkcs10 } from './pkcs10.js';
+
+const { after, before, test } = fileRequires(program('openssl'));
 
 const signers = '/apis/certificates.k8s.io/v1/certificatesigningrequests';
 const rbac = '/apis/rbac.authorization.k8s.io/v1';
@@ -76,19 +78,19 @@ for (const key of ['rsa:2048', 'ec -pkeyopt ec_paramgen_curve:secp384r1', 'ed255
   test(`the signature of a key of ${key}`, () => assert.equal(parsePkcs10(pem('/CN=zoe', key)).signatureProblem(), undefined));
 }
 
-const unsignedTable: readonly (readonly [string, string, string])[] = [
-  ['forged', forged(), 'x509: signature verification failure'],
-  ['empty', wrapped(Buffer.from([0x30, 0])), "asn1: structure error: tags don't match"],
-  ['cut off', wrapped(Buffer.from([0x30, 0x82, 1])), 'asn1: syntax error: data truncated'],
+const unsignedTable: readonly (readonly [string, () => string, string])[] = [
+  ['forged', forged, 'x509: signature verification failure'],
+  ['empty', () => wrapped(Buffer.from([0x30, 0])), "asn1: structure error: tags don't match"],
+  ['cut off', () => wrapped(Buffer.from([0x30, 0x82, 1])), 'asn1: syntax error: data truncated'],
   [
     'of another type',
-    pem('/CN=zoe').replaceAll('CERTIFICATE REQUEST', 'NEW THING'),
+    () => pem('/CN=zoe').replaceAll('CERTIFICATE REQUEST', 'NEW THING'),
     'PEM block type must be CERTIFICATE REQUEST',
   ],
 ];
 for (const [what, text, problem] of unsignedTable) {
   test(`a request that is ${what} is refused`, async () => {
-    const request = Buffer.from(text).toString('base64');
+    const request = Buffer.from(text()).toString('base64');
     const spec = { request, signerName: 'example.org/one', usages: ['client auth'] };
     const body = { apiVersion: 'certificates.k8s.io/v1', kind: 'CertificateSigningRequest', metadata: { name: 'bad' }, spec };
     const { code, json } = await server.call(signers, { method: 'POST', body });

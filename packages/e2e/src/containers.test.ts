@@ -1,0 +1,83 @@
+import assert from 'node:assert/strict';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pushImage, startRegistry, type TestRegistry } from '@flotilla/images/testing';
+import { fileRequires, program } from '@flotilla/testing';
+import { TestCluster } from './harness/cluster.js';
+import { output } from './harness/command.js';
+import { proveDenial } from './harness/denial.js';
+import { eventually } from './harness/eventually.js';
+import { busyboxLayer } from './harness/public-images.js';
+import { readmeCurl } from './harness/readme.js';
+import { namespaceHosts } from './harness/requirements.js';
+
+// Part of the default run: it must pass without root or subordinate IDs, and with Debian 12's kubectl 1.20.
+const { after, before, test } = fileRequires(namespaceHosts, program('bash', 'busybox', 'curl', 'docker-registry', 'kubectl'));
+
+let directory: string;
+let registry: TestRegistry;
+let cluster: TestCluster;
+const kubectl = (...args: readonly string[]): Promise<string> => cluster.kubectl(args);
+
+function serves(url: string, body: string, ...flags: readonly string[]): Promise<void> {
+  return eventually(`${url} responds`, async () =>
+    assert.equal(await output('curl', ['-sS', '--max-time', '3', ...flags, url]), body),
+  );
+}
+
+before(async () => {
+  directory = await mkdtemp(join(tmpdir(), 'flotilla-containers-'));
+  registry = await startRegistry();
+  const layer = await busyboxLayer(directory);
+  for (const version of ['1', '2']) {
+    await writeFile(join(layer, 'index.html'), `version ${version}`);
+    const config = { Cmd: ['sh', '-c', 'trap exit TERM; httpd -f -vv -p 8080 & wait'], Env: ['PATH=/bin'] };
+    await pushImage(registry.url, `library/web:${version}`, { layers: [layer], config });
+  }
+  const registries = join(directory, 'registries.json');
+  await writeFile(registries, JSON.stringify({ 'docker.io': { mirrors: [registry.url] } }));
+  cluster = await TestCluster.start({
+    hosts: 'namespaces',
+    controlPlanes: 1,
+    nodes: 2,
+    bare: true,
+    upArgs: [`--registries=${registries}`],
+  });
+});
+after(async () => {
+  await cluster?.wipe();
+  await registry?.stop();
+  await rm(directory, { recursive: true, force: true });
+});
+
+test("the README's curl lists the nodes", async () => {
+  assert.deepEqual(await readmeCurl(cluster.kubeconfig, cluster.apiUrl), ['node-1', 'node-2']);
+});
+
+test('a Deployment pulls its image and responds on a node port', async () => {
+  await kubectl('create', 'deployment', 'web', '--image=web:1', '--replicas=2');
+  await kubectl('expose', 'deployment', 'web', '--port=80', '--target-port=8080', '--type=NodePort');
+  await kubectl('rollout', 'status', 'deployment/web');
+  const port = await kubectl('get', 'service', 'web', '-o', 'jsonpath={.spec.ports[0].nodePort}');
+  for (const node of [1, 2]) await serves(`http://${cluster.nodeAddress(node)}:${port}/`, 'version 1');
+  await eventually('the request is logged', async () => assert.match(await kubectl('logs', '-l', 'app=web'), /response:200/));
+});
+
+test('a container has its own file system and PID namespace', async () => {
+  assert.match(await kubectl('exec', 'deploy/web', '--', 'cat', '/proc/1/cmdline'), /httpd/);
+  await assert.rejects(kubectl('exec', 'deploy/web', '--', 'ls', directory), /No such file/);
+});
+
+test('a pod reaches a Service by name', async () => {
+  assert.equal(await kubectl('exec', 'deploy/web', '--', 'wget', '-qO-', 'http://web.default/'), 'version 1');
+});
+
+test('an Ingress serves the new image after a rolling update', async () => {
+  await kubectl('create', 'ingress', 'web', '--rule=web.localhost/*=web:80');
+  await kubectl('set', 'image', 'deployment/web', 'web=web:2');
+  await kubectl('rollout', 'status', 'deployment/web');
+  await serves(`http://${cluster.nodeAddress(1)}:30081/`, 'version 2', '-H', 'Host: web.localhost');
+});
+
+test('a deny-all NetworkPolicy is enforced from the first packet', () => proveDenial(kubectl));

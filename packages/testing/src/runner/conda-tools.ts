@@ -1,0 +1,37 @@
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { findProgram } from '../find-program.js';
+import type { Packages } from './tool-list.js';
+
+/** Creates an environment of conda-forge packages at `prefix`, unless it already has them. */
+export function installCondaPackages(packages: readonly string[], prefix: string, scratch: string): void {
+  const [stamp, list] = [join(prefix, '.packages'), packages.join(' ')];
+  if (existsSync(stamp) && readFileSync(stamp, 'utf8') === list) return;
+  if (findProgram('micromamba') === undefined) throw new Error(`micromamba is not on PATH; install it to get ${list}`);
+  console.log(`Downloading ${list} into ${prefix}`);
+  rmSync(prefix, { recursive: true, force: true });
+  const cache = mkdtempSync(join(scratch, 'conda-'));
+  const flags = [
+    '--yes',
+    '--quiet',
+    '--root-prefix',
+    cache,
+    '--prefix',
+    prefix,
+    '--override-channels',
+    '--channel',
+    'conda-forge',
+  ];
+  execFileSync('micromamba', ['create', ...flags, ...packages], { stdio: ['ignore', 'ignore', 'pipe'] });
+  rmSync(cache, { recursive: true });
+  writeFileSync(stamp, list);
+}
+
+/** Links only the listed programs: the environment also contains its own node and openssl. */
+export function linkCondaTools(tools: Packages, prefix: string, bin: string): void {
+  for (const tool of Object.keys(tools)) {
+    const path = findProgram(tool, join(prefix, 'bin'));
+    if (path !== undefined) symlinkSync(path, join(bin, tool));
+  }
+}

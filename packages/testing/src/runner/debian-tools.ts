@@ -1,0 +1,105 @@
+import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { delimiter, isAbsolute, join } from 'node:path';
+import { findProgram } from '../find-program.js';
+import type { Packages } from './tool-list.js';
+
+function isInstalled(tool: string): boolean {
+  if (isAbsolute(tool)) return existsSync(tool);
+  const path = findProgram(tool);
+  // Tests copy busybox into images that have no C library.
+  return path !== undefined && (tool !== 'busybox' || spawnSync('ldd', [path]).status !== 0);
+}
+
+function missing(tools: Packages): [tool: string, debianPackage: string][] {
+  return Object.entries(tools).filter(([tool]) => !isInstalled(tool));
+}
+
+function run(command: string, ...args: readonly string[]): void {
+  execFileSync(command, args, {
+    env: { ...process.env, DEBIAN_FRONTEND: 'noninteractive' },
+    stdio: ['ignore', 'ignore', 'pipe'],
+  });
+}
+
+/** Ubuntu, for example, has no kubernetes-client, and one unknown name fails the whole installation. */
+function available(packages: readonly string[], aptFlags: readonly string[] = []): string[] {
+  const versions = execFileSync('apt-cache', [...aptFlags, 'madison', ...packages], { encoding: 'utf8' });
+  const names = versions.split('\n').map((line) => line.split('|')[0]?.trim());
+  return packages.filter((name) => names.includes(name));
+}
+
+/** Installs what is missing on the system. Requires root. */
+export function installSystemTools(tools: Packages): void {
+  const packages = missing(tools).map(([, name]) => name);
+  if (packages.length === 0) return;
+  console.log(`Installing ${packages.join(' ')}`);
+  run('apt-get', 'update', '-qq');
+  // Tests start their own servers. This policy keeps packages from starting theirs.
+  const policy = '/usr/sbin/policy-rc.d';
+  const hasPolicy = existsSync(policy);
+  if (!hasPolicy) writeFileSync(policy, '#!/bin/sh\nexit 101\n', { mode: 0o755 });
+  try {
+    run('apt-get', 'install', '-y', '-qq', '--no-install-recommends', ...available(packages));
+  } finally {
+    if (!hasPolicy) rmSync(policy);
+  }
+}
+
+/** Exists while packages are being unpacked, so that the files of an interrupted run are not used. */
+const incomplete = (root: string): string => join(root, '.incomplete');
+
+function findUnpacked(tool: string, root: string): string | undefined {
+  if (existsSync(incomplete(root))) return undefined;
+  return findProgram(tool, ['usr/bin', 'bin', 'usr/sbin', 'sbin'].map((directory) => join(root, directory)).join(delimiter));
+}
+
+/** Unpacks the missing tools and their missing dependencies into `root`. Uses private package lists, so it needs no root and changes nothing else. */
+export function unpackTools(tools: Packages, root: string, scratch: string): void {
+  const packages = missing(tools).flatMap(([tool, name]) => (findUnpacked(tool, root) === undefined ? [name] : []));
+  if (packages.length === 0) return;
+  if (findProgram('apt-get') === undefined)
+    throw new Error(`apt-get is not available; install the equivalent of ${packages.join(', ')}`);
+  console.log(`Downloading ${packages.join(' ')} into ${root}`);
+  const state = mkdtempSync(join(scratch, 'apt-'));
+  const [lists, archives, config] = [join(state, 'lists'), join(state, 'archives'), join(state, 'apt.conf')];
+  for (const directory of [lists, archives]) mkdirSync(join(directory, 'partial'), { recursive: true });
+  // The system's hooks write to /var.
+  const hooks = ['APT::Update', 'APT::Install', 'AptCli::Hooks'];
+  writeFileSync(config, hooks.map((name) => `#clear ${name};\n`).join(''));
+  const settings = [
+    `Dir::State::Lists=${lists}`,
+    `Dir::Cache=${state}`,
+    `Dir::Cache::Archives=${archives}`,
+    'Dir::Cache::pkgcache=pkgcache.bin',
+    'Debug::NoLocking=true',
+    'Acquire::Languages=none',
+  ];
+  const flags = ['-c', config, ...settings.flatMap((setting) => ['-o', setting])];
+  run('apt-get', ...flags, 'update', '-qq');
+  const found = available(packages, flags);
+  run('apt-get', ...flags, 'install', '-y', '-qq', '--download-only', '--reinstall', '--no-install-recommends', ...found);
+  mkdirSync(root, { recursive: true });
+  writeFileSync(incomplete(root), '');
+  for (const file of readdirSync(archives)) if (file.endsWith('.deb')) run('dpkg-deb', '--extract', join(archives, file), root);
+  rmSync(incomplete(root));
+  rmSync(state, { recursive: true });
+  const unknown = packages.filter((name) => !found.includes(name));
+  if (unknown.length > 0) throw new Error(`apt did not find ${unknown.join(', ')}; check the network and the package sources`);
+}
+
+/** Makes the unpacked tools that the system lacks available in `bin`, through a wrapper if they need unpacked libraries. */
+export function linkUnpackedTools(tools: Packages, root: string, bin: string): void {
+  const quote = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
+  const libraries = [join(root, 'usr/lib'), join(root, 'lib')]
+    .filter((directory) => existsSync(directory))
+    .flatMap((directory) => readdirSync(directory).flatMap((name) => (name.includes('-linux-') ? [join(directory, name)] : [])));
+  for (const [tool] of missing(tools)) {
+    const path = findUnpacked(tool, root);
+    if (path === undefined) continue;
+    const wrapper = `#!/bin/sh\nLD_LIBRARY_PATH=${quote(libraries.join(':'))} exec ${quote(path)} "$@"\n`;
+    if (spawnSync('ldd', [path], { encoding: 'utf8' }).stdout.includes('not found'))
+      writeFileSync(join(bin, tool), wrapper, { mode: 0o755 });
+    else symlinkSync(path, join(bin, tool));
+  }
+}

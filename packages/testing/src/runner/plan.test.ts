@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { after, test } from 'node:test';
+import { testEnvironment } from './environment.js';
+import { type Plan, planRun, UsageError } from './plan.js';
+
+const checkout = mkdtempSync(join(tmpdir(), 'a checkout-'));
+after(() => rmSync(checkout, { recursive: true }));
+const source = (name: string): string => `packages/${name}/src/a.test.ts`;
+for (const file of [
+  ...['api', 'cli', 'e2e', 'store', 'api/node_modules/other'].map(source),
+  'packages/api/dist/deleted.test.js',
+]) {
+  mkdirSync(dirname(join(checkout, file)), { recursive: true });
+  writeFileSync(join(checkout, file), '');
+}
+const plan = (...args: readonly string[]): Plan => planRun(args, checkout, join(checkout, 'packages'));
+
+test('each mode selects its files', () => {
+  const base = { lint: true, unit: ['api', 'cli', 'store'].map(source), unitOnNewerNode: [], e2e: [source('e2e')] };
+  assert.deepEqual(plan(), { ...base, mode: 'default' });
+  assert.deepEqual(plan('unit'), { ...base, mode: 'unit', e2e: [] });
+  assert.deepEqual(plan('e2e'), { ...base, mode: 'e2e', lint: false, unit: [] });
+  assert.deepEqual(plan('all'), { ...base, mode: 'all', unitOnNewerNode: ['cli', 'store'].map(source) });
+});
+
+test('paths are relative to the working directory, and each must select a test', () => {
+  assert.deepEqual(plan('api', 'api/src/a.test.ts', './cli').unit, ['api', 'cli'].map(source));
+  for (const arg of ['unti', '--fast', 'api/dist']) assert.throws(() => plan('api', arg), UsageError);
+});
+
+test("tests do not see the user's cluster, Docker engine or proxy", () => {
+  const given = { KUBECONFIG: 'a', ETCDCTL_KEY: 'b', FLOTILLA_STATE_DIR: 'c', DOCKER_HOST: 'd', https_proxy: 'e', SEED: '1' };
+  assert.deepEqual(
+    Object.keys(given).filter((name) => name in testEnvironment(given, 'unit')),
+    ['SEED'],
+  );
+});
+
+test('only the default run skips slow tests, and only "all" may change the system', () => {
+  const modesWith = (name: string): string[] =>
+    (['default', 'unit', 'e2e', 'all', 'paths'] as const).filter((mode) => name in testEnvironment({}, mode));
+  assert.deepEqual(modesWith('FLOTILLA_TEST_QUICK'), ['default']);
+  assert.deepEqual(modesWith('FLOTILLA_TEST_SYSTEM_CHANGES'), ['all']);
+});

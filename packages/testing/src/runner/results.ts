@@ -1,0 +1,48 @@
+/** The result of one test, of a skipped suite, or of a file that failed outside its tests. */
+export interface TestResult {
+  readonly name: string;
+  readonly outcome: 'passed' | 'failed' | 'skipped';
+  /** The error of a failure, or the reason for a skip. */
+  readonly detail: string;
+}
+
+export interface FileResult {
+  readonly label: string;
+  readonly tests: readonly TestResult[];
+}
+
+export function count(tests: readonly TestResult[], outcome: TestResult['outcome']): number {
+  return tests.filter((test) => test.outcome === outcome).length;
+}
+
+export function formatCounts(tests: readonly TestResult[]): string {
+  return (['passed', 'failed', 'skipped'] as const).map((outcome) => `${count(tests, outcome)} ${outcome}`).join(', ');
+}
+
+export function indent(text: string): string {
+  return text.trimEnd().replace(/^/gm, '    ');
+}
+
+/** Turns each skip whose reason is not expected into a failure. */
+export function failUnexpectedSkips({ label, tests }: FileResult, expectedReasons: readonly string[]): FileResult {
+  const check = (test: TestResult): TestResult =>
+    test.outcome === 'skipped' && !expectedReasons.includes(test.detail)
+      ? { ...test, outcome: 'failed', detail: `unexpected skip: ${test.detail}` }
+      : test;
+  return { label, tests: tests.map(check) };
+}
+
+/** Skips grouped by reason, then failures, then the counts. */
+export function formatSummary(files: readonly FileResult[]): string {
+  const tests = files.flatMap(({ label, tests }) => tests.map((test) => ({ ...test, name: `${label}: ${test.name}` })));
+  const skipped = tests.filter(({ outcome }) => outcome === 'skipped');
+  const reasons = [...new Set(skipped.map(({ detail }) => detail))].sort();
+  const skips = reasons.map((reason) => {
+    const names = skipped.filter(({ detail }) => detail === reason).map(({ name }) => name);
+    return `Skipped (${names.length}): ${reason}\n${indent(names.join('\n'))}`;
+  });
+  const failures = tests
+    .filter(({ outcome }) => outcome === 'failed')
+    .map(({ name, detail }) => `Failed: ${name}\n${indent(detail)}`);
+  return [...skips, ...failures, formatCounts(tests)].join('\n\n');
+}

@@ -1,0 +1,94 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, readdirSync, readlinkSync, rmSync, writeFileSync } from 'node:fs';
+import { connect } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import { probe, program, requires, rootUser } from '../requirements.js';
+import { testEnvironment } from './environment.js';
+import { type FileRun, type RunOptions, runFile } from './run-file.js';
+import { findSandbox } from './sandbox.js';
+
+const scratch = mkdtempSync(join(tmpdir(), "run 'fïle-"));
+after(() => rmSync(scratch, { recursive: true }));
+
+function run(source: string, options: Partial<RunOptions> = {}): Promise<FileRun> {
+  const file = join(scratch, 'sample.mjs');
+  const library = JSON.stringify(new URL('../index.js', import.meta.url).href);
+  writeFileSync(file, `import { before, describe, test } from 'node:test'; import * as testing from ${library};\n${source}`);
+  const env = testEnvironment(process.env, 'default');
+  return runFile(file, {
+    node: process.execPath,
+    env,
+    sandbox: [],
+    scratch,
+    timeoutMs: 60_000,
+    signal: new AbortController().signal,
+    ...options,
+  });
+}
+
+const outcomes = ({ tests }: FileRun): string[] => tests.map(({ name, outcome }) => `${name}: ${outcome}`);
+
+test('each test is reported once, with its error or the reason for its skip', async () => {
+  const result = await run(`
+    describe('suite', () => { test('good', () => {}); test('bad', () => { throw new Error('boom'); }); });
+    test('slow', testing.requires(testing.longRun), () => {});
+    describe('absent', testing.requires(testing.program('no-such-program')), () => {});`);
+  assert.deepEqual(outcomes(result), ['suite > good: passed', 'suite > bad: failed', 'slow: skipped', 'absent: skipped']);
+  assert.match(result.tests[1]?.detail ?? '', /boom/);
+  assert.equal(result.tests[3]?.detail, 'requires no-such-program');
+});
+
+test('a file with an unmet requirement reports each test and runs no hook', async () => {
+  const result = await run(`
+    const file = testing.fileRequires(testing.feature('luck', false));
+    file.before(() => process.exit(1));
+    file.describe('suite', () => { file.test('a', () => {}); file.test('b', { skip: false }, () => {}); });`);
+  assert.deepEqual(outcomes(result), ['suite > a: skipped', 'suite > b: skipped']);
+});
+
+for (const [what, source] of [
+  ['throws while it loads', `throw new Error('boom')`],
+  ['has a failing hook', `describe('suite', () => { before(() => { throw new Error('boom'); }); test('a', () => {}); })`],
+  ['exits with code 0 in a test', `test('a', () => process.exit(0))`],
+  ['is killed', `test('a', () => process.kill(process.pid, 'SIGKILL'))`],
+] as const) {
+  test(`a file that ${what} fails`, async () => assert.match(outcomes(await run(source)).join('\n'), /: failed$/m));
+}
+
+test('a file that hangs is stopped by the timeout or by an interruption', async () => {
+  const source = 'setInterval(() => {}, 1000)';
+  assert.deepEqual(outcomes(await run(source, { timeoutMs: 100 })), ['timed out after 0.1 s: failed']);
+  assert.deepEqual(outcomes(await run(source, { signal: AbortSignal.timeout(100) })), ['interrupted: failed']);
+});
+
+test('the home and temp directories of a file are removed', async () => {
+  const { output } = await run(`import os from 'node:os'; console.log(JSON.stringify([os.homedir(), os.tmpdir()]))`);
+  assert.deepEqual((JSON.parse(output) as string[]).map(existsSync), [false, false]);
+  assert.deepEqual(readdirSync(scratch), ['sample.mjs']);
+});
+
+const asUser = rootUser() === undefined ? [] : ['--map-current-user'];
+const namespaces = requires(
+  program('ip'),
+  probe('PID namespaces', 'unshare', ...asUser, '--net', '--pid', '--fork', '--mount-proc', 'true'),
+);
+
+test('in the sandbox a file keeps its user and has only a loopback interface', namespaces, async () => {
+  const source = `import os from 'node:os'; import fs from 'node:fs';
+    console.log(process.getuid(), Object.keys(os.networkInterfaces()).join(), fs.readlinkSync('/proc/self/ns/net'))`;
+  const [uid, interfaces, namespace] = (await run(source, { sandbox: findSandbox(process.env) })).output.trim().split(' ');
+  assert.deepEqual([Number(uid), interfaces], [process.getuid?.(), 'lo']);
+  assert.notEqual(namespace, readlinkSync('/proc/self/ns/net'));
+});
+
+test('a daemon does not outlive the sandbox', namespaces, async () => {
+  const socket = join(scratch, 'daemon.sock');
+  const daemon = `net.createServer(() => process.exit()).listen(${JSON.stringify(socket)}, () => console.log('ready'))`;
+  const source = `import { spawn } from 'node:child_process';
+    spawn(process.execPath, ['-e', ${JSON.stringify(daemon)}], { detached: true }).stdout.once('data', () => process.exit())`;
+  await run(source, { sandbox: findSandbox(process.env) });
+  await assert.rejects(once(connect(socket), 'connect'), { code: 'ECONNREFUSED' });
+});

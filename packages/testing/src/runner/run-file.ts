@@ -1,0 +1,98 @@
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { chmodSync, closeSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import type { ReportLine } from './reporter.js';
+import { count, type TestResult } from './results.js';
+import type { Sandbox } from './sandbox.js';
+
+export interface RunOptions {
+  /** The Node.js executable. */
+  readonly node: string;
+  readonly env: NodeJS.ProcessEnv;
+  readonly sandbox: Sandbox;
+  /** The file's home and temp directories are created in it. */
+  readonly scratch: string;
+  /** Stops a file that hangs. */
+  readonly timeoutMs: number;
+  readonly signal: AbortSignal;
+}
+
+export interface FileRun {
+  readonly tests: readonly TestResult[];
+  /** The output of the process, with Node's `spec` report. */
+  readonly output: string;
+}
+
+const reporter = new URL('./reporter.js', import.meta.url).href;
+const outputCharsMax = 4_000;
+
+/** Runs one compiled test file in its own process, sandbox, home and temp directory. */
+export async function runFile(file: string, options: RunOptions): Promise<FileRun> {
+  const directory = mkdtempSync(join(options.scratch, '/'));
+  const [home, report, log] = [join(directory, 'home'), join(directory, 'report'), join(directory, 'log')];
+  try {
+    chmodSync(directory, 0o755); // some tests switch to another user
+    mkdirSync(home);
+    const reporters = [
+      ...['--test-reporter=spec', '--test-reporter-destination=stdout'],
+      ...[`--test-reporter=${reporter}`, `--test-reporter-destination=${report}`],
+    ];
+    const env = { ...options.env, HOME: home, TMPDIR: directory };
+    const problem = await execute([...options.sandbox, options.node, ...reporters, file], log, { ...options, env });
+    const output = readFileSync(log, 'utf8');
+    const { tests, complete } = readReport(report);
+    if (complete && (problem === undefined || count(tests, 'failed') > 0)) return { tests, output };
+    const name = problem ?? 'exited before its tests finished';
+    return { tests: [...tests, { name, outcome: 'failed', detail: output.slice(-outputCharsMax) }], output };
+  } finally {
+    removeDirectory(directory);
+  }
+}
+
+/** @returns what went wrong, or undefined for exit code 0 */
+async function execute(
+  [command = '', ...args]: readonly string[],
+  log: string,
+  { env, signal, timeoutMs }: RunOptions,
+): Promise<string | undefined> {
+  const output = openSync(log, 'a');
+  const child = spawn(command, args, { env, stdio: ['ignore', output, output], detached: true });
+  closeSync(output);
+  let problem: string | undefined;
+  const kill = (reason: string): void => {
+    problem = reason;
+    if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL');
+  };
+  const interrupt = (): void => kill('interrupted');
+  const timer = setTimeout(kill, timeoutMs, `timed out after ${timeoutMs / 1_000} s`);
+  signal.addEventListener('abort', interrupt);
+  try {
+    await once(child, 'exit');
+  } finally {
+    clearTimeout(timer);
+    signal.removeEventListener('abort', interrupt);
+  }
+  return problem ?? (child.exitCode === 0 ? undefined : `exited with ${child.exitCode ?? child.signalCode}`);
+}
+
+/** A file that only exports helpers to other test files writes no report. */
+function readReport(file: string): { readonly tests: TestResult[]; readonly complete: boolean } {
+  if (!existsSync(file)) return { tests: [], complete: true };
+  const lines = readFileSync(file, 'utf8')
+    .split('\n')
+    .slice(0, -1)
+    .map((line) => JSON.parse(line) as ReportLine);
+  return { tests: lines.filter((line) => line !== 'end'), complete: lines.includes('end') };
+}
+
+/** Also removes what a killed rootless cluster leaves: directories without permissions and files of subordinate IDs. */
+export function removeDirectory(directory: string): void {
+  try {
+    rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
+  } catch (error) {
+    for (const ids of [[], ['--map-auto']])
+      spawnSync('unshare', ['--map-root-user', ...ids, 'rm', '-rf', '--one-file-system', directory]);
+    if (existsSync(directory)) console.error(`Warning: failed to remove ${directory}; remove it by hand. ${String(error)}`);
+  }
+}

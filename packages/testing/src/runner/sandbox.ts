@@ -1,0 +1,60 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { userInfo } from 'node:os';
+
+/** The words that run a command in new namespaces. Empty where the kernel allows none. */
+export type Sandbox = readonly string[];
+
+/** When the first process of a PID namespace exits, the kernel kills the others, and their mounts disappear with them. */
+const pidNamespace = ['--pid', '--fork', '--kill-child', '--mount-proc'];
+
+/** Continues from the PID outside, so that the names which concurrent tests derive from `process.pid` differ. */
+const distinctPids = '{ echo "$outer_pid" >/proc/sys/kernel/ns_last_pid; } 2>/dev/null';
+
+/** The shell stays to reap orphans and to hold the machine's network namespace open for `onHostNetwork`. */
+const runCommand = 'FLOTILLA_TEST_HOST_NETWORK=/proc/$$/fd/3; export FLOTILLA_TEST_HOST_NETWORK; (exec "$@" 3<&-); exit $?';
+
+function sandbox(flags: readonly string[], dropPrivileges: readonly string[]): Sandbox {
+  const outer = 'exec env outer_pid=$$ "$@" 3</proc/self/ns/net';
+  const inner = ['ip link set lo up || exit', ...(flags.includes('--pid') ? [distinctPids] : []), runCommand].join('\n');
+  return ['sh', '-c', outer, 'sh', 'unshare', '--net', ...flags, 'sh', '-c', inner, 'sh', ...dropPrivileges];
+}
+
+/** @returns the flag that maps the user's first range in /etc/subuid or /etc/subgid to itself, if there is a range */
+function mapSubordinateIds(flag: string, file: string): string[] {
+  if (!existsSync(file)) return [];
+  const owners = [String(process.getuid?.()), userName()];
+  const ranges = readFileSync(file, 'utf8')
+    .split('\n')
+    .map((line) => line.split(':'));
+  const [, first, size] = ranges.find(([owner = '']) => owners.includes(owner)) ?? [];
+  return first === undefined ? [] : [`${flag}=${first},${first},${size}`];
+}
+
+function userName(): string | undefined {
+  try {
+    return userInfo().username;
+  } catch {
+    return undefined; // not in /etc/passwd, as with "docker run --user"
+  }
+}
+
+/** A non-root user keeps their own ID in a user namespace, so that tests exercise the rootless code paths. */
+function rootlessSandboxes(flags: readonly string[]): Sandbox[] {
+  const user = ['--map-current-user', '--keep-caps', ...flags];
+  const keep = (capabilities: string): string[] => ['setpriv', `--inh-caps=${capabilities}`, `--ambient-caps=${capabilities}`];
+  const ranges = [...mapSubordinateIds('--map-users', '/etc/subuid'), ...mapSubordinateIds('--map-groups', '/etc/subgid')];
+  // The setuid bit of newuidmap has no effect where root is not mapped, so it inherits the capabilities instead.
+  const withRanges = ranges.length === 2 ? [sandbox([...user, ...ranges], keep('-all,+setuid,+setgid'))] : [];
+  return [...withRanges, sandbox(user, keep('-all'))];
+}
+
+/** @returns the strongest sandbox that works: a network namespace with only a loopback interface, and a PID namespace if possible */
+export function findSandbox(env: NodeJS.ProcessEnv): Sandbox {
+  const candidates = [pidNamespace, []].flatMap((flags) =>
+    process.getuid?.() === 0 ? [sandbox(flags, [])] : rootlessSandboxes(flags),
+  );
+  const works = ([command = '', ...args]: Sandbox): boolean =>
+    spawnSync(command, [...args, 'true'], { env, stdio: 'ignore' }).status === 0;
+  return candidates.find(works) ?? [];
+}

@@ -1,0 +1,60 @@
+/** Debian packages, by a program or an absolute path that they provide. */
+export type Packages = Readonly<Record<string, string>>;
+
+/** Programs that work when their package is only unpacked. Every run obtains those that are missing. */
+export const portableTools: Packages = {
+  busybox: 'busybox-static',
+  conntrack: 'conntrack',
+  curl: 'curl',
+  dig: 'bind9-dnsutils',
+  'docker-registry': 'docker-registry',
+  etcd: 'etcd-server',
+  etcdctl: 'etcd-client',
+  ip: 'iproute2',
+  kubectl: 'kubernetes-client',
+  nft: 'nftables',
+  openssl: 'openssl',
+  pgrep: 'procps',
+  runc: 'runc',
+  skopeo: 'skopeo',
+};
+
+/** What `scripts/test all` installs. */
+export const systemTools: Packages = {
+  ...portableTools,
+  chromium: 'chromium',
+  containerd: 'containerd',
+  crun: 'crun',
+  debootstrap: 'debootstrap',
+  dockerd: 'docker.io',
+  faketime: 'faketime',
+  git: 'git',
+  iptables: 'iptables',
+  newuidmap: 'uidmap',
+  nginx: 'nginx',
+  prometheus: 'prometheus',
+  slirp4netns: 'slirp4netns',
+  ssh: 'openssh-client',
+  sshd: 'openssh-server',
+  '/usr/lib/cni/ptp': 'containernetworking-plugins',
+  '/usr/lib/python3/dist-packages/grpc': 'python3-grpcio',
+  '/usr/lib/python3/dist-packages/kubernetes': 'python3-kubernetes',
+};
+
+/** The major version in the container image. */
+export const newerNodeVersion = 24;
+
+/** conda-forge packages by program, for what Debian lacks or has in too old a version. `scripts/test all` installs them into .tools/. */
+export const condaTools: Packages = {
+  'docker-buildx': 'docker-buildx=0.17',
+  'docker-compose': 'docker-compose=2',
+  helm: 'kubernetes-helm',
+  kubectl: 'kubernetes-client=1.34',
+  kustomize: 'kustomize',
+  stern: 'stern',
+};
+
+/** The only skips that `scripts/test all` accepts, because installing a package does not resolve them. */
+export const expectedSkips: readonly string[] = ['flux', 'cgroup v1', 'cgroup v2', 'br_netfilter', 'a block device'].map(
+  (name) => `requires ${name}`,
+);
