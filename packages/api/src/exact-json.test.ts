@@ -76,7 +76,8 @@ test('every whole number of 64 bits comes back with the same digits', () => {
 
 test('a long run of digits takes no longer than its length', () => {
   const text = `["${'1'.repeat(2_000_000)}","${'a123456789012345'.repeat(100_000)}"]`;
-  const start = performance.now();
+  const before = process.cpuUsage();
   assert.deepEqual(parseJson(text), JSON.parse(text));
-  assert.ok(performance.now() - start < 1_000);
+  const cpuMs = process.cpuUsage(before).user / 1_000;
+  assert.ok(cpuMs < 1_000, `${cpuMs} ms of CPU time`);
 });

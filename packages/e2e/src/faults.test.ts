@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ConfigMap, kinds, type Namespace, type Pod, StatusError } from '@flotilla/api';
 import type { ApiClient, WatchEvent } from '@flotilla/client';
-import { fileRequires, longRun, program } from '@flotilla/testing';
+import { fileRequires, longRun, program, recordDuration } from '@flotilla/testing';
 import { AcknowledgedWriter } from './harness/acknowledged-writer.js';
 import { type ProcessStatus, TestCluster } from './harness/cluster.js';
 import { output } from './harness/command.js';
@@ -82,7 +82,7 @@ describe('what must survive, while a client writes without pause', () => {
     await eventually('writes resume', () => assert.ok(writer.countSince(killedMs + 200) > 10));
     const gapMs = writer.longestGapMs(killedMs);
     t.diagnostic(`longest gap between acknowledged writes: ${Math.round(gapMs)} ms`);
-    assert.ok(gapMs < 2_000, `writes resumed after ${gapMs} ms`);
+    recordDuration('API writes resume after the store leader is killed', gapMs, 2_000);
     await back(leader.name, leader);
     await caughtUp();
   });
@@ -93,7 +93,7 @@ describe('what must survive, while a client writes without pause', () => {
     kill(follower);
     await eventually('writes go on', () => assert.ok(writer.countSince(killedMs + 200) > 10));
     t.diagnostic(`longest gap between acknowledged writes: ${Math.round(writer.longestGapMs(killedMs))} ms`);
-    assert.ok(writer.longestGapMs(killedMs) < 2_000);
+    recordDuration('API writes resume after a store follower is killed', writer.longestGapMs(killedMs), 2_000);
     await back(follower.name, follower);
     await caughtUp();
   });
@@ -232,7 +232,7 @@ describe('what must survive, while a client writes without pause', () => {
       assert.ok(now.pid !== before.pid);
     });
     const tookMs = performance.now() - startMs;
-    assert.ok(tookMs < leaseSeconds * 1_000 + 4_000, `took ${tookMs} ms`);
+    recordDuration(`a standby ${component} takes over`, tookMs, leaseSeconds * 1_000 + 4_000);
     return tookMs;
   }
 

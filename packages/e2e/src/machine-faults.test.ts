@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileRequires, longRun, program } from '@flotilla/testing';
+import { fileRequires, longRun, program, recordDuration } from '@flotilla/testing';
 import { eventually } from './harness/eventually.js';
 import { MachineWriter } from './harness/machine-writer.js';
 import { TestMachines } from './harness/machines.js';
@@ -146,7 +146,7 @@ controllerManager: { extraArgs: [{ name: node-monitor-grace-period, value: 15s }
     await eventually('it has what it had', () => assert.equal(starts().length, 2));
     await Promise.all([machines.mend(leader), machines.connected(lost, true)]);
     await whole();
-    assert.ok(resumedMs < writesResumeMsMax, `writes resumed after ${resumedMs} ms`);
+    recordDuration('writes resume when the leader cannot send', resumedMs, writesResumeMsMax);
   });
 
   test('nothing arrives at the leader: writes go on', async () => {
@@ -155,7 +155,7 @@ controllerManager: { extraArgs: [{ name: node-monitor-grace-period, value: 15s }
     await machines.cutOneWay(leader, 'received');
     const resumedMs = await writer.writesSince(cutAtMs);
     console.log(`nothing arrives at the leader: writes resumed after ${resumedMs} ms`);
-    assert.ok(resumedMs < sickResumeMsMax, `writes resumed after ${resumedMs} ms`);
+    recordDuration('writes resume when the leader cannot receive', resumedMs, sickResumeMsMax);
     await machines.mend(leader);
     await whole();
   });
@@ -167,7 +167,7 @@ controllerManager: { extraArgs: [{ name: node-monitor-grace-period, value: 15s }
     await machines.split(leader, 'n2');
     const resumedMs = await writer.writesSince(splitAtMs);
     console.log(`split: writes resumed after ${resumedMs} ms`);
-    assert.ok(resumedMs < writesResumeMsMax, `writes resumed after ${resumedMs} ms`);
+    recordDuration('writes resume when the network is partitioned', resumedMs, writesResumeMsMax);
     await kubectl('patch', 'configmap', 'state', '-p={"data":{"is":"new"}}');
     const there = ['kubectl', `--kubeconfig=${kubeconfig}`, `--server=https://${machines.address(leader)}:6443`];
     const refused = await Promise.all(
@@ -200,7 +200,7 @@ controllerManager: { extraArgs: [{ name: node-monitor-grace-period, value: 15s }
     await machines.output('cp3', 'rm', '/var/lib/filler');
     await whole();
     console.log(`there is room: all are well after ${Date.now() - roomAtMs} ms`);
-    assert.ok(resumedMs < sickResumeMsMax, `writes resumed after ${resumedMs} ms`);
+    recordDuration('writes resume when a disk is full', resumedMs, sickResumeMsMax);
   });
 
   test('two balancers share an address in front of the control planes; one is switched off', async () => {
@@ -221,7 +221,7 @@ controllerManager: { extraArgs: [{ name: node-monitor-grace-period, value: 15s }
     await machines.reboot('b1');
     const resumedMs = await through.writesSince(offAtMs);
     console.log(`a balancer is off: writes resumed after ${resumedMs} ms`);
-    assert.ok(resumedMs < writesResumeMsMax, `writes resumed after ${resumedMs} ms`);
+    recordDuration('writes resume when a load balancer is off', resumedMs, writesResumeMsMax);
     await through.stop();
   });
 

@@ -1,4 +1,5 @@
 export * from './file-requires.js';
 export * from './find-program.js';
 export * from './host-network.js';
+export * from './record-duration.js';
 export * from './requirements.js';

@@ -3,6 +3,7 @@ import { benchChurn } from './churn.js';
 import { benchCluster } from './cluster/bench-cluster.js';
 import { benchDns } from './dns/bench-dns.js';
 import { benchGateway } from './gateway/bench-gateway.js';
+import { benchLimits } from './limits.js';
 import { benchNetwork } from './network/bench-network.js';
 import { benchNode } from './node/bench-node.js';
 import { benchPage } from './page.js';
@@ -10,14 +11,15 @@ import { benchScheduler } from './scheduler/bench-scheduler.js';
 import { benchStore } from './store/bench-store.js';
 import { benchUp } from './up.js';
 
-/** `pnpm bench NAME`: each prints a table of medians; none asserts anything. */
-const benches: Readonly<Record<string, (args: readonly string[]) => Promise<void>>> = {
+/** `pnpm bench NAME`: each prints a table; only `limits` fails on a slow result. */
+const benches: Readonly<Record<string, (args: readonly string[]) => Promise<void> | void>> = {
   apiserver: benchApiserver,
   churn: benchChurn,
   cluster: benchCluster,
   node: benchNode,
   dns: benchDns,
   gateway: benchGateway,
+  limits: benchLimits,
   network: benchNetwork,
   page: benchPage,
   scheduler: benchScheduler,

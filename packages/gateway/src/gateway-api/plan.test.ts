@@ -273,8 +273,9 @@ test('thousands of routes are planned in no time that anybody waits for', () => 
   const routes = Array.from({ length: 3_000 }, (_, i) =>
     route([`h${i % 100}.test`], [to('a', path('PathPrefix', `/p${i}`)), to('b')]),
   );
-  const beganMs = performance.now();
+  const before = process.cpuUsage();
   const planned = plan(web(http()), routes);
   assert.equal(serviceFor(planned, 'GET h7.test/p2907/x'), 'a');
-  assert.ok(performance.now() - beganMs < 2_000);
+  const cpuMs = process.cpuUsage(before).user / 1_000;
+  assert.ok(cpuMs < 2_000, `${cpuMs} ms of CPU time`);
 });
