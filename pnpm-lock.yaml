@@ -187,6 +187,9 @@ importers:
       '@flotilla/proxy':
         specifier: workspace:*
         version: link:../proxy
+      '@flotilla/runtimes':
+        specifier: workspace:*
+        version: link:../runtimes
       '@flotilla/scheduler':
         specifier: workspace:*
         version: link:../scheduler

@@ -1,7 +1,11 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { rmSync, writeFileSync } from 'node:fs';
 import type { Logger } from '@flotilla/base';
+import type { Problem } from '../checks/check.js';
 import { identify, type ProcessIdentity } from '../supervisor/process-identity.js';
+import { asRoot, installCommand } from './install-command.js';
+import { inOwnNetwork, trialTimeoutMs } from './trial.js';
 import { isInstalled } from './unshare-flags.js';
 
 /**
@@ -11,6 +15,10 @@ import { isInstalled } from './unshare-flags.js';
 const program = 'slirp4netns';
 /** Where it answers questions for names, in its words: by this machine's own settings. */
 const nameServer = '10.0.2.3';
+
+function argsFor(pid: number): readonly string[] {
+  return ['--configure', '--mtu=1500', '--disable-host-loopback', String(pid), 'internet'];
+}
 
 /** The way from pods to the internet, where this machine has a program for it. */
 export class Internet {
@@ -33,12 +41,38 @@ export class Internet {
     return Internet.available ? `nameserver ${nameServer}\n` : '';
   }
 
+  /** Connects a throwaway network namespace. @returns why that fails; undefined if it works */
+  static async problem(): Promise<Problem | undefined> {
+    if (!Internet.available) return { cause: `${program} is not installed`, fix: installCommand([program]) };
+    const [unshare, ...args] = inOwnNetwork('sh', '-c', 'echo && exec cat');
+    const namespace = spawn(unshare, args, { stdio: ['pipe', 'pipe', 'ignore'] });
+    await Promise.race([once(namespace.stdout, 'data'), once(namespace, 'exit')]);
+    // Both exit when their standard input closes, even if this process is killed.
+    const trial = spawn(program, ['--exit-fd=0', '--ready-fd=3', ...argsFor(namespace.pid ?? 0)], {
+      stdio: ['pipe', 'ignore', 'pipe', 'pipe'],
+      timeout: trialTimeoutMs,
+    });
+    let [ready, errors] = [false, ''];
+    trial.stderr?.on('data', (text: Buffer) => {
+      errors += text;
+    });
+    trial.stdio[3]?.once('data', () => {
+      ready = true;
+      trial.kill();
+    });
+    await once(trial, 'close').finally(() => namespace.kill());
+    if (ready) return undefined;
+    return {
+      cause: `${program}: ${errors.trim().split('\n')[0]}`,
+      fix: `${asRoot('modprobe tun')}; ${asRoot('chmod 666 /dev/net/tun')}`,
+    };
+  }
+
   /** Connects the namespaces that a process holds. */
   connect(holder: ProcessIdentity): void {
     this.end();
     if (!Internet.available) return;
-    const args = ['--configure', '--mtu=1500', '--disable-host-loopback', String(holder.pid), 'internet'];
-    const child = spawn(program, args, { stdio: ['ignore', 'ignore', 'pipe'] });
+    const child = spawn(program, argsFor(holder.pid), { stdio: ['ignore', 'ignore', 'pipe'] });
     this.#child = child;
     let problem = '';
     child.stderr.setEncoding('utf8').on('data', (text: string) => {

@@ -1,65 +1,47 @@
-import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { promisify } from 'node:util';
-import { hasSubordinateIds, isRoot, unshareFlags } from './unshare-flags.js';
+import type { Problem } from '../checks/check.js';
+import { asRoot, installCommand } from './install-command.js';
+import { runTrial } from './trial.js';
+import { isRoot, unshareFlags } from './unshare-flags.js';
 
-const run = promisify(execFile);
-const timeoutMs = 10_000;
-
-/** Whether this machine can make hosts of namespaces, and what would help. */
-export interface ProbeResult {
-  readonly possible: boolean;
-  /** Why not, or what will be missing; undefined when all is well. */
-  readonly problem?: string;
-  /** The command or line that mends it. */
-  readonly remedy?: string;
-}
-
-/** All that a host and a container need of the kernel, tried at once. `unshare -U true` alone is allowed where the rest is not. */
+/** Everything that a host and a container need from the kernel. `unshare -U true` alone succeeds on machines where the rest fails. */
 const trial = [
   'ip link add probe type bridge',
+  'ip link add probe0 type veth peer name probe1',
   'mount -t tmpfs probe /mnt',
   'mkdir /mnt/l /mnt/u /mnt/w /mnt/m',
   `mount -t overlay probe -o lowerdir=/mnt/l,upperdir=/mnt/u,workdir=/mnt/w${isRoot() ? '' : ',userxattr'} /mnt/m`,
   'mount -t proc proc /proc',
 ].join(' && ');
 
-export async function probe(): Promise<ProbeResult> {
-  try {
-    await run('unshare', [...unshareFlags(), '/bin/sh', '-c', trial], { timeout: timeoutMs });
-  } catch (error) {
-    const { stderr, message } = error as { stderr?: string; message: string }; // of a child process
-    return { possible: false, ...explain((stderr ?? '').trim().split('\n')[0] || message, readSetting) };
-  }
-  if (isRoot() || hasSubordinateIds()) return { possible: true };
-  return {
-    possible: true,
-    problem:
-      'containers can have no user but root, since this user has no range in /etc/subuid and /etc/subgid; most servers refuse to start',
-    remedy: 'sudo apt install uidmap && sudo usermod --add-subuids 100000-165535 --add-subgids 100000-165535 "$USER"',
-  };
+/** @returns why this machine cannot create hosts and containers from namespaces; undefined if it can */
+export async function namespacesProblem(): Promise<Problem | undefined> {
+  const { error } = await runTrial(['unshare', ...unshareFlags(), '/bin/sh', '-c', trial]);
+  return error === undefined ? undefined : explain(error, isRoot() ? () => undefined : readSysctl);
 }
 
-/** The usual reasons, the most likely first. @param setting reads a file of /proc/sys; undefined where there is none */
-export function explain(error: string, setting: (name: string) => string | undefined): Omit<ProbeResult, 'possible'> {
-  if (/ENOENT|not found/.test(error)) return { problem: error, remedy: 'sudo apt install util-linux iproute2 mount' };
-  if (setting('kernel/apparmor_restrict_unprivileged_userns') === '1')
+/** The usual causes, the most likely first. @param sysctl reads a file under /proc/sys; undefined if there is none */
+export function explain(error: string, sysctl: (name: string) => string | undefined): Problem {
+  if (/ENOENT|not found/.test(error)) return { cause: error, fix: installCommand(['util-linux', 'iproute2', 'mount']) };
+  if (sysctl('kernel/apparmor_restrict_unprivileged_userns') === '1')
     return {
-      problem: 'AppArmor keeps ordinary users from namespaces of their own',
-      remedy: 'sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0',
+      cause: 'AppArmor restricts unprivileged user namespaces',
+      fix: asRoot('sysctl -w kernel.apparmor_restrict_unprivileged_userns=0'),
     };
-  if (setting('kernel/unprivileged_userns_clone') === '0')
+  if (sysctl('kernel/unprivileged_userns_clone') === '0')
     return {
-      problem: 'this kernel keeps ordinary users from namespaces of their own',
-      remedy: 'sudo sysctl -w kernel.unprivileged_userns_clone=1',
+      cause: 'this kernel disables unprivileged user namespaces',
+      fix: asRoot('sysctl -w kernel.unprivileged_userns_clone=1'),
     };
-  if (setting('user/max_user_namespaces') === '0')
-    return { problem: 'no user may make namespaces here', remedy: 'sudo sysctl -w user.max_user_namespaces=15000' };
-  if (/newuidmap|newgidmap/.test(error)) return { problem: error, remedy: 'sudo apt install uidmap' };
-  return { problem: error };
+  if (sysctl('user/max_user_namespaces') === '0')
+    return { cause: 'no user may create user namespaces', fix: asRoot('sysctl -w user.max_user_namespaces=15000') };
+  if (/newuidmap|newgidmap/.test(error)) return { cause: error, fix: installCommand(['uidmap']) };
+  if (/Unknown device type|unknown filesystem/.test(error))
+    return { cause: error, fix: asRoot('modprobe -a bridge veth overlay') };
+  return { cause: error, fix: 'use Linux 5.11 or newer, outside any container or chroot, or run "docker compose up"' };
 }
 
-function readSetting(name: string): string | undefined {
+function readSysctl(name: string): string | undefined {
   try {
     return readFileSync(`/proc/sys/${name}`, 'utf8').trim();
   } catch {

@@ -21,15 +21,16 @@ export async function controlPlaneReady(state: StateDir, client: ApiClient): Pro
   );
 }
 
-/** Waits until the node of this machine says that it is ready for pods. @throws ConfigError */
+/** Waits until the node of this machine is Ready and its proxy is healthy. @throws ConfigError */
 export async function nodeReady(state: StateDir, client: ApiClient, name: string): Promise<void> {
   await withReasons(state, () =>
     waitFor(`the node ${name} to be Ready`, nodeWaitMs, async () => {
       await failOnHopeless(state);
       const { status } = await client.resource<Node>(resourceTypes.nodes).get(name);
       const ready = status?.conditions?.find(({ type }) => type === 'Ready');
-      if (ready?.status === 'True') return true;
-      throw new Error(ready?.message ?? 'the kubelet has not reported yet');
+      if (ready?.status !== 'True') throw new Error(ready?.message ?? 'the kubelet has not reported yet');
+      const processes = await new ControlClient(state).processes();
+      return processes?.find(({ component, healthy }) => component === 'proxy' && healthy);
     }),
   );
 }

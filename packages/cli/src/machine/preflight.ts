@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { ConfigError } from '@flotilla/process';
-import { probe } from '../hosts/probe.js';
+import { namespacesProblem } from '../hosts/probe.js';
 import { isInstalled, isRoot } from '../hosts/unshare-flags.js';
 import type { StateDir } from '../state-dir.js';
 import { ControlClient } from '../supervisor/control-client.js';
@@ -67,14 +67,6 @@ export function machineChecks(state: StateDir, machine: Machine, specs: readonly
       name: 'FileExisting-ip',
       problem: () => (isInstalled('ip') ? undefined : 'ip not found in system path; apt install iproute2'),
     },
-    {
-      name: 'FileExisting-nft',
-      warning: true,
-      problem: () =>
-        isInstalled('nft')
-          ? undefined
-          : 'nft not found in system path: Services are relayed by a process, and network policies are not enforced; apt install nftables',
-    },
     { name: 'FileContent--proc-sys-net-ipv4-ip_forward', problem: () => allowForwarding() },
     {
       name: 'ContainerRuntime',
@@ -84,8 +76,8 @@ export function machineChecks(state: StateDir, machine: Machine, specs: readonly
           return existsSync(socket) ? undefined : `--cri-socket: nothing listens on ${socket}; systemctl start containerd`;
         }
         if (runtime === 'auto' && existsSync('/run/containerd/containerd.sock')) return undefined;
-        const { possible, problem, remedy } = await probe();
-        return possible ? undefined : `containers cannot be made here: ${problem}${remedy === undefined ? '' : `; ${remedy}`}`;
+        const problem = await namespacesProblem();
+        return problem && `cannot create containers: ${problem.cause}; ${problem.fix}`;
       },
     },
     ...portChecks(

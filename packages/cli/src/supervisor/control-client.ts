@@ -1,5 +1,6 @@
 import { request } from 'node:http';
 import { ConfigError } from '@flotilla/process';
+import type { CheckResult } from '../checks/check.js';
 import type { StateDir } from '../state-dir.js';
 import type { HostFault, LabHost, ProcessFault } from './fault-lab.js';
 import { controlAttemptsMax } from './limits.js';
@@ -18,6 +19,11 @@ export class ControlClient {
   async processes(): Promise<readonly ProcessStatus[] | undefined> {
     const answer = await this.#call('GET', '/processes');
     return (answer as { processes: ProcessStatus[] } | undefined)?.processes;
+  }
+
+  /** @returns nothing when no supervisor runs */
+  async checks(): Promise<readonly CheckResult[]> {
+    return ((await this.#callIfKnown('GET', '/checks')) as { checks: CheckResult[] } | undefined)?.checks ?? [];
   }
 
   /** @returns the supervisor itself; undefined when none runs */
@@ -48,6 +54,13 @@ export class ControlClient {
   async #post(path: string): Promise<void> {
     if ((await this.#call('POST', path)) === undefined)
       throw new ConfigError('the cluster is not running; start it with "flotilla up"');
+  }
+
+  /** After an upgrade, the running supervisor may be older than this command and lack the route. */
+  #callIfKnown(method: string, path: string): Promise<unknown> {
+    return this.#call(method, path).catch((error: unknown) => {
+      if (!(error instanceof ConfigError) || error.message !== `${method} ${path} is unknown`) throw error;
+    });
   }
 
   /** A supervisor that ends while it is asked answers nothing: whether there is another one, only asking again can tell. */

@@ -3,6 +3,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { connect } from 'node:net';
 import { defined, errorMessage, type Logger } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
+import type { CheckResult } from '../checks/check.js';
 import { hostFaults, processFaults } from './fault-lab.js';
 import { identify } from './process-identity.js';
 import type { Supervisor } from './supervisor.js';
@@ -10,13 +11,14 @@ import type { Supervisor } from './supervisor.js';
 export interface ControlOptions {
   readonly socketPath: string;
   readonly supervisor: Supervisor;
+  readonly checks: () => Promise<readonly CheckResult[]>;
   readonly log: Logger;
 }
 
 /**
  * The supervisor's own small API on a Unix socket that only its user can open:
  * `GET /supervisor` (which process it is), `GET /processes`, `POST /processes/NAME/start|stop|restart|kill|pause|slow|resume`,
- * `GET /hosts`, `POST /hosts/NAME/cut|slow|join`, `POST /undo`.
+ * `GET /hosts`, `POST /hosts/NAME/cut|slow|join`, `POST /undo`, `GET /checks`.
  * @throws ConfigError when another supervisor of the same cluster listens already
  */
 export async function serveControl(options: ControlOptions): Promise<Server> {
@@ -35,13 +37,14 @@ export async function serveControl(options: ControlOptions): Promise<Server> {
   return server;
 }
 
-async function handle({ supervisor }: ControlOptions, request: IncomingMessage, response: ServerResponse): Promise<void> {
+async function handle({ supervisor, checks }: ControlOptions, request: IncomingMessage, response: ServerResponse): Promise<void> {
   const [collection, name, action] = (request.url ?? '/').split('/').slice(1).map(decodeURIComponent);
   if (request.method === 'GET' && collection === 'processes' && name === undefined) {
     return reply(response, 200, { processes: await supervisor.status() });
   }
   if (request.method === 'GET' && collection === 'supervisor')
     return reply(response, 200, defined(identify(process.pid), 'this process runs'));
+  if (request.method === 'GET' && collection === 'checks') return reply(response, 200, { checks: await checks() });
   if (request.method === 'GET' && collection === 'hosts') return reply(response, 200, { hosts: supervisor.lab.hosts });
   if (request.method === 'POST' && collection === 'undo') {
     await supervisor.lab.undo();

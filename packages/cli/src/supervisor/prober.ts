@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import type { Logger } from '@flotilla/base';
 import { Agent, requestWith } from '@flotilla/http';
 import { type ReloadingTls, reloadingTls, type TlsMaterial } from '@flotilla/process';
+import type { ProxyReport } from '../checks/check.js';
 import { certificateNames } from '../pki/cluster-pki.js';
 import type { ProcessSpec } from '../topology/process-spec.js';
 import { probeTimeoutMs } from './limits.js';
@@ -43,6 +44,15 @@ export class Prober {
       return response.statusCode === 200 ? roleIn(spec.component, await response.body.text()) : '';
     } catch {
       return '';
+    }
+  }
+
+  /** @returns nothing for a proxy that does not respond, which `healthy` reports */
+  async proxyReport(spec: ProcessSpec): Promise<ProxyReport> {
+    try {
+      return (await (await this.#get(spec.health.url, '/degraded')).body.json()) as ProxyReport; // the proxy's own format
+    } catch {
+      return {};
     }
   }
 

@@ -6,6 +6,8 @@ import { promisify } from 'node:util';
 import type { Cancel, Logger } from '@flotilla/base';
 import { collectWhenQuiet, createLogger, leaveRoomForGroups, systemClock, systemRandom } from '@flotilla/process';
 import { flotillaCommand } from '../checkout.js';
+import { nodeSetup } from '../checks/context.js';
+import { startChecks } from '../checks/index.js';
 import { LaptopHosts } from '../hosts/laptop-hosts.js';
 import { servesForOldAddress } from '../machine/new-address.js';
 import { allowForwarding } from '../machine/preflight.js';
@@ -26,10 +28,11 @@ import { Supervisor } from './supervisor.js';
  */
 export async function runSupervisor(
   state: StateDir,
-  { cluster, specs, machine }: SavedCluster,
+  saved: SavedCluster,
   output: 'files' | 'inherit',
   keepPods = false,
 ): Promise<void> {
+  const { cluster, specs, machine } = saved;
   const log = await createLogger({ name: 'supervisor', level: 'info', format: 'json' });
   makeRoomForPods(machine !== undefined);
   if (machine !== undefined) allowForwarding();
@@ -53,7 +56,9 @@ export async function runSupervisor(
     random: systemRandom,
     log,
   });
-  const control = await serveControl({ socketPath: state.controlSocket, supervisor, log });
+  const setup = nodeSetup(saved);
+  const checks = setup === undefined ? async () => [] : startChecks({ ...setup, proxyReports: () => supervisor.proxyReports() });
+  const control = await serveControl({ socketPath: state.controlSocket, supervisor, checks, log });
   state.saveSupervisor(process.pid);
   const endCollector = collectWhenQuiet(systemClock);
   const endRenewal = renewalOf(state, machine, log);

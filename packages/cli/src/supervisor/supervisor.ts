@@ -1,6 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Clock, type Logger, type Random, sleep } from '@flotilla/base';
+import type { ProxyReport } from '../checks/check.js';
 import type { StateDir } from '../state-dir.js';
 import type { ProcessSpec } from '../topology/process-spec.js';
 import { FaultLab } from './fault-lab.js';
@@ -93,6 +94,11 @@ export class Supervisor {
       );
     }
     await this.#prober.close();
+  }
+
+  proxyReports(): Promise<readonly ProxyReport[]> {
+    const proxies = this.#options.specs.filter(({ component }) => component === 'proxy');
+    return Promise.all(proxies.map((spec) => this.#prober.proxyReport(spec)));
   }
 
   async status(): Promise<ProcessStatus[]> {

@@ -90,3 +90,8 @@ export interface StoreMember {
   /** Of a store that was restored: it tells it from the one before. */
   readonly token?: string;
 }
+
+/** The effective value of one of a process's `--name=value` flags. */
+export function flagOf(spec: ProcessSpec | undefined, name: string): string | undefined {
+  return spec?.args.findLast((arg) => arg.startsWith(`--${name}=`))?.slice(name.length + 3);
+}

@@ -5,6 +5,7 @@ export const verbs: Readonly<Record<string, () => Promise<Verb | VerbGroup>>> = 
   up: async () => (await import('./up/index.js')).up,
   down: async () => (await import('./down/index.js')).down,
   status: async () => (await import('./status/index.js')).status,
+  doctor: async () => (await import('./doctor/index.js')).doctor,
   env: async () => (await import('./env/index.js')).env,
   'sign-in': async () => (await import('./sign-in/index.js')).signIn,
   get: async () => (await import('./get/index.js')).get,

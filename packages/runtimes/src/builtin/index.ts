@@ -1,1 +1,2 @@
 export { BuiltinRuntime } from './builtin-runtime.js';
+export { canLimitResources } from './try-limits.js';

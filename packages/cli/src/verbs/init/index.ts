@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { isRecord } from '@flotilla/api';
 import { listFlag, systemClock } from '@flotilla/process';
 import { addonsEverywhere, applyAddons } from '../../addons/addons.js';
+import { printWarnings } from '../../checks/report.js';
 import { parseToken, readTtl } from '../../joining/bootstrap-token.js';
 import { parseCertificateKey } from '../../joining/certificate-key.js';
 import { readSettings, type SettingsFlags } from '../../joining/cluster-settings.js';
@@ -112,6 +113,7 @@ export const init: Verb = {
       say('[addons] Applied essential addons: cluster DNS, metrics, ingress, volumes');
       const authority = readFileSync(join(pki, `${certificateNames.ca}.crt`), 'utf8');
       const command = (...more: [] | [string]) => joinCommand(settings.controlPlaneEndpoint, usable, authority, ...more);
+      await printWarnings(state, say);
       say(goodbye(state.kubeconfig, command(), flags.uploadCerts ? command(certificateKey) : undefined));
       return 0;
     });

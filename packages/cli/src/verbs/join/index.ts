@@ -1,6 +1,7 @@
 import { hasReason } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { ConfigError, listFlag, systemClock } from '@flotilla/process';
+import { printWarnings } from '../../checks/report.js';
 import { type BootstrapToken, parseToken } from '../../joining/bootstrap-token.js';
 import { parseCertificateKey } from '../../joining/certificate-key.js';
 import { checkEndpoint } from '../../joining/cluster-settings.js';
@@ -74,6 +75,7 @@ export const join: Verb = {
       await runChecks(machineChecks(state, machine, machineProcesses(machine, { pki, data })), options.ignored, say);
       if (plan.certificateKey === undefined) await joinAsNode(state, machine, { info, bootstrap: client }, say);
       else await joinAsControlPlane(state, machine, { bootstrap: client, key: plan.certificateKey }, say);
+      await printWarnings(state, say);
       return 0;
     });
   },

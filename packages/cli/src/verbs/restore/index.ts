@@ -10,7 +10,7 @@ import { startService, stopService } from '../../machine/service.js';
 import { StoreMembers } from '../../machine/store-members.js';
 import { type SavedCluster, StateDir } from '../../state-dir.js';
 import { type Machine, machineProcesses } from '../../topology/machine.js';
-import type { ProcessSpec } from '../../topology/process-spec.js';
+import { flagOf, type ProcessSpec } from '../../topology/process-spec.js';
 import { stopProcesses } from '../down/index.js';
 import type { Verb } from '../verb.js';
 
@@ -101,10 +101,6 @@ function restoreMember(spec: ProcessSpec, snapshot: string): void {
   if (existsSync(folder)) renameSync(folder, `${folder}.before-${systemClock.wallMs()}`);
   const later = [`--bump-revision=${revisionsBetween}`, '--mark-compacted'];
   flotilla('store', 'snapshot', 'restore', snapshot, ...later, ...identityFlags.map((name) => `--${name}=${flagOf(spec, name)}`));
-}
-
-function flagOf(spec: ProcessSpec | undefined, name: string): string | undefined {
-  return spec?.args.findLast((arg) => arg.startsWith(`--${name}=`))?.slice(name.length + 3);
 }
 
 /** @throws ConfigError with what it says when it fails */

@@ -1,3 +1,4 @@
+import { warningText } from '../../checks/report.js';
 import { StateDir } from '../../state-dir.js';
 import { ControlClient } from '../../supervisor/control-client.js';
 import type { ProcessStatus } from '../../supervisor/supervisor.js';
@@ -6,15 +7,18 @@ import type { Verb } from '../verb.js';
 
 export const status: Verb = {
   name: 'status',
-  description: 'Show every process of the cluster with its role, health, memory and restarts',
+  description: 'Show every process of the cluster with its role, health, memory and restarts, and any degraded modes',
   options: (command) => void command.option('-o, --output <format>', 'json for machines'),
   async run(_, options) {
     const state = new StateDir(String(options['stateDir']));
-    const running = await new ControlClient(state).processes();
+    const control = new ControlClient(state);
+    const [running, checks] = await Promise.all([control.processes(), control.checks()]);
     const processes = running ?? stopped(state);
-    if (options['output'] === 'json') console.log(JSON.stringify({ processes }, null, 2));
+    if (options['output'] === 'json') console.log(JSON.stringify({ processes, checks }, null, 2));
     else if (processes.length === 0) console.log(`No cluster in ${state.root}; "flotilla up" makes one.`);
     else console.log(renderColumns(processes.map(row)));
+    const warnings = warningText(state, checks);
+    if (warnings !== undefined && options['output'] !== 'json') console.error(warnings);
     if (running === undefined && processes.length > 0) {
       const isMachine = state.load()?.machine !== undefined;
       console.error(

@@ -42,7 +42,10 @@ export async function nodesReady(context: WaitContext, client: ApiClient, cluste
     const ready = items.filter((node) =>
       node.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True'),
     );
-    return ready.length >= cluster.nodes.length ? true : undefined;
+    if (ready.length < cluster.nodes.length) return undefined;
+    // After a restart, the stored conditions are those of the previous run.
+    const agents = (await context.control.processes())?.filter(({ component }) => ['kubelet', 'proxy'].includes(component));
+    return agents?.every(({ healthy }) => healthy) === true ? true : undefined;
   });
   progress.step(`${plural(cluster.nodes.length, 'node')} Ready`);
 }

@@ -1,10 +1,11 @@
 import { writeFileSync } from 'node:fs';
 import { ConfigError, systemClock } from '@flotilla/process';
 import { applyAddons } from '../../addons/addons.js';
+import { printWarnings } from '../../checks/report.js';
 import { openCluster } from '../../cluster-client.js';
 import { Internet } from '../../hosts/internet.js';
 import { endsAtLogout } from '../../hosts/own-cgroup.js';
-import { probe } from '../../hosts/probe.js';
+import { namespacesProblem } from '../../hosts/probe.js';
 import { type SavedCluster, StateDir } from '../../state-dir.js';
 import { ControlClient } from '../../supervisor/control-client.js';
 import { spawnSupervisor } from '../../supervisor/spawn-supervisor.js';
@@ -73,6 +74,7 @@ async function startCluster(options: UpOptions, state: StateDir, control: Contro
     if (!options.bare) await runExample(context, client, cluster, progress);
     if (specs.some(({ component }) => component === 'dashboard')) await pageReady(context);
     console.log(`\n${summary(state, cluster, await signInLink(client, specs))}`);
+    await printWarnings(state, console.log);
     const advice = endsAtLogout();
     if (advice !== undefined) console.log(`\n${advice}`);
   } finally {
@@ -87,7 +89,7 @@ async function prepare(options: UpOptions, state: StateDir, progress: Progress):
     throw new ConfigError(
       `${state.root} makes this machine part of a cluster; give another --state-dir, or "flotilla reset" first`,
     );
-  const cluster = await chooseCluster(options, before, progress);
+  const cluster = await chooseCluster(options, before);
   if (before !== undefined) refuseOtherShape(before, cluster, options.stateDir);
   const { ensureStatePki } = await import('../../pki/ensure-state-pki.js');
   const saved = { cluster, specs: processesOf(cluster, options, state) };
@@ -100,23 +102,13 @@ async function prepare(options: UpOptions, state: StateDir, progress: Progress):
 }
 
 /** A cluster keeps the kind of hosts that it began with; a new one has namespaces where the machine allows them. */
-async function chooseCluster(options: UpOptions, before: SavedCluster | undefined, progress: Progress): Promise<Cluster> {
+async function chooseCluster(options: UpOptions, before: SavedCluster | undefined): Promise<Cluster> {
   const { hosts = before && (before.cluster.bridge === undefined ? 'loopback' : 'namespaces') } = options;
-  if (hosts === 'loopback') {
-    if (options.hosts === undefined)
-      progress.step(
-        'this cluster runs pods as plain processes, without images, and goes on so; "down --wipe" and "up" make a new one that runs images',
-      );
-    return options.loopbackCluster;
-  }
-  const { possible, problem, remedy } = await probe();
-  if (problem !== undefined) {
-    const what = possible ? '' : hosts === undefined ? 'pods run as plain processes, without images: ' : '';
-    const advice = remedy === undefined ? '' : `; this mends it: ${remedy}`;
-    if (!possible && hosts !== undefined) throw new ConfigError(`hosts cannot be made of namespaces: ${problem}${advice}`);
-    progress.step(`${what}${problem}${advice}`);
-  }
-  return possible ? options.namespaceCluster : options.loopbackCluster;
+  if (hosts === 'loopback') return options.loopbackCluster;
+  const problem = await namespacesProblem();
+  if (problem === undefined) return options.namespaceCluster;
+  if (hosts === undefined) return options.loopbackCluster;
+  throw new ConfigError(`cannot create hosts from namespaces: ${problem.cause}. Fix: ${problem.fix}`);
 }
 
 function processesOf(cluster: Cluster, { extraArgs, apiPort, statsPort: stats, dashboardPort }: UpOptions, state: StateDir) {

@@ -1,0 +1,18 @@
+import { existsSync } from 'node:fs';
+import type { SavedCluster } from '../state-dir.js';
+import { flagOf } from '../topology/process-spec.js';
+import type { CheckContext } from './check.js';
+
+/** How a saved cluster runs pods on this machine. @returns undefined on a host without a kubelet, where no check applies */
+export function nodeSetup(saved: SavedCluster): Omit<CheckContext, 'proxyReports'> | undefined {
+  const kubelet = saved.specs.find(({ component }) => component === 'kubelet');
+  if (kubelet === undefined) return undefined;
+  const hosts =
+    saved.cluster.bridge !== undefined ? 'namespaces' : flagOf(kubelet, 'pod-network') === 'loopback' ? 'loopback' : 'machine';
+  return { saved, hosts, runtime: runtimeOf(flagOf(kubelet, 'container-runtime-endpoint')) };
+}
+
+function runtimeOf(endpoint = 'process://'): CheckContext['runtime'] {
+  if (endpoint === 'auto') return existsSync('/run/containerd/containerd.sock') ? 'cri' : 'builtin';
+  return endpoint === 'process://' ? 'process' : endpoint === 'builtin://' ? 'builtin' : 'cri';
+}

@@ -1,0 +1,24 @@
+import { errorMessage } from '@flotilla/base';
+import type { Check, CheckContext, CheckResult } from './check.js';
+import { images, resourceLimits, userIds } from './container-checks.js';
+import { connectionTracking, egress, networkPolicies, services } from './network-checks.js';
+
+/** The one list behind `doctor` and the warnings of `up`, `init`, `join` and `status`. */
+const checks: readonly Check[] = [images, userIds, resourceLimits, services, networkPolicies, connectionTracking, egress];
+
+/** Runs the checks that apply, starting now. @returns a function that gives their results, running live checks again at each call */
+export function startChecks(context: CheckContext): () => Promise<readonly CheckResult[]> {
+  const runs = checks
+    .filter((check) => check.applies?.(context) ?? true)
+    .map((check) => ({ check, result: check.live ? undefined : runCheck(check, context) }));
+  return () => Promise.all(runs.map(({ check, result }) => result ?? runCheck(check, context)));
+}
+
+async function runCheck({ name, passed, degraded, run }: Check, context: CheckContext): Promise<CheckResult> {
+  try {
+    const problem = await run(context);
+    return problem === undefined ? { name, ok: true, message: passed } : { name, ok: false, message: degraded, ...problem };
+  } catch (error) {
+    return { name, ok: false, message: `The ${name} check could not run`, cause: errorMessage(error) };
+  }
+}

@@ -1,0 +1,64 @@
+import { spawnSync } from 'node:child_process';
+import { Option } from 'commander';
+import { flotillaCommand } from '../../checkout.js';
+import type { CheckContext, CheckResult, ProxyReport } from '../../checks/check.js';
+import { nodeSetup } from '../../checks/context.js';
+import { startChecks } from '../../checks/index.js';
+import { tryProxy } from '../../checks/network-checks.js';
+import { warningLines } from '../../checks/report.js';
+import { ownCgroup } from '../../hosts/own-cgroup.js';
+import { requireLinux } from '../../hosts/platform.js';
+import { namespacesProblem } from '../../hosts/probe.js';
+import { StateDir } from '../../state-dir.js';
+import { ControlClient } from '../../supervisor/control-client.js';
+import type { Verb } from '../verb.js';
+
+export const doctor: Verb = {
+  name: 'doctor',
+  description: 'Try what a cluster needs from this machine and print the fix for whatever fails; exits 1 if anything does',
+  options(command) {
+    command.addOption(new Option('-o, --output <format>', 'output format').choices(['json']));
+    command.addOption(new Option('--in-scope').hideHelp());
+  },
+  async run(_, options) {
+    requireLinux();
+    // A rootless cluster runs in a delegated systemd scope, so the checks must too.
+    const [systemdRun, ...scope] = options['inScope'] === true ? [] : ownCgroup();
+    if (systemdRun !== undefined)
+      return (
+        spawnSync(systemdRun, [...scope, ...flotillaCommand, ...process.argv.slice(2), '--in-scope'], { stdio: 'inherit' })
+          .status ?? 1
+      );
+    const results = await diagnose(new StateDir(String(options['stateDir'])));
+    const passed = results.filter(({ ok }) => ok).map(({ message }) => `OK: ${message}.`);
+    if (options['output'] === 'json') console.log(JSON.stringify({ checks: results }, null, 2));
+    else console.log([...passed, ...warningLines(results)].join('\n') || 'This host runs no pods: there is nothing to check.');
+    return passed.length === results.length ? 0 : 1;
+  },
+};
+
+/** The machine as it is now, and whatever the running cluster still lacks. */
+async function diagnose(state: StateDir): Promise<readonly CheckResult[]> {
+  const saved = state.load();
+  const setup = saved === undefined ? await newClusterSetup() : nodeSetup(saved);
+  if (setup === undefined) return [];
+  let trial: Promise<ProxyReport> | undefined;
+  const proxyReports = async () => {
+    trial ??= tryProxy();
+    return [await trial];
+  };
+  const [now, running] = await Promise.all([startChecks({ ...setup, proxyReports })(), new ControlClient(state).checks()]);
+  return now.map((result) => {
+    const lacking = result.ok ? running.find(({ name, ok }) => name === result.name && !ok) : undefined;
+    return lacking === undefined
+      ? result
+      : { ...lacking, cause: `${lacking.cause} (in the running cluster; restart it if this is already fixed)` };
+  });
+}
+
+/** What `up` would choose. */
+async function newClusterSetup(): Promise<Omit<CheckContext, 'proxyReports'>> {
+  return (await namespacesProblem()) === undefined
+    ? { saved: undefined, hosts: 'namespaces', runtime: 'builtin' }
+    : { saved: undefined, hosts: 'loopback', runtime: 'process' };
+}
