@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
-import { existsSync, lstatSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, lstatSync, mkdirSync, readFileSync, realpathSync, renameSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { ConfigError } from '@flotilla/process';
 import { identify, isAlive, type ProcessIdentity, readIdentity } from './supervisor/process-identity.js';
 import type { Cluster } from './topology/cluster.js';
@@ -91,9 +91,52 @@ export class StateDir {
     return join(this.root, 'resolv.conf');
   }
 
+  /** Exists once `up` has finished starting the running cluster. */
+  get upFinished(): string {
+    return join(this.pids, 'up-finished');
+  }
+
+  /** The saved cluster. If the directory was moved or copied, the paths in it point to the new location. */
   load(): SavedCluster | undefined {
+    const saved = this.#read();
+    const origin = this.#originOf(saved);
+    if (saved === undefined || origin === undefined) return saved;
+    const relocate = (text: string) =>
+      text.replace(`=${origin.root}/`, () => `=${this.root}/`).replace(origin.sockets, this.sockets);
+    const specs = saved.specs.map((spec) => ({
+      ...spec,
+      args: spec.args.map(relocate),
+      ...(spec.podsRootDir !== undefined && { podsRootDir: join(this.data, basename(spec.podsRootDir)) }),
+    }));
+    return { ...saved, specs };
+  }
+
+  /** Where the cluster was last started, if that was under another path. */
+  get origin(): StateDir | undefined {
+    return this.#originOf(this.#read());
+  }
+
+  /** @throws ConfigError for a copy whose pid files name the processes of the original, which still runs */
+  refuseLiveCopy(): void {
+    const { origin } = this;
+    const pid = origin?.loadSupervisor()?.pid;
+    if (origin === undefined || pid === undefined || pid !== this.loadSupervisor()?.pid) return;
+    if (realpathSync(origin.root) === realpathSync(this.root)) return;
+    throw new ConfigError(
+      `${this.root} was copied from the running cluster in ${origin.root}. Stop that cluster, then copy it again.`,
+    );
+  }
+
+  #read(): SavedCluster | undefined {
     if (!existsSync(this.#saved)) return undefined;
     return JSON.parse(readFileSync(this.#saved, 'utf8')) as SavedCluster; // written by `save` alone
+  }
+
+  /** A kubelet's root directory is always `<state directory>/data/<name>`. */
+  #originOf(saved: SavedCluster | undefined): StateDir | undefined {
+    const kubeletRoot = saved?.specs.find(({ podsRootDir }) => podsRootDir !== undefined)?.podsRootDir;
+    const root = kubeletRoot === undefined ? this.root : resolve(kubeletRoot, '../..');
+    return root === this.root ? undefined : new StateDir(root);
   }
 
   save(saved: SavedCluster): void {

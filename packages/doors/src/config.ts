@@ -4,6 +4,7 @@ export interface Options {
   readonly kubeconfig?: string;
   readonly doors: readonly string[];
   readonly nodes: readonly string[];
+  readonly anyNodeAddress?: string;
   readonly bindAddress: string;
   readonly healthzPort: number;
 }

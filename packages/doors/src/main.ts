@@ -15,6 +15,7 @@ export const daemon = defineDaemon<Options>({
     command.option('--kubeconfig <file>', 'how to reach the API servers, to learn of node ports');
     command.option('--bind-address <ip>', 'address of the health and metrics server', '127.0.0.1');
     integerFlag(command, 'healthz-port', 'port of the health and metrics server', 10_254, { min: 0, max: 65_535 });
+    command.option('--any-node-address <ip>', 'the address whose node ports lead to any node', '127.0.0.1');
     listFlag(command, 'doors', 'doors that are always open: outside-host:port=inside-host:port,…');
     listFlag(command, 'nodes', 'nodes by the addresses that they have outside and inside: 127.10.1.1=172.31.241.21,…');
   },
@@ -35,7 +36,9 @@ export const daemon = defineDaemon<Options>({
     const client = new ApiClient({ connection, clock, random, log, userAgent: 'flotilla-doors' });
     const factory = new InformerFactory(client);
     const services = factory.informer(resourceTypes.services);
-    const look = () => services.hasSynced && doors.update([...fixed, ...nodePortDoors([...services.list()], config.nodes)]);
+    const look = () =>
+      services.hasSynced &&
+      doors.update([...fixed, ...nodePortDoors([...services.list()], config.nodes, options.anyNodeAddress)]);
     const nodes = factory.informer(resourceTypes.nodes);
     const route = (node: Node) => void routeToPods(node).catch((error: unknown) => log.warn({ err: error }, 'no route to pods'));
     nodes.addHandler({ added: route, updated: (before, node) => before.spec?.podCIDR !== node.spec?.podCIDR && route(node) });

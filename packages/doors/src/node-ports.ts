@@ -12,10 +12,14 @@ export interface WantedDoor {
 const protocols: readonly DoorProtocol[] = ['TCP', 'UDP'];
 
 /**
- * Every node port answers at the address that stands for each node, and at 127.0.0.1, where any node will do; Services of type LoadBalancer also at
+ * Every node port answers at the address that stands for each node, and at `anyNode`, where any node will do; Services of type LoadBalancer also at
  * their own addresses and ports, if these are this machine's.
  */
-export function nodePortDoors(services: readonly Service[], nodes: readonly NodeDoor[]): readonly WantedDoor[] {
+export function nodePortDoors(
+  services: readonly Service[],
+  nodes: readonly NodeDoor[],
+  anyNode = '127.0.0.1',
+): readonly WantedDoor[] {
   return services.flatMap(({ spec, status }) =>
     (spec.ports ?? []).flatMap(({ protocol: given = 'TCP', nodePort: port = 0, port: servicePort }): WantedDoor[] => {
       const protocol = protocols.find((one) => one === given);
@@ -25,7 +29,7 @@ export function nodePortDoors(services: readonly Service[], nodes: readonly Node
         outside: { host: outside, port },
         inside: [{ host: inside, port }],
       }));
-      const anywhere = { protocol, outside: { host: '127.0.0.1', port }, inside: own.flatMap(({ inside }) => inside) };
+      const anywhere = { protocol, outside: { host: anyNode, port }, inside: own.flatMap(({ inside }) => inside) };
       const balancers = (status?.loadBalancer?.ingress ?? []).flatMap(({ ip = '' }) =>
         ip.startsWith('127.') ? [{ ...anywhere, outside: { host: ip, port: servicePort } }] : [],
       );

@@ -62,7 +62,12 @@ function hasSystemd(): boolean {
  * @returns who does it, for people
  */
 export async function startService(state: StateDir): Promise<string> {
-  const running = (await new ControlClient(state).processes()) !== undefined;
+  const control = new ControlClient(state);
+  const processes = await control.processes();
+  const running = processes !== undefined;
+  // An interrupted `down` leaves the supervisor running without its kubelet.
+  for (const { name, component, wanted } of processes ?? [])
+    if (component === 'kubelet' && !wanted) await control.act(name, 'start');
   if (!hasSystemd()) {
     if (!running) spawnSupervisor(state, '--keep-pods'); // who stops pods says so
     return 'a supervisor in the background';

@@ -60,7 +60,7 @@ export const kubeconfigNames = {
  */
 export async function ensureClusterPki(folder: string, cluster: Cluster, nowMs: number, all = false): Promise<number> {
   mkdirSync(folder, { recursive: true, mode: 0o700 });
-  const writer = new Writer(folder, nowMs, all);
+  const writer = new Writer(folder, nowMs, all, cluster.instance === undefined ? '' : `-${cluster.instance.name}`);
   const ca = await writer.authority(certificateNames.ca, 'flotilla-ca');
   const storeCa = await writer.authority(certificateNames.storeCa, 'flotilla-store-ca');
   for (const [name, request] of storeCertificates(cluster)) await writer.certificate(storeCa, name, request);
@@ -174,11 +174,14 @@ class Writer {
   readonly #folder: string;
   readonly #nowMs: number;
   readonly #all: boolean;
+  /** Makes the names in kubeconfigs unique, so that those of several clusters can be merged. */
+  readonly #suffix: string;
 
-  constructor(folder: string, nowMs: number, all: boolean) {
+  constructor(folder: string, nowMs: number, all: boolean, suffix: string) {
     this.#folder = folder;
     this.#nowMs = nowMs;
     this.#all = all;
+    this.#suffix = suffix;
   }
 
   async authority(name: string, commonName: string): Promise<Authority> {
@@ -209,7 +212,7 @@ class Writer {
 
   async kubeconfig(authority: Authority, name: string, request: CertificateRequest, serverUrl: string): Promise<void> {
     const isForPeople = name.startsWith('admin');
-    const userName = isForPeople ? administrator.commonName : name.replace(/\.conf$/, '');
+    const userName = isForPeople ? `${administrator.commonName}${this.#suffix}` : name.replace(/\.conf$/, '');
     const caCert = readFileSync(join(this.#folder, `${certificateNames.ca}.crt`), 'utf8');
     const existing = this.#read(name) ?? '';
     const cert = inKubeconfig(existing);
@@ -218,7 +221,7 @@ class Writer {
       valueInKubeconfig(existing, 'certificate-authority-data') === Buffer.from(caCert).toString('base64');
     if (cert !== '' && isCurrent && (await this.#lasts(authority, cert))) return;
     const pair = await authority.issue(request, this.#nowMs);
-    this.#write(name, kubeconfig({ serverUrl, userName, caCert, pair, json: !isForPeople }));
+    this.#write(name, kubeconfig({ serverUrl, userName, context: `flotilla${this.#suffix}`, caCert, pair, json: !isForPeople }));
   }
 
   async signingKey(name: string): Promise<void> {

@@ -4,6 +4,8 @@ import { stringify } from 'yaml';
 export interface KubeconfigInput {
   readonly serverUrl: string;
   readonly userName: string;
+  /** The name of the context and of its cluster. Default: `flotilla`. */
+  readonly context?: string;
   /** PEM */
   readonly caCert: string;
   readonly pair: KeyPair;
@@ -12,15 +14,15 @@ export interface KubeconfigInput {
 }
 
 /** A kubeconfig of one cluster, one user and one context, with everything inline: it can be copied anywhere. */
-export function kubeconfig({ serverUrl, userName, caCert, pair, json = false }: KubeconfigInput): string {
+export function kubeconfig({ serverUrl, userName, context = 'flotilla', caCert, pair, json = false }: KubeconfigInput): string {
   const base64 = (text: string) => Buffer.from(text).toString('base64');
   const config = {
     apiVersion: 'v1',
     kind: 'Config',
-    clusters: [{ name: 'flotilla', cluster: { server: serverUrl, 'certificate-authority-data': base64(caCert) } }],
+    clusters: [{ name: context, cluster: { server: serverUrl, 'certificate-authority-data': base64(caCert) } }],
     users: [{ name: userName, user: { 'client-certificate-data': base64(pair.cert), 'client-key-data': base64(pair.key) } }],
-    contexts: [{ name: 'flotilla', context: { cluster: 'flotilla', user: userName } }],
-    'current-context': 'flotilla',
+    contexts: [{ name: context, context: { cluster: context, user: userName } }],
+    'current-context': context,
   };
   return json ? `${JSON.stringify(config, null, 2)}\n` : stringify(config, { lineWidth: 0 });
 }

@@ -27,7 +27,7 @@ export class ControlClient {
   }
 
   /** @returns the supervisor itself; undefined when none runs */
-  async supervisor(): Promise<ProcessIdentity | undefined> {
+  async supervisor(): Promise<(ProcessIdentity & { readonly stopping?: boolean }) | undefined> {
     return (await this.#call('GET', '/supervisor')) as ProcessIdentity | undefined; // control-server.ts answers so
   }
 
@@ -44,6 +44,11 @@ export class ControlClient {
   /** @throws ConfigError when there is no such host */
   async breakHost(name: string, fault: HostFault): Promise<void> {
     await this.#post(`/hosts/${encodeURIComponent(name)}/${fault}`);
+  }
+
+  /** Resolves once the kubelets have terminated their pods and exited. */
+  async terminatePods(): Promise<void> {
+    await this.#callIfKnown('POST', '/terminate-pods');
   }
 
   /** Undoes every fault that was made on purpose. */

@@ -18,7 +18,7 @@ export interface ControlOptions {
 /**
  * The supervisor's own small API on a Unix socket that only its user can open:
  * `GET /supervisor` (which process it is), `GET /processes`, `POST /processes/NAME/start|stop|restart|kill|pause|slow|resume`,
- * `GET /hosts`, `POST /hosts/NAME/cut|slow|join`, `POST /undo`, `GET /checks`.
+ * `GET /hosts`, `POST /hosts/NAME/cut|slow|join`, `POST /undo`, `GET /checks`, `POST /terminate-pods`.
  * @throws ConfigError when another supervisor of the same cluster listens already
  */
 export async function serveControl(options: ControlOptions): Promise<Server> {
@@ -43,11 +43,15 @@ async function handle({ supervisor, checks }: ControlOptions, request: IncomingM
     return reply(response, 200, { processes: await supervisor.status() });
   }
   if (request.method === 'GET' && collection === 'supervisor')
-    return reply(response, 200, defined(identify(process.pid), 'this process runs'));
+    return reply(response, 200, { ...defined(identify(process.pid), 'this process runs'), stopping: supervisor.stopping });
   if (request.method === 'GET' && collection === 'checks') return reply(response, 200, { checks: await checks() });
   if (request.method === 'GET' && collection === 'hosts') return reply(response, 200, { hosts: supervisor.lab.hosts });
   if (request.method === 'POST' && collection === 'undo') {
     await supervisor.lab.undo();
+    return reply(response, 200, {});
+  }
+  if (request.method === 'POST' && collection === 'terminate-pods') {
+    await supervisor.terminatePods();
     return reply(response, 200, {});
   }
   const hostFault = hostFaults.find((fault) => fault === action);

@@ -10,7 +10,10 @@ export const stageTimeoutMs = 15_000;
 export const stageProbeIntervalMs = 100;
 /** A health or role question that takes longer counts as unhealthy. */
 export const probeTimeoutMs = 2_000;
-/** A log file larger than this is set aside as `.1` when its process starts. */
+/** A kubelet gets this long, beyond its pods' grace periods, to terminate them. */
+export const terminationSlackMs = 30_000;
+export const logCheckMs = 5_000;
+/** A larger log file is rotated to `.1`. */
 export const logBytesMax = 16 * 1_024 * 1_024;
 
 /** How often a supervisor is asked whose connections break: it was killed just then, as a rule. */

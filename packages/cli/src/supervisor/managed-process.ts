@@ -1,9 +1,9 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { closeSync, openSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { closeSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { backoffMs, type Cancel, type Clock, type Logger, type Random, sleep } from '@flotilla/base';
 import type { ProcessSpec } from '../topology/process-spec.js';
 import { openDoorsFor } from './door-opener.js';
-import { childPollMs, logBytesMax, restartBackoff, restartResetMs, stopGraceMs } from './limits.js';
+import { childPollMs, restartBackoff, restartResetMs, stopGraceMs } from './limits.js';
 import { childOf, identify, type ProcessIdentity, signalProcess } from './process-identity.js';
 import { collectingEarly, thriftyAllocator } from './thrift.js';
 
@@ -86,22 +86,27 @@ export class ManagedProcess {
     if (this.#identity === undefined && this.#pendingRestart === undefined && !this.#starting) this.#begin();
   }
 
-  /** Asks it to stop, insists after the grace period, and resolves once it is gone. */
+  /** Sends SIGTERM, then SIGKILL after the grace period, and resolves once the process has exited. */
   async stop(): Promise<void> {
+    if (!(await this.requestExit('SIGTERM'))) return;
+    const cancel = this.#deps.clock.after(stopGraceMs, () => {
+      this.#deps.log.warn({ process: this.spec.name, pid: this.pid }, 'did not stop in time, killed');
+      this.signal('SIGKILL');
+    });
+    await this.#exited;
+    cancel();
+  }
+
+  /** Sends a signal that makes the process exit, and does not restart it. @returns false if it is not running */
+  async requestExit(signal: NodeJS.Signals): Promise<boolean> {
     this.#wanted = false;
     this.#pendingRestart?.();
     this.#pendingRestart = undefined;
     await this.#started;
-    if (this.#identity === undefined) return;
-    const identity = this.#identity;
-    signalProcess(identity, 'SIGTERM');
-    this.pause(false); // one that stands still hears nothing
-    const cancel = this.#deps.clock.after(stopGraceMs, () => {
-      this.#deps.log.warn({ process: this.spec.name, pid: identity.pid }, 'did not stop in time, killed');
-      signalProcess(identity, 'SIGKILL');
-    });
-    await this.#exited;
-    cancel();
+    if (this.#identity === undefined) return false;
+    this.signal(signal);
+    this.pause(false); // a paused process handles no signal
+    return true;
   }
 
   /** At once, or after the hosts were made. @throws when files of this process cannot be opened */
@@ -142,7 +147,7 @@ export class ManagedProcess {
       ...entrance,
       ...(busyComponents.includes(component) ? command : collectingEarly(command)),
     ];
-    const output = logFile === undefined ? 'inherit' : openLog(logFile);
+    const output = logFile === undefined ? 'inherit' : openSync(logFile, 'a', 0o600);
     const startedMs = clock.monotonicMs();
     const channel = opensDoors === true ? (['ipc'] as const) : [];
     const child = spawn(executable, [...leading, component, ...args], {
@@ -187,13 +192,6 @@ export class ManagedProcess {
       }
     });
   }
-}
-
-/** Opens it for appending; one that has grown large is set aside first. @returns a file descriptor */
-function openLog(path: string): number {
-  const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
-  if (size > logBytesMax) renameSync(path, `${path}.1`);
-  return openSync(path, 'a', 0o600);
 }
 
 /** What carries the load of a cluster takes the memory that makes it fast. */

@@ -16,7 +16,9 @@ import { isDue, readCertificates } from '../pki/expiry.js';
 import type { SavedCluster, StateDir } from '../state-dir.js';
 import type { Machine } from '../topology/machine.js';
 import { serveControl } from './control-server.js';
+import { closeInheritedDescriptors } from './inherited-descriptors.js';
 import { renewalLookMs } from './limits.js';
+import { keepLogsRotated } from './log-rotation.js';
 import { keepCertificatesValid } from './renewal.js';
 import { Supervisor } from './supervisor.js';
 
@@ -33,6 +35,7 @@ export async function runSupervisor(
   keepPods = false,
 ): Promise<void> {
   const { cluster, specs, machine } = saved;
+  closeInheritedDescriptors();
   const log = await createLogger({ name: 'supervisor', level: 'info', format: 'json' });
   makeRoomForPods(machine !== undefined);
   if (machine !== undefined) allowForwarding();
@@ -62,12 +65,14 @@ export async function runSupervisor(
   state.saveSupervisor(process.pid);
   const endCollector = collectWhenQuiet(systemClock);
   const endRenewal = renewalOf(state, machine, log);
+  const endRotation = keepLogsRotated(state.logs, systemClock, log);
   const ended = once(ending.signal, 'abort');
   await supervisor.start(ending.signal).catch((error: unknown) => {
     if (!ending.signal.aborted) throw error;
   });
   await ended;
   endRenewal();
+  endRotation();
   endCollector();
   await supervisor.stop({ keepPods });
   await hosts?.end();

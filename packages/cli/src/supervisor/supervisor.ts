@@ -6,11 +6,12 @@ import type { StateDir } from '../state-dir.js';
 import type { ProcessSpec } from '../topology/process-spec.js';
 import { FaultLab } from './fault-lab.js';
 import { endLeftovers } from './leftovers.js';
-import { stageProbeIntervalMs, stageTimeoutMs } from './limits.js';
+import { stageProbeIntervalMs, stageTimeoutMs, terminationSlackMs } from './limits.js';
 import { type HostEntrance, ManagedProcess } from './managed-process.js';
 import { Prober, type Role } from './prober.js';
 import { residentBytes } from './process-identity.js';
 import { stopPods } from './stop-pods.js';
+import { longestGraceMs, terminatingPods } from './terminating-pods.js';
 
 /** One line of `flotilla status`. */
 export interface ProcessStatus {
@@ -51,6 +52,7 @@ export class Supervisor {
   readonly #processes: ReadonlyMap<string, ManagedProcess>;
   readonly #prober: Prober;
   readonly lab: FaultLab;
+  #stopping = false;
 
   constructor(options: SupervisorOptions) {
     const { state, specs, output, command, hosts, clock, random, log } = options;
@@ -67,6 +69,10 @@ export class Supervisor {
     this.lab = new FaultLab(this.#processes, hosts, clock);
   }
 
+  get stopping(): boolean {
+    return this.#stopping;
+  }
+
   find(name: string): ManagedProcess | undefined {
     return this.#processes.get(name);
   }
@@ -80,8 +86,23 @@ export class Supervisor {
     }
   }
 
-  /** Stops everything, the last stage first, then the pods that kubelets leave running, unless these are to outlive it. */
+  /** Has each kubelet terminate its pods, as deletion does, and exit. The API, DNS and Services stay up for preStop hooks. */
+  async terminatePods(): Promise<void> {
+    const { clock, specs } = this.#options;
+    const kubelets = [...this.#processes.values()].filter(({ spec }) => spec.podsRootDir !== undefined);
+    await Promise.all(kubelets.map((kubelet) => kubelet.requestExit('SIGUSR2')));
+    const slackEndMs = clock.monotonicMs() + terminationSlackMs;
+    let graceMs = 0;
+    while (kubelets.some(({ pid }) => pid !== undefined) && clock.monotonicMs() < slackEndMs + graceMs) {
+      await sleep(clock, stageProbeIntervalMs);
+      graceMs = Math.max(graceMs, longestGraceMs(terminatingPods(specs)));
+    }
+  }
+
+  /** Terminates the pods, unless they are to outlive the supervisor, then stops the stages in reverse order. */
   async stop({ keepPods }: { readonly keepPods: boolean }): Promise<void> {
+    this.#stopping = true;
+    if (!keepPods) await this.terminatePods();
     for (const stage of this.#stages().reverse()) {
       await Promise.all(stage.map((managed) => managed.stop()));
       if (keepPods) continue;

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { certificateNames, kubeconfigNames } from '../pki/cluster-pki.js';
-import { type Host, loadbalancerHost } from './cluster.js';
+import { anyNodeAddress, type Host, loadbalancerHost } from './cluster.js';
 import { cert, key, numbered, storeMetricsPort } from './component-names.js';
 import { type Plan, type ProcessSpec, stages } from './process-spec.js';
 
@@ -41,7 +41,8 @@ export function metrics({ paths }: Plan, host: Host): ProcessSpec {
 export function gateway({ cluster, paths }: Plan, host: Host, index?: number): ProcessSpec {
   const [port, healthPort] = [10_080, 10_252];
   const published =
-    cluster.ingressAddresses ?? (cluster.bridge === undefined ? cluster.nodes.map(({ address }) => address) : ['127.0.0.1']);
+    cluster.ingressAddresses ??
+    (cluster.bridge === undefined ? cluster.nodes.map(({ address }) => address) : [anyNodeAddress(cluster)]);
   const args = [
     `--kubeconfig=${join(paths.pki, kubeconfigNames.gateway)}`,
     `--bind-address=${host.address}`,
@@ -75,13 +76,15 @@ export function dashboard({ cluster, paths, dashboardAddress: address }: Plan): 
 }
 
 /** Lets programs of this machine into hosts that are made of namespaces; it lives between them. */
-export function doors({ cluster: { nodes, bridge }, paths }: Plan, always: readonly string[]): ProcessSpec {
+export function doors({ cluster, paths }: Plan, always: readonly string[]): ProcessSpec {
+  const { nodes, bridge } = cluster;
   const port = 10_254;
   const [node] = nodes;
   const args = [
     `--kubeconfig=${join(paths.pki, kubeconfigNames.proxy(node?.name ?? ''))}`,
     `--bind-address=${bridge?.address}`,
     `--healthz-port=${port}`,
+    `--any-node-address=${anyNodeAddress(cluster)}`,
     `--doors=${always.join(',')}`,
     `--nodes=${nodes.map(({ address, outside }) => `${outside}=${address}`).join(',')}`,
   ];

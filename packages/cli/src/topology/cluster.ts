@@ -18,9 +18,17 @@ export interface ExternalStore {
   readonly keyFile?: string;
 }
 
+/** One of several clusters on a machine. */
+export interface Instance {
+  readonly name: string;
+  readonly slot: number;
+}
+
 /** What a cluster is, before anything of it runs: enough to make its certificates and every process's flags. */
 export interface Cluster {
   readonly name: string;
+  /** Set by `up --name`. The slot, from 1, selects its default ports and loopback ranges. */
+  readonly instance?: Instance;
   readonly controlPlanes: readonly Host[];
   readonly nodes: readonly Host[];
   /** Where clients reach the API: the load balancer's host and port. */
@@ -148,4 +156,9 @@ export function adminUrl(cluster: Cluster): string {
 /** Where this machine's own programs reach a host. */
 export function outsideAddress({ address, outside }: Host): string {
   return outside ?? address;
+}
+
+/** Where this machine's programs reach node ports on any node. 127.0.0.1 belongs to the cluster without a name. */
+export function anyNodeAddress({ instance, nodes: [first] }: Cluster): string {
+  return instance === undefined || first === undefined ? '127.0.0.1' : outsideAddress(first).replace(/\.1$/, '.2');
 }

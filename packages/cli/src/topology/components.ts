@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { certificateNames, kubeconfigNames } from '../pki/cluster-pki.js';
-import { type Cluster, type ExternalStore, type Host, loadbalancerHost } from './cluster.js';
+import { type Cluster, type ExternalStore, type Host, loadbalancerHost, outsideAddress } from './cluster.js';
 import { cert, key, numbered, storeMetricsPort } from './component-names.js';
 import { type Plan, type ProcessSpec, type StatePaths, stages } from './process-spec.js';
 
@@ -34,7 +34,8 @@ export function store({ cluster, paths, quiet, member }: Plan, host: Host, index
     `--name=${member?.name ?? name}`,
     `--data-dir=${join(paths.data, name)}`,
     `--listen-client-urls=${clientUrl}`,
-    `--advertise-client-urls=${clientUrl}`,
+    // For `etcdctl --cluster` on this machine. API servers get the members' addresses by flag.
+    `--advertise-client-urls=https://${outsideAddress(host)}:${storeClientPort}`,
     `--listen-peer-urls=${peerUrl}`,
     `--initial-advertise-peer-urls=${peerUrl}`,
     `--initial-cluster=${member?.initialCluster ?? members.join(',')}`,

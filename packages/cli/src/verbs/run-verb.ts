@@ -1,12 +1,15 @@
 import { ConfigError } from '@flotilla/process';
 import { Command, CommanderError } from 'commander';
 import { defaultStateDir } from '../checkout.js';
+import { namedStateDir } from '../cluster-name.js';
 import { daemonNames } from '../daemons.js';
 import { verbs } from './index.js';
 import type { Verb, VerbOptions } from './verb.js';
 
 /** Parses the command line, runs one verb and exits. Exit codes: the verb's own, or 1 with one line on standard error. */
 export async function runVerb(argv: readonly string[]): Promise<never> {
+  // Containers' users must be able to read what is created for them, whatever the caller's umask. Secrets get explicit modes.
+  process.umask(0o022);
   const program = new Command('flotilla')
     .description('A small Kubernetes from scratch')
     .exitOverride()
@@ -43,11 +46,16 @@ function addVerb(
   const command = program
     .command(verb.arguments === undefined ? verb.name : `${verb.name} ${verb.arguments}`)
     .description(verb.description)
-    .option('--state-dir <folder>', "the cluster's folder", process.env['FLOTILLA_STATE_DIR'] ?? defaultStateDir);
+    .option('--state-dir <directory>', "the cluster's state directory", process.env['FLOTILLA_STATE_DIR'] ?? defaultStateDir);
+  if (verb.named)
+    command.option('--name <name>', 'an additional local cluster, with its own state directory, ports and kubeconfig context');
   verb.options?.(command);
-  command.action(async (...given: unknown[]) => {
+  command.action(async () => {
+    const name: string | undefined = verb.named && command.getOptionValue('name');
+    const stateDir = name === undefined ? undefined : namedStateDir(name);
+    if (stateDir !== undefined && command.getOptionValueSource('stateDir') !== 'cli')
+      command.setOptionValue('stateDir', stateDir);
     await run(command.args, command.opts());
-    void given; // commander passes arguments one by one; `command.args` has them in one list
   });
 }
 

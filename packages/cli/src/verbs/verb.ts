@@ -6,6 +6,8 @@ export interface Verb {
   readonly description: string;
   /** Arguments as commander writes them: `<name>`, `[names...]`. */
   readonly arguments?: string;
+  /** Takes `--name` to select one of several local clusters. */
+  readonly named?: true;
   /** Adds the flags. */
   options?(command: Command): void;
   /**

@@ -196,7 +196,7 @@ export class TestCluster {
   /** Stops everything and deletes the folder. */
   async wipe(): Promise<void> {
     await Promise.all(this.#clients.map((client) => client.close()));
-    const { code, stderr } = await this.flotilla('down', '--wipe');
+    const { code, stderr } = await this.flotilla('down', '--wipe', '--force');
     if (code !== 0) {
       rmSync(this.stateDir, { recursive: true, force: true });
       throw new Error(`down exited with ${code}: ${stderr}`);

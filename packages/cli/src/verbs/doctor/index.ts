@@ -15,6 +15,7 @@ import type { Verb } from '../verb.js';
 
 export const doctor: Verb = {
   name: 'doctor',
+  named: true,
   description: 'Try what a cluster needs from this machine and print the fix for whatever fails; exits 1 if anything does',
   options(command) {
     command.addOption(new Option('-o, --output <format>', 'output format').choices(['json']));

@@ -10,7 +10,7 @@ import { ensureClusterPki } from '../../pki/cluster-pki.js';
 import { StateDir } from '../../state-dir.js';
 import { ControlClient } from '../../supervisor/control-client.js';
 import { localCluster } from '../../topology/cluster.js';
-import { stopCluster } from './index.js';
+import { stopCluster } from './stop-cluster.js';
 
 const timeout = 60_000;
 

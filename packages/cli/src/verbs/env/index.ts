@@ -6,13 +6,15 @@ import type { Verb } from '../verb.js';
 
 export const env: Verb = {
   name: 'env',
-  description: 'Print shell exports for kubectl and etcdctl: eval "$(flotilla env)"',
+  named: true,
+  description: 'Print shell exports for flotilla, kubectl and etcdctl: eval "$(flotilla env)"',
   async run(_, options) {
     const state = new StateDir(String(options['stateDir']));
     const saved = state.load();
     if (saved === undefined) throw new ConfigError(`${state.root} holds no cluster; "flotilla up" makes one`);
     const { endpoints, caFile, certFile, keyFile } = storeOf(saved.cluster, state, certificateNames.storeClient, 'outside');
     const variables = {
+      FLOTILLA_STATE_DIR: state.root,
       KUBECONFIG: state.kubeconfig,
       ETCDCTL_API: '3',
       ETCDCTL_ENDPOINTS: endpoints.join(','),

@@ -14,7 +14,8 @@ import { StoreMembers } from '../../machine/store-members.js';
 import { StateDir } from '../../state-dir.js';
 import { ControlClient } from '../../supervisor/control-client.js';
 import { clusterOf, type Machine } from '../../topology/machine.js';
-import { stopCluster, wipe } from '../down/index.js';
+import { wipe } from '../down/index.js';
+import { stopCluster } from '../down/stop-cluster.js';
 import type { Verb } from '../verb.js';
 
 const say = (line: string) => console.log(line);
@@ -35,7 +36,7 @@ export const reset: Verb = {
     if (options['force'] !== true && !(await confirmed(state))) return 1;
     if (saved?.machine !== undefined) await leave(state, saved.machine);
     removeService();
-    await stopCluster(state, '--remove');
+    await stopCluster(state, { force: true, remove: true });
     say('[reset] Stopped all processes and pods');
     const { status } = spawnSync(flotillaCommand[0], [...flotillaCommand.slice(1), 'proxy', '--cleanup'], { stdio: 'ignore' });
     if (status === 0) say('[reset] Removed rules and routes of Services and pods');

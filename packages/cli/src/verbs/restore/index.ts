@@ -11,7 +11,7 @@ import { StoreMembers } from '../../machine/store-members.js';
 import { type SavedCluster, StateDir } from '../../state-dir.js';
 import { type Machine, machineProcesses } from '../../topology/machine.js';
 import { flagOf, type ProcessSpec } from '../../topology/process-spec.js';
-import { stopProcesses } from '../down/index.js';
+import { forceHelp, stopCluster, stopProcesses } from '../down/stop-cluster.js';
 import type { Verb } from '../verb.js';
 
 /** What tells the store of a member who it is in its new cluster. */
@@ -22,8 +22,10 @@ const revisionsBetween = 1_000_000_000;
 
 export const restore: Verb = {
   name: 'restore',
+  named: true,
   arguments: '<snapshot>',
   description: 'Make the cluster what it was when a snapshot was saved; what the store holds now is set aside',
+  options: (command) => void command.option('--force', `${forceHelp} (on a machine, pods keep running)`, false),
   async run([file = ''], options) {
     const state = new StateDir(String(options['stateDir']));
     const saved = state.load();
@@ -33,8 +35,11 @@ export const restore: Verb = {
     const snapshot = resolve(file);
     flotilla('store', 'snapshot', 'status', snapshot); // a file that is none is found out before anything stops
     const now = saved.machine === undefined ? saved : await aloneAgain(state, saved, saved.machine);
-    if (saved.machine !== undefined) stopService();
-    await stopProcesses(state);
+    if (saved.machine === undefined) await stopCluster(state, { force: options['force'] === true });
+    else {
+      stopService();
+      await stopProcesses(state);
+    }
     for (const spec of now.specs.filter(({ component }) => component === 'store')) restoreMember(spec, snapshot);
     state.save(now);
     console.log('[restore] The store is what it was; what it held before lies beside it');

@@ -7,6 +7,7 @@ const defaultUrl = 'http://127.0.0.1:8480';
 
 export const signIn: Verb = {
   name: 'sign-in',
+  named: true,
   description: 'Print a link that signs one browser in to the dashboard, once, as the administrator',
   options(command) {
     addKubeconfigFlag(command);

@@ -7,6 +7,7 @@ import type { Verb } from '../verb.js';
 
 export const status: Verb = {
   name: 'status',
+  named: true,
   description: 'Show every process of the cluster with its role, health, memory and restarts, and any degraded modes',
   options: (command) => void command.option('-o, --output <format>', 'json for machines'),
   async run(_, options) {

@@ -2,9 +2,10 @@ import { accessSync, constants } from 'node:fs';
 import { resolve } from 'node:path';
 import { ConfigError } from '@flotilla/process';
 import type { Command } from 'commander';
-import { type Cluster, type ExternalStore, localCluster, namespaceCluster } from '../../topology/cluster.js';
+import { type Cluster, type ExternalStore, type Instance, localCluster, namespaceCluster } from '../../topology/cluster.js';
 import type { ExtraArgs } from '../../topology/process-spec.js';
 import type { VerbOptions } from '../verb.js';
+import { dashboardPortOffset, slotDefaults } from './slots.js';
 
 export interface UpOptions {
   readonly stateDir: string;
@@ -26,9 +27,6 @@ type HostKind = 'namespaces' | 'loopback';
 
 const controlPlanesMax = 7;
 const nodesMax = 200;
-const dashboardPortOffset = 76;
-/** Where `up` has always had nodes and control planes. */
-const outsideCidr = '127.10.0.0/15';
 
 export function addUpOptions(command: Command): void {
   command
@@ -39,8 +37,8 @@ export function addUpOptions(command: Command): void {
     .option('--etcd-cafile <file>', 'the authority of that etcd')
     .option('--etcd-certfile <file>', 'the client certificate for it')
     .option('--etcd-keyfile <file>', 'the key of --etcd-certfile')
-    .option('--api-port <port>', 'where the load balancer listens on 127.0.0.1', '6443')
-    .option('--stats-port <port>', "the load balancer's statistics page", '8404')
+    .option('--api-port <port>', 'where the load balancer listens on 127.0.0.1 (default: 6443, or a free port with --name)')
+    .option('--stats-port <port>', "the load balancer's statistics page (default: 8404, or a free port with --name)")
     .option(
       '--dashboard-port <port>',
       'where browsers reach the dashboard on 127.0.0.1 (default: 76 after --stats-port, so 8480)',
@@ -52,8 +50,7 @@ export function addUpOptions(command: Command): void {
     )
     .option(
       '--outside-cidr <range>',
-      "loopback addresses at which this machine's programs reach nodes (first half) and control planes (second half)",
-      outsideCidr,
+      "loopback addresses at which this machine's programs reach nodes (first half) and control planes (second half) (default: 127.10.0.0/15)",
     )
     .option('--cluster-cidr <range>', 'addresses of pods (default: 10.244.0.0/16)')
     .option('--service-cluster-ip-range <range>', 'addresses of Services (default: 10.96.0.0/16)')
@@ -79,7 +76,9 @@ export function addUpOptions(command: Command): void {
 }
 
 /** @throws ConfigError for a number or range that makes no cluster */
-export function readUpOptions(given: VerbOptions): UpOptions {
+export function readUpOptions(flags: VerbOptions, instance?: Instance): UpOptions {
+  const defaults = slotDefaults(instance?.slot ?? 0);
+  const given: VerbOptions = { apiPort: defaults.apiPort, statsPort: defaults.statsPort, ...flags };
   const count = (name: string, min: number, max: number): number => {
     const value = Number(given[name]);
     if (!Number.isInteger(value) || value < min || value > max) {
@@ -100,25 +99,26 @@ export function readUpOptions(given: VerbOptions): UpOptions {
     return wanted.startsWith('127.') ? wanted : otherwise;
   };
   const hosts = readHosts(given, externalStore !== undefined);
-  const further = { ...(externalStore !== undefined && { externalStore }), ...readTracingEndpoint(given) };
+  const common = { ...(instance !== undefined && { instance }), ...readTracingEndpoint(given) };
   const [loopbackCluster, inNamespaces] = rangesOrError(() => [
     {
       ...localCluster({
         ...size,
-        clusterCidr: loopback('clusterCidr', '127.10.0.0/16'),
-        controlPlaneCidr: loopback('controlPlaneCidr', '127.11.0.0/16'),
-        serviceCidr: loopback('serviceClusterIpRange', '127.96.0.0/16'),
+        clusterCidr: loopback('clusterCidr', `${defaults.nodes}.0.0/16`),
+        controlPlaneCidr: loopback('controlPlaneCidr', `${defaults.controlPlanes}.0.0/16`),
+        serviceCidr: loopback('serviceClusterIpRange', `${defaults.services}.0.0/16`),
       }),
-      ...further,
+      ...common,
+      ...(externalStore !== undefined && { externalStore }),
     },
     {
       ...namespaceCluster({
         ...size,
-        outsideCidr: range('outsideCidr', outsideCidr),
+        outsideCidr: range('outsideCidr', `${defaults.nodes}.0.0/15`),
         clusterCidr: range('clusterCidr', '10.244.0.0/16'),
         serviceCidr: range('serviceClusterIpRange', '10.96.0.0/16'),
       }),
-      ...readTracingEndpoint(given),
+      ...common,
     },
   ]);
   return {

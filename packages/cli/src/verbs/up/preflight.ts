@@ -26,5 +26,8 @@ export async function checkAddressesFree(specs: readonly ProcessSpec[]): Promise
     const error = await tryListen(host, port);
     if (error !== undefined) taken.push(`${spec.name}: ${errorMessage(listenError(error, host, port))}`);
   }
-  if (taken.length > 0) throw new ConfigError(`some addresses cannot be used:\n  ${taken.join('\n  ')}`);
+  if (taken.length > 0)
+    throw new ConfigError(
+      `some addresses cannot be used:\n  ${taken.join('\n  ')}\nStop what uses them, or start a cluster on free ports with "up --name NAME".`,
+    );
 }

@@ -1,12 +1,14 @@
-import { ownName } from '../../checkout.js';
-import type { StateDir } from '../../state-dir.js';
+import { defaultStateDir, ownName } from '../../checkout.js';
+import { StateDir } from '../../state-dir.js';
 import { adminUrl, type Cluster, outsideAddress } from '../../topology/cluster.js';
 import { shellQuote } from '../env/index.js';
 import { helloNodePort } from './example.js';
 
 /** The block that `up` ends with. */
 export function summary(state: StateDir, cluster: Cluster, link: string | undefined): string {
-  const cli = ownName(process.cwd());
+  const cli = shellQuote(ownName(process.cwd()));
+  const isSelected = state.root === new StateDir(process.env['FLOTILLA_STATE_DIR'] ?? defaultStateDir).root;
+  const curl = process.env['http_proxy'] === undefined ? 'curl' : "curl --noproxy '*'";
   const [firstNode] = cluster.nodes;
   return [
     ...(link === undefined ? [] : [`Page      ${link}`]),
@@ -15,8 +17,9 @@ export function summary(state: StateDir, cluster: Cluster, link: string | undefi
     `Nodes     ${cluster.nodes.map((node) => `${node.name} (${outsideAddress(node)})`).join(', ')}`,
     '',
     'Try next',
+    ...(isSelected ? [] : [`  eval "$(${cli} env --state-dir ${shellQuote(state.root)})"`]),
     `  ${cli} get pods -A -o wide`,
-    `  curl http://${firstNode === undefined ? '' : outsideAddress(firstNode)}:${helloNodePort}/`,
+    `  ${curl} http://${firstNode === undefined ? '' : outsideAddress(firstNode)}:${helloNodePort}/`,
     `  ${cli} status`,
   ].join('\n');
 }

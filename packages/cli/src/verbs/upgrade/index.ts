@@ -7,7 +7,7 @@ import { allHealthy } from '../../machine/come-up.js';
 import { startService, stopService } from '../../machine/service.js';
 import { StateDir } from '../../state-dir.js';
 import { clusterOf, type Machine, machineProcesses } from '../../topology/machine.js';
-import { stopProcesses } from '../down/index.js';
+import { stopProcesses } from '../down/stop-cluster.js';
 import type { Verb, VerbGroup } from '../verb.js';
 
 const plan: Verb = {

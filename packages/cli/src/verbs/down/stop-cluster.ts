@@ -1,0 +1,89 @@
+import { existsSync } from 'node:fs';
+import { sleep } from '@flotilla/base';
+import { ConfigError, systemClock } from '@flotilla/process';
+import { flotillaCommand } from '../../checkout.js';
+import { Namespaces } from '../../hosts/namespaces.js';
+import { stopService } from '../../machine/service.js';
+import type { StateDir } from '../../state-dir.js';
+import { ControlClient } from '../../supervisor/control-client.js';
+import { endLeftovers } from '../../supervisor/leftovers.js';
+import { terminationSlackMs } from '../../supervisor/limits.js';
+import { isAlive, signalProcess } from '../../supervisor/process-identity.js';
+import { stopPods } from '../../supervisor/stop-pods.js';
+import { longestGraceMs, terminatingPods } from '../../supervisor/terminating-pods.js';
+
+const supervisorGraceMs = 60_000;
+const pollMs = 50;
+const progressMs = 1_000;
+const podsNamedMax = 5;
+
+export const forceHelp = 'skip preStop hooks and grace periods: containers get SIGTERM, and SIGKILL after 2 seconds';
+
+interface StopOptions {
+  readonly force?: boolean;
+  /** The pods never start again: delete them from the container runtime too. */
+  readonly remove?: boolean;
+}
+
+/** Terminates the pods, then stops every process. @returns whether anything was running */
+export async function stopCluster(state: StateDir, { force = false, remove = false }: StopOptions = {}): Promise<boolean> {
+  state.refuseLiveCopy();
+  const saved = state.load();
+  const control = new ControlClient(state);
+  const processes = await control.processes();
+  for (const { name, pid } of processes?.filter(({ component }) => component === 'kubelet') ?? []) {
+    if (pid === 0 && !force) console.error(`${name} is not running, so any pods it left get no grace period.`);
+    // Without its kubelet, the supervisor kills a node's containers directly.
+    if (pid !== 0 && force) await control.act(name, 'stop');
+  }
+  const progress = force ? undefined : setInterval(progressPrinter(state), progressMs);
+  try {
+    if (saved?.machine !== undefined) {
+      await control.terminatePods(); // a machine's supervisor leaves pods running when it stops
+      stopService();
+    }
+    const stopped = await stopProcesses(state);
+    if (saved?.cluster.bridge !== undefined) await new Namespaces(state.hosts).end(systemClock);
+    else
+      for (const { podsRootDir } of saved?.specs ?? [])
+        if (podsRootDir !== undefined) await stopPods(flotillaCommand, podsRootDir, ...(remove ? (['--remove'] as const) : []));
+    return stopped || processes !== undefined;
+  } finally {
+    clearInterval(progress);
+  }
+}
+
+/** Stops the supervisor and its processes; a machine's pods keep running. @returns whether anything was running */
+export async function stopProcesses(state: StateDir): Promise<boolean> {
+  // The socket is outside the state directory, so it responds even if the directory or the pid file is gone.
+  const supervisor = state.loadSupervisor() ?? (await new ControlClient(state).supervisor());
+  if (supervisor !== undefined && signalProcess(supervisor, 'SIGTERM')) {
+    const specs = state.load()?.specs ?? [];
+    const deadlineMs = systemClock.monotonicMs() + supervisorGraceMs + terminationSlackMs;
+    let graceMs = 0;
+    while (isAlive(supervisor)) {
+      graceMs = Math.max(graceMs, longestGraceMs(terminatingPods(specs)));
+      if (systemClock.monotonicMs() > deadlineMs + graceMs)
+        throw new ConfigError(`the supervisor (pid ${supervisor.pid}) does not stop; see ${state.logs}`);
+      await sleep(systemClock, pollMs);
+    }
+  }
+  // A supervisor that was killed leaves its processes, and pods, running.
+  const left = existsSync(state.pids) ? await endLeftovers(state.pids, systemClock) : 0;
+  return supervisor !== undefined || left > 0;
+}
+
+/** @returns a function that names the pods that are still terminating, if they changed since its last call */
+function progressPrinter(state: StateDir): () => void {
+  const specs = state.load()?.specs ?? [];
+  let printed = 0;
+  return () => {
+    const pods = terminatingPods(specs);
+    if (pods.length === 0 || pods.length === printed) return;
+    const names = pods.slice(0, podsNamedMax).map(({ pod }) => pod);
+    const more = pods.length > names.length ? ` and ${pods.length - names.length} more` : '';
+    const hint = printed === 0 ? '; "flotilla down --force" skips the wait' : '';
+    console.error(`Terminating ${names.join(', ')}${more} (grace period up to ${longestGraceMs(pods) / 1_000} s)${hint}`);
+    printed = pods.length;
+  };
+}

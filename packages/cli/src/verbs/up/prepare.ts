@@ -1,0 +1,64 @@
+import { writeFileSync } from 'node:fs';
+import { ConfigError, systemClock } from '@flotilla/process';
+import { Internet } from '../../hosts/internet.js';
+import { namespacesProblem } from '../../hosts/probe.js';
+import type { SavedCluster, StateDir } from '../../state-dir.js';
+import { type Cluster, type Host, outsideAddress } from '../../topology/cluster.js';
+import { localProcesses, namespaceProcesses } from '../../topology/processes.js';
+import type { UpOptions } from './options.js';
+import type { Progress } from './progress.js';
+import { prepareTracing } from './tracing.js';
+
+/** Certificates, kubeconfigs and the saved topology: what is there stays. */
+export async function prepare(options: UpOptions, state: StateDir, progress: Progress): Promise<SavedCluster> {
+  const before = state.load();
+  if (before?.machine !== undefined)
+    throw new ConfigError(
+      `${state.root} makes this machine part of a cluster; give another --state-dir, or "flotilla reset" first`,
+    );
+  const cluster = await chooseCluster(options, before);
+  // A new name, as for a copy that is to run beside its original, changes the published addresses and so the certificates.
+  const renamed = before !== undefined && before.cluster.instance?.name !== cluster.instance?.name;
+  if (before !== undefined) refuseOtherShape(before, cluster, options.stateDir, renamed);
+  const { ensureStatePki } = await import('../../pki/ensure-state-pki.js');
+  const saved = { cluster, specs: processesOf(cluster, options, state) };
+  const written = await ensureStatePki(state, cluster, systemClock.wallMs(), renamed);
+  state.save(saved);
+  if (cluster.bridge !== undefined) writeFileSync(state.resolvConf, Internet.resolvConf);
+  progress.step(before === undefined ? `new cluster in ${state.root}` : `cluster found in ${state.root}`);
+  if (written > 0) progress.step(`CA, certificates and kubeconfigs made (${written} files)`);
+  return saved;
+}
+
+/** A cluster keeps the kind of hosts that it began with; a new one has namespaces where the machine allows them. */
+async function chooseCluster(options: UpOptions, before: SavedCluster | undefined): Promise<Cluster> {
+  const { hosts = before && (before.cluster.bridge === undefined ? 'loopback' : 'namespaces') } = options;
+  if (hosts === 'loopback') return options.loopbackCluster;
+  const problem = await namespacesProblem();
+  if (problem === undefined) return options.namespaceCluster;
+  if (hosts === undefined) return options.loopbackCluster;
+  throw new ConfigError(`cannot create hosts from namespaces: ${problem.cause}. Fix: ${problem.fix}`);
+}
+
+function processesOf(cluster: Cluster, { extraArgs, apiPort, statsPort: stats, dashboardPort }: UpOptions, state: StateDir) {
+  const { pki, data, wayOut, resolvConf, controlSocket } = state;
+  const tracing = prepareTracing(cluster, state);
+  if (cluster.bridge === undefined)
+    return localProcesses(cluster, { pki, data, controlSocket, tracing }, extraArgs, { stats, dashboard: dashboardPort });
+  return namespaceProcesses(cluster, { pki, data, wayOut, resolvConf, controlSocket, tracing }, extraArgs, {
+    api: apiPort,
+    stats,
+    dashboard: dashboardPort,
+  });
+}
+
+function refuseOtherShape(before: SavedCluster, cluster: Cluster, folder: string, renamed: boolean): void {
+  const addresses = (hosts: readonly Host[]) => hosts.map((host) => (renamed ? host.address : outsideAddress(host))).join(' ');
+  const shape = ({ controlPlanes, nodes, serviceCidr, externalStore }: Cluster) =>
+    `${addresses(controlPlanes)}, nodes ${addresses(nodes)}, services ${serviceCidr}, store ${externalStore?.endpoints.join(' ')}`;
+  if (shape(before.cluster) === shape(cluster)) return;
+  throw new ConfigError(
+    `${folder} holds a cluster of another shape (${before.cluster.controlPlanes.length} control planes, ${before.cluster.nodes.length} nodes); ` +
+      'give the same flags, another --state-dir, or delete it with "flotilla down --wipe"',
+  );
+}

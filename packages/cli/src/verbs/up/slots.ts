@@ -1,0 +1,57 @@
+import { existsSync, readdirSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { ConfigError } from '@flotilla/process';
+import { defaultStateDir } from '../../checkout.js';
+import { StateDir } from '../../state-dir.js';
+import type { Instance } from '../../topology/cluster.js';
+import { tryListen } from '../../try-listen.js';
+
+/** Keeps named clusters' loopback ranges below 127.96.0.0/16, the default cluster's Service CIDR. */
+const slotsMax = 20;
+const kubeletPort = 10_250;
+export const dashboardPortOffset = 76;
+
+export interface SlotDefaults {
+  readonly apiPort: number;
+  readonly statsPort: number;
+  /** The first two octets of loopback ranges: `127.10`. */
+  readonly nodes: string;
+  readonly controlPlanes: string;
+  readonly services: string;
+}
+
+/** Default ports and loopback ranges. Slot 0 is the cluster without a name. */
+export function slotDefaults(slot: number): SlotDefaults {
+  const octet = 10 + 4 * slot;
+  return {
+    apiPort: 6_443 + slot,
+    statsPort: 8_404 + slot,
+    nodes: `127.${octet}`,
+    controlPlanes: `127.${octet + 1}`,
+    services: `127.${slot === 0 ? 96 : octet + 2}`,
+  };
+}
+
+/** A cluster keeps its slot. A new name gets the first one whose ports are free and that no stopped cluster has. @throws ConfigError */
+export async function chooseInstance(name: string | undefined, saved: Instance | undefined): Promise<Instance | undefined> {
+  if (name === undefined || name === saved?.name) return saved;
+  const reserved = reservedSlots();
+  for (let slot = 1; slot <= slotsMax; slot++) if (!reserved.includes(slot) && (await isFree(slot))) return { name, slot };
+  throw new ConfigError(
+    `the ports of all ${slotsMax} named clusters are taken; delete one with "flotilla down --wipe --name NAME"`,
+  );
+}
+
+function reservedSlots(): readonly number[] {
+  const parent = dirname(defaultStateDir);
+  return (existsSync(parent) ? readdirSync(parent) : [])
+    .filter((name) => name.startsWith(`${basename(defaultStateDir)}-`))
+    .flatMap((name) => new StateDir(join(parent, name)).load()?.cluster.instance?.slot ?? []);
+}
+
+async function isFree(slot: number): Promise<boolean> {
+  const { apiPort, statsPort, nodes } = slotDefaults(slot);
+  const ports = [apiPort, statsPort, statsPort + dashboardPortOffset].map((port) => tryListen('127.0.0.1', port));
+  const errors = await Promise.all([...ports, tryListen(`${nodes}.1.1`, kubeletPort)]);
+  return errors.every((error) => error === undefined);
+}
