@@ -4,6 +4,7 @@ import { type StatusError, statusErrors } from '../errors/status-error.js';
 import { isRecord, jsonTypeName } from '../json.js';
 import { apiVersionOf, type Draft, type KubernetesObject } from '../objects.js';
 import { DecodeError, decodeModel } from '../schema/decode.js';
+import { warnOfDisabledFields } from '../warnings/disabled-fields.js';
 
 /** A request's fieldValidation: what happens to members that the schema does not know. They are never stored. */
 export type FieldValidation = 'Ignore' | 'Warn' | 'Strict';
@@ -46,7 +47,8 @@ export function decodeObject(definition: Decodable, input: unknown, options: Dec
     ];
     if (fieldValidation === 'Strict' && problems.length > 0)
       throw new DecodeError(`strict decoding error: ${problems.join(', ')}`);
-    return { object: complete(definition, value), warnings: fieldValidation === 'Warn' ? problems : [] };
+    const disabled = definition.schema === undefined ? warnOfDisabledFields(definition.model, value) : [];
+    return { object: complete(definition, value), warnings: fieldValidation === 'Warn' ? [...problems, ...disabled] : disabled };
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
     throw refuse(error.message);

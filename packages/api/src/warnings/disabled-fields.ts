@@ -1,0 +1,42 @@
+import type { PodSpec } from '../generated/types.js';
+import { isRecord } from '../json.js';
+import type { Draft } from '../objects.js';
+import { containersWithPaths } from '../pods/visit-containers.js';
+
+const workloads = ['Deployment', 'ReplicaSet', 'ReplicationController', 'StatefulSet', 'DaemonSet', 'Job'];
+const podSpecPaths = new Map([
+  ['Pod', 'spec'],
+  ['PodTemplate', 'template.spec'],
+  ['CronJob', 'spec.jobTemplate.spec.template.spec'],
+  ...workloads.map((model) => [model, 'spec.template.spec'] as const),
+]);
+
+/** Names the fields of a decoded object that `dropDisabledFields` will remove. Kubernetes removes them without a warning. */
+export function warnOfDisabledFields(model: string, object: unknown): string[] {
+  const at = podSpecPaths.get(model);
+  const found = at?.split('.').reduce((parent, key) => (isRecord(parent) ? parent[key] : undefined), object);
+  if (at === undefined || !isRecord(found)) return [];
+  const spec = found as Draft<PodSpec>; // decoded by its schema
+  const warnings: string[] = [];
+  const check = (value: unknown, path: string, gate: string) => {
+    if (value !== undefined) warnings.push(`${path}: ignored, because the ${gate} feature gate is not supported`);
+  };
+  check(spec.hostnameOverride, `${at}.hostnameOverride`, 'HostnameOverride');
+  for (const [i, { image, projected }] of (spec.volumes ?? []).entries()) {
+    check(image, `${at}.volumes[${i}].image`, 'ImageVolume');
+    for (const [j, source] of (projected?.sources ?? []).entries()) {
+      const path = `${at}.volumes[${i}].projected.sources[${j}]`;
+      check(source.clusterTrustBundle, `${path}.clusterTrustBundle`, 'ClusterTrustBundleProjection');
+      check(source.podCertificate, `${path}.podCertificate`, 'PodCertificateRequest');
+    }
+  }
+  for (const [container, path] of containersWithPaths(spec, at)) {
+    const isSidecar = container.restartPolicy === 'Always' && spec.initContainers?.includes(container);
+    if (!isSidecar) check(container.restartPolicy, `${path}.restartPolicy`, 'ContainerRestartRules');
+    check(container.restartPolicyRules, `${path}.restartPolicyRules`, 'ContainerRestartRules');
+    check(container.lifecycle?.stopSignal, `${path}.lifecycle.stopSignal`, 'ContainerStopSignals');
+    for (const [i, { valueFrom }] of (container.env ?? []).entries())
+      check(valueFrom?.fileKeyRef, `${path}.env[${i}].valueFrom.fileKeyRef`, 'EnvFiles');
+  }
+  return warnings;
+}
