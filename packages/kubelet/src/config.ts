@@ -42,6 +42,7 @@ export interface KubeletFlags {
   readonly imageProxy?: string;
   readonly registries?: string;
   readonly resolvConf: string;
+  readonly podLogsDir?: string;
   readonly podManifestPath?: string;
   readonly evictionHard: readonly string[];
   readonly endedLogsMaxAge?: number;

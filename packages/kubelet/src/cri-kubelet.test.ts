@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, type TestContext, test } from 'node:test';
@@ -186,4 +186,32 @@ test('a CSI driver in a pod mounts volumes for other pods', options, async (t) =
   assert.equal(await readFile(join(subject.rootDir, 'data', volume, 'file'), 'utf8'), 'hello\n');
   await until(() => driver.calls.some(({ method }) => method === 'unpublish'));
   await until(() => !readFileSync('/proc/self/mountinfo', 'utf8').includes('kubernetes.io~csi'));
+});
+
+test("a pod's cgroup has its limit, follows a resize and is removed with the pod", options, async (t) => {
+  const { subject, start } = await startNode(t);
+  await start();
+  const sized = (memory: string, cpu: string): PodSpec => ({
+    ...script(''),
+    nodeName,
+    containers: [{ ...script('id -g; exec sleep 600').containers[0]!, resources: { limits: { memory, cpu } } }],
+    securityContext: { runAsGroup: 2_000 },
+  });
+  const { metadata } = subject.addPod('sized', sized('32Mi', '500m'));
+  const [hierarchy, file] = existsSync('/sys/fs/cgroup/cgroup.controllers')
+    ? ['', 'memory.max']
+    : ['memory', 'memory.limit_in_bytes'];
+  const limitFile = join('/sys/fs/cgroup', hierarchy, host.cgroupRoot, 'kubepods', `pod${metadata.uid}`, file);
+  await until(async () => (await subject.get('/containerLogs/default/sized/main', 'admin')).body === '2000\n');
+  for (const [mib, cpu] of [
+    [32, '500m'],
+    [64, '800m'],
+    [24, '300m'],
+  ] as const) {
+    subject.api.storage.put(kinds.pods, { ...subject.pod('sized'), spec: sized(`${mib}Mi`, cpu) } as Pod);
+    await subject.untilPod('sized', (pod) => main(pod)?.resources?.limits?.['cpu'] === cpu);
+    assert.equal(Number(readFileSync(limitFile, 'utf8')), mib * 2 ** 20);
+  }
+  await subject.terminatePods();
+  assert.equal(existsSync(limitFile), false);
 });

@@ -103,6 +103,7 @@ export class Kubelet {
     this.#claims = new ClaimedVolumes({
       claims: client.resource(resourceTypes.persistentVolumeClaims),
       volumes: client.resource(resourceTypes.persistentVolumes),
+      rootDir: config.rootDir,
     });
     this.#statuses = new StatusWriter({
       pods: client.resource(resourceTypes.pods),
@@ -329,6 +330,7 @@ export class Kubelet {
       starter,
       backoff,
       hostIp,
+      cgroups: settings,
       times: podTimes(this.#deps.metrics),
       traces: this.#traces,
       resyncMs: settings.syncFrequency,

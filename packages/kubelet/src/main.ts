@@ -43,6 +43,7 @@ export const daemon = defineDaemon<KubeletFlags>({
         'mirrors and certificates of registries: {"docker.io": {"mirrors": ["http://localhost:5000"]}}',
       )
       .option('--resolv-conf <file>', 'what pods get that use the DNS of this host', '/etc/resolv.conf')
+      .option('--pod-logs-dir <dir>', 'directory of container logs, such as /var/log/pods (default: logs/pods in --root-dir)')
       .option('--pod-manifest-path <path>', 'folder of pod manifests, or one, that run here whatever the API says')
       .option('--cluster-domain <domain>', 'domain of the cluster DNS', 'cluster.local')
       .option('--image-catalog <dir>', 'folder of JSON files that describe further images of the process runtime')

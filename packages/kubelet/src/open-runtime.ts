@@ -3,10 +3,11 @@ import { join } from 'node:path';
 import type { Clock, Logger } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
 import type { Housekeeping } from '@flotilla/runtimes';
-import { type ContainerRuntime, chooseRuntime, RuntimeError, runtimeDir } from '@flotilla/runtimes';
+import { type ContainerRuntime, RuntimeError, runtimeDir } from '@flotilla/runtimes';
 import type { Tracer } from '@flotilla/tracing';
 import type { KubeletConfig } from './config.js';
 import type { KubeletSettings } from './configuration/kubelet-configuration.js';
+import { settleRuntime } from './runtime-choice.js';
 
 /**
  * The runtime that `--container-runtime-endpoint` names, with whatever it still runs.
@@ -20,9 +21,8 @@ export async function openRuntime(
   const housekeeping = housekeepingOf(settings);
   const { bytesMax: logBytesMax, filesMax: logFilesMax } = housekeeping.logs;
   try {
-    const runtime = config.runtime === 'auto' ? await chooseRuntime(criSocket, log) : config.runtime;
+    const runtime = await settleRuntime(config, clock, log);
     if (runtime === 'cri') {
-      mkdirSync(rootDir, { recursive: true, mode: 0o750 });
       const { openCri, rememberPods } = await import('@flotilla/runtimes/cri');
       const { nodeName, nodeIp: hostIp, cgroupRoot, sandboxImage } = config;
       rememberPods(rootDir, { socketPath: criSocket, nodeName });

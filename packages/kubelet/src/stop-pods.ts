@@ -1,6 +1,8 @@
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock } from '@flotilla/base';
-import { stopAllContainers, unmountForeign } from '@flotilla/runtimes';
+import { stopAllContainers, unmountBelow } from '@flotilla/runtimes';
+import { PodLogs, standardPodLogsDir } from './logs/pod-logs.js';
 import { realPath } from './real-path.js';
 
 /**
@@ -16,6 +18,7 @@ export async function stopPods(
 ): Promise<number> {
   const rootDir = realPath(folder); // as the kubelet knows it
   const stopped = await stopAllContainers(rootDir, { clock, remove });
-  for (const name of ['pods', 'plugins']) await unmountForeign(join(rootDir, name)); // whoever deletes the folder means the folder
+  for (const name of ['pods', 'plugins']) await unmountBelow(join(rootDir, name)); // so that the directory can be moved or deleted
+  if (remove) await new PodLogs(rootDir, standardPodLogsDir).removeByUid(await readdir(join(rootDir, 'pods')).catch(() => []));
   return stopped;
 }

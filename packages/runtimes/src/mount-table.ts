@@ -41,11 +41,6 @@ export async function unmountBelow(folder: string): Promise<void> {
   for (const { path } of mountsBelow(await readMounts(), folder)) await run('umount', [path]);
 }
 
-/** Takes away what leads out of a folder: data that lives elsewhere. What is in memory goes with the folder itself. @throws Error with what `umount` says */
-export async function unmountForeign(folder: string): Promise<void> {
-  for (const { path, type } of mountsBelow(await readMounts(), folder)) if (type !== 'tmpfs') await run('umount', [path]);
-}
-
 /** @throws Error with what `mount` says */
 export async function mountTmpfs(folder: string, options: string): Promise<void> {
   await run('mount', ['-t', 'tmpfs', '-o', options, 'tmpfs', folder]);

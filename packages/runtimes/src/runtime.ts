@@ -201,6 +201,8 @@ export interface ContainerConfig {
   readonly resources: ContainerResources;
   /** A running container of the same pod whose processes this one sees, and is seen by: it has none to itself. */
   readonly targetId?: string;
+  /** Records a Warning event on the pod, for a setting that the runtime cannot apply. */
+  readonly warn?: (message: string) => void;
 }
 
 /** Who the container's processes are and what they may do. */

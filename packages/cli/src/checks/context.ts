@@ -1,4 +1,5 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { SavedCluster } from '../state-dir.js';
 import { flagOf } from '../topology/process-spec.js';
 import type { CheckContext } from './check.js';
@@ -9,10 +10,12 @@ export function nodeSetup(saved: SavedCluster): Omit<CheckContext, 'proxyReports
   if (kubelet === undefined) return undefined;
   const hosts =
     saved.cluster.bridge !== undefined ? 'namespaces' : flagOf(kubelet, 'pod-network') === 'loopback' ? 'loopback' : 'machine';
-  return { saved, hosts, runtime: runtimeOf(flagOf(kubelet, 'container-runtime-endpoint')) };
+  return { saved, hosts, runtime: runtimeOf(kubelet?.podsRootDir ?? '', flagOf(kubelet, 'container-runtime-endpoint')) };
 }
 
-function runtimeOf(endpoint = 'process://'): CheckContext['runtime'] {
+function runtimeOf(rootDir: string, endpoint = 'process://'): CheckContext['runtime'] {
+  const choice = join(rootDir, 'runtime');
+  if (endpoint === 'auto' && existsSync(choice)) return readFileSync(choice, 'utf8').trim() === 'cri' ? 'cri' : 'builtin';
   if (endpoint === 'auto') return existsSync('/run/containerd/containerd.sock') ? 'cri' : 'builtin';
   return endpoint === 'process://' ? 'process' : endpoint === 'builtin://' ? 'builtin' : 'cri';
 }

@@ -268,6 +268,8 @@ export function kubelet({ cluster, paths, podNetwork, runtime, member }: Plan, h
           `--container-runtime-endpoint=${runtime === 'builtin' ? 'builtin://' : runtime}`,
           `--image-dir=${join(paths.data, 'images')}`,
         ]),
+    // /var/log belongs to the node that is installed in the machine's standard directory.
+    ...(member !== undefined && paths.data === '/var/lib/flotilla/data' ? ['--pod-logs-dir=/var/log/pods'] : []),
     // On a laptop the disk is the whole machine's: its other users may fill it.
     ...(member === undefined ? ['--eviction-hard=memory.available<100Mi'] : []),
     ...(paths.wayOut === undefined ? [] : [`--image-proxy=unix://${paths.wayOut}`]),

@@ -13,6 +13,7 @@ export function membersOfFlags(flags: KubeletFlags, isGiven: (flag: string) => b
     containerRuntimeEndpoint: flags.containerRuntimeEndpoint,
     cgroupRoot: flags.cgroupRoot,
     registerWithTaints: flags.registerWithTaints.map(parseTaint),
+    podLogsDir: flags.podLogsDir,
     maxPods: flags.maxPods,
     nodeStatusUpdateFrequency: goDurationText(flags.nodeStatusUpdateFrequency),
     clusterDomain: flags.clusterDomain,

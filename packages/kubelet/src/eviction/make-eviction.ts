@@ -4,6 +4,7 @@ import type { Clock, Logger } from '@flotilla/base';
 import type { EventRecorder } from '@flotilla/controller-kit';
 import type { ContainerRuntime } from '@flotilla/runtimes';
 import type { KubeletConfig } from '../config.js';
+import { PodLogs } from '../logs/pod-logs.js';
 import { readMachine } from '../node/machine.js';
 import type { EventSink } from '../pods/event-sink.js';
 import type { PodWorkers } from '../pods/pod-workers.js';
@@ -29,7 +30,8 @@ export function makeEviction({ config, runtime, clock, log, recorder, events, ..
   const { rootDir, settings, thresholds } = config;
   const podDirOf = ({ metadata: { uid = '' } }: Pod) => join(rootDir, 'pods', uid);
   const volumesDirOf = (pod: Pod) => join(podDirOf(pod), 'volumes', 'kubernetes.io~empty-dir');
-  const logsDirOf = ({ metadata: { uid, namespace, name } }: Pod) => join(rootDir, 'logs', `${namespace}_${name}_${uid}`);
+  const logs = new PodLogs(rootDir, settings.podLogsDir);
+  const logsDirOf = (pod: Pod) => logs.dirOf(pod);
   const foldersOf = (pod: Pod) => [podDirOf(pod), logsDirOf(pod)];
   let imageDir: string | undefined;
   return new EvictionManager({

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, readFile, rename, rm, rmdir, stat, statfs, writeFile } from 'node:fs/promises';
+import { cp, mkdir, readdir, readFile, rename, rm, rmdir, stat, statfs, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { Pod } from '@flotilla/api';
 import { type Cancel, type Clock, errorMessage, type Logger } from '@flotilla/base';
@@ -95,7 +95,10 @@ export class EndedLogs {
         await mkdir(to, { recursive: true, mode: 0o700 });
         const told = join(dir, uid, podFile);
         if (!existsSync(told)) await writeFile(told, JSON.stringify({ namespace, name, labels } satisfies EndedPod));
-        await rename(join(from, file), join(to, file));
+        // /var/log may be another file system; the original is removed with its container.
+        await rename(join(from, file), join(to, file)).catch(() =>
+          cp(join(from, file), join(to, file), { preserveTimestamps: true }),
+        );
       }
     } catch (error) {
       log.warn({ pod: `${namespace}/${name}`, error: errorMessage(error) }, 'a log is not kept');

@@ -1,16 +1,16 @@
-import { totalmem } from 'node:os';
-import { type Container, jsonText, type Pod, type PodSpec, type ResourceRequirements } from '@flotilla/api';
+import { type Container, equalJson, jsonText, type Pod, type PodSpec, type ResourceRequirements } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
-import type { ContainerRuntime } from '@flotilla/runtimes';
+import type { ContainerRuntime, PodResources } from '@flotilla/runtimes';
 import type { Refusal } from './admission.js';
 import type { EventSink } from './event-sink.js';
 import { isSidecar, latestOf, type RuntimePod } from './pod-state.js';
 import { planResizes, type Resize, type ResizeState } from './resize.js';
-import { containerResources } from './security.js';
+import { type CgroupSettings, containerResources, podResources } from './resources.js';
 
 export interface ResizerDeps {
   readonly runtime: ContainerRuntime;
   readonly events: EventSink;
+  readonly cgroups: CgroupSettings;
   /** Why the node cannot give the pod what it asks for by now: `Infeasible`, or `Deferred` until others leave. */
   resizeRefusal(pod: Pod): Refusal | undefined;
 }
@@ -21,6 +21,7 @@ export class ContainerResizer {
   readonly #applied = new Map<string, ResourceRequirements>();
   /** The pod as it was when its last containers were started. */
   #startSpec: PodSpec | undefined;
+  #podCgroup: PodResources | undefined;
   #state: ResizeState | undefined;
   /** Some container has had, or still waits for, other resources since this was last told. */
   #isUnderWay = false;
@@ -60,6 +61,7 @@ export class ContainerResizer {
     for (const id of this.#applied.keys()) if (!ids.has(id)) this.#applied.delete(id);
     this.#state = undefined;
     if (resizes.length === 0) {
+      await this.#resizePod(pod, runtime);
       if (pod.spec.containers.every(({ name }) => latestOf(runtime, name)?.state === 'CONTAINER_RUNNING')) this.#tellEnd(pod);
       return [];
     }
@@ -69,10 +71,41 @@ export class ContainerResizer {
       return [];
     }
     this.#isUnderWay = true;
+    await this.#resizePod(pod, runtime);
     for (const one of resizes) if (!one.needsRestart) await this.#apply(pod, one);
+    await this.#resizePod(pod, runtime);
     const restarts = resizes.filter(({ needsRestart }) => needsRestart);
     if (restarts.length === 0 && this.#state === undefined) this.#tellEnd(pod);
     return restarts;
+  }
+
+  /** The pod's cgroup grows before its containers and shrinks after them. */
+  async #resizePod(pod: Pod, runtime: RuntimePod): Promise<void> {
+    if (runtime.sandbox?.state !== 'SANDBOX_READY') return;
+    const asRunning = (container: Container): Container => {
+      const status = latestOf(runtime, container.name);
+      return status?.state === 'CONTAINER_RUNNING'
+        ? { ...container, resources: this.resourcesOf(pod, status.id, container) }
+        : container;
+    };
+    const { containers, initContainers = [] } = pod.spec;
+    const has = podResources({
+      ...pod,
+      spec: { ...pod.spec, containers: containers.map(asRunning), initContainers: initContainers.map(asRunning) },
+    });
+    const wants = podResources(pod, this.#deps.cgroups);
+    const next = {
+      ...wants,
+      memoryBytes: higherLimit(has.memoryBytes, wants.memoryBytes),
+      cpuMillis: higherLimit(has.cpuMillis, wants.cpuMillis),
+    };
+    if (equalJson(next, this.#podCgroup)) return;
+    try {
+      await this.#deps.runtime.updatePodResources?.(runtime.sandbox.id, next);
+      this.#podCgroup = next;
+    } catch (error) {
+      this.#state = { type: 'PodResizeInProgress', reason: 'Error', message: `failed to resize the pod: ${errorMessage(error)}` };
+    }
   }
 
   #tellEnd(pod: Pod): void {
@@ -91,11 +124,16 @@ export class ContainerResizer {
       const used = lowerMemoryBytes === undefined ? 0 : ((await runtime.containerStats()).get(containerId)?.memoryBytes ?? 0);
       if (lowerMemoryBytes !== undefined && used > lowerMemoryBytes)
         throw new Error(`attempting to set container memory limit (${lowerMemoryBytes}) below current usage (${used})`);
-      await runtime.updateContainerResources(containerId, containerResources(pod, container, totalmem()));
+      await runtime.updateContainerResources(containerId, containerResources(pod, container, this.#deps.cgroups));
       this.#applied.set(containerId, container.resources ?? {});
     } catch (error) {
       const message = `failed to resize container ${JSON.stringify(container.name)}: ${errorMessage(error)}`;
       this.#state = { type: 'PodResizeInProgress', reason: 'Error', message };
     }
   }
+}
+
+/** Undefined is unlimited. */
+function higherLimit(a: number | undefined, b: number | undefined): number | undefined {
+  return a === undefined || b === undefined ? undefined : Math.max(a, b);
 }

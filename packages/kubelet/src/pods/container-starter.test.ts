@@ -46,7 +46,7 @@ async function start(more: Partial<Container>, times = 1): Promise<readonly stri
   const sandbox = await runtime.runPodSandbox({ podUid: 'u', namespace: 'default', name: 'web' } as never); // it asks for no more
   const next = { container, attempt: 0, createdId: undefined, previousFinishedAtMs: undefined };
   for (let i = 0; i < times; i++) {
-    const started = starter.pull(pod, container).then(() => starter.start(pod, sandbox, next, new Map()));
+    const started = starter.pull(pod, container).then(() => starter.start(pod, sandbox, next, new Map(), { isolation: true }));
     await started.catch((error: unknown) => told.push(String(error)));
   }
   return told;

@@ -1,5 +1,4 @@
 import { createHash } from 'node:crypto';
-import { totalmem } from 'node:os';
 import { type Container, type EphemeralContainer, goDurationText, type Pod } from '@flotilla/api';
 import { type Clock, errorMessage } from '@flotilla/base';
 import { ImageError, parseReference } from '@flotilla/images';
@@ -20,8 +19,10 @@ import type { EventSink } from './event-sink.js';
 import { expand } from './expansion.js';
 import type { Start } from './plan.js';
 import { podText, podUid, specHashOf } from './pod-state.js';
+import { type CgroupSettings, containerResources } from './resources.js';
 import { RestartBackoff } from './restart-backoff.js';
-import { containerResources, containerSecurity } from './security.js';
+import { containerSecurity } from './security.js';
+import { containerProblem, ignoredFields, type NodeFeatures } from './unsupported-fields.js';
 
 export interface ContainerStarterOptions {
   readonly runtime: ContainerRuntime;
@@ -31,6 +32,7 @@ export interface ContainerStarterOptions {
   readonly hostIp: string;
   /** Containers that say nothing of seccomp get the runtime's profile. */
   readonly seccompDefault: boolean;
+  readonly cgroups?: CgroupSettings;
   nodeAllocatable(): Readonly<Record<string, string>>;
   serviceEnv(pod: Pod): EnvEntry[];
   /** What the container sees of the pod's volumes and of the kubelet's own files. */
@@ -45,6 +47,7 @@ export interface ContainerPlace {
   readonly volumes: ReadonlyMap<string, string>;
   readonly env: readonly EnvEntry[];
   readonly attempt: number;
+  readonly features?: NodeFeatures;
 }
 
 /** What `state.waiting` shows of a container that could not be started, and when to try again. */
@@ -83,8 +86,15 @@ export class ContainerStarter {
   }
 
   /** @returns the container's id @throws StartError */
-  async start(pod: Pod, sandbox: PodSandbox, start: Start, volumes: ReadonlyMap<string, string>): Promise<string> {
-    const id = start.createdId ?? (await this.#create(pod, sandbox, start, volumes));
+  async start(
+    pod: Pod,
+    sandbox: PodSandbox,
+    start: Start,
+    volumes: ReadonlyMap<string, string>,
+    features: NodeFeatures = {},
+  ): Promise<string> {
+    const id =
+      start.createdId ?? (await this.#create(pod, start.container, { sandbox, volumes, features, attempt: start.attempt }));
     const { runtime, events } = this.#options;
     try {
       await runtime.startContainer(id);
@@ -101,19 +111,14 @@ export class ContainerStarter {
     for (const key of this.#failedPulls.keys()) if (key.startsWith(uid)) this.#failedPulls.delete(key);
   }
 
-  async #create(
-    pod: Pod,
-    sandbox: PodSandbox,
-    { container, attempt }: Start,
-    volumes: ReadonlyMap<string, string>,
-  ): Promise<string> {
+  async #create(pod: Pod, container: Container, place: Omit<ContainerPlace, 'env'>): Promise<string> {
     const { runtime, events } = this.#options;
     // Whatever goes wrong before the runtime is asked is the configuration's fault.
     let reason = 'CreateContainerConfigError';
     try {
-      const config = await this.#configure(pod, sandbox, container, attempt, volumes);
+      const config = await this.#configure(pod, container, place);
       reason = 'CreateContainerError';
-      const id = await runtime.createContainer(sandbox.id, config);
+      const id = await runtime.createContainer(place.sandbox.id, config);
       events.record(pod, 'Normal', 'Created', `Created container: ${container.name}`, container.name);
       return id;
     } catch (error) {
@@ -127,14 +132,13 @@ export class ContainerStarter {
     }
   }
 
-  async #configure(
-    pod: Pod,
-    sandbox: PodSandbox,
-    container: Container,
-    attempt: number,
-    volumes: ReadonlyMap<string, string>,
-  ): Promise<ContainerConfig> {
+  async #configure(pod: Pod, container: Container, place: Omit<ContainerPlace, 'env'>): Promise<ContainerConfig> {
     const { config, hostIp, nodeAllocatable, serviceEnv, mounts, logPath } = this.#options;
+    const { sandbox, attempt, features = {} } = place;
+    const problem = containerProblem(pod, container, features);
+    if (problem !== undefined) throw new Error(problem);
+    const warn = (message: string) => this.#options.events.record(pod, 'Warning', 'FieldNotApplied', message, container.name);
+    for (const message of ignoredFields(pod, container, features)) warn(message);
     const envs = await containerEnv({
       pod,
       container,
@@ -158,11 +162,12 @@ export class ContainerStarter {
       stdin: container.stdin ?? false,
       stdinOnce: container.stdinOnce ?? false,
       tty: container.tty ?? false,
-      mounts: await mounts(pod, container, { sandbox, volumes, env: envs, attempt }),
+      mounts: await mounts(pod, container, { ...place, env: envs }),
       logPath: logPath(pod, container.name, attempt),
       specHash: specHashOf(container),
       security: containerSecurity(pod, container, this.#options.seccompDefault),
-      resources: containerResources(pod, container, totalmem()),
+      resources: containerResources(pod, container, this.#options.cgroups),
+      warn,
       ...(targetId === undefined ? {} : { targetId }),
     };
   }

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import type { Pod } from '@flotilla/api';
 import type { DnsConfig } from '@flotilla/runtimes';
 
@@ -56,9 +56,12 @@ export function parseResolvConf(text: string): DnsConfig {
 }
 
 /** The host's own settings; none where the file is missing. */
-export function readHostDns(path: string): DnsConfig {
+export function readHostDns(path: string, resolvedPath = '/run/systemd/resolve/resolv.conf'): DnsConfig {
   try {
-    return parseResolvConf(readFileSync(path, 'utf8'));
+    const dns = parseResolvConf(readFileSync(path, 'utf8'));
+    // Pods cannot reach systemd-resolved's stub on the node's loopback; it lists its upstream servers in another file.
+    const isStub = dns.servers.join() === '127.0.0.53' && existsSync(resolvedPath);
+    return isStub ? parseResolvConf(readFileSync(resolvedPath, 'utf8')) : dns;
   } catch {
     return { servers: [], searches: [], options: [] };
   }

@@ -38,7 +38,7 @@ export function podField(pod: Pod, fieldPath: string, addresses: Addresses): str
 }
 
 /**
- * The value that a `resourceFieldRef` names, in units of its divisor, rounded up. A limit that is not set is the node's allocatable.
+ * The value that a `resourceFieldRef` names, in units of its divisor, rounded up. A limit that is not set is the pod's, or else the node's allocatable.
  * @returns undefined for a resource or container that is not known
  */
 export function containerResource(
@@ -53,7 +53,8 @@ export function containerResource(
   if (match === null || container === undefined) return undefined;
   const [, kind, resource = ''] = match;
   const own = kind === 'limits' ? container.resources?.limits?.[resource] : container.resources?.requests?.[resource];
-  const amount = own ?? (kind === 'limits' ? nodeAllocatable[resource] : undefined) ?? '0';
+  const amount =
+    own ?? (kind === 'limits' ? (pod.spec.resources?.limits?.[resource] ?? nodeAllocatable[resource]) : undefined) ?? '0';
   // In thousandths, the finest divisor there is; '0', the default that the API fills in, means 1.
   return String(Math.ceil(quantityMilliValue(amount) / (quantityMilliValue(ref.divisor ?? '1') || 1_000)));
 }

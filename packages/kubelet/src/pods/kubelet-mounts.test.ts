@@ -20,7 +20,7 @@ test('anybody may write the termination message, wherever the container wants it
     const container: Container = { name: 'main', ...(terminationMessagePath !== undefined && { terminationMessagePath }) };
     const [mount] = await kubeletMounts(dir, pod, container, place, 'cluster.local');
     const hostPath = terminationMessageFile(dir, 'main', 3);
-    assert.deepEqual(mount, { hostPath, containerPath: expected, readOnly: false });
+    assert.deepEqual(mount, { hostPath, containerPath: expected, readOnly: false, selinuxRelabel: true });
     assert.equal((await stat(hostPath)).mode & 0o777, 0o666);
   }
 });

@@ -21,12 +21,12 @@ export async function kubeletMounts(
   await writeFile(message, '');
   await chmod(message, 0o666); // whatever the umask says; the container may run as anybody
   const containerPath = resolve('/', container.terminationMessagePath || terminationMessagePathDefault);
-  const mounts: Mount[] = [{ hostPath: message, containerPath, readOnly: false }];
-  if ((container.volumeMounts ?? []).some(({ mountPath }) => mountPath === '/etc/hosts')) return mounts;
+  const mounts: Mount[] = [{ hostPath: message, containerPath, readOnly: false, selinuxRelabel: true }];
+  if ((container.volumeMounts ?? []).some(({ mountPath }) => resolve('/', mountPath) === '/etc/hosts')) return mounts;
   const hostsOfNode = pod.spec.hostNetwork === true ? await readFile('/etc/hosts', 'utf8').catch(() => '') : '';
   const hosts = join(podDir, 'etc-hosts');
   await writeFile(hosts, hostsFile(pod, sandbox.ips, clusterDomain, hostsOfNode), { mode: 0o644 });
-  return [...mounts, { hostPath: hosts, containerPath: '/etc/hosts', readOnly: false }];
+  return [...mounts, { hostPath: hosts, containerPath: '/etc/hosts', readOnly: false, selinuxRelabel: true }];
 }
 
 /** Where the container's `terminationMessagePath` lies on the node. */

@@ -21,7 +21,7 @@ export async function runHook(
   const ports = container.ports ?? [];
   if (handler.sleep !== undefined) return sleep(clock, Math.min(durationMs(handler.sleep.seconds), timeoutMs));
   if (handler.httpGet !== undefined) return ask(httpTarget(handler.httpGet, podIp, ports), timeoutMs);
-  if (handler.exec === undefined) return;
+  if (handler.exec === undefined) throw new Error('tcpSocket is not supported in lifecycle hooks; use exec, httpGet or sleep');
   const verdict = await check({ exec: handler.exec }, { runtime, containerId, podIp, ports }, timeoutMs);
   if (!verdict.healthy) throw new Error(`command ${JSON.stringify(handler.exec.command ?? [])} failed: ${verdict.output.trim()}`);
 }

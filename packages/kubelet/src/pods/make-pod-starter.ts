@@ -5,6 +5,7 @@ import type { ApiClient } from '@flotilla/client';
 import type { ContainerRuntime } from '@flotilla/runtimes';
 import type { KubeletConfig } from '../config.js';
 import { crashLoopBackoff } from '../limits.js';
+import { PodLogs } from '../logs/pod-logs.js';
 import type { ClaimedVolumes } from '../volumes/claims.js';
 import type { Csi } from '../volumes/csi/open-csi.js';
 import { TokenCache } from '../volumes/service-account-token.js';
@@ -47,9 +48,11 @@ export function makePodStarter({
   const { rootDir, nodeIp: hostIp, nodeName, dns, resolvConf, settings } = config;
   const source = apiConfigSource(client.resource(resourceTypes.configMaps), client.resource(resourceTypes.secrets));
   const tokens = new TokenCache(client, clock);
+  const logs = new PodLogs(rootDir, settings.podLogsDir);
   const volumes = new VolumeManager({
     podsDir: join(rootDir, 'pods'),
-    logsDir: join(rootDir, 'logs'),
+    logs,
+    events,
     clock,
     claims,
     context: { hostIp, config: source, token: (pod, audience, seconds) => tokens.get(pod, audience, seconds) },
@@ -67,14 +70,15 @@ export function makePodStarter({
     config: source,
     hostIp,
     nodeAllocatable,
+    cgroups: settings,
     seccompDefault: settings.seccompDefault,
     serviceEnv: (pod) => serviceEnv(services(), pod),
     mounts: async (pod, container, place) => [
-      ...(await volumes.mounts(pod, container, place.volumes, place.env)),
+      ...(await volumes.mounts(pod, container, place.volumes, place.env, place.features)),
       ...(runtime.ownRoot ? await kubeletMounts(volumes.podDir(pod), pod, container, place, dns.domain) : []),
     ],
     credentials: (pod, image) => pullCredentials(pod, image, source, events),
-    logPath: (pod, container, attempt) => join(volumes.logDir(pod), container, `${attempt}.log`),
+    logPath: (pod, container, attempt) => logs.fileOf(pod, container, attempt),
   });
   const backoff = new RestartBackoff(clock, {
     ...crashLoopBackoff,
@@ -88,6 +92,8 @@ export function makePodStarter({
     volumes,
     containers,
     backoff,
+    logs,
+    cgroups: settings,
     node: { nodeName, hostIp, dns, resolvConf },
     runtimeHandler: async ({ spec: { runtimeClassName: name = '' } }) =>
       name === '' ? '' : (await client.resource(resourceTypes.runtimeClasses).get(name)).handler,

@@ -2,14 +2,18 @@ import type { Pod } from '@flotilla/api';
 import { type Clock, errorMessage, type Logger } from '@flotilla/base';
 import { type ContainerRuntime, type PodSandbox, StopDeadline } from '@flotilla/runtimes';
 import { attachLookMs, postStartTimeoutMs } from '../limits.js';
+import type { PodLogs } from '../logs/pod-logs.js';
 import { VolumeError, type VolumeManager, VolumePending } from '../volumes/volume-manager.js';
 import { type ContainerStarter, StartError } from './container-starter.js';
 import type { EventSink } from './event-sink.js';
 import { runHook } from './lifecycle-hooks.js';
 import type { Plan, Start } from './plan.js';
 import { graceMs, podKey, podUid, type RuntimePod } from './pod-state.js';
+import { type CgroupSettings, podResources } from './resources.js';
 import type { RestartBackoff } from './restart-backoff.js';
 import { type NodeIdentity, sandboxConfig } from './sandbox-config.js';
+import { type NodeFeatures, nodeFeatures, sandboxProblem } from './unsupported-fields.js';
+import { allocateIdRange } from './user-namespaces.js';
 
 export interface PodStarterDeps {
   readonly runtime: ContainerRuntime;
@@ -17,9 +21,11 @@ export interface PodStarterDeps {
   readonly log: Logger;
   readonly events: EventSink;
   readonly volumes: VolumeManager;
+  readonly logs: PodLogs;
   readonly containers: ContainerStarter;
   readonly backoff: RestartBackoff;
   readonly node: NodeIdentity;
+  readonly cgroups: CgroupSettings;
   /** What the pod's RuntimeClass names. */
   runtimeHandler(pod: Pod): Promise<string>;
 }
@@ -45,6 +51,7 @@ export interface StartContext {
 /** Carries out the starts of a plan: sandbox, volumes, then one container after the other. */
 export class PodStarter {
   readonly #deps: PodStarterDeps;
+  readonly #features = new Map<string, NodeFeatures>();
 
   constructor(deps: PodStarterDeps) {
     this.#deps = deps;
@@ -53,10 +60,11 @@ export class PodStarter {
   async start(pod: Pod, next: Plan, runtime: RuntimePod, context: StartContext): Promise<StartFailure[]> {
     try {
       // Volumes first: a pod without them gets neither an address nor a process.
-      const volumes = await this.#deps.volumes.prepare(pod);
+      const volumes = await this.#deps.volumes.prepare(pod, { isRunning: !next.createSandbox });
       if (context.signal.aborted) return [];
       const known = next.createSandbox ? undefined : runtime.sandbox;
       const sandbox = known ?? (await context.limit(() => this.#createSandbox(pod)));
+      await this.#loadFeatures(pod);
       const failures: StartFailure[] = [];
       for (const start of next.start) {
         const failure = context.signal.aborted ? undefined : await this.#startOne(pod, start, sandbox, volumes, context);
@@ -73,19 +81,33 @@ export class PodStarter {
     }
   }
 
+  /** Those of the pod's runtime handler; undefined until this kubelet has started a container of the pod. */
+  featuresOf(pod: Pod): NodeFeatures | undefined {
+    return this.#features.get(podUid(pod));
+  }
+
   forget(uid: string): void {
+    this.#features.delete(uid);
     this.#deps.containers.forget(uid);
     this.#deps.backoff.forget(uid);
+  }
+
+  async #loadFeatures(pod: Pod): Promise<void> {
+    const { runtime, runtimeHandler } = this.#deps;
+    if (!this.#features.has(podUid(pod))) this.#features.set(podUid(pod), await nodeFeatures(runtime, await runtimeHandler(pod)));
   }
 
   async #createSandbox(pod: Pod): Promise<PodSandbox> {
     const { runtime, node, volumes, runtimeHandler } = this.#deps;
     try {
       const handler = await runtimeHandler(pod);
-      // To run it without what it asks for would leave it root on the node.
-      if (pod.spec.hostUsers === false)
-        throw new Error(`can't set spec.hostUsers: false, ${named(handler)} does not support user namespaces`);
-      return await runtime.runPodSandbox(sandboxConfig(pod, node, volumes.logDir(pod), handler));
+      const problem = sandboxProblem(pod, await nodeFeatures(runtime, handler));
+      if (problem !== undefined) throw new Error(problem);
+      return await runtime.runPodSandbox({
+        ...sandboxConfig(pod, node, volumes.logDir(pod), handler),
+        resources: podResources(pod, this.#deps.cgroups),
+        userNamespace: pod.spec.hostUsers === false ? allocateIdRange(volumes.podDir(pod)) : undefined,
+      });
     } catch (error) {
       throw new Error(`Failed to create pod sandbox: ${errorMessage(error)}`, { cause: error });
     }
@@ -105,9 +127,14 @@ export class PodStarter {
       // Registries and hooks may take their time: other pods start meanwhile.
       if (start.createdId === undefined) await unlessAborted(containers.pull(pod, container), signal);
       if (signal.aborted) return undefined;
-      const id = await limit(async () => (signal.aborted ? undefined : containers.start(pod, sandbox, start, volumes)));
+      const id = await limit(async () =>
+        signal.aborted ? undefined : containers.start(pod, sandbox, start, volumes, this.featuresOf(pod)),
+      );
       if (id === undefined) return undefined;
       log.info({ pod: podKey(pod), container: container.name, attempt, id: id.slice(0, 12) }, 'container started');
+      await this.#deps.logs
+        .link(pod, container.name, attempt, id)
+        .catch((error: unknown) => log.warn({ err: error, pod: podKey(pod) }, 'failed to link the container log'));
       await unlessAborted(this.#postStart(pod, start, id, sandbox.ip, signal), signal);
       return undefined;
     } catch (error) {
@@ -141,8 +168,4 @@ function unlessAborted(work: Promise<void>, signal: AbortSignal): Promise<void> 
     else signal.addEventListener('abort', () => resolve(), { once: true });
   });
   return Promise.race([work, aborted]);
-}
-
-function named(handler: string): string {
-  return handler === '' ? 'runtime' : `RuntimeClass handler ${JSON.stringify(handler)}`;
 }

@@ -11,6 +11,7 @@ import type { Refusal } from './admission.js';
 import type { EventSink } from './event-sink.js';
 import type { PodStarter } from './pod-starter.js';
 import type { RuntimePod } from './pod-state.js';
+import type { CgroupSettings } from './resources.js';
 import type { RestartBackoff } from './restart-backoff.js';
 
 export interface PodWorkerDeps {
@@ -25,6 +26,7 @@ export interface PodWorkerDeps {
   readonly endedLogs: EndedLogs;
   readonly starter: PodStarter;
   readonly backoff: RestartBackoff;
+  readonly cgroups: CgroupSettings;
   readonly hostIp: string;
   readonly times: PodTimes;
   /** Absent: nothing is traced. */

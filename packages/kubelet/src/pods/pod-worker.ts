@@ -11,6 +11,7 @@ import { removeOldContainers } from './old-containers.js';
 import { type Finish, type Plan, plan } from './plan.js';
 import { graceMs, isFinished, isTerminating, podKey, podText, podUid, type RuntimePod } from './pod-state.js';
 import type { PodWorkerDeps } from './pod-worker-deps.js';
+import { featureRefusal, type NodeFeatures, nodeFeatures } from './unsupported-fields.js';
 
 /** The node puts an end to a pod that the API still wants. */
 export interface Termination {
@@ -177,7 +178,7 @@ export class PodWorker {
     if (this.#gone) return this.#tearDown(runtime);
     if (isTerminating(this.#pod)) return this.#terminate(runtime);
     if (this.#finish !== undefined || isFinished(statuses.withNewestStatus(this.#pod))) return this.#end(runtime);
-    this.#admit();
+    if (!this.#admitted) this.#admit(await nodeFeatures(this.#deps.runtime));
     if (!this.#admitted) return this.#end(runtime);
     this.#hasCheckpoint ||= saveCheckpoint(this.#deps.volumes.podDir(this.#pod), this.#pod, this.#deps.log);
     const next = this.#plan(runtime);
@@ -197,9 +198,8 @@ export class PodWorker {
     return Math.min(this.#deps.resyncMs, next.wakeInMs ?? this.#deps.resyncMs, ...failures);
   }
 
-  #admit(): void {
-    if (this.#admitted) return;
-    const refusal = this.#deps.refusal(this.#pod);
+  #admit(features: NodeFeatures): void {
+    const refusal = featureRefusal(this.#pod, features) ?? this.#deps.refusal(this.#pod);
     this.#admitted = refusal === undefined;
     if (refusal === undefined) return;
     const { reason, message } = refusal;
@@ -351,6 +351,7 @@ export class PodWorker {
       pod,
       runtime,
       runtimeName: name,
+      features: this.#deps.starter.featuresOf(pod),
       waiting: this.#waiting,
       isReady: (id) => probes.isReady(id),
       isStarted: (id) => probes.isStarted(id),
@@ -377,6 +378,6 @@ export class PodWorker {
     const nowMs = this.#deps.clock.monotonicMs();
     if (sandbox === undefined || nowMs < this.#refreshVolumesAtMs) return;
     this.#refreshVolumesAtMs = nowMs + this.#deps.resyncMs;
-    await this.#deps.volumes.prepare(this.#pod);
+    await this.#deps.volumes.prepare(this.#pod, { isRunning: true });
   }
 }

@@ -1,6 +1,5 @@
-import { type Container, type Pod, quantityMilliValue, quantityValue } from '@flotilla/api';
-import type { ContainerResources, ContainerSecurity, PodSandboxConfig, SecurityProfile } from '@flotilla/runtimes';
-import { criticalPriority } from './critical.js';
+import type { Container, Pod } from '@flotilla/api';
+import type { ContainerSecurity, PodSandboxConfig, SecurityProfile } from '@flotilla/runtimes';
 
 /** What the pod and the container ask for together; the container's own words win. */
 export function containerSecurity(pod: Pod, container: Container, seccompDefault: boolean): ContainerSecurity {
@@ -24,6 +23,8 @@ export function containerSecurity(pod: Pod, container: Container, seccompDefault
       localhost: '',
     },
     appArmor: profileOf(own.appArmorProfile ?? ofPod.appArmorProfile),
+    seLinux: own.seLinuxOptions ?? ofPod.seLinuxOptions,
+    supplementalGroupsPolicy: groupsPolicy(pod.spec),
   };
 }
 
@@ -36,7 +37,13 @@ export function sandboxSecurity({ spec }: Pod): PodSandboxConfig['security'] {
     runAsGroup: idOf(runAsGroup),
     supplementalGroups: [...(fsGroup === undefined ? [] : [fsGroup]), ...supplementalGroups].map(Number),
     privileged: containers.some(({ securityContext }) => securityContext?.privileged === true),
+    seLinux: spec.securityContext?.seLinuxOptions,
+    supplementalGroupsPolicy: groupsPolicy(spec),
   };
+}
+
+function groupsPolicy({ securityContext }: Pod['spec']): 'Merge' | 'Strict' {
+  return securityContext?.supplementalGroupsPolicy === 'Strict' ? 'Strict' : 'Merge';
 }
 
 /** Users and groups are 64 bits in the API, which allows those of 31. */
@@ -49,22 +56,4 @@ function profileOf(
 ): SecurityProfile | undefined {
   if (profile === undefined) return undefined;
   return { type: profile.type as SecurityProfile['type'], localhost: profile.localhostProfile ?? '' }; // the API checks it
-}
-
-export function containerResources(pod: Pod, container: Container, nodeMemoryBytes: number): ContainerResources {
-  const { limits = {}, requests = {} } = container.resources ?? {};
-  const cpuRequest = requests['cpu'] ?? limits['cpu'];
-  return {
-    memoryBytes: limits['memory'] === undefined ? undefined : quantityValue(limits['memory']),
-    cpuMillis: limits['cpu'] === undefined ? undefined : quantityMilliValue(limits['cpu']),
-    cpuRequestMillis: cpuRequest === undefined ? undefined : quantityMilliValue(cpuRequest),
-    oomScoreAdj: oomScoreAdj(pod, quantityValue(requests['memory'] ?? '0'), nodeMemoryBytes),
-  };
-}
-
-/** Kubernetes' order in which containers are killed when the node is out of memory: those that use more than they asked for come first. */
-function oomScoreAdj({ spec, status }: Pod, requestBytes: number, nodeMemoryBytes: number): number {
-  if ((spec.priority ?? 0) >= criticalPriority || status?.qosClass === 'Guaranteed') return -997;
-  if (status?.qosClass === 'BestEffort') return 1_000;
-  return Math.min(999, Math.max(3, 1_000 - Math.floor((1_000 * requestBytes) / nodeMemoryBytes)));
 }

@@ -9,12 +9,15 @@ import type {
 } from '@flotilla/api';
 import type { ContainerStatus } from '@flotilla/runtimes';
 import { attemptsOf, type RuntimePod } from '../pods/pod-state.js';
+import type { NodeFeatures } from '../pods/unsupported-fields.js';
 import { apiTime } from './api-time.js';
 
 /** What a container's status needs to know beside the runtime. */
 export interface StatusFacts {
   readonly runtime: RuntimePod;
   readonly runtimeName: string;
+  /** Undefined if an earlier kubelet started the containers. */
+  readonly features?: NodeFeatures | undefined;
   readonly waiting: ReadonlyMap<string, { readonly reason: string; readonly message: string }>;
   /** What a container has of CPU and memory. */
   resourcesOf(containerId: string, container: Container): ResourceRequirements;
@@ -48,14 +51,21 @@ export function containerStatusOf(
     imageID: latest?.imageRef ?? '',
     ...(latest !== undefined && { containerID: containerId(facts, latest) }),
     started,
-    ...(volumeMounts.length > 0 && { volumeMounts: volumeMounts.map(volumeMountOf) }),
+    ...(volumeMounts.length > 0 && {
+      volumeMounts: volumeMounts.map((mount, i) => volumeMountOf(mount, facts.features, before?.volumeMounts?.[i])),
+    }),
     ...(latest !== undefined && resources(facts.resourcesOf(latest.id, container))),
   };
 }
 
-function volumeMountOf({ name, mountPath, readOnly }: VolumeMount): VolumeMountStatus {
-  // None of our runtimes makes mounts below a mount read-only, too.
-  return { name, mountPath, ...(readOnly === true && { readOnly, recursiveReadOnly: 'Disabled' }) };
+function volumeMountOf(
+  { name, mountPath, readOnly, recursiveReadOnly = 'Disabled' }: VolumeMount,
+  features: NodeFeatures | undefined,
+  before: VolumeMountStatus | undefined,
+): VolumeMountStatus {
+  const isPossible = features === undefined ? before?.recursiveReadOnly === 'Enabled' : features.recursiveReadOnlyMounts;
+  const isRecursive = recursiveReadOnly !== 'Disabled' && isPossible === true;
+  return { name, mountPath, ...(readOnly === true && { readOnly, recursiveReadOnly: isRecursive ? 'Enabled' : 'Disabled' }) };
 }
 
 function resources(has: ResourceRequirements): Pick<ApiContainerStatus, 'resources' | 'allocatedResources'> {

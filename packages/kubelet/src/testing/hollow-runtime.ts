@@ -34,6 +34,11 @@ export class HollowRuntime implements ContainerRuntime {
     return { runtimeReady: true, networkReady: true, message: '' };
   }
 
+  async features() {
+    const security = { appArmor: true, seLinux: true, seccomp: true, userNamespaces: true, supplementalGroupsPolicy: true };
+    return { ...security, recursiveReadOnlyMounts: true, resourceLimits: true };
+  }
+
   async updateRuntimeConfig(): Promise<void> {}
 
   async runPodSandbox({ podUid, namespace, name, hostAddress }: PodSandboxConfig): Promise<PodSandbox> {

@@ -1,37 +1,45 @@
-import { chmod, chown, mkdir, readFile, readlink, rename, rm, symlink, writeFile } from 'node:fs/promises';
-import { dirname, join, normalize } from 'node:path';
+import { chmod, chown, mkdir, mkdtemp, readdir, readFile, readlink, rename, rm, symlink, writeFile } from 'node:fs/promises';
+import { basename, dirname, join, normalize } from 'node:path';
+import { applyFsGroup } from './ownership.js';
 import { VolumeError, type VolumeFile } from './payload.js';
 
 /**
- * Replaces the files of a volume all at once, as Kubernetes does: they live in a folder of their own, `..data` is a symbolic link to it,
- * and each visible name is a link through `..data`. Moving that one link is the change. @returns whether anything changed
+ * Replaces the files of a volume atomically, as Kubernetes does: they are stored in a versioned directory, `..data` is a symlink to it, and
+ * each visible name is a symlink through `..data`. Only the files themselves are compared, so any damage is repaired by the next call.
  */
-export async function writeAtomically(dir: string, files: readonly VolumeFile[], version: string): Promise<boolean> {
-  for (const { path } of files) checkPath(path);
-  const current = await readlink(join(dir, '..data')).catch(() => undefined);
-  if (current !== undefined && (await sameFiles(join(dir, current), files))) return false;
-  const folder = `..${version}`;
-  await mkdir(join(dir, folder), { recursive: true, mode: 0o755 });
-  await Promise.all(files.map((file) => writeOne(join(dir, folder), file)));
-  await writeFile(join(dir, folder, namesFile), JSON.stringify(files.map(({ path }) => path).sort()));
-  await replaceLink(join(dir, '..data'), folder);
-  const visible = new Set(files.map(({ path }) => path.split('/', 1)[0] ?? path));
-  await Promise.all([...visible].map((name) => replaceLink(join(dir, name), join('..data', name))));
-  if (current === undefined) return true;
-  const before = await readNames(join(dir, current));
-  const goneNames = new Set(before.map((path) => path.split('/', 1)[0] ?? path).filter((name) => !visible.has(name)));
-  await Promise.all([...goneNames].map((name) => rm(join(dir, name), { force: true })));
-  await rm(join(dir, current), { recursive: true, force: true });
-  return true;
+export async function writeAtomically(
+  dir: string,
+  given: readonly VolumeFile[],
+  version: string,
+  fsGroup?: number,
+): Promise<void> {
+  for (const { path } of given) checkPath(path);
+  const files = new Map(given.map((file) => [normalize(file.path), file])); // the last source of a path wins
+  let current = await readlink(join(dir, '..data')).catch(() => undefined);
+  if (current === undefined || !(await hasFiles(join(dir, current), files).catch(() => false))) {
+    const next = await mkdtemp(join(dir, `..${version}`));
+    await chmod(next, 0o755);
+    await Promise.all([...files.values()].map((file) => writeOne(next, file)));
+    if (fsGroup !== undefined) await applyFsGroup(dir, fsGroup, { readOnly: true }); // before containers can see the files
+    current = basename(next);
+    await rm(join(dir, '..data_tmp'), { force: true });
+    await symlink(current, join(dir, '..data_tmp'));
+    await rename(join(dir, '..data_tmp'), join(dir, '..data'));
+  }
+  const missing = new Set([...files.keys()].map((path) => path.split('/', 1)[0] ?? path));
+  for (const entry of await readdir(dir, { withFileTypes: true })) {
+    const { name } = entry;
+    if (missing.delete(name) || name === '..data' || name === current) continue;
+    // Other entries are mount points of nested volumes.
+    if (entry.isSymbolicLink() || name.startsWith('..')) await rm(join(dir, name), { recursive: true, force: true });
+  }
+  await Promise.all([...missing].map((name) => symlink(join('..data', name), join(dir, name))));
 }
 
 /** Whether the volume has been written completely before. */
 export async function isWritten(dir: string): Promise<boolean> {
   return (await readlink(join(dir, '..data')).catch(() => undefined)) !== undefined;
 }
-
-/** What the folder holds, for the next comparison. */
-const namesFile = '..names';
 
 async function writeOne(folder: string, { path, data, mode, owner }: VolumeFile): Promise<void> {
   await mkdir(dirname(join(folder, path)), { recursive: true, mode: 0o755 });
@@ -41,25 +49,11 @@ async function writeOne(folder: string, { path, data, mode, owner }: VolumeFile)
   if (owner !== undefined) await chown(join(folder, path), owner, process.getgid?.() ?? 0).catch(() => {});
 }
 
-async function replaceLink(path: string, target: string): Promise<void> {
-  if ((await readlink(path).catch(() => undefined)) === target) return;
-  await rm(`${path}.tmp`, { force: true });
-  await symlink(target, `${path}.tmp`);
-  await rename(`${path}.tmp`, path);
-}
-
-async function sameFiles(folder: string, files: readonly VolumeFile[]): Promise<boolean> {
-  const names = await readNames(folder);
-  if (JSON.stringify(names) !== JSON.stringify(files.map(({ path }) => path).sort())) return false;
-  const same = await Promise.all(
-    files.map(async ({ path, data }) => (await readFile(join(folder, path)).catch(() => undefined))?.equals(data)),
-  );
-  return same.every((one) => one === true);
-}
-
-async function readNames(folder: string): Promise<string[]> {
-  const text = await readFile(join(folder, namesFile), 'utf8').catch(() => '[]');
-  return JSON.parse(text) as string[]; // only written above
+async function hasFiles(dir: string, files: ReadonlyMap<string, VolumeFile>): Promise<boolean> {
+  const entries = await readdir(dir, { recursive: true, withFileTypes: true });
+  if (entries.filter((entry) => entry.isFile()).length !== files.size) return false;
+  const same = await Promise.all([...files].map(async ([path, { data }]) => data.equals(await readFile(join(dir, path)))));
+  return same.every(Boolean);
 }
 
 /** @throws VolumeError for a path that would leave the volume */

@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import {
   claimNameOf,
   hasReason,
@@ -8,7 +10,7 @@ import {
   type Volume,
 } from '@flotilla/api';
 import type { ResourceClient } from '@flotilla/client';
-import { controllerOf } from '@flotilla/controller-kit';
+import { controllerOf, volumeAnnotations } from '@flotilla/controller-kit';
 import { podUid } from '../pods/pod-state.js';
 import { VolumeError } from './payload.js';
 
@@ -32,9 +34,12 @@ export interface PersistentSource {
   readonly claimName: string;
 }
 
+const localProvisioner = 'flotilla.local/folder';
+
 interface Resources {
   readonly claims: Pick<ResourceClient<PersistentVolumeClaim>, 'get'>;
   readonly volumes: Pick<ResourceClient<PersistentVolume>, 'get'>;
+  readonly rootDir: string;
 }
 
 /** Finds what lies behind pods' claims. A claim is bound once and for all, so that each is asked for once while its pod lives. */
@@ -67,6 +72,11 @@ export class ClaimedVolumes {
     return found;
   }
 
+  /** The source that `sourceOf` has found, or the volume itself. */
+  known(pod: Pod, volume: Volume): SourcedVolume {
+    return this.#found.get(podUid(pod))?.get(volume.name) ?? volume;
+  }
+
   /** The folders of this node that pods have by claims. */
   locals() {
     return [...this.#found].flatMap(([uid, volumes]) =>
@@ -94,13 +104,20 @@ export class ClaimedVolumes {
     metadata: { namespace = '', name, uid },
     spec: { volumeName = '' },
   }: PersistentVolumeClaim): Promise<SourcedVolume> {
-    const { spec = {} } = await orMissing(this.#resources.volumes.get(volumeName), `persistentvolume "${volumeName}" not found`);
+    const { metadata, spec = {} } = await orMissing(
+      this.#resources.volumes.get(volumeName),
+      `persistentvolume "${volumeName}" not found`,
+    );
     if (spec.claimRef?.uid !== uid) throw new VolumeError(`PV ${volumeName} is bound to another claim than ${name}`);
     const isBlock = spec.volumeMode === 'Block';
     if (isBlock && spec.local === undefined) throw new VolumeError(`PV ${volumeName} is a block device, which is not supported`);
     if (spec.csi !== undefined)
       return { name: volumeName, persistent: { name: volumeName, spec, namespace, claimName: name ?? '' } };
-    const { hostPath, local, nfs, mountOptions } = spec;
+    const { hostPath, nfs, mountOptions } = spec;
+    // A provisioned volume travels with the root directory; after a move or copy the recorded path is stale or another cluster's.
+    const path = join(this.#resources.rootDir, 'volumes', volumeName);
+    const isProvisioned = metadata.annotations?.[volumeAnnotations.provisionedBy] === localProvisioner && existsSync(path);
+    const local = isProvisioned ? { ...spec.local, path } : spec.local;
     const sources = { ...(hostPath && { hostPath }), ...(local && { local }), ...(nfs && { nfs }) };
     if (Object.keys(sources).length > 0)
       return { name: volumeName, ...sources, ...(mountOptions && { mountOptions }), ...(isBlock && { isBlock }) };

@@ -1,18 +1,35 @@
-import { chmod, chown, lchown, lstat, readdir } from 'node:fs/promises';
+import { chmod, lchown, lstat, readdir, realpath } from 'node:fs/promises';
 import { join } from 'node:path';
 
-const groupReadWrite = 0o660;
-const setGroupAndEnter = 0o2110;
+const readBits = 0o440;
+const readWriteBits = 0o660;
+/** Search permission, and setgid so that new files inherit the group. */
+const directoryBits = 0o2110;
 
-/**
- * `fsGroup`: everything in the volume belongs to the group, which may read and write it (only read what is read-only), and what is made in
- * its folders later belongs to it as well.
- */
-export async function giveToGroup(path: string, group: number, readOnly: boolean): Promise<void> {
-  const entry = await lstat(path);
-  if (entry.isSymbolicLink()) return lchown(path, entry.uid, group);
-  await chown(path, entry.uid, group);
-  const bits = readOnly ? 0o440 : groupReadWrite;
-  await chmod(path, (entry.mode & 0o7777) | bits | (entry.isDirectory() ? setGroupAndEnter : 0));
-  if (entry.isDirectory()) for (const name of await readdir(path)) await giveToGroup(join(path, name), group, readOnly);
+export interface Ownership {
+  readonly readOnly?: boolean;
+  /** `fsGroupChangePolicy` */
+  readonly policy?: string | undefined;
+}
+
+/** Gives a volume's files to the pod's `fsGroup`. With `OnRootMismatch` nothing changes if the root has the group and its permissions. */
+export async function applyFsGroup(volume: string, group: number, { readOnly = false, policy }: Ownership = {}): Promise<void> {
+  const root = await realpath(volume);
+  const bits = readOnly ? readBits : readWriteBits;
+  const { gid, mode } = await lstat(root);
+  const rootBits = bits | directoryBits;
+  if (policy === 'OnRootMismatch' && gid === group && (mode & rootBits) === rootBits) return;
+  await change(root, group, bits);
+}
+
+/** Children first: the root matches only once the whole walk has finished. */
+async function change(path: string, group: number, bits: number): Promise<void> {
+  try {
+    const entry = await lstat(path);
+    if (entry.isDirectory()) for (const name of await readdir(path)) await change(join(path, name), group, bits);
+    await lchown(path, -1, group);
+    if (!entry.isSymbolicLink()) await chmod(path, (entry.mode & 0o7777) | bits | (entry.isDirectory() ? directoryBits : 0));
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error; // another pod may delete files meanwhile
+  }
 }

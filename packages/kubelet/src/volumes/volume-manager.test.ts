@@ -1,63 +1,12 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
-import { mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
-import {
-  type Container,
-  type PersistentVolume,
-  type PersistentVolumeClaim,
-  type Pod,
-  statusErrors,
-  type Volume,
-} from '@flotilla/api';
-import { ManualClock } from '@flotilla/base';
+import { test } from 'node:test';
+import type { Container, PersistentVolume, PersistentVolumeClaim } from '@flotilla/api';
 import { feature, requires, rootUser } from '@flotilla/testing';
-import { ClaimedVolumes } from './claims.js';
-import { VolumeError, VolumeManager } from './volume-manager.js';
-
-function podWith(volumes: Volume[]): Pod {
-  const metadata = { name: 'web', namespace: 'default', uid: 'u', labels: { app: 'web' } };
-  const volumeMounts = volumes.map(({ name }) => ({ name, mountPath: `/${name}` }));
-  return { apiVersion: 'v1', kind: 'Pod', metadata, spec: { containers: [{ name: 'c', volumeMounts }], volumes } };
-}
-
-async function open(t: TestContext, storage: Record<string, PersistentVolume | PersistentVolumeClaim> = {}, canMount = false) {
-  const dir = await mkdtemp(join(tmpdir(), 'flotilla-volumes-'));
-  t.after(() => rm(dir, { recursive: true }));
-  const settings: Record<string, string> = { color: 'blue', shape: 'round' };
-  const clock = new ManualClock();
-  const tokensGone: Pod[] = [];
-  const get = async (name: string) => {
-    const found = storage[name];
-    if (found === undefined) throw statusErrors.notFound({ group: '', resource: 'persistentvolumes' }, name);
-    return found as never;
-  };
-  const manager = new VolumeManager({
-    podsDir: join(dir, 'pods'),
-    logsDir: join(dir, 'logs'),
-    clock,
-    claims: new ClaimedVolumes({ claims: { get }, volumes: { get } }),
-    context: {
-      hostIp: '127.1.0.1',
-      config: {
-        configMap: async (_namespace, name) =>
-          name === 'settings' ? { data: settings, binaryData: { raw: 'AAE=' } } : undefined,
-        secret: async (_namespace, name) =>
-          name === 'login' ? { password: Buffer.from('s3cret').toString('base64') } : undefined,
-      },
-      token: async (_pod, audience) => `token for ${audience}`,
-    },
-    canMount,
-    csi: { setUp: async () => 'by a driver', tearDown: async () => {} },
-    hostFolder: join(dir, 'host'),
-    rootDir: dir,
-    nodeAllocatable: () => ({ cpu: '4' }),
-    forgetTokens: (pod) => tokensGone.push(pod),
-  });
-  return { dir, manager, settings, clock, tokensGone };
-}
+import { open, podWith } from '../testing/test-volumes.js';
+import { VolumeError } from './volume-manager.js';
 
 test('every kind of volume becomes a folder', async (t) => {
   const { dir, manager, tokensGone } = await open(t);

@@ -1,30 +1,30 @@
-import { mkdir, realpath, rm } from 'node:fs/promises';
+import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Container, Pod } from '@flotilla/api';
-import { type Clock, defined, errorMessage } from '@flotilla/base';
+import { type Clock, errorMessage } from '@flotilla/base';
 import type { EnvEntry, Mount } from '@flotilla/runtimes';
 import { unmountBelow } from '@flotilla/runtimes';
-import { expand } from '../pods/expansion.js';
+import type { PodLogs } from '../logs/pod-logs.js';
+import type { EventSink } from '../pods/event-sink.js';
 import { podUid } from '../pods/pod-state.js';
+import type { NodeFeatures } from '../pods/unsupported-fields.js';
 import type { ClaimedVolumes, SourcedVolume } from './claims.js';
+import { containerMounts, isReadOnly } from './container-mounts.js';
 import type { CsiVolumes } from './csi/csi-volumes.js';
-import { giveToGroup } from './ownership.js';
+import { applyFsGroup } from './ownership.js';
 import { type PayloadContext, VolumeError, VolumePending } from './payload.js';
-import { emptyDir } from './plugins/empty-dir.js';
 import { volumePlugins } from './plugins/index.js';
-import { local } from './plugins/local.js';
 import type { SetUpContext } from './plugins/plugin.js';
-import { resolveSubPath } from './sub-path.js';
 
 export { VolumeError, VolumePending } from './payload.js';
 
 export interface VolumeManagerOptions {
   /** `<root-dir>/pods`: one folder per pod, as in Kubernetes (`<uid>/volumes/kubernetes.io~configmap/<name>`). */
   readonly podsDir: string;
-  /** `<root-dir>/logs`: what `/var/log/pods` is in Kubernetes. */
-  readonly logsDir: string;
+  readonly logs: PodLogs;
+  readonly events: EventSink;
   readonly clock: Clock;
-  readonly claims: Pick<ClaimedVolumes, 'sourceOf' | 'forget'>;
+  readonly claims: Pick<ClaimedVolumes, 'sourceOf' | 'known' | 'forget'>;
   readonly csi: Pick<CsiVolumes, 'setUp' | 'tearDown'>;
   readonly context: Pick<PayloadContext, 'hostIp' | 'config' | 'token'>;
   /** Whether this process may mount, and give files to other users. */
@@ -48,20 +48,24 @@ export class VolumeManager {
   }
 
   /** Sets up or refreshes all volumes that containers use. @returns the folder (or file) of each, by the volume's name @throws VolumeError */
-  async prepare(pod: Pod): Promise<ReadonlyMap<string, string>> {
+  async prepare(pod: Pod, { isRunning = false } = {}): Promise<ReadonlyMap<string, string>> {
     const used = usedVolumes(pod.spec);
     const volumes = (pod.spec.volumes ?? []).filter(({ name }) => used.has(name));
-    const { claims, context, canMount, hostFolder, rootDir, clock, nodeAllocatable } = this.#options;
+    const { claims, context, canMount, hostFolder, rootDir, clock, logs, events, nodeAllocatable } = this.#options;
     const version = new Date(clock.wallMs()).toISOString().replace(/[-:.TZ]/g, '_');
-    const node = { nodeAllocatable: nodeAllocatable(), canMount, hostFolder, rootDir };
-    const setUp: SetUpContext = { ...context, ...node, pod, podIp: '', version };
+    const node = { nodeAllocatable: nodeAllocatable(), canMount, hostFolder, rootDir, logs };
+    const group = pod.spec.securityContext?.fsGroup;
+    const fsGroup = canMount && group !== undefined ? Number(group) : undefined;
+    const failure = (name: string, error: unknown) => `MountVolume.SetUp failed for volume "${name}" : ${errorMessage(error)}`;
+    const refreshFailed = (name: string, error: unknown) => events.record(pod, 'Warning', 'FailedMount', failure(name, error));
+    const setUp: SetUpContext = { ...context, ...node, pod, podIp: '', version, isRunning, fsGroup, refreshFailed };
     const paths = new Map<string, string>();
     for (const volume of volumes) {
       try {
         paths.set(volume.name, await this.#prepareOne(await claims.sourceOf(pod, volume), setUp));
       } catch (error) {
         if (error instanceof VolumePending) throw error;
-        throw new VolumeError(`MountVolume.SetUp failed for volume "${volume.name}" : ${errorMessage(error)}`);
+        throw new VolumeError(failure(volume.name, error));
       }
     }
     return paths;
@@ -72,43 +76,25 @@ export class VolumeManager {
    * @param env the container's variables, for `subPathExpr`
    * @throws VolumeError
    */
-  async mounts(pod: Pod, container: Container, volumes: ReadonlyMap<string, string>, env: readonly EnvEntry[]): Promise<Mount[]> {
-    const isReadOnly = (volume: string) =>
-      pod.spec.volumes?.some(({ name, persistentVolumeClaim }) => name === volume && persistentVolumeClaim?.readOnly === true) ===
-      true;
-    const values = new Map(env.map(({ name, value }) => [name, value]));
-    const mounts = (container.volumeMounts ?? []).map(
-      async ({ name, mountPath, subPath, subPathExpr, readOnly, mountPropagation }) => {
-        const path = volumes.get(name);
-        if (path === undefined)
-          throw new VolumeError(`volume "${name}" of container "${container.name}" does not exist in pod ${pod.metadata.name}`);
-        const below =
-          subPathExpr !== undefined && subPathExpr !== ''
-            ? expand(subPathExpr, (variable) => {
-                const value = values.get(variable);
-                if (value === undefined) throw new VolumeError(`missing value for ${variable}`);
-                return value;
-              })
-            : (subPath ?? '');
-        return {
-          hostPath: await resolveSubPath(path, below),
-          containerPath: mountPath,
-          readOnly: readOnly === true || isReadOnly(name),
-          ...(mountPropagation !== undefined &&
-            mountPropagation !== 'None' && { propagation: mountPropagation as Mount['propagation'] }),
-        };
-      },
-    );
-    const devices = (container.volumeDevices ?? []).map(async ({ name, devicePath }) => {
-      const hostPath = await realpath(defined(volumes.get(name), 'validation knows the volumes of a pod'));
-      return { hostPath, containerPath: devicePath, readOnly: isReadOnly(name), isDevice: true };
-    });
-    return Promise.all([...mounts, ...devices]);
+  mounts(
+    pod: Pod,
+    container: Container,
+    volumes: ReadonlyMap<string, string>,
+    env: readonly EnvEntry[],
+    features: NodeFeatures = {},
+  ): Promise<Mount[]> {
+    const volumeOf = (name: string) => {
+      const [path, volume] = [volumes.get(name), pod.spec.volumes?.find((one) => one.name === name)];
+      if (path === undefined || volume === undefined)
+        throw new VolumeError(`volume "${name}" of container "${container.name}" does not exist in pod ${pod.metadata.name}`);
+      return { path, source: this.#options.claims.known(pod, volume) };
+    };
+    return containerMounts(container, volumeOf, env, features);
   }
 
-  /** Where the logs of the pod's containers go, a folder per container. */
-  logDir({ metadata: { namespace, name, uid } }: Pod): string {
-    return join(this.#options.logsDir, `${namespace}_${name}_${uid}`);
+  /** Has a directory per container. */
+  logDir(pod: Pod): string {
+    return this.#options.logs.dirOf(pod);
   }
 
   /** The pod's own folder, for files that are no volumes. */
@@ -129,7 +115,7 @@ export class VolumeManager {
     await this.release(pod);
     if (this.#options.canMount) await unmountBelow(dir);
     for (const given of this.#given) if (given.startsWith(dir)) this.#given.delete(given);
-    await rm(this.logDir(pod), { recursive: true, force: true });
+    await this.#options.logs.remove(pod);
     await rm(dir, { recursive: true, force: true });
   }
 
@@ -142,18 +128,13 @@ export class VolumeManager {
       throw new VolumeError(`volumes of type ${kind} are not supported`);
     }
     const dir = join(this.podDir(context.pod), 'volumes', `kubernetes.io~${plugin.name}`, volume.name);
-    await mkdir(dir, { recursive: true, mode: 0o755 });
+    const isNew = (await mkdir(dir, { recursive: true, mode: 0o755 })) !== undefined;
     const path = await plugin.setUp(volume, dir, context);
-    const once = plugin === emptyDir || plugin === local; // files that pods write, not we
-    const group = context.pod.spec.securityContext?.fsGroup;
-    if (
-      plugin.ownedByPod &&
-      volume.isBlock !== true &&
-      group !== undefined &&
-      context.canMount &&
-      (!once || !this.#given.has(dir))
-    ) {
-      await giveToGroup(path, Number(group), !once);
+    const { fsGroup, isRunning, pod } = context;
+    // Never under a running program: PostgreSQL and SSH, for example, depend on the modes that they have set.
+    const isDue = (isNew || !isRunning) && !this.#given.has(dir);
+    if (fsGroup !== undefined && isDue && plugin.ownedByPod && volume.isBlock !== true && !isReadOnly(volume)) {
+      await applyFsGroup(path, fsGroup, { policy: pod.spec.securityContext?.fsGroupChangePolicy });
       this.#given.add(dir);
     }
     return path;

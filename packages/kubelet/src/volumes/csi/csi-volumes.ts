@@ -1,4 +1,4 @@
-import { mkdir, stat } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type CSIDriver, hasReason, type Pod } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
@@ -6,7 +6,7 @@ import type { ResourceClient } from '@flotilla/client';
 import { attachedVolumeName, attachmentName } from '@flotilla/controller-kit';
 import { podUid } from '../../pods/pod-state.js';
 import type { SourcedVolume } from '../claims.js';
-import { giveToGroup } from '../ownership.js';
+import { applyFsGroup } from '../ownership.js';
 import { type PayloadContext, VolumeError } from '../payload.js';
 import type { Attachments } from './attachments.js';
 import type { CsiDriver, CsiDrivers } from './drivers.js';
@@ -198,8 +198,7 @@ export class CsiVolumes {
     const isOwn = policy === 'File' || (policy !== 'None' && facts.fsType !== '' && facts.accessModes.includes('ReadWriteOnce'));
     if (fsGroup === undefined || !isOwn || facts.readOnly || !this.#options.canOwn) return;
     if (await driver.can('VOLUME_MOUNT_GROUP')) return; // the driver has seen to it
-    if (fsGroupChangePolicy === 'OnRootMismatch' && (await stat(path)).gid === fsGroup) return;
-    await giveToGroup(path, Number(fsGroup), false);
+    await applyFsGroup(path, Number(fsGroup), { policy: fsGroupChangePolicy });
   }
 
   #stagingPath({ driver, handle }: Pick<VolumeFacts, 'driver' | 'handle'>): string {

@@ -98,6 +98,7 @@ class Storage {
   async setUp(csi: Csi, pod: Pod): Promise<string> {
     const client = this.cluster.client();
     const claims = new ClaimedVolumes({
+      rootDir: this.rootDir,
       claims: client.resource(kinds.persistentVolumeClaims),
       volumes: client.resource(kinds.persistentVolumes),
     });

@@ -1,7 +1,10 @@
+import { readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import type { Volume } from '@flotilla/api';
 import { isWritten, writeAtomically } from '../atomic-writer.js';
 import { configMapFiles, downwardFiles, type PayloadContext, projectedFiles, secretFiles, type VolumeFile } from '../payload.js';
-import type { VolumePlugin } from './plugin.js';
+import { hasTmpfs, mountPodTmpfs } from '../tmpfs.js';
+import type { SetUpContext, VolumePlugin } from './plugin.js';
 
 const modeDefault = 0o644;
 
@@ -12,18 +15,28 @@ function filesPlugin(
 ): VolumePlugin {
   return {
     name,
-    ownedByPod: true,
+    ownedByPod: false, // the writer applies fsGroup
     handles: (volume) => filesOf(volume) !== undefined,
     async setUp(volume, dir, context) {
       try {
-        await writeAtomically(dir, (await filesOf(volume)?.(context)) ?? [], context.version);
+        const files = (await filesOf(volume)?.(context)) ?? [];
+        if (volume.configMap === undefined && context.canMount) await keepInMemory(dir, context);
+        await writeAtomically(dir, files, context.version, context.fsGroup);
       } catch (error) {
         // A refresh that fails takes nothing away from what the pod has: its containers can be started again without the API.
         if (!(await isWritten(dir))) throw error;
+        context.refreshFailed(volume.name, error);
       }
       return dir;
     },
   };
+}
+
+/** Secrets and tokens must not reach the disk. A volume that is already there moves once no container has it mounted. */
+async function keepInMemory(dir: string, context: SetUpContext): Promise<void> {
+  if ((await hasTmpfs(dir)) || (context.isRunning && (await isWritten(dir)))) return;
+  for (const name of await readdir(dir)) await rm(join(dir, name), { recursive: true });
+  await mountPodTmpfs(dir, context);
 }
 
 export const configMap = filesPlugin('configmap', ({ configMap: source }) => {

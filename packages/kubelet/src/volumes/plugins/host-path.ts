@@ -23,8 +23,8 @@ export const hostPath: VolumePlugin = {
   name: 'host-path',
   ownedByPod: false,
   handles: (volume) => volume.hostPath !== undefined,
-  async setUp({ hostPath: given = { path: '/' } }, _dir, { canMount, hostFolder, rootDir }) {
-    const source = { ...given, path: ownFolder(given.path, rootDir) };
+  async setUp({ hostPath: given = { path: '/' } }, _dir, { canMount, hostFolder, rootDir, logs }) {
+    const source = { ...given, path: await logs.hostPath(ownFolder(given.path, rootDir)) };
     try {
       return await prepareHostPath(source);
     } catch (error) {

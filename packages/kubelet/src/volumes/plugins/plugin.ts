@@ -1,3 +1,4 @@
+import type { PodLogs } from '../../logs/pod-logs.js';
 import type { SourcedVolume } from '../claims.js';
 import type { PayloadContext } from '../payload.js';
 
@@ -10,6 +11,13 @@ export interface SetUpContext extends PayloadContext {
   readonly hostFolder: string;
   /** The kubelet's own folder. */
   readonly rootDir: string;
+  readonly logs: PodLogs;
+  /** Containers of the pod may be using the volume. */
+  readonly isRunning: boolean;
+  /** Undefined if the pod has none, or this node cannot change ownership. */
+  readonly fsGroup: number | undefined;
+  /** Reports that a volume keeps its previous content. */
+  refreshFailed(volume: string, error: unknown): void;
 }
 
 /** One kind of volume: how it gets its folder, and how the folder is taken away again. */
@@ -23,6 +31,6 @@ export interface VolumePlugin {
    * @returns the path to give to containers @throws VolumeError
    */
   setUp(volume: SourcedVolume, dir: string, context: SetUpContext): Promise<string>;
-  /** Whether files of the volume are the pod's own, so that `fsGroup` applies to them. */
+  /** Whether the pod writes the volume's files, so that they are given to its `fsGroup` before it starts. */
   readonly ownedByPod: boolean;
 }

@@ -1,0 +1,75 @@
+import { existsSync } from 'node:fs';
+import { mkdir, readdir, readlink, rm, symlink } from 'node:fs/promises';
+import { dirname, join, relative, resolve } from 'node:path';
+import type { Pod } from '@flotilla/api';
+
+export const standardPodLogsDir = '/var/log/pods';
+
+/** Kubernetes' layout of container logs: `pods/<namespace>_<pod>_<uid>/<container>/<attempt>.log`, with symlinks in `containers/`. */
+export class PodLogs {
+  /** Stands in for `/var/log` unless `podLogsDir` is set. */
+  readonly #ownDir: string;
+  readonly #podsDir: string;
+  readonly #linksDir: string;
+
+  constructor(rootDir: string, podLogsDir = '') {
+    this.#ownDir = join(rootDir, 'logs');
+    this.#podsDir = podLogsDir === '' ? join(this.#ownDir, 'pods') : resolve(podLogsDir);
+    this.#linksDir = join(dirname(this.#podsDir), 'containers');
+  }
+
+  /** A pod keeps the directory that it started with: its sandbox and containers record that path. */
+  dirOf({ metadata: { namespace, name, uid } }: Pick<Pod, 'metadata'>): string {
+    const entry = `${namespace}_${name}_${uid}`;
+    return [join(this.#ownDir, entry), join(this.#ownDir, 'pods', entry)].find(existsSync) ?? join(this.#podsDir, entry);
+  }
+
+  fileOf(pod: Pod, container: string, attempt: number): string {
+    return join(this.dirOf(pod), container, `${attempt}.log`);
+  }
+
+  /** Redirects a log shipper's `hostPath` to this node's logs where those are not in the machine's `/var/log`. */
+  async hostPath(path: string): Promise<string> {
+    const match = /^\/var\/log(|\/(?:pods|containers)(?:\/.*)?)$/.exec(resolve(path));
+    if (match === null) return path;
+    for (const dir of [this.#podsDir, this.#linksDir]) await mkdir(dir, { recursive: true });
+    return dirname(this.#podsDir) === this.#ownDir ? `${this.#ownDir}${match[1]}` : path;
+  }
+
+  /** Links are relative, so that they resolve wherever the directory is mounted or moved. */
+  async link(pod: Pod, container: string, attempt: number, containerId: string): Promise<void> {
+    const file = this.fileOf(pod, container, attempt);
+    const name = `${pod.metadata.name}_${pod.metadata.namespace}_${container}-${containerId}`;
+    const link = join(this.#linksDir, `${name.slice(0, nameLengthMax)}.log`);
+    await mkdir(this.#linksDir, { recursive: true });
+    // Only the logs of the last two attempts are kept.
+    const previous = this.fileOf(pod, container, attempt - 1);
+    if (attempt > 0) await this.#unlink(pod, (target) => dirname(target) === dirname(file) && target !== previous);
+    await rm(link, { force: true });
+    await symlink(relative(this.#linksDir, file), link);
+  }
+
+  async remove(pod: Pick<Pod, 'metadata'>): Promise<void> {
+    const dir = this.dirOf(pod);
+    await this.#unlink(pod, (target) => target.startsWith(`${dir}/`));
+    await rm(dir, { recursive: true, force: true });
+  }
+
+  async removeByUid(uids: readonly string[]): Promise<void> {
+    for (const entry of await readdir(this.#podsDir).catch(() => [])) {
+      const [namespace = '', name = '', uid = ''] = entry.split('_');
+      if (uids.includes(uid)) await this.remove({ metadata: { namespace, name, uid } });
+    }
+  }
+
+  async #unlink({ metadata }: Pick<Pod, 'metadata'>, matches: (target: string) => boolean): Promise<void> {
+    for (const name of await readdir(this.#linksDir).catch(() => [])) {
+      if (!name.startsWith(`${metadata.name}_`.slice(0, nameLengthMax))) continue;
+      const link = join(this.#linksDir, name);
+      if (matches(resolve(this.#linksDir, await readlink(link).catch(() => '')))) await rm(link, { force: true });
+    }
+  }
+}
+
+/** Of a file name, without `.log`. */
+const nameLengthMax = 251;

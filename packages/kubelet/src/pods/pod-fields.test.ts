@@ -1,0 +1,131 @@
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { decodeObject, kinds, modelSchema, type Pod } from '@flotilla/api';
+import { HollowRuntime } from '../testing/hollow-runtime.js';
+import { type FieldClass, podFieldClasses } from '../testing/pod-field-classes.js';
+import { testNode, until } from '../testing/test-node.js';
+import { volumePlugins } from '../volumes/plugins/index.js';
+import { runHook } from './lifecycle-hooks.js';
+import { containerProblem, ignoredFields, type NodeFeatures, sandboxProblem } from './unsupported-fields.js';
+
+interface Field {
+  readonly model: string;
+  readonly name: string;
+  readonly path: string;
+  readonly kind: string | undefined;
+  /** Sets this field and nothing else. */
+  readonly pod: Pod;
+}
+
+const samples: Readonly<Record<string, unknown>> = {
+  hostUsers: false,
+  appArmorProfile: { type: 'RuntimeDefault' },
+  seccompProfile: { type: 'Localhost', localhostProfile: 'p' },
+  supplementalGroupsPolicy: 'Strict',
+  recursiveReadOnly: 'Enabled',
+  resourceClaims: { name: 'gpu' },
+  seLinuxOptions: { level: 's0' },
+  windowsOptions: { runAsUserName: 'u' },
+  limits: { memory: '1Gi' },
+};
+
+function* walk(model: string, at: string, wrap: (value: object) => object): Generator<Field> {
+  for (const [name, schema] of modelSchema(model).fields) {
+    const item = schema.type === 'list' ? schema.of : schema;
+    const specWith = (value: unknown) => wrap({ [name]: schema.type === 'list' ? [value] : value });
+    const kind = Object.entries(podFieldClasses[model] ?? {}).find(([, names]) => names.split(/\s+/).includes(name))?.[0];
+    const spec = { containers: [{ name: 'c' }], ...specWith(samples[name] ?? (item.type === 'ref' ? {} : 'x')) };
+    yield { model, name, path: `${at}.${name}`, kind, pod: { apiVersion: 'v1', kind: 'Pod', metadata: {}, spec } };
+    if (kind === 'applied' && item.type === 'ref') yield* walk(item.model, `${at}.${name}`, specWith);
+  }
+}
+
+const fields = [...walk('PodSpec', 'spec', (spec) => spec)];
+const fieldsOf = (wanted: FieldClass | undefined) => fields.filter(({ kind }) => kind === wanted);
+const containerOf = ({ spec }: Pod) => (spec.ephemeralContainers ?? spec.initContainers ?? spec.containers)[0]!;
+const plain: NodeFeatures = { isolation: true };
+const capable: NodeFeatures = { ...(await new HollowRuntime(() => {}).features()), isolation: true };
+
+test('every field of a pod is classified, and only fields that exist', () => {
+  assert.deepEqual(
+    fieldsOf(undefined).map(({ path }) => path),
+    [],
+  );
+  const listed = Object.entries(podFieldClasses).flatMap(([model, classes]) =>
+    Object.values(classes).flatMap((names) => names.split(/\s+/).map((name) => `${model}.${name}`)),
+  );
+  assert.deepEqual(listed.sort(), [...new Set(fields.map(({ model, name }) => `${model}.${name}`))].sort());
+});
+
+test("the kubelet's code mentions every field that is classified as applied", () => {
+  const root = new URL('../', import.meta.url);
+  const files = readdirSync(root, { recursive: true, encoding: 'utf8' }).filter(
+    (file) => file.endsWith('.js') && !/test/.test(file),
+  );
+  const code = files.map((file) => readFileSync(new URL(file, root), 'utf8').replace(/\/\*.*?\*\//gs, '')).join();
+  const words = new Set(code.match(/\w+/g));
+  // Probes are looked up by their kind.
+  assert.deepEqual(
+    fieldsOf('applied')
+      .filter(({ name }) => !words.has(name.replace(/Probe$/, '')))
+      .map(({ path }) => path),
+    [],
+  );
+});
+
+test('a requirement that the node cannot enforce keeps the container from starting', () => {
+  for (const { pod, name, path } of fieldsOf('stops')) {
+    const stops = (features: NodeFeatures) =>
+      (sandboxProblem(pod, features) ?? containerProblem(pod, containerOf(pod), features)) !== undefined;
+    assert.deepEqual([stops(plain), stops(capable)], [true, name === 'resourceClaims'], path);
+  }
+});
+
+test('a field that the node does not apply is named in a warning', () => {
+  for (const { pod, name, path } of fieldsOf('warns')) {
+    const warns = (features: NodeFeatures) => ignoredFields(pod, containerOf(pod), features).join().includes(name);
+    assert.deepEqual([warns(plain), warns(capable)], [true, name === 'windowsOptions'], path);
+  }
+});
+
+test('the API server warns of the fields that it drops, in templates too', () => {
+  for (const { pod, path } of fieldsOf('dropped')) {
+    const named = ({ warnings }: { readonly warnings: readonly string[] }) =>
+      warnings.map((text) => text.replace(/\[0\]|: ignored.*/g, ''));
+    assert.deepEqual(named(decodeObject(kinds.pods, pod, { fieldValidation: 'Strict' })), [path]);
+    assert.deepEqual(named(decodeObject(kinds.deployments, { spec: { template: { spec: pod.spec } } })), [
+      `spec.template.${path}`,
+    ]);
+  }
+});
+
+test('unsupported volumes and hooks fail', async () => {
+  for (const { model, name, path } of fieldsOf('fails')) {
+    if (model === 'Volume') assert.ok(!volumePlugins.some((plugin) => plugin.handles({ name: 'v', [name]: {} })), path);
+    else await assert.rejects(runHook({ [name]: {} }, { container: {} } as never, 1), /not supported/);
+  }
+});
+
+test('rejections and warnings reach the API', { timeout: 60_000 }, async (t) => {
+  const node = await testNode(t);
+  await node.start();
+  await until(() => node.node() !== undefined);
+  node.assignRange('127.61.8.0/24');
+  const containers = [{ name: 'c', image: 'shell', command: ['/bin/sleep', '600'] }];
+  node.addPod('armor', { containers, securityContext: { appArmorProfile: { type: 'RuntimeDefault' } } });
+  node.addPod('filter', { containers, securityContext: { seccompProfile: { type: 'Localhost', localhostProfile: 'p' } } });
+  node.addPod('user', { containers, securityContext: { runAsUser: 7, seLinuxOptions: {}, sysctls: [] } });
+  await node.untilPod('armor', ({ status }) => status?.phase === 'Failed' && status.reason === 'AppArmor');
+  await node.untilPod(
+    'filter',
+    ({ status }) => status?.containerStatuses?.[0]?.state?.waiting?.reason === 'CreateContainerConfigError',
+  );
+  await node.untilPod('user', ({ status }) => status?.phase === 'Running');
+  const warnings = () => node.api.storage.list(kinds.events).filter(({ reason }) => reason === 'FieldNotApplied');
+  await until(() => warnings().length > 0);
+  assert.deepEqual(
+    warnings().map(({ message }) => message?.split(':')[0]),
+    ['Not applying runAsUser'],
+  );
+});

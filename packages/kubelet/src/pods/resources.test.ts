@@ -1,0 +1,30 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Pod, PodSpec } from '@flotilla/api';
+import { containerResources, podResources } from './resources.js';
+
+const podOf = (spec: PodSpec): Pod => ({ apiVersion: 'v1', kind: 'Pod', metadata: {}, spec });
+const limited = { name: 'a', resources: { requests: { cpu: '100m' }, limits: { cpu: '200m', memory: '1000' } } };
+const unlimited = { name: 'b' };
+
+test('a pod has a limit only if it or all of its containers have one', () => {
+  const table: readonly (readonly [PodSpec, readonly (number | undefined)[]])[] = [
+    [{ containers: [limited, limited] }, [2_000, 400, 200]],
+    [{ containers: [limited], initContainers: [limited] }, [1_000, 200, 100]],
+    [{ containers: [limited], initContainers: [{ ...limited, restartPolicy: 'Always' }] }, [2_000, 400, 200]],
+    [{ containers: [limited], overhead: { cpu: '10m', memory: '1' } }, [1_001, 210, 110]],
+    [{ containers: [limited], initContainers: [unlimited] }, [undefined, undefined, 100]],
+    [{ containers: [limited, unlimited], resources: { limits: { memory: '5000' } } }, [5_000, undefined, 100]],
+  ];
+  for (const [spec, expected] of table) {
+    const { memoryBytes, cpuMillis, cpuRequestMillis } = podResources(podOf(spec));
+    assert.deepEqual([memoryBytes, cpuMillis, cpuRequestMillis], expected);
+  }
+});
+
+test('a container inherits pod-level limits, and a limit of zero is none', () => {
+  const pod = podOf({ containers: [], resources: { limits: { memory: '5000' } } });
+  assert.equal(containerResources(pod, unlimited).memoryBytes, 5_000);
+  assert.equal(containerResources(pod, limited).memoryBytes, 1_000);
+  assert.equal(containerResources(pod, { name: 'c', resources: { limits: { cpu: '0' } } }).cpuMillis, undefined);
+});

@@ -1,0 +1,115 @@
+import { type Container, isRecord, type Pod } from '@flotilla/api';
+import type { ContainerRuntime, RuntimeFeatures } from '@flotilla/runtimes';
+import type { Refusal } from './admission.js';
+
+// What happens to a pod whose fields this node cannot apply. `pod-fields.test.ts` classifies every field of the schema.
+
+/** A feature that is absent is not supported. */
+export interface NodeFeatures extends Partial<RuntimeFeatures> {
+  /** Containers have their own namespaces, root file system and user. False for `process://`. */
+  readonly isolation?: boolean;
+}
+
+/** @param handler of the pod's RuntimeClass */
+export async function nodeFeatures(runtime: ContainerRuntime, handler = ''): Promise<NodeFeatures> {
+  return { ...(await runtime.features?.(handler)), isolation: runtime.ownRoot };
+}
+
+/** The requirements for which Kubernetes rejects a pod at admission. */
+export function featureRefusal(
+  { spec }: Pod,
+  features: NodeFeatures,
+  containers: readonly Container[] = [...spec.containers, ...(spec.initContainers ?? [])],
+): Refusal | undefined {
+  const profiles = containers.map(
+    ({ securityContext }) => securityContext?.appArmorProfile ?? spec.securityContext?.appArmorProfile,
+  );
+  if (!features.appArmor && profiles.some((profile) => profile !== undefined && profile.type !== 'Unconfined'))
+    return {
+      reason: 'AppArmor',
+      message: 'Cannot enforce AppArmor: AppArmor is not enabled on the host or in its container runtime',
+    };
+  if (!features.supplementalGroupsPolicy && spec.securityContext?.supplementalGroupsPolicy === 'Strict')
+    return {
+      reason: 'SupplementalGroupsPolicyNotSupported',
+      message: 'SupplementalGroupsPolicy=Strict is not supported in this node',
+    };
+  return undefined;
+}
+
+/** Why the pod gets no sandbox. It stays Pending. */
+export function sandboxProblem({ spec }: Pod, features: NodeFeatures): string | undefined {
+  if (spec.hostUsers === false && !features.userNamespaces) {
+    const runtime = spec.runtimeClassName ? `the handler of RuntimeClass "${spec.runtimeClassName}"` : 'runtime';
+    return `can't set spec.hostUsers: false, ${runtime} does not support user namespaces`;
+  }
+  if (isSet(spec.resourceClaims)) return 'dynamic resource allocation is not supported; remove spec.resourceClaims';
+  return undefined;
+}
+
+/** Why the container is not created. It waits with `CreateContainerConfigError`. */
+export function containerProblem(pod: Pod, container: Container, features: NodeFeatures): string | undefined {
+  const seccomp = container.securityContext?.seccompProfile ?? pod.spec.securityContext?.seccompProfile;
+  if (seccomp?.type === 'Localhost' && !features.seccomp)
+    return `cannot enforce seccomp profile "${seccomp.localhostProfile}": this node's runtime has no seccomp support; ${seeDoctor}`;
+  const recursive = container.volumeMounts?.find(({ recursiveReadOnly }) => recursiveReadOnly === 'Enabled');
+  if (recursive !== undefined && !features.recursiveReadOnlyMounts)
+    return `volume "${recursive.name}" requested recursive read-only mode, but it is not supported by the runtime; use IfPossible to run without it`;
+  return featureRefusal(pod, features, [container])?.message; // ephemeral containers are added after admission
+}
+
+const seeDoctor = 'run "flotilla doctor" on the node';
+const serviceAccountPath = '/var/run/secrets/kubernetes.io/serviceaccount';
+
+/** Messages for Warning events: the container runs, but without these fields. */
+export function ignoredFields({ spec }: Pod, container: Container, features: NodeFeatures): readonly string[] {
+  const {
+    windowsOptions,
+    seLinuxOptions,
+    seccompProfile,
+    appArmorProfile: _,
+    ...security
+  } = { ...spec.securityContext, ...container.securityContext };
+  const { cpu, memory } = { ...spec.resources?.limits, ...container.resources?.limits };
+  const { ports = [], volumeMounts = [] } = container;
+  const isolation = {
+    ...security,
+    allowPrivilegeEscalation: security.allowPrivilegeEscalation === false,
+    hostAliases: spec.hostAliases,
+    dnsConfig: spec.dnsConfig,
+    hostPort: spec.hostNetwork !== true && ports.some(({ hostPort = 0 }) => hostPort !== 0),
+    'volumeMounts.readOnly': volumeMounts.some(
+      ({ readOnly, mountPath }) => readOnly === true && mountPath !== serviceAccountPath,
+    ),
+  };
+  return [
+    ...warn(false, { windowsOptions }, 'this is a Linux node'),
+    ...warn(features.seLinux, { seLinuxOptions }, 'SELinux is not enabled on this node or in its runtime'),
+    ...warn(
+      features.seccomp,
+      { seccompProfile: seccompProfile?.type === 'RuntimeDefault' },
+      `this node's runtime has no seccomp support; ${seeDoctor}`,
+    ),
+    ...warn(
+      features.resourceLimits,
+      { 'limits.cpu': cpu, 'limits.memory': memory },
+      `this node cannot create cgroups; ${seeDoctor}`,
+    ),
+    ...warn(
+      features.isolation,
+      isolation,
+      'this node runs containers as plain processes; use the built-in runtime or containerd',
+    ),
+  ];
+}
+
+function warn(isSupported: boolean | undefined, fields: Readonly<Record<string, unknown>>, why: string): readonly string[] {
+  const names = Object.keys(fields).filter((name) => isSet(fields[name]));
+  return isSupported || names.length === 0 ? [] : [`Not applying ${names.join(', ')}: ${why}`];
+}
+
+/** Charts often set empty objects and lists, which request nothing. */
+function isSet(value: unknown): boolean {
+  if (Array.isArray(value) || isRecord(value)) return Object.values(value).some(isSet);
+  return value !== undefined && value !== false && value !== '';
+}

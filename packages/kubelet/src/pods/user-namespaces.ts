@@ -1,0 +1,31 @@
+import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { IdRange } from '@flotilla/runtimes';
+import { replaceFile } from '../replace-file.js';
+
+const idsPerPod = 65_536;
+const fileName = 'userns';
+
+/**
+ * The host IDs of a pod with `hostUsers: false`: the lowest range above the host's own that no other pod has. The allocation is a file in the
+ * pod's directory, so it survives restarts and is released with the pod. Synchronous, so that two pods cannot race.
+ */
+export function allocateIdRange(podDir: string): IdRange {
+  const own = firstIdOf(podDir);
+  if (own !== undefined) return { hostId: own, length: idsPerPod };
+  mkdirSync(podDir, { recursive: true });
+  const taken = new Set(readdirSync(dirname(podDir)).map((uid) => firstIdOf(join(dirname(podDir), uid))));
+  let hostId = idsPerPod;
+  while (taken.has(hostId)) hostId += idsPerPod;
+  replaceFile(join(podDir, fileName), String(hostId));
+  return { hostId, length: idsPerPod };
+}
+
+function firstIdOf(podDir: string): number | undefined {
+  try {
+    const id = Number(readFileSync(join(podDir, fileName), 'utf8'));
+    return id >= idsPerPod ? id : undefined; // a file emptied by a power cut must not map to the host's root
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,39 @@
+import { existsSync } from 'node:fs';
+import { mkdir, readFile, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Clock, Logger } from '@flotilla/base';
+import { chooseRuntime, runtimeDir, stopAllContainers } from '@flotilla/runtimes';
+import type { KubeletConfig } from './config.js';
+import { replaceFile } from './replace-file.js';
+
+const kinds = ['cri', 'builtin', 'process'] as const;
+type Kind = (typeof kinds)[number];
+
+/**
+ * Decides which runtime the node uses. `auto` keeps its first choice, and an explicit change stops the pods of the previous runtime:
+ * otherwise every pod would run twice on the same volumes.
+ */
+export async function settleRuntime(
+  { rootDir, runtime, criSocket }: Pick<KubeletConfig, 'rootDir' | 'runtime' | 'criSocket'>,
+  clock: Clock,
+  log: Logger,
+): Promise<Kind> {
+  const [record, criRecord] = [join(rootDir, 'runtime'), join(rootDir, 'cri.json')];
+  await mkdir(rootDir, { recursive: true, mode: 0o750 });
+  const recorded = (await readFile(record, 'utf8').catch(() => '')).trim();
+  const hasState = (kind: Kind) => existsSync(kind === 'cri' ? criRecord : runtimeDir(rootDir, kind));
+  const used = kinds.filter((kind) => (recorded === '' ? hasState(kind) : kind === recorded));
+  const kept = used.length === 1 && used[0] !== 'process' ? used[0] : undefined;
+  if (runtime === 'auto' && kept !== undefined)
+    log.info({ runtime: kept }, "keeping this node's container runtime; set --container-runtime-endpoint to change it");
+  const chosen = runtime === 'auto' ? (kept ?? (await chooseRuntime(criSocket, log))) : runtime;
+  if (used.some((kind) => kind !== chosen)) {
+    log.warn({ from: used, to: chosen }, 'the container runtime has changed; stopping all pods first');
+    await stopAllContainers(rootDir, { clock, remove: chosen !== 'cri' }).catch((error: unknown) =>
+      log.error({ err: error }, 'failed to stop the pods of the previous runtime; reboot the node if they still run'),
+    );
+    await rm(criRecord, { force: true });
+  }
+  if (recorded !== chosen) replaceFile(record, chosen);
+  return chosen;
+}

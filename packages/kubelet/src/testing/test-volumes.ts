@@ -1,0 +1,59 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { TestContext } from 'node:test';
+import { type PersistentVolume, type PersistentVolumeClaim, type Pod, statusErrors, type Volume } from '@flotilla/api';
+import { ManualClock } from '@flotilla/base';
+import { unmountBelow } from '@flotilla/runtimes';
+import { PodLogs } from '../logs/pod-logs.js';
+import { ClaimedVolumes } from '../volumes/claims.js';
+import { VolumeManager } from '../volumes/volume-manager.js';
+
+export function podWith(volumes: Volume[]): Pod {
+  const metadata = { name: 'web', namespace: 'default', uid: 'u', labels: { app: 'web' } };
+  const volumeMounts = volumes.map(({ name }) => ({ name, mountPath: `/${name}` }));
+  return { apiVersion: 'v1', kind: 'Pod', metadata, spec: { containers: [{ name: 'c', volumeMounts }], volumes } };
+}
+
+/** A volume manager in a temporary directory, with the ConfigMap `settings` and the Secret `login`. */
+export async function open(
+  t: TestContext,
+  storage: Record<string, PersistentVolume | PersistentVolumeClaim> = {},
+  canMount = false,
+) {
+  const dir = await mkdtemp(join(tmpdir(), 'flotilla-volumes-'));
+  t.after(() => unmountBelow(dir).then(() => rm(dir, { recursive: true })));
+  const settings: Record<string, string> = { color: 'blue', shape: 'round' };
+  const clock = new ManualClock();
+  const warnings: string[] = [];
+  const tokensGone: Pod[] = [];
+  const get = async (name: string) => {
+    const found = storage[name];
+    if (found === undefined) throw statusErrors.notFound({ group: '', resource: 'persistentvolumes' }, name);
+    return found as never;
+  };
+  const manager = new VolumeManager({
+    podsDir: join(dir, 'pods'),
+    logs: new PodLogs(dir),
+    events: { record: (_pod, _type, _reason, message) => warnings.push(message) },
+    clock,
+    claims: new ClaimedVolumes({ claims: { get }, volumes: { get }, rootDir: dir }),
+    context: {
+      hostIp: '127.1.0.1',
+      config: {
+        configMap: async (_namespace, name) =>
+          name === 'settings' ? { data: settings, binaryData: { raw: 'AAE=' } } : undefined,
+        secret: async (_namespace, name) =>
+          name === 'login' ? { password: Buffer.from('s3cret').toString('base64') } : undefined,
+      },
+      token: async (_pod, audience) => `token for ${audience}`,
+    },
+    canMount,
+    csi: { setUp: async () => 'by a driver', tearDown: async () => {} },
+    hostFolder: join(dir, 'host'),
+    rootDir: dir,
+    nodeAllocatable: () => ({ cpu: '4' }),
+    forgetTokens: (pod) => tokensGone.push(pod),
+  });
+  return { dir, manager, settings, clock, tokensGone, warnings };
+}

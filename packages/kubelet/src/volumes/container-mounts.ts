@@ -1,0 +1,89 @@
+import { lstat, realpath, stat, writeFile } from 'node:fs/promises';
+import { basename, dirname, join, relative, resolve } from 'node:path';
+import type { Container, VolumeMount } from '@flotilla/api';
+import type { EnvEntry, Mount } from '@flotilla/runtimes';
+import { expand } from '../pods/expansion.js';
+import type { NodeFeatures } from '../pods/unsupported-fields.js';
+import type { SourcedVolume } from './claims.js';
+import { VolumeError } from './payload.js';
+import { resolveSubPath } from './sub-path.js';
+
+export interface PreparedVolume {
+  readonly path: string;
+  readonly source: SourcedVolume;
+}
+
+/**
+ * The mounts and devices of one container.
+ * @param env the container's variables, for `subPathExpr`
+ * @throws VolumeError
+ */
+export async function containerMounts(
+  container: Container,
+  volumeOf: (name: string) => PreparedVolume,
+  env: readonly EnvEntry[],
+  features: NodeFeatures,
+): Promise<Mount[]> {
+  const mounts: Mount[] = [];
+  const fromApi: Mount[] = [];
+  // One at a time: two subPaths may create the same directory.
+  for (const given of container.volumeMounts ?? []) {
+    const { readOnly = false, recursiveReadOnly = 'Disabled', mountPropagation: propagation } = given;
+    const { path, source } = volumeOf(given.name);
+    const subPath = subPathOf(given, env);
+    const mount: Mount = {
+      hostPath: await resolveSubPath(path, subPath),
+      containerPath: resolve('/', given.mountPath),
+      readOnly: readOnly || isReadOnly(source),
+      ...(recursiveReadOnly !== 'Disabled' && features.recursiveReadOnlyMounts && { recursiveReadOnly: true }),
+      ...(features.seLinux && isRelabeled(source) && { selinuxRelabel: true }),
+      ...((propagation === 'HostToContainer' || propagation === 'Bidirectional') && { propagation }),
+    };
+    mounts.push(mount);
+    if (isFromApi(source) && subPath === '') fromApi.push(mount);
+  }
+  if (features.isolation) for (const outer of fromApi) for (const inner of mounts) await createMountPoint(outer, inner);
+  for (const { name, devicePath } of container.volumeDevices ?? []) {
+    const { path, source } = volumeOf(name);
+    mounts.push({ hostPath: await realpath(path), containerPath: devicePath, readOnly: isReadOnly(source), isDevice: true });
+  }
+  return mounts;
+}
+
+/** Whatever its mounts say. */
+export function isReadOnly(volume: SourcedVolume): boolean {
+  const sources = [volume.persistentVolumeClaim, volume.nfs, volume.csi, volume.persistent?.spec.csi];
+  return isFromApi(volume) || sources.some((source) => source?.readOnly === true);
+}
+
+function isFromApi({ configMap, secret, downwardAPI, projected }: SourcedVolume): boolean {
+  return (configMap ?? secret ?? downwardAPI ?? projected) !== undefined;
+}
+
+/** The host's own files and storage that other nodes share keep their SELinux labels. */
+function isRelabeled(volume: SourcedVolume): boolean {
+  const isShared = volume.persistent?.spec.accessModes?.some((mode) => mode.endsWith('Many')) ?? false;
+  return isFromApi(volume) || (volume.hostPath === undefined && volume.nfs === undefined && !isShared && !isReadOnly(volume));
+}
+
+function subPathOf({ subPath = '', subPathExpr = '' }: VolumeMount, env: readonly EnvEntry[]): string {
+  if (subPathExpr === '') return subPath;
+  return expand(subPathExpr, (variable) => {
+    const value = env.findLast(({ name }) => name === variable)?.value;
+    if (!value) throw new VolumeError(`missing value for ${variable}`); // an empty one would expose the whole volume
+    return value;
+  });
+}
+
+/** The runtime cannot create a mount point inside a read-only mount. */
+async function createMountPoint(outer: Mount, inner: Mount): Promise<void> {
+  if (!inner.containerPath.startsWith(`${outer.containerPath}/`)) return;
+  const path = relative(outer.containerPath, inner.containerPath);
+  const top = await lstat(join(outer.hostPath, path.split('/', 1)[0] ?? '')).catch(() => undefined);
+  if (top?.isSymbolicLink()) return; // one of the volume's own keys
+  if ((await stat(inner.hostPath)).isDirectory()) await resolveSubPath(outer.hostPath, path);
+  else {
+    const file = join(await resolveSubPath(outer.hostPath, dirname(path)), basename(path));
+    await lstat(file).catch(() => writeFile(file, '', { flag: 'wx' }));
+  }
+}

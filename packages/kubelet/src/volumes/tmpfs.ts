@@ -1,0 +1,21 @@
+import { stat } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { quantityValue } from '@flotilla/api';
+import { mountTmpfs } from '@flotilla/runtimes';
+import { podResources } from '../pods/resources.js';
+import type { PayloadContext } from './payload.js';
+
+/** Cheaper than reading the mount table, which grows with every pod. Each tmpfs has its own device number. */
+export async function hasTmpfs(dir: string): Promise<boolean> {
+  return (await stat(dir)).dev !== (await stat(dirname(dir))).dev;
+}
+
+/** Its size is the least of `sizeLimit`, the pod's memory limit and the node's allocatable memory. */
+export async function mountPodTmpfs(dir: string, { pod, nodeAllocatable }: PayloadContext, sizeLimit = '0'): Promise<void> {
+  const limits = [
+    quantityValue(sizeLimit),
+    podResources(pod).memoryBytes ?? 0,
+    quantityValue(nodeAllocatable['memory'] ?? '0'),
+  ].filter((bytes) => bytes > 0);
+  await mountTmpfs(dir, limits.length === 0 ? 'mode=1777' : `mode=1777,size=${Math.min(...limits)}`);
+}
