@@ -478,6 +478,12 @@ importers:
       '@flotilla/process':
         specifier: workspace:*
         version: link:../process
+      apache-md5:
+        specifier: 1.1.8
+        version: 1.1.8
+      bcryptjs:
+        specifier: 3.0.3
+        version: 3.0.3
       prom-client:
         specifier: 15.1.3
         version: 15.1.3
@@ -485,6 +491,9 @@ importers:
         specifier: 7.30.2
         version: 7.30.2
     devDependencies:
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../testing
       '@types/node':
         specifier: 20.19.43
         version: 20.19.43
@@ -1787,6 +1796,10 @@ packages:
     resolution: {integrity: sha512-zbB9rCJAT1rbjiVDb2hqKFHNYLxgtk8NURxZ3IZwD3F6NtxbXZQCnnSi1Lkx+IDohdPlFp222wVALIheZJQSEg==}
     engines: {node: '>=8'}
 
+  apache-md5@1.1.8:
+    resolution: {integrity: sha512-FCAJojipPn0bXjuEpjOOOMN8FZDkxfWWp4JGN9mifU2IhxvKyXZYqpzPHdnTSUpmPDy+tsslB6Z1g+Vg6nVbYA==}
+    engines: {node: '>=8'}
+
   argparse@2.0.1:
     resolution: {integrity: sha512-8+9WqebbFzpX9OR+Wa6O29asIogeRMzcGtAINdpMHHyAg10f05aSFVBbcEqGf/PXw1EjAZ+q2/bEBg3DvurK3Q==}
 
@@ -1863,6 +1876,10 @@ packages:
 
   base64-js@1.5.1:
     resolution: {integrity: sha512-AKpaYlHn8t4SVbOHCy+b5+KKgvR4vrsD8vbvrbiQJps7fKDTkjkDry6ji0rUJjC0kzbNePLwzxq8iypo41qeWA==}
+
+  bcryptjs@3.0.3:
+    resolution: {integrity: sha512-GlF5wPWnSa/X5LKM1o0wz0suXIINz1iHRLvTS+sLyi7XPbe5ycmYI3DlZqVGZZtDgl4DmasFg7gOB3JYbphV5g==}
+    hasBin: true
 
   bintrees@1.0.2:
     resolution: {integrity: sha512-VOMgTMwjAaUG580SXn3LacVgjurrbMme7ZZNYGSSV7mmtY6QQRh0Eg3pwIcntQ77DErK1L0NxkbetjcoXzVwKw==}
@@ -3291,6 +3308,8 @@ snapshots:
     dependencies:
       color-convert: 2.0.1
 
+  apache-md5@1.1.8: {}
+
   argparse@2.0.1: {}
 
   asn1js@3.1.0:
@@ -3350,6 +3369,8 @@ snapshots:
       bare-path: 3.1.3
 
   base64-js@1.5.1: {}
+
+  bcryptjs@3.0.3: {}
 
   bintrees@1.0.2: {}
 

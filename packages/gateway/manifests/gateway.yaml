@@ -32,7 +32,7 @@ rules:
     resources: [endpointslices]
     verbs: [get, list, watch]
   - apiGroups: [""]
-    resources: [services, secrets, namespaces]
+    resources: [services, secrets, namespaces, nodes]
     verbs: [get, list, watch]
   - apiGroups: [""]
     resources: [events]

@@ -1,10 +1,12 @@
 import type { Ingress, IngressClass, Persisted } from '@flotilla/api';
 import type { Logger } from '@flotilla/base';
 import type { GatewayKinds } from './gateway-api/gateway-kinds.js';
-import type { CompilePattern } from './gateway-api/patterns.js';
 import { controllerName, noPlan, type Plan, planGateways } from './gateway-api/plan.js';
 import { hasPatterns } from './gateway-api/route-matches.js';
-import { ingressRules } from './routing/ingress-rules.js';
+import type { AccessWatches } from './ingress/access-watches.js';
+import { mayUseRegex } from './ingress/annotations.js';
+import { type CompiledIngress, compileIngress } from './ingress/ingress-rules.js';
+import type { CompilePattern } from './routing/patterns.js';
 import type { Rule } from './routing/rule.js';
 import { RoutingTable } from './routing/table.js';
 import { type Certificates, ingressCertificates } from './tls/certificates.js';
@@ -16,13 +18,17 @@ export interface ConfigurationDeps {
   readonly classes: Lister<Persisted<IngressClass>>;
   readonly gatewayKinds: Pick<GatewayKinds, 'hasSynced' | 'objects' | 'labelsOf'>;
   readonly certificates: Certificates;
+  readonly accessWatches: Pick<AccessWatches, 'update'>;
   readonly log: Logger;
 }
 
 /** What all Ingresses, Gateways and routes say together, as it is served. */
 export class Configuration {
   /** Those of our classes. */
-  ingresses: readonly Persisted<Ingress>[] = [];
+  ingresses: readonly CompiledIngress[] = [];
+  /** Those whose class does not exist. */
+  unclaimed: readonly Persisted<Ingress>[] = [];
+  readonly #compiled = new WeakMap<Ingress, CompiledIngress>();
   plan: Plan = noPlan;
   readonly #deps: ConfigurationDeps;
   #tables: Readonly<Record<'http' | 'https', RoutingTable>> = { http: new RoutingTable([]), https: new RoutingTable([]) };
@@ -35,7 +41,7 @@ export class Configuration {
 
   /** Looks at everything anew. Never rejects. */
   async update(): Promise<void> {
-    this.ingresses = this.#oursOf(this.#deps.ingresses.list());
+    await this.#compileIngresses();
     try {
       // While a kind's first list is on its way, what was known goes on to be served.
       if (this.#deps.gatewayKinds.hasSynced) this.plan = await this.#look();
@@ -43,30 +49,37 @@ export class Configuration {
       this.#deps.log.error({ err: error }, 'the objects of the Gateway API cannot be read: those of before are served');
     }
     const { rules, certificates } = this.plan;
-    const all = [...this.ingresses.flatMap(ingressRules), ...rules];
+    const all = [...this.ingresses.flatMap((compiled) => compiled.rules), ...rules];
     const tableFor = (server: Rule['server']) => new RoutingTable(all.filter((rule) => (rule.server ?? server) === server));
     const http = tableFor('http');
     this.#tables = { http, https: rules.length === 0 ? http : tableFor('https') };
-    this.#deps.certificates.update([...this.ingresses.flatMap(ingressCertificates), ...certificates]);
+    this.#deps.certificates.update([...this.ingresses.flatMap(({ ingress }) => ingressCertificates(ingress)), ...certificates]);
   }
 
-  #oursOf(ingresses: readonly Persisted<Ingress>[]): readonly Persisted<Ingress>[] {
-    const classes = this.#deps.classes.list().filter(({ spec }) => spec.controller === controllerName);
-    const names = new Set(classes.map(({ metadata }) => metadata.name));
-    const classOf = ({ metadata, spec }: Ingress) =>
-      spec.ingressClassName ?? metadata.annotations?.['kubernetes.io/ingress.class'] ?? '';
-    return ingresses.filter((ingress) => names.has(classOf(ingress)));
+  async #compileIngresses(): Promise<void> {
+    const { ingresses, classes, accessWatches } = this.#deps;
+    const controllers = new Map(classes.list().map(({ metadata, spec }) => [metadata.name, spec.controller]));
+    const ours = ingresses.list().filter((ingress) => controllers.get(classOf(ingress)) === controllerName);
+    this.unclaimed = ingresses.list().filter((ingress) => !controllers.has(classOf(ingress)));
+    const compile = ours.some(mayUseRegex) ? (await import('./routing/patterns.js')).compilePathPattern : () => () => undefined;
+    this.ingresses = ours.map((ingress) => this.#compiled.get(ingress) ?? compileIngress(ingress, compile));
+    for (const compiled of this.ingresses) this.#compiled.set(compiled.ingress, compiled);
+    accessWatches.update(this.ingresses.map(({ annotations }) => annotations.access));
   }
 
   async #look(): Promise<Plan> {
     const { gatewayKinds, certificates } = this.#deps;
     const objects = gatewayKinds.objects();
     const compile: CompilePattern = objects.routes.some(hasPatterns)
-      ? (await import('./gateway-api/patterns.js')).compilePattern
+      ? (await import('./routing/patterns.js')).compilePattern
       : () => () => false; // nobody asks
     return planGateways(objects, {
       ...{ compile, labelsOf: gatewayKinds.labelsOf },
       secretProblemOf: (key) => certificates.problemOf(key),
     });
   }
+}
+
+export function classOf({ metadata, spec }: Ingress): string {
+  return spec.ingressClassName ?? metadata.annotations?.['kubernetes.io/ingress.class'] ?? '';
 }

@@ -1,19 +1,18 @@
 import type { IncomingMessage } from 'node:http';
-import type { Duplex } from 'node:stream';
 import type { Clock, Logger } from '@flotilla/base';
 import { changeHeaders, type HeaderStep, joinChanges, queryOf } from './forward/change.js';
 import { corsSteps, isPreflight } from './forward/cors.js';
 import { cutOff, type Exchange, ForwardError } from './forward/exchange.js';
+import { Forwarder } from './forward/forwarder.js';
 import { hostOf, schemeOf } from './forward/headers.js';
-import { Http1Forwarder } from './forward/http1.js';
-import { Http2Forwarder } from './forward/http2.js';
 import { Mirrors } from './forward/mirror.js';
 import { locationOf, type Redirect } from './forward/redirect.js';
-import { forwardUpgrade } from './forward/upgrade.js';
-import { type Finder, type Found, Refusal } from './routing/finder.js';
+import { type AccessDeps, checkAccess } from './ingress/access.js';
+import type { Finder, Found } from './routing/finder.js';
+import { Refusal } from './routing/refusal.js';
 import type { Owner } from './routing/rule.js';
 
-export interface GatewayDeps {
+export interface GatewayDeps extends AccessDeps {
   readonly finder: Finder;
   /** Is told how each request ended. @param owner undefined when no rule was for it */
   counted(owner: Owner | undefined, code: number): void;
@@ -24,12 +23,12 @@ export interface GatewayDeps {
 /** Does with each request what its rule says. */
 export class Gateway {
   readonly #deps: GatewayDeps;
-  readonly #http1 = new Http1Forwarder();
-  readonly #http2 = new Http2Forwarder();
+  readonly #forwarder: Forwarder;
   readonly #mirrors = new Mirrors();
 
   constructor(deps: GatewayDeps) {
     this.#deps = deps;
+    this.#forwarder = new Forwarder(deps.clock);
   }
 
   /** Never rejects. */
@@ -39,51 +38,30 @@ export class Gateway {
     try {
       const found = this.#deps.finder.find(request);
       owner = found.rule.owner;
-      const { redirect, cors } = found.rule.action;
+      const { redirect, cors, access } = found.rule.action;
+      if (access !== undefined) await checkAccess(access, request, found.decodedPath, this.#deps);
       const steps = cors && corsSteps(cors, request);
       if (steps !== undefined && isPreflight(request)) response.writeHead(204, changeHeaders([], steps)).end();
       else if (redirect === undefined) await this.#forward(exchange, found, steps);
       else response.writeHead(redirect.code, changeHeaders(['location', locationFor(request, found, redirect)], steps)).end();
     } catch (error) {
-      const { code, message } = this.#failureOf(request, error);
-      if (response.headersSent) cutOff(exchange);
-      else response.writeHead(code, { 'content-type': 'text/plain; charset=utf-8' }).end(`${message}\n`);
+      this.#fail(exchange, error);
     }
     this.#deps.counted(owner, response.statusCode);
   }
 
-  /** Never rejects. */
-  async upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
-    socket.on('error', () => socket.destroy());
-    const answer = (code: number, message: string, header = '') =>
-      socket.end(`HTTP/1.1 ${code} ${message}\r\n${header}connection: close\r\ncontent-length: 0\r\n\r\n`);
-    try {
-      const { finder } = this.#deps;
-      const found = finder.find(request);
-      const { redirect } = found.rule.action;
-      if (redirect !== undefined)
-        return void answer(redirect.code, 'Redirect', `location: ${locationFor(request, found, redirect)}\r\n`);
-      const { backend, url, change } = finder.next(found, request);
-      await forwardUpgrade({ request, socket, head, url, change }, backend.endpoints);
-    } catch (error) {
-      const { code, message } = this.#failureOf(request, error);
-      answer(code, message);
-    }
-  }
-
   close(): void {
-    this.#http1.close();
-    this.#http2.close();
+    this.#forwarder.close();
     this.#mirrors.close();
   }
 
-  async #forward({ request, response }: Exchange, found: Found, steps?: readonly HeaderStep[]): Promise<void> {
-    const { mirrors, timeoutMs } = found.rule.action;
+  async #forward({ request, response, isUpgrade = false }: Exchange, found: Found, steps?: readonly HeaderStep[]): Promise<void> {
+    const { mirrors, timeoutMs, proxy: options } = found.rule.action;
     const { backend, url, change: own } = this.#deps.finder.next(found, request);
-    if (mirrors !== undefined) this.#copy(request, found);
+    if (mirrors !== undefined && !isUpgrade) this.#copy(request, found);
     const change = steps === undefined ? own : joinChanges(own, { request: [], response: steps });
-    const exchange = { request, response, url, change, isTimed: timeoutMs !== undefined };
-    const forwarded = (backend.isHttp2 ? this.#http2 : this.#http1).forward(exchange, backend.endpoints);
+    const exchange = { request, response, isUpgrade, url, change, options, isTimed: timeoutMs !== undefined };
+    const forwarded = this.#forwarder.forward(exchange, backend);
     await (timeoutMs === undefined || timeoutMs === 0 ? forwarded : this.#inTime(forwarded, timeoutMs));
   }
 
@@ -107,6 +85,21 @@ export class Gateway {
       const cancel = this.#deps.clock.after(timeoutMs, late);
       forwarded.then(resolve, reject).finally(cancel);
     });
+  }
+
+  #fail(exchange: Exchange, error: unknown): void {
+    const { request, response } = exchange;
+    const { code, message } = this.#failureOf(request, error);
+    if (response.headersSent) {
+      cutOff(exchange);
+      return;
+    }
+    for (const name of response.getHeaderNames()) if (!name.startsWith(':')) response.removeHeader(name); // of a rejected response
+    const headers = { 'content-type': 'text/plain; charset=utf-8', ...(error instanceof Refusal && error.headers) };
+    response.statusCode = code; // for the metrics: `writeHead` does nothing on a closed HTTP/2 stream
+    response.writeHead(code, headers);
+    response.end(`${message}\n`);
+    request.resume();
   }
 
   #failureOf({ url }: IncomingMessage, error: unknown): { readonly code: number; readonly message: string } {

@@ -1,7 +1,11 @@
 /** How long a pod may take to accept a connection, before another one is tried. */
 export const connectTimeoutMs = 3_000;
-/** How long a pod may take until its answer begins. */
-export const answerTimeoutMs = 60_000;
+/** How long a request may make no progress before its response starts; nginx's default. */
+export const idleTimeoutMs = 60_000;
+/** How long an idle client connection stays open: nginx's default, which outlasts the 60 s of common load balancers. */
+export const keepAliveMs = 75_000;
+/** How often a repeatable request is sent, so that one which crashes pods cannot reach all of them. */
+export const sendsMax = 3;
 /** A connection to a pod that nobody uses is closed after this long: well before servers close it, which usually do after a minute or more. */
 export const idleConnectionMs = 4_000;
 /** Requests that have gone through gateways this often are going in a circle. */
@@ -20,3 +24,19 @@ export const settleMs = 20;
 export const reportDelayMs = 500;
 /** How long a start waits for the objects of the Gateway API. */
 export const firstListsMs = 3_000;
+/** Instructions in one compiled regular expression. */
+export const patternStepsMax = 500;
+/** Longer values match no Gateway API regular expression. */
+export const patternTextMax = 4_096;
+/** Instructions times characters, summed over all regular expressions that one request is matched against. */
+export const matchCostMax = 500_000;
+/** Bounds the time to compile one Ingress. */
+export const patternsPerIngressMax = 500;
+/** Password checks that may be queued per Secret; more get 429. */
+export const passwordChecksMax = 64;
+/** User name and password together; the cost of MD5-crypt grows with their length. */
+export const credentialBytesMax = 512;
+/** Event messages are truncated to this length. */
+export const eventMessageMax = 1_024;
+/** Buffered data per HTTP/2 connection to a pod. All clients share it, and Node resets new streams above its default of 10. */
+export const sessionMegabytesMax = 256;

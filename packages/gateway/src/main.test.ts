@@ -248,3 +248,12 @@ test('gRPC calls keep their trailers, and one that breaks off is not taken for c
   await assert.rejects(once(broken.resume(), 'end'), /NGHTTP2_INTERNAL_ERROR/);
   session.close();
 });
+
+test('each Service has its own round robin', async () => {
+  const ports = await Promise.all(['a', 'b'].map((name) => startPod((_request, response) => response.end(name))));
+  for (const name of ['left', 'right']) serve(name, ports);
+  await Promise.all(['left', 'right'].map((name) => gateway.ingress(name, name)));
+  let seen = '';
+  for (const name of ['left', 'right', 'left', 'right']) seen += (await get(name)).text;
+  assert.equal(seen, 'aabb');
+});

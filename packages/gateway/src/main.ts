@@ -17,6 +17,8 @@ import { Gateway } from './gateway.js';
 import { GatewayKinds } from './gateway-api/gateway-kinds.js';
 import { controllerName } from './gateway-api/plan.js';
 import { StatusReporter } from './gateway-api/status-reporter.js';
+import { AccessWatches } from './ingress/access-watches.js';
+import { Passwords } from './ingress/passwords.js';
 import { reportDelayMs, settleMs } from './limits.js';
 import { Reporter } from './reporter.js';
 import { Backends } from './routing/backends.js';
@@ -75,7 +77,9 @@ export const daemon = defineDaemon<Options>({
       report.ask();
     });
     const gatewayKinds = new GatewayKinds(optional, { changed: look.ask, touched: () => report.ask() });
-    const configuration = new Configuration({ ingresses, classes, gatewayKinds, certificates, log });
+    const accessWatches = new AccessWatches(client, () => report.ask());
+    const passwords = new Passwords(accessWatches.secret, clock);
+    const configuration = new Configuration({ ingresses, classes, gatewayKinds, certificates, accessWatches, log });
     const recorder = new EventRecorder({
       events: client.resource(resourceTypes.events),
       component: controllerName,
@@ -86,6 +90,7 @@ export const daemon = defineDaemon<Options>({
     });
     const reporter = new Reporter({
       ...{ ingresses: client.resource(resourceTypes.ingresses), recorder, backends, certificates, log },
+      authProblemOf: (auth) => (accessWatches.hasSynced(auth.secret) ? passwords.problemOf(auth) : undefined),
       conflictsOf: (uid) => configuration.table('http').conflictsOf(uid),
       addresses: options.publishAddresses,
     });
@@ -99,7 +104,7 @@ export const daemon = defineDaemon<Options>({
     });
     const report = new Soon(clock, reportDelayMs, async () => {
       if (signal.aborted || !services.hasSynced) return;
-      await reporter.report(configuration.ingresses);
+      await reporter.report(configuration);
       await statusReporter.report(configuration.plan, signal);
     });
     for (const informer of [ingresses, classes, secrets])
@@ -118,7 +123,21 @@ export const daemon = defineDaemon<Options>({
       const name = owner === undefined ? '' : `${owner.namespace}/${owner.name}`;
       requests.inc(owner?.kind === 'HTTPRoute' ? { route: name, code } : { ingress: name, code });
     };
-    const gateway = new Gateway({ finder: new Finder(configuration.table, backends), counted, clock, log });
+    const httpsPortFor = (httpPort: number) => {
+      const nodePort = (name: string) =>
+        services.get('kube-system/gateway')?.spec.ports?.find((port) => port.name === name)?.nodePort;
+      if (httpPort === nodePort('http')) return nodePort('https');
+      return httpPort === options.httpPort && options.httpsPort !== 443 ? options.httpsPort : undefined;
+    };
+    const gateway = new Gateway({
+      finder: new Finder(configuration.table, backends),
+      passwords,
+      isNodeAddress: accessWatches.isNodeAddress,
+      httpsPortFor,
+      counted,
+      clock,
+      log,
+    });
     const { tlsCertFile: cert, tlsPrivateKeyFile: key } = options;
     const watching = Promise.all([factory.run(signal), optional.run(signal)]);
     await factory.synced(signal).catch(() => {});
@@ -135,6 +154,7 @@ export const daemon = defineDaemon<Options>({
     report.stop();
     await stop();
     gateway.close();
+    accessWatches.close();
     await health.close();
     await client.close();
   },

@@ -2,6 +2,10 @@ import { hasReason, type Ingress, type IngressBackend, type Persisted } from '@f
 import type { Logger } from '@flotilla/base';
 import type { ResourceClient } from '@flotilla/client';
 import type { EventRecorder } from '@flotilla/controller-kit';
+import { type Configuration, classOf } from './configuration.js';
+import type { BasicAuth } from './ingress/access.js';
+import type { CompiledIngress } from './ingress/ingress-rules.js';
+import { eventMessageMax } from './limits.js';
 import type { Backends } from './routing/backends.js';
 import type { Certificates } from './tls/certificates.js';
 
@@ -10,6 +14,7 @@ export interface ReporterDeps {
   readonly recorder: EventRecorder;
   readonly backends: Pick<Backends, 'find'>;
   readonly certificates: Pick<Certificates, 'problemOf'>;
+  authProblemOf(auth: BasicAuth): string | undefined;
   /** See `RoutingTable`. */
   conflictsOf(uid: string): readonly string[];
   /** Where all of them are served. */
@@ -20,25 +25,45 @@ export interface ReporterDeps {
 /** Writes into each Ingress where it is served, and says by events what is wrong with it. */
 export class Reporter {
   readonly #deps: ReporterDeps;
-  /** What was said last, by uid: it is said once. */
-  readonly #told = new Map<string, string>();
+  /** The current warnings of each Ingress by UID, then by reason. Each is emitted once. */
+  readonly #warned = new Map<string, Readonly<Record<string, string>>>();
 
   constructor(deps: ReporterDeps) {
     this.#deps = deps;
   }
 
   /** Never rejects. */
-  async report(ingresses: readonly Persisted<Ingress>[]): Promise<void> {
-    const uids = new Set(ingresses.map(({ metadata }) => metadata.uid));
-    for (const uid of this.#told.keys()) if (!uids.has(uid)) this.#told.delete(uid);
-    for (const ingress of ingresses) {
-      this.#warn(ingress);
-      await this.#writeAddresses(ingress);
+  async report({ ingresses, unclaimed }: Pick<Configuration, 'ingresses' | 'unclaimed'>): Promise<void> {
+    const uids = new Set([...ingresses.map(({ ingress }) => ingress), ...unclaimed].map(({ metadata }) => metadata.uid));
+    for (const uid of this.#warned.keys()) if (!uids.has(uid)) this.#warned.delete(uid);
+    for (const ingress of unclaimed) {
+      const cause = classOf(ingress) === '' ? 'it has no class' : `IngressClass "${classOf(ingress)}" does not exist`;
+      const advice = 'set spec.ingressClassName to a class from "kubectl get ingressclasses"';
+      this.#warn(ingress, { UnknownIngressClass: `the gateway does not serve this Ingress because ${cause}; ${advice}` });
+    }
+    for (const compiled of ingresses) {
+      const { unenforceable, ignored } = compiled.annotations;
+      const list = (intro: string, items: readonly string[]) => (items.length === 0 ? '' : `${intro}: ${items.join('; ')}`);
+      this.#warn(compiled.ingress, {
+        Rejected: this.#problemsOf(compiled).join('; '),
+        RouteClosed: list('all requests get 503 until these access restrictions are fixed or removed', unenforceable),
+        AnnotationIgnored: list('ignoring annotations', ignored),
+      });
+      await this.#writeAddresses(compiled.ingress);
     }
   }
 
-  #warn(ingress: Persisted<Ingress>): void {
-    const { backends, certificates, recorder, conflictsOf } = this.#deps;
+  #warn(ingress: Persisted<Ingress>, messages: Readonly<Record<string, string>>): void {
+    const previous = this.#warned.get(ingress.metadata.uid);
+    for (const [reason, message] of Object.entries(messages)) {
+      if (message !== '' && message !== previous?.[reason])
+        this.#deps.recorder.warning(ingress, reason, message.slice(0, eventMessageMax));
+    }
+    this.#warned.set(ingress.metadata.uid, messages);
+  }
+
+  #problemsOf({ ingress, annotations, problems }: CompiledIngress): readonly string[] {
+    const { backends, certificates, authProblemOf, conflictsOf } = this.#deps;
     const { metadata, spec } = ingress;
     const { namespace = '', uid } = metadata;
     const all: readonly (IngressBackend | undefined)[] = [
@@ -51,9 +76,10 @@ export class Reporter {
     const ofSecrets = (spec.tls ?? []).flatMap(({ secretName }) =>
       secretName === undefined ? [] : (certificates.problemOf(`${namespace}/${secretName}`) ?? []),
     );
-    const problems = [...new Set([...ofBackends, ...ofSecrets, ...conflictsOf(uid)])].join('; ');
-    if (problems !== '' && this.#told.get(uid) !== problems) recorder.warning(ingress, 'Rejected', problems);
-    this.#told.set(uid, problems);
+    const ofAuth = annotations.access.basicAuth && authProblemOf(annotations.access.basicAuth);
+    return [
+      ...new Set([...problems, ...ofBackends, ...ofSecrets, ...(ofAuth === undefined ? [] : [ofAuth]), ...conflictsOf(uid)]),
+    ];
   }
 
   async #writeAddresses(ingress: Persisted<Ingress>): Promise<void> {

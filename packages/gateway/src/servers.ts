@@ -1,10 +1,11 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import { createSecureServer } from 'node:http2';
+import { createSecureServer, type Http2Session } from 'node:http2';
 import { createSecureContext } from 'node:tls';
 import type { Clock } from '@flotilla/base';
 import { listen, type ReloadingTls } from '@flotilla/process';
+import { GatewayRequest, upgradeExchange } from './forward/upgrade.js';
 import type { Gateway } from './gateway.js';
-import { drainMs, headBytesMax } from './limits.js';
+import { drainMs, headBytesMax, idleTimeoutMs, keepAliveMs } from './limits.js';
 import type { Certificates } from './tls/certificates.js';
 
 export interface ServerOptions {
@@ -17,6 +18,14 @@ export interface ServerOptions {
   readonly clock: Clock;
 }
 
+/** No limit on a whole request: `Relay` times out those that make no progress. */
+const http1Limits = {
+  maxHeaderSize: headBytesMax,
+  requestTimeout: 0,
+  headersTimeout: idleTimeoutMs,
+  keepAliveTimeout: keepAliveMs,
+};
+
 type Listening = Pick<Server, 'listen' | 'close' | 'once' | 'on'>;
 
 /**
@@ -25,7 +34,8 @@ type Listening = Pick<Server, 'listen' | 'close' | 'once' | 'on'>;
  */
 export async function startServers(gateway: Gateway, options: ServerOptions): Promise<() => Promise<void>> {
   const { address, httpPort, httpsPort, tls, certificates, clock } = options;
-  const http = createServer({ maxHeaderSize: headBytesMax });
+  const http = createServer({ ...http1Limits, keepAlive: true, IncomingMessage: GatewayRequest });
+  const sessions = new Set<Http2Session>();
   const servers: [Listening, number][] = [[http, httpPort]];
   if (tls !== undefined) {
     const { cert, key } = tls.current();
@@ -35,13 +45,26 @@ export async function startServers(gateway: Gateway, options: ServerOptions): Pr
     });
     const SNICallback = (host: string, answer: (error: Error | null, context: typeof ownContext) => void) =>
       answer(null, certificates.find(host) ?? ownContext);
-    const https = createSecureServer({ cert, key, SNICallback, allowHTTP1: true, maxHeaderSize: headBytesMax } as object);
+    const https = createSecureServer({
+      cert,
+      key,
+      SNICallback,
+      allowHTTP1: true,
+      noDelay: true,
+      keepAlive: true,
+      Http1IncomingMessage: GatewayRequest,
+    });
+    Object.assign(https, http1Limits); // its HTTP/1.1 fallback reads these from the server, not from the options
+    https.on('session', (session) => {
+      sessions.add(session);
+      session.once('close', () => sessions.delete(session));
+    });
     servers.push([https as unknown as Listening, httpsPort]); // the part that is used is the same
   }
   const sockets = new Set<{ destroy(): void }>();
   for (const [server, port] of servers) {
     server.on('request', (request: IncomingMessage, response: ServerResponse) => void gateway.serve({ request, response }));
-    server.on('upgrade', (request, socket, head) => void gateway.upgrade(request, socket, head));
+    server.on('upgrade', (request, _socket, head) => void gateway.serve(upgradeExchange(request, head)));
     server.on('connection', (socket) => {
       sockets.add(socket);
       socket.once('close', () => sockets.delete(socket));
@@ -50,6 +73,7 @@ export async function startServers(gateway: Gateway, options: ServerOptions): Pr
   }
   return async () => {
     tls?.close();
+    for (const session of sessions) session.close();
     const cancel = clock.after(drainMs, () => {
       for (const socket of sockets) socket.destroy();
     });

@@ -125,7 +125,12 @@ function fillIn(object: KubernetesObject, { dnsAddress, hosts, authority }: Part
       return { ...object, spec: { ...spec, caBundle: Buffer.from(authority).toString('base64') } } as APIService;
     }
     case 'EndpointSlice': {
-      const endpoints = (hosts[name] ?? []).map(({ address }) => ({ addresses: [address], conditions: { ready: true } }));
+      const endpoints = (hosts[name] ?? []).map(({ address, name: nodeName }) => ({
+        addresses: [address],
+        conditions: { ready: true },
+        // A node prefers its own gateway, which then sees the client's address.
+        ...(name === 'gateway' && { nodeName, hints: { forNodes: [{ name: nodeName }] } }),
+      }));
       return { ...object, endpoints } as KubernetesObject;
     }
     default:

@@ -1,51 +1,66 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Http2ServerRequest } from 'node:http2';
-import type { Endpoint } from '../routing/backends.js';
 import type { Change } from './change.js';
 
-/** A request that came in, and where its answer goes. HTTP/2's look the same. */
+/** Per-route forwarding settings. Unset fields have the defaults in `limits.ts`. */
+export interface ProxyOptions {
+  readonly connectTimeoutMs?: number | undefined;
+  /** How long the backend may stop reading the request body. */
+  readonly sendTimeoutMs?: number | undefined;
+  /** How long the backend may be silent. If unset, only the wait for the response headers is limited. */
+  readonly readTimeoutMs?: number | undefined;
+  readonly bodyBytesMax?: number | undefined;
+  /** Overrides the Service port's `appProtocol`. */
+  readonly isHttp2?: boolean;
+  readonly isTls?: boolean;
+}
+
+/** A client's request and its response. HTTP/2 uses Node's compatibility API, which has the same shape. */
 export interface Exchange {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
-  /** The path and query that the pod is asked for; undefined: the client's. */
+  /** The request asks to switch protocols, and the HTTP server has released its socket. */
+  readonly isUpgrade?: boolean;
+  /** The path and query for the backend, if they differ from the client's. */
   readonly url?: string | undefined;
   readonly change?: Change | undefined;
-  /** Somebody else ends it when it takes too long. */
+  readonly options?: ProxyOptions | undefined;
+  /** The route has an overall timeout, which replaces the idle timeouts. */
   readonly isTimed?: boolean;
 }
 
-/** No pod has answered: the client may still be told so. */
+/** Forwarding failed. `code` is the status for the client, unless the response has already started. */
 export class ForwardError extends Error {
   override readonly name = 'ForwardError';
-  readonly code: 400 | 502 | 503 | 504;
+  readonly code: number;
 
-  constructor(code: 400 | 502 | 503 | 504, message: string) {
+  constructor(code: number, message: string) {
     super(message);
     this.code = code;
   }
 }
 
-let turn = 0;
-
-/** All endpoints, each time beginning with another one. */
-export function inTurn(endpoints: readonly Endpoint[]): readonly Endpoint[] {
-  const first = turn++ % Math.max(1, endpoints.length);
-  return [...endpoints.slice(first), ...endpoints.slice(0, first)];
+export function bodyTooLarge(bytesMax: number): ForwardError {
+  return new ForwardError(413, `the request body exceeds the route's limit of ${bytesMax} bytes`);
 }
 
-/** In HTTP/2, a request may have a body without a word of it in its head. */
+/** An HTTP/2 request can have a body that no header announces. */
 export function hasBody(request: IncomingMessage | Http2ServerRequest): boolean {
   const { headers } = request;
   if (headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) > 0) return true;
   return 'stream' in request && !request.stream.endAfterHeaders;
 }
 
-/** Whether it can be sent again without asking the client: it has no body that would be gone. */
+/** Whether a request may be sent twice: it is idempotent and has no body, since bodies are not buffered. */
 export function isRepeatable(request: IncomingMessage): boolean {
-  return ['GET', 'HEAD', 'OPTIONS', 'TRACE'].includes(request.method ?? '') && !hasBody(request);
+  return ['GET', 'HEAD', 'OPTIONS', 'TRACE', 'PUT', 'DELETE'].includes(request.method ?? '') && !hasBody(request);
 }
 
-/** Cuts the answer short, so that nobody takes what has come for the whole. */
+export function isClientGone(request: IncomingMessage | Http2ServerRequest): boolean {
+  return 'stream' in request ? request.stream.closed || request.stream.destroyed : request.socket.destroyed;
+}
+
+/** Aborts the response, so that the client cannot mistake it for a complete one. */
 export function cutOff({ response }: Exchange): void {
-  response.destroy(new Error('the answer breaks off')); // without a reason, HTTP/2 tells of a regular end
+  response.destroy(new Error('the response is incomplete')); // without an error, HTTP/2 signals a normal end
 }

@@ -33,7 +33,12 @@ export type HeaderList = (string | string[])[];
 /** What goes on to the next, without what belongs to the connection alone. */
 export function endToEnd(headers: IncomingHttpHeaders, without: ReadonlySet<string> = hopByHop): HeaderList {
   const { connection } = headers;
-  const named = connection === undefined || connection === 'keep-alive' ? [] : connection.toLowerCase().split(/\s*,\s*/);
+  const named =
+    connection === undefined || connection === 'keep-alive'
+      ? []
+      : String(connection)
+          .toLowerCase()
+          .split(/[\s,]+/);
   const kept: HeaderList = [];
   for (const name in headers) {
     const value = headers[name];
@@ -45,8 +50,8 @@ export function endToEnd(headers: IncomingHttpHeaders, without: ReadonlySet<stri
 
 /** A request's headers for a pod, with those that tell it who asked and how. */
 export function requestHeaders(request: IncomingMessage, change?: Change): HeaderList {
-  const { headers, socket, httpVersion } = request;
-  const client = socket.remoteAddress?.replace(/^::ffff:/, '') ?? '';
+  const { headers, httpVersion } = request;
+  const client = clientAddress(request);
   const host = hostOf(request);
   const before = headers['x-forwarded-for'];
   const list = endToEnd(headers, ownFields);
@@ -57,10 +62,23 @@ export function requestHeaders(request: IncomingMessage, change?: Change): Heade
   return change === undefined ? list : changeHeaders(list, change.request);
 }
 
-/** An answer's headers for the client. */
-export function answerHeaders(headers: IncomingHttpHeaders, change?: Change): HeaderList {
+/** A response's headers for the client. */
+export function responseHeaders(headers: IncomingHttpHeaders, change?: Change): HeaderList {
   const list = endToEnd(headers);
   return change === undefined ? list : changeHeaders(list, change.response);
+}
+
+/** Joins the values of repeated headers in place. Node's HTTP/2 rejects repeats of many, such as `x-content-type-options`. */
+export function joinRepeated(list: HeaderList): HeaderList {
+  for (let at = 0; at < list.length; at += 2) {
+    const value = list[at + 1];
+    if (Array.isArray(value) && list[at] !== 'set-cookie' && list[at] !== 'www-authenticate') list[at + 1] = value.join(', ');
+  }
+  return list;
+}
+
+export function clientAddress({ socket }: IncomingMessage): string {
+  return socket.remoteAddress?.replace(/^::ffff:/, '') ?? '';
 }
 
 export function schemeOf({ socket }: IncomingMessage): 'http' | 'https' {

@@ -11,8 +11,10 @@ import {
 } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { type TestContext, test } from 'node:test';
+import { type Clock, ManualClock } from '@flotilla/base';
+import { testClock } from '@flotilla/client/testing';
 import { ForwardError } from './exchange.js';
-import { Http1Forwarder } from './http1.js';
+import { Forwarder } from './forwarder.js';
 
 async function serve(t: TestContext, listener: RequestListener): Promise<Server> {
   const server = createServer(listener).listen(0, '127.0.0.1');
@@ -27,14 +29,14 @@ async function serve(t: TestContext, listener: RequestListener): Promise<Server>
 const portOf = (server: Server) => (server.address() as AddressInfo).port;
 
 /** A gateway before one pod. */
-async function setUp(t: TestContext, listener: RequestListener) {
+async function setUp(t: TestContext, listener: RequestListener, clock: Clock = testClock) {
   const pod = await serve(t, listener);
-  const forwarder = new Http1Forwarder();
+  const forwarder = new Forwarder(clock);
   const endpoints = [{ host: '127.0.0.1', port: portOf(pod) }];
   const gateway = await serve(t, (request, response) => {
-    forwarder.forward({ request, response }, endpoints).catch((error: unknown) => {
+    forwarder.forward({ request, response }, { endpoints, isHttp2: false }).catch((error: unknown) => {
       assert.ok(error instanceof ForwardError);
-      response.writeHead(error.code).end(error.message);
+      if (!response.headersSent) response.writeHead(error.code).end(error.message);
     });
   });
   const agent = new Agent({ keepAlive: true });
@@ -100,4 +102,28 @@ test('what no pod could be asked is refused', async (t) => {
   const { open } = await setUp(t, (_request, response) => response.end());
   const [answer] = (await once(open({ method: 'OPTIONS', path: '*' }).end(), 'response')) as [IncomingMessage];
   assert.equal(answer.statusCode, 400);
+});
+
+test('only an idempotent request is retried when the pod closes a reused connection', async (t) => {
+  const used = new Set<unknown>();
+  const { open } = await setUp(t, ({ socket }, response) =>
+    used.has(socket) ? socket.destroy() : used.add(socket) && response.end(),
+  );
+  const codes = [];
+  for (const method of ['GET', 'GET', 'POST'])
+    codes.push((await once(open({ method }).end(), 'response'))[0].resume().statusCode);
+  assert.deepEqual(codes, [200, 200, 502]);
+});
+
+test('an upload may take an hour, and times out only when it stalls', async (t) => {
+  const clock = new ManualClock();
+  const { pod, open } = await setUp(t, (request) => request.on('data', () => pod.emit('chunk')), clock);
+  const request = open({ method: 'POST' }).on('error', () => {});
+  for (let i = 0; i < 70; i++) {
+    request.write('x');
+    await once(pod, 'chunk');
+    clock.advance(59_000);
+  }
+  clock.advance(1_000);
+  assert.equal((await once(request, 'response'))[0].statusCode, 408);
 });

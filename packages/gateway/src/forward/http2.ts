@@ -1,75 +1,101 @@
 import { once } from 'node:events';
 import { type ClientHttp2Session, connect, constants, type IncomingHttpHeaders } from 'node:http2';
-import { answerTimeoutMs, connectTimeoutMs } from '../limits.js';
-import type { Endpoint } from '../routing/backends.js';
-import { cutOff, type Exchange, ForwardError, inTurn } from './exchange.js';
-import { answerHeaders, endToEnd, requestHeaders, toObject } from './headers.js';
+import { connectTimeoutMs, idleTimeoutMs, sessionMegabytesMax } from '../limits.js';
+import { hasBody } from './exchange.js';
+import { requestHeaders, toObject } from './headers.js';
+import type { Relay } from './relay.js';
 
-/** Speaks HTTP/2 without TLS with pods, as gRPC servers want it: one connection to each. */
-export class Http2Forwarder {
-  readonly #sessions = new Map<string, ClientHttp2Session>();
+interface Connection {
+  readonly session: ClientHttp2Session;
+  readonly connected: Promise<unknown>;
+  streams: number;
+}
 
-  /** Resolves when the answer has been sent, or the client has gone. @throws ForwardError while nothing has been answered yet */
-  async forward(exchange: Exchange, endpoints: readonly Endpoint[]): Promise<void> {
-    const { request, response, change } = exchange;
-    const session = await this.#connected(endpoints);
-    const { host, ...headers } = toObject(requestHeaders(request, change));
-    // `te: trailers` is how gRPC clients say that they understand them; servers insist on it.
-    const stream = session.request({
-      ...headers,
-      te: 'trailers',
-      ':method': request.method,
-      ':path': exchange.url ?? request.url,
-      ':authority': String(host),
-    });
-    stream.setTimeout(
-      exchange.isTimed === true ? 0 : answerTimeoutMs,
-      () => !response.headersSent && stream.destroy(new ForwardError(504, 'the pod does not answer in time')),
-    );
-    request.pipe(stream);
-    response.once('close', () => stream.destroy());
-    let trailers: IncomingHttpHeaders = {};
-    stream.on('trailers', (late) => {
-      trailers = late;
-    });
-    const [head] = (await once(stream, 'response').catch((error: unknown) => {
-      throw error instanceof ForwardError ? error : new ForwardError(502, `the pod's connection broke: ${String(error)}`);
-    })) as [IncomingHttpHeaders];
-    response.writeHead(Number(head[':status']), answerHeaders(head, change));
-    await new Promise<void>((resolve) => {
-      stream.on('error', () => cutOff(exchange));
-      stream.on('end', () => {
-        if (stream.rstCode !== constants.NGHTTP2_NO_ERROR) return cutOff(exchange); // the connection broke
-        response.addTrailers(toObject(endToEnd(trailers)) as Record<string, string>);
-        response.end();
-      });
-      response.once('close', resolve);
-      stream.pipe(response, { end: false });
-    });
+/** HTTP/2 to pods, with one connection per pod until its stream limit is reached. */
+export class Http2Transport {
+  readonly #connections = new Map<string, Connection>();
+
+  /** Resolves when the response has been relayed. */
+  async send(relay: Relay, origin: string): Promise<void> {
+    let connection = this.#connections.get(origin);
+    if (connection !== undefined && hasRoom(connection)) relay.isReused = true;
+    else connection = this.#open(origin, relay.exchange.options?.connectTimeoutMs ?? connectTimeoutMs);
+    connection.streams++;
+    try {
+      await connection.connected;
+      await dispatch(connection.session, relay);
+    } finally {
+      if (--connection.streams === 0 && this.#connections.get(origin) !== connection) connection.session.close();
+    }
   }
 
   close(): void {
-    for (const session of this.#sessions.values()) session.destroy();
+    for (const { session } of this.#connections.values()) session.destroy();
   }
 
-  async #connected(endpoints: readonly Endpoint[]): Promise<ClientHttp2Session> {
-    for (const { host, port } of inTurn(endpoints)) {
-      const key = `http://${host}:${port}`;
-      const known = this.#sessions.get(key);
-      if (known !== undefined && !known.closed && !known.destroyed) return known;
-      const session = connect(key);
-      const forget = () => this.#sessions.get(key) === session && this.#sessions.delete(key);
-      session.on('close', forget);
-      session.on('goaway', forget);
-      session.on('error', forget); // requests under way are told by their own streams
-      try {
-        await once(session, 'connect', { signal: AbortSignal.timeout(connectTimeoutMs) });
-        this.#sessions.set(key, session);
-        return session;
-      } catch {
-        session.destroy();
-      }
-    }
-    throw new ForwardError(503, 'no pod accepts a connection');
+  #open(origin: string, timeoutMs: number): Connection {
+    // As in ingress-nginx, the certificates of pods are not verified.
+    const session = connect(origin, {
+      rejectUnauthorized: false,
+      maxSessionMemory: sessionMegabytesMax,
+      settings: { enablePush: false },
+    });
+    const connected = once(session, 'connect', { signal: AbortSignal.timeout(timeoutMs) });
+    connected.catch(() => session.destroy());
+    const connection = { session, connected, streams: 0 };
+    const evict = () => this.#connections.get(origin) === connection && this.#connections.delete(origin);
+    session.on('close', evict).on('goaway', evict).on('error', evict); // each stream reports its own error
+    session.setTimeout(idleTimeoutMs, () => (connection.streams === 0 ? session.destroy() : evict()));
+    this.#connections.set(origin, connection);
+    return connection;
+  }
+}
+
+function hasRoom({ session, streams }: Connection): boolean {
+  return !session.closed && !session.destroyed && streams < (session.remoteSettings.maxConcurrentStreams ?? Infinity);
+}
+
+async function dispatch(session: ClientHttp2Session, relay: Relay): Promise<void> {
+  const { request, change, url = request.url } = relay.exchange;
+  const { host, ...headers } = toObject(requestHeaders(request, change));
+  const endStream = !hasBody(request);
+  // Unlike `close`, a signal resets the stream without first ending the request body normally.
+  const cancel = new AbortController();
+  const stream = session.request(
+    // gRPC servers require `te: trailers`.
+    { ...headers, te: 'trailers', ':method': request.method, ':path': url, ':authority': String(host) },
+    { endStream, signal: cancel.signal },
+  );
+  try {
+    const trailers = await new Promise<IncomingHttpHeaders>((resolve, reject) => {
+      let hasHeaders = false;
+      let received: IncomingHttpHeaders | undefined;
+      const onReset = () => reject(new Error(`stream closed with code ${stream.rstCode}`));
+      stream.on('error', reject).once('close', onReset);
+      stream.once('response', (response, flags) => {
+        const isLast = (flags & constants.NGHTTP2_FLAG_END_STREAM) !== 0;
+        try {
+          relay.headers(Number(response[':status']), response, isLast);
+          hasHeaders = true;
+          if (isLast) resolve({});
+        } catch (error) {
+          reject(error);
+        }
+      });
+      stream.once('trailers', (fields) => {
+        received = fields;
+      });
+      stream.on('data', (chunk: Buffer) => hasHeaders && relay.data(chunk));
+      stream.once('end', () => {
+        // A reset stream also emits 'end'.
+        if (hasHeaders && (received !== undefined || stream.rstCode === constants.NGHTTP2_NO_ERROR)) resolve(received ?? {});
+        else onReset();
+      });
+      relay.start({ body: endStream ? null : stream, pause: () => stream.pause(), resume: () => stream.resume(), abort: reject });
+    });
+    relay.end(trailers);
+  } finally {
+    if (!stream.closed) cancel.abort();
+    else stream.destroy();
   }
 }

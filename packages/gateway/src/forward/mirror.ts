@@ -1,9 +1,10 @@
 import { Agent, request as ask, type IncomingMessage } from 'node:http';
-import { answerTimeoutMs, mirrorBytesMax, mirrorsMax } from '../limits.js';
+import { idleTimeoutMs, mirrorBytesMax, mirrorsMax } from '../limits.js';
 import type { Endpoint } from '../routing/backends.js';
 import type { Change } from './change.js';
-import { hasBody, inTurn } from './exchange.js';
+import { hasBody } from './exchange.js';
 import { requestHeaders, toObject } from './headers.js';
+import { RoundRobin } from './round-robin.js';
 
 export interface Copied {
   readonly request: IncomingMessage;
@@ -14,11 +15,12 @@ export interface Copied {
 /** Sends copies of requests to pods whose answers nobody reads. Whatever becomes of a copy, the request knows nothing of it. */
 export class Mirrors {
   readonly #agent = new Agent({ keepAlive: true });
+  readonly #roundRobin = new RoundRobin();
   #underWay = 0;
 
   /** Before anybody reads the request. Its copy goes when its body has come whole; one too many, or too large, is left out. */
   copy({ request, url, change }: Copied, endpoints: readonly Endpoint[]): void {
-    const [endpoint] = inTurn(endpoints);
+    const [endpoint] = this.#roundRobin.order(endpoints);
     if (endpoint === undefined || this.#underWay >= mirrorsMax) return;
     const send = (body: Buffer) => this.#send(endpoint, { request, url, change }, body);
     if (!hasBody(request)) {
@@ -44,7 +46,7 @@ export class Mirrors {
     const { method } = request;
     const headers = { ...toObject(requestHeaders(request, change)), ...(body.length > 0 && { 'content-length': body.length }) };
     this.#underWay++;
-    const copy = ask({ host, port, method, path: url ?? request.url, headers, agent: this.#agent, timeout: answerTimeoutMs });
+    const copy = ask({ host, port, method, path: url ?? request.url, headers, agent: this.#agent, timeout: idleTimeoutMs });
     copy.once('timeout', () => copy.destroy());
     copy.once('close', () => this.#underWay--);
     copy.on('error', () => {});

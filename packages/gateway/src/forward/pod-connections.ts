@@ -1,6 +1,5 @@
 import { Client } from '@flotilla/http';
-import { answerTimeoutMs, connectTimeoutMs, idleConnectionMs } from '../limits.js';
-import type { Endpoint } from '../routing/backends.js';
+import { headBytesMax, idleConnectionMs } from '../limits.js';
 
 /** One connection to a pod, for one request at a time. It connects when it is first used. */
 export interface PodConnection {
@@ -15,9 +14,8 @@ export interface PodConnection {
 export class PodConnections {
   readonly #idle = new Map<string, PodConnection[]>();
 
-  take({ host, port }: Endpoint): PodConnection {
-    const origin = `http://${host.includes(':') ? `[${host}]` : host}:${port}`;
-    const connection = this.#idle.get(origin)?.pop() ?? this.#open(origin);
+  take(origin: string, connectTimeoutMs: number, mayReuse: boolean): PodConnection {
+    const connection = (mayReuse ? this.#idle.get(origin)?.pop() : undefined) ?? this.#open(origin, connectTimeoutMs);
     connection.isIdle = false;
     return connection;
   }
@@ -35,10 +33,13 @@ export class PodConnections {
     for (const connection of [...this.#idle.values()].flat()) end(connection);
   }
 
-  #open(origin: string): PodConnection {
+  #open(origin: string, timeout: number): PodConnection {
     const client = new Client(origin, {
       ...{ pipelining: 1, keepAliveTimeout: idleConnectionMs, keepAliveMaxTimeout: idleConnectionMs },
-      ...{ connect: { timeout: connectTimeoutMs }, headersTimeout: answerTimeoutMs, bodyTimeout: 0 },
+      connect: { timeout, rejectUnauthorized: false }, // as in ingress-nginx, the certificates of pods are not verified
+      maxHeaderSize: headBytesMax,
+      headersTimeout: 0, // `Relay` enforces the timeouts
+      bodyTimeout: 0,
     });
     const connection: PodConnection = { origin, client, isReused: false, isIdle: false };
     client.on('disconnect', () => {

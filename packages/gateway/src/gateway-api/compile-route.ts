@@ -1,8 +1,8 @@
 import { errorMessage } from '@flotilla/base';
+import type { CompilePattern } from '../routing/patterns.js';
 import type { Action, Destination } from '../routing/rule.js';
 import { destinationOf } from './backend-refs.js';
 import type { Grants } from './grants.js';
-import type { CompilePattern } from './patterns.js';
 import { actionOf, leadsToItself } from './route-action.js';
 import { type MatchPart, readMatch } from './route-matches.js';
 import { RouteProblem } from './route-problem.js';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Ingress, KubernetesObject, Persisted } from '@flotilla/api';
-import { ingressRules } from '../routing/ingress-rules.js';
+import { compileIngress } from '../ingress/ingress-rules.js';
+import { compilePathPattern, compilePattern } from '../routing/patterns.js';
 import { Asked } from '../routing/request-match.js';
 import { RoutingTable } from '../routing/table.js';
 import { gatewayVerdicts } from './gateway-verdicts.js';
-import { compilePattern } from './patterns.js';
 import { type GatewayObjects, type Plan, planGateways } from './plan.js';
 import { routeVerdicts } from './route-verdicts.js';
 import type { Gateway, GatewayClass, HTTPRoute, Listener, ReferenceGrant, RouteMatch, RouteRule } from './types.js';
@@ -113,7 +113,7 @@ test('of an Ingress and a route that say the same, the older one counts', () => 
   const ingress = (name: string) => {
     const backend = { service: { name, port: { number: 80 } } };
     const rules = [{ host: 'foo.test', http: { paths: [{ path: '/', pathType: 'Prefix', backend }] } }];
-    return ingressRules(object<Ingress>(name, { rules }));
+    return compileIngress(object<Ingress>(name, { rules }), compilePathPattern).rules;
   };
   const older = ingress('older');
   const { rules } = plan(web(http()), [route(['foo.test'], [to('route'), to('longer', path('PathPrefix', '/longer'))])]);

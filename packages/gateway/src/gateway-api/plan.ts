@@ -1,12 +1,12 @@
 import type { Persisted } from '@flotilla/api';
 import { joinKey, keyOf } from '@flotilla/client';
+import type { CompilePattern } from '../routing/patterns.js';
 import type { Rule } from '../routing/rule.js';
 import type { CertificateClaim } from '../tls/certificates.js';
 import { type Attached, attach, type LabelsOf } from './attachment.js';
 import { type CompiledRoute, compileRoute } from './compile-route.js';
 import { Grants } from './grants.js';
 import { type JudgedListener, judgeListeners } from './listeners.js';
-import type { CompilePattern } from './patterns.js';
 import { classVerdict } from './rejections.js';
 import { routeRules } from './route-rules.js';
 import { apiGroup, type Gateway, type GatewayClass, type HTTPRoute, type ParentRef, type ReferenceGrant } from './types.js';

@@ -1,6 +1,6 @@
+import type { CompilePattern } from '../routing/patterns.js';
 import type { RequestMatch, ValueTest } from '../routing/request-match.js';
 import type { Rule } from '../routing/rule.js';
-import type { CompilePattern } from './patterns.js';
 import { RouteProblem } from './route-problem.js';
 import type { HTTPRoute, RouteMatch, ValueMatch } from './types.js';
 

@@ -22,28 +22,31 @@ const http2Protocols = ['kubernetes.io/h2c', 'h2c', 'grpc'];
 
 /** Finds the pods of a backend as the informers have them. */
 export class Backends {
-  /** What was found since the last change, by Service and port. */
-  readonly #found = new Map<string, Backend | string>();
+  /** Cached by Service, then by port, until that Service or its EndpointSlices change. */
+  readonly #found = new Map<string, Map<string | number | undefined, Backend>>();
   readonly #services: Informer<Service>;
   readonly #slices: Informer<EndpointSlice>;
 
   constructor(services: Informer<Service>, slices: Informer<EndpointSlice>) {
     this.#services = services;
     this.#slices = slices;
-    slices.addIndex(serviceIndex, ({ metadata }) => [joinKey(metadata.namespace, metadata.labels?.[serviceNameLabel] ?? '')]);
-    const forget = () => this.#found.clear();
-    for (const informer of [services, slices]) informer.addHandler({ added: forget, updated: forget, deleted: forget });
+    const serviceOf = ({ metadata }: EndpointSlice) => joinKey(metadata.namespace, metadata.labels?.[serviceNameLabel] ?? '');
+    slices.addIndex(serviceIndex, (slice) => [serviceOf(slice)]);
+    const onService = ({ metadata }: Persisted<Service>) => void this.#found.delete(joinKey(metadata.namespace, metadata.name));
+    const onSlice = (slice: EndpointSlice) => void this.#found.delete(serviceOf(slice));
+    services.addHandler({ added: onService, updated: onService, deleted: onService });
+    slices.addHandler({ added: onSlice, updated: (before, after) => [before, after].forEach(onSlice), deleted: onSlice });
   }
 
   /** @returns why there is none */
   find(namespace: string, { service }: IngressBackend): Backend | string {
     if (service === undefined) return 'its backend is a resource, and only Services are known here';
     const key = joinKey(namespace, service.name);
-    const id = `${key}:${service.port?.name ?? service.port?.number}`;
-    const known = this.#found.get(id);
+    const port = service.port?.name ?? service.port?.number;
+    const known = this.#found.get(key)?.get(port);
     if (known !== undefined) return known;
     const found = this.#look(key, service);
-    this.#found.set(id, found);
+    if (typeof found !== 'string') this.#found.set(key, (this.#found.get(key) ?? new Map()).set(port, found));
     return found;
   }
 

@@ -5,24 +5,17 @@ import { hopsOf, hostOf, schemeOf } from '../forward/headers.js';
 import { hopsMax } from '../limits.js';
 import type { Backend, Backends } from './backends.js';
 import { lookUp } from './look-up.js';
+import { decodePath } from './paths.js';
+import { Refusal } from './refusal.js';
 import { Asked } from './request-match.js';
 import type { Destination, Rule } from './rule.js';
 import type { RoutingTable } from './table.js';
-
-/** A request that no pod gets, and what the client is told. */
-export class Refusal extends Error {
-  readonly code: number;
-
-  constructor(code: number, message: string) {
-    super(message);
-    this.code = code;
-  }
-}
 
 /** A request's rule, and its path as rules see it. */
 export interface Found {
   readonly rule: Rule;
   readonly path: string;
+  readonly decodedPath: string;
 }
 
 /** Who answers a request, and how it is asked. */
@@ -36,10 +29,19 @@ export interface Way {
 /** Without dots that lead elsewhere, and without anything that is written in more than one way. */
 const plainPath = /^(?:\/[\w~-][\w.~-]*)*\/?(?=\?|$)/;
 
-/** Normalized, without its query. */
-function pathOf(request: IncomingMessage): string {
-  const [plain] = plainPath.exec(request.url ?? '') ?? [];
-  return plain === undefined || plain === '' ? requestUrl(request).pathname : plain;
+function pathsOf(request: IncomingMessage): Omit<Found, 'rule'> {
+  const { url = '/' } = request;
+  const [plain = ''] = plainPath.exec(url) ?? [];
+  if (plain !== '') return { path: plain, decodedPath: plain };
+  return { path: requestUrl(request).pathname, decodedPath: decodePath(url.replace(/[?#].*/s, '')) };
+}
+
+/** Turns `GET http://host/path` into a path and a Host header (RFC 9112, 3.2.2), so that the pod sees what was routed. @throws Refusal */
+function toOriginForm(request: IncomingMessage): void {
+  const [, host, rest] = /^https?:\/\/([^/?#@]+)(?:\/|(?=\?|$))(.*)$/is.exec(request.url ?? '') ?? [];
+  if (host === undefined) throw new Refusal(400, 'the request target must be a path or an HTTP URL');
+  request.headers.host = host;
+  request.url = `/${rest}`;
 }
 
 /** Finds what is to become of each request. */
@@ -55,19 +57,23 @@ export class Finder {
   /** @throws Refusal */
   find(request: IncomingMessage): Found {
     if (hopsOf(request) >= hopsMax) throw new Refusal(508, 'the request goes in a circle');
-    const host = hostOf(request).replace(/:\d+$/, '').toLowerCase();
-    const path = pathOf(request);
-    const rule = this.#table(schemeOf(request)).find(new Asked(host, path, request));
+    if (request.url?.startsWith('/') !== true) toOriginForm(request);
+    const host = hostOf(request)
+      .replace(/\.?(?::\d*)?$/, '')
+      .toLowerCase();
+    const { path, decodedPath } = pathsOf(request);
+    const rule = this.#table(schemeOf(request)).find(new Asked(host, path, request, decodedPath));
     if (rule === undefined) throw new Refusal(404, 'no Ingress or HTTPRoute is for this host and path');
-    return { rule, path };
+    return { rule, path, decodedPath };
   }
 
   /** To one of the rule's backends, in turn. @throws Refusal */
-  next({ rule, path }: Found, request: IncomingMessage): Way {
+  next({ rule, path, decodedPath }: Found, request: IncomingMessage): Way {
     const { action } = rule;
     const destination = action.choose();
     if (destination === undefined) throw new Refusal(500, 'the rule for this request has no backends');
-    return this.wayTo(destination, action.missingCode, path, request);
+    const way = this.wayTo(destination, action.missingCode, path, request);
+    return action.rewrite === undefined ? way : { ...way, url: action.rewrite(decodedPath, queryOf(request.url)) };
   }
 
   /** @throws Refusal */

@@ -1,9 +1,17 @@
 import type { IncomingMessage } from 'node:http';
+import { matchCostMax } from '../limits.js';
+import { Refusal } from './refusal.js';
+
+/** Limits the regular expression work for one request, however many rules there are. */
+export interface MatchBudget {
+  /** @throws Refusal when it is used up. Skipping the rule instead could bypass its access restrictions. */
+  spend(cost: number): void;
+}
 
 export interface ValueTest {
   /** Of a header: in lower case. */
   readonly name: string;
-  isValue(value: string): boolean;
+  isValue(value: string, budget?: MatchBudget): boolean;
 }
 
 /** What a request must have beside its host and path: all of it. */
@@ -14,29 +22,44 @@ export interface RequestMatch {
 }
 
 /** A request, as rules are asked about it. */
-export class Asked {
+export class Asked implements MatchBudget {
   /** Without its port, in lower case. */
   readonly host: string;
   /** Normalized, without its query. */
   readonly path: string;
+  /** What Ingress rules match; see `decodePath`. */
+  readonly decodedPath: string;
+  #cost = 0;
   readonly #request: Pick<IncomingMessage, 'method' | 'url' | 'headers'>;
   #query: URLSearchParams | undefined;
 
-  constructor(host: string, path: string, request: Pick<IncomingMessage, 'method' | 'url' | 'headers'>) {
+  constructor(
+    host: string,
+    path: string,
+    request: Pick<IncomingMessage, 'method' | 'url' | 'headers'>,
+    decodedPath: string = path,
+  ) {
+    this.decodedPath = decodedPath;
     this.host = host;
     this.path = path;
     this.#request = request;
+  }
+
+  spend(cost: number): void {
+    this.#cost += cost;
+    if (this.#cost > matchCostMax)
+      throw new Refusal(414, "the request is too long to match against this host's regular expressions");
   }
 
   has({ method, headers, queryParams }: RequestMatch): boolean {
     if (method !== undefined && method !== this.#request.method) return false;
     for (const { name, isValue } of headers) {
       const value = this.#request.headers[name];
-      if (value === undefined || !isValue(typeof value === 'string' ? value : value.join(', '))) return false;
+      if (value === undefined || !isValue(typeof value === 'string' ? value : value.join(', '), this)) return false;
     }
     for (const { name, isValue } of queryParams) {
       const value = this.#queryOf().get(name); // the first, of several
-      if (value === null || !isValue(value)) return false;
+      if (value === null || !isValue(value, this)) return false;
     }
     return true;
   }

@@ -1,8 +1,10 @@
 import type { IngressBackend, Persisted } from '@flotilla/api';
 import type { Change } from '../forward/change.js';
 import type { Cors } from '../forward/cors.js';
+import type { ProxyOptions } from '../forward/exchange.js';
 import type { Redirect } from '../forward/redirect.js';
-import type { RequestMatch } from './request-match.js';
+import type { Access } from '../ingress/access.js';
+import type { MatchBudget, RequestMatch } from './request-match.js';
 
 /** The object that says a rule. */
 export interface Owner {
@@ -46,6 +48,10 @@ export interface Action {
   readonly missingCode: 500 | 503;
   /** Answers in the place of the backends. */
   readonly redirect?: Redirect;
+  readonly access?: Access | undefined;
+  readonly proxy?: ProxyOptions;
+  /** @param query with its question mark @returns the path and query for the backend */
+  readonly rewrite?: (decodedPath: string, query: string) => string;
   readonly cors?: Cors;
   readonly mirrors?: readonly Mirror[];
   /** How long the whole answer may take; 0: as long as it wants. */
@@ -62,8 +68,8 @@ export interface Rule {
   /** `rest`: whatever no other rule is for. A prefix has no slash at its end. */
   readonly pathType: 'Exact' | 'Pattern' | 'Prefix' | 'rest';
   readonly path: string;
-  /** For a `Pattern`. */
-  readonly isPath?: (path: string) => boolean;
+  /** Replaces the comparison with `path`; `pathType` then only ranks the rule. */
+  readonly isPath?: (path: string, budget?: MatchBudget) => boolean;
   /** What else the request must have. */
   readonly match?: RequestMatch;
   /** Of a default backend: it is for what others leave over, and no conflict when they leave nothing. */

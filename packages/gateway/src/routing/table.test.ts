@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Ingress, IngressBackend, Persisted } from '@flotilla/api';
-import { ingressRules } from './ingress-rules.js';
+import { compileIngress } from '../ingress/ingress-rules.js';
+import { compilePathPattern } from './patterns.js';
 import { Asked } from './request-match.js';
 import { RoutingTable } from './table.js';
 
-const tableOf = (...ingresses: Persisted<Ingress>[]) => new RoutingTable(ingresses.flatMap(ingressRules));
+const tableOf = (...ingresses: Persisted<Ingress>[]) =>
+  new RoutingTable(ingresses.flatMap((one) => compileIngress(one, compilePathPattern).rules));
 const find = (routes: RoutingTable, host: string, path: string) =>
   routes.find(new Asked(host, path, { headers: {} }))?.action.choose()?.backend.service?.name;
 
@@ -65,4 +67,9 @@ for (const [host, path, service] of cases) {
 
 test('without a rule for it and without a default, a request leads nowhere', () => {
   assert.equal(find(tableOf(ingress('a.b', [['/', 'Prefix', 'x']])), 'c.d', '/'), undefined);
+});
+
+test("a matching rule beats an older Ingress's default backend", () => {
+  const routes = tableOf(ingress('a.b', [['/api', 'Prefix', 'api']], 'default'), ingress('a.b', [['/', 'Prefix', 'root']]));
+  assert.equal(find(routes, 'a.b', '/'), 'root');
 });

@@ -60,17 +60,18 @@ function firstOf(rules: readonly Rule[] | undefined, asked: Asked): Rule | undef
 }
 
 function matches(rule: Rule, asked: Asked): boolean {
-  if (!matchesPath(rule, asked.path)) return false;
+  if (!matchesPath(rule, asked)) return false;
   if (rule.isForHost !== undefined && !rule.isForHost(asked.host)) return false;
   return rule.match === undefined || asked.has(rule.match);
 }
 
 /** A prefix matches whole elements: `/foo` is one of `/foo/bar`, not of `/foobar`. */
-function matchesPath({ pathType, path, isPath }: Rule, asked: string): boolean {
+function matchesPath({ owner, pathType, path, isPath }: Rule, request: Asked): boolean {
+  const asked = owner.kind === 'Ingress' ? request.decodedPath : request.path;
+  if (isPath !== undefined) return isPath(asked, request);
   if (pathType === 'Prefix')
     return path === '' || (asked.startsWith(path) && (asked.length === path.length || asked[path.length] === '/'));
-  if (pathType === 'Exact') return asked === path;
-  return isPath === undefined || isPath(asked);
+  return pathType === 'rest' || asked === path;
 }
 
 /** The Gateway API's order: by the path, then by how much else is asked of the request. */

@@ -11,7 +11,7 @@ import {
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { kinds } from '@flotilla/api';
+import { type Ingress, kinds } from '@flotilla/api';
 import { silentLogger } from '@flotilla/base';
 import { eventually, FakeCluster, testClock, testRandom } from '@flotilla/client/testing';
 import { createMetrics } from '@flotilla/process';
@@ -100,6 +100,34 @@ export class TestGateway {
         },
       });
     }
+  }
+
+  /** Creates an Ingress, by default for the host `name`, and waits until it is in effect. Annotations default to ingress-nginx's prefix. */
+  async ingress(
+    name: string,
+    service: string,
+    given: Readonly<Record<string, string>> = {},
+    { host = name, paths = ['/'], ...spec }: { host?: string; paths?: readonly string[]; tls?: readonly object[] } = {},
+  ): Promise<void> {
+    const { storage } = this.cluster;
+    if (storage.list(kinds.ingressClasses, '').length === 0)
+      storage.create(kinds.ingressClasses, '', {
+        metadata: { name: 'flotilla' },
+        spec: { controller: 'flotilla.local/gateway' },
+      });
+    const annotations = Object.fromEntries(
+      Object.entries(given).map(([key, value]) => [key.includes('/') ? key : `nginx.ingress.kubernetes.io/${key}`, value]),
+    );
+    const backend = { service: { name: service, port: { number: 80 } } };
+    const rules = [{ host, http: { paths: paths.map((path) => ({ path, pathType: 'ImplementationSpecific', backend })) } }];
+    storage.create(kinds.ingresses, 'default', {
+      metadata: { name, annotations },
+      spec: { ingressClassName: 'flotilla', rules, ...spec },
+    });
+    await eventually(
+      `${name} has an address`,
+      () => (storage.get(kinds.ingresses, 'default', name) as Ingress).status?.loadBalancer?.ingress !== undefined,
+    );
   }
 
   /** The data of a Secret for `kubernetes.io/tls`. */

@@ -1,0 +1,52 @@
+import { type Clock, errorMessage } from '@flotilla/base';
+import { sendsMax } from '../limits.js';
+import type { Backend } from '../routing/backends.js';
+import { bodyTooLarge, type Exchange, ForwardError, isClientGone, isRepeatable } from './exchange.js';
+import { Http1Transport } from './http1.js';
+import { Http2Transport } from './http2.js';
+import { Relay } from './relay.js';
+import { RoundRobin } from './round-robin.js';
+
+/** Chooses an endpoint for each request, and retries where that is safe. */
+export class Forwarder {
+  readonly #clock: Clock;
+  readonly #http1 = new Http1Transport();
+  readonly #http2 = new Http2Transport();
+  readonly #roundRobin = new RoundRobin();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Resolves when the whole response has been written, or a tunnel is open. @throws ForwardError */
+  async forward(exchange: Exchange, backend: Pick<Backend, 'endpoints' | 'isHttp2'>): Promise<void> {
+    const { request, response, isUpgrade, options: { bodyBytesMax, isTls, isHttp2 = backend.isHttp2 } = {} } = exchange;
+    if (bodyBytesMax !== undefined && Number(request.headers['content-length']) > bodyBytesMax) throw bodyTooLarge(bodyBytesMax);
+    const transport = isHttp2 && isUpgrade !== true ? this.#http2 : this.#http1;
+    let failure: ForwardError | undefined;
+    let sends = 0;
+    for (const { host, port } of this.#roundRobin.order(backend.endpoints)) {
+      const origin = `${isTls === true ? 'https' : 'http'}://${host.includes(':') ? `[${host}]` : host}:${port}`;
+      for (const mayReuse of [true, false]) {
+        const relay = new Relay(exchange, this.#clock);
+        try {
+          return await transport.send(relay, origin, mayReuse);
+        } catch (error) {
+          relay.release();
+          if (error instanceof ForwardError) throw error;
+          if (!relay.isSent) break;
+          failure = new ForwardError(502, `the connection to the pod failed: ${errorMessage(error)}`);
+          if (response.headersSent || !isRepeatable(request) || ++sends === sendsMax) throw failure;
+          if (!relay.isReused) break;
+        }
+      }
+      if (isClientGone(request)) break;
+    }
+    throw failure ?? new ForwardError(503, 'no pod accepts a connection');
+  }
+
+  close(): void {
+    this.#http1.close();
+    this.#http2.close();
+  }
+}

@@ -1,0 +1,162 @@
+import type { IncomingHttpHeaders } from 'node:http';
+import type { Writable } from 'node:stream';
+import type { Cancel, Clock } from '@flotilla/base';
+import { idleTimeoutMs } from '../limits.js';
+import { bodyTooLarge, type Exchange, ForwardError, isClientGone } from './exchange.js';
+import { endToEnd, joinRepeated, responseHeaders, toObject } from './headers.js';
+
+/** A request in flight to a backend, in either HTTP version. */
+export interface Upstream {
+  /** Receives the request body; null if there is none. */
+  readonly body: Writable | null;
+  pause(): void;
+  resume(): void;
+  abort(error: Error): void;
+}
+
+/** One attempt to forward an exchange: streams both bodies with backpressure, and enforces the idle timeouts and the body size limit. */
+export class Relay {
+  readonly exchange: Exchange;
+  /** The connection had carried a request before, so the backend may have been closing it as idle. */
+  isReused = false;
+  readonly #clock: Clock;
+  #upstream: Upstream | undefined;
+  #upload: 'reading' | 'blocked' | 'done' = 'done';
+  #uploadedBytes = 0;
+  #download: 'waiting' | 'headers' | 'reading' | 'blocked' | 'done' = 'waiting';
+  #cancelTimer: Cancel | undefined;
+
+  constructor(exchange: Exchange, clock: Clock) {
+    this.exchange = exchange;
+    this.#clock = clock;
+  }
+
+  /** Whether the backend may have seen the request. */
+  get isSent(): boolean {
+    return this.#upstream !== undefined;
+  }
+
+  /** The backend has accepted a connection. */
+  start(upstream: Upstream): void {
+    const { request, response } = this.exchange;
+    this.#upstream = upstream;
+    if (isClientGone(request) || response.headersSent) {
+      this.#onClientGone();
+      return;
+    }
+    response.once('close', this.#onClientGone);
+    if (upstream.body !== null) {
+      this.#upload = 'reading';
+      upstream.body.on('drain', this.#onUploadDrain);
+      request.on('data', this.#onUploadData).once('end', this.#onUploadEnd).resume();
+    }
+    this.#restartTimer();
+  }
+
+  /** @param isLast the headers end the stream, as in gRPC's Trailers-Only responses @throws Error if they are invalid for the client's protocol */
+  headers(code: number, headers: IncomingHttpHeaders, isLast = false): void {
+    const { request, response, change } = this.exchange;
+    const isHttp2 = request.httpVersionMajor === 2;
+    const list = isHttp2 ? joinRepeated(responseHeaders(headers, change)) : responseHeaders(headers, change);
+    if (isLast) {
+      // `writeHead` would send them immediately, without END_STREAM.
+      response.statusCode = code;
+      for (const [name, value] of Object.entries(toObject(list))) response.setHeader(name, value);
+      return;
+    }
+    response.writeHead(code, list);
+    this.#download = 'headers';
+    // Node holds HTTP/1.1 headers until the first write. Body bytes that arrived with them still share their packet.
+    if (!isHttp2) process.nextTick(() => this.#download === 'headers' && response.flushHeaders());
+    this.#restartTimer();
+  }
+
+  data(chunk: Buffer): void {
+    if (this.#download === 'done') return;
+    const { response } = this.exchange;
+    const hasRoom = response.write(chunk);
+    if (this.#download === 'blocked') return;
+    this.#download = hasRoom ? 'reading' : 'blocked';
+    if (!hasRoom) {
+      this.#upstream?.pause();
+      response.once('drain', this.#onDownloadDrain);
+    }
+    this.#restartTimer();
+  }
+
+  end(trailers: IncomingHttpHeaders): void {
+    if (this.#download === 'done') return;
+    const { response } = this.exchange;
+    this.release();
+    const list = joinRepeated(endToEnd(trailers));
+    if (list.length > 0) response.addTrailers(toObject(list));
+    response.end();
+  }
+
+  /** Detaches from the client. The rest of a started request body is discarded, for clients that read only after they have sent it all. */
+  release(): void {
+    const { request, response } = this.exchange;
+    this.#cancelTimer?.();
+    response.off('close', this.#onClientGone).off('drain', this.#onDownloadDrain);
+    this.#upstream?.body?.off('drain', this.#onUploadDrain);
+    if (this.#upload !== 'done') request.off('data', this.#onUploadData).off('end', this.#onUploadEnd).resume();
+    this.#upload = 'done';
+    this.#download = 'done';
+  }
+
+  readonly #onClientGone = (): void => this.#abort(new ForwardError(499, 'the client closed the request'));
+
+  readonly #onUploadData = (chunk: Buffer): void => {
+    const { request, options } = this.exchange;
+    this.#uploadedBytes += chunk.length;
+    if (options?.bodyBytesMax !== undefined && this.#uploadedBytes > options.bodyBytesMax) {
+      this.#abort(bodyTooLarge(options.bodyBytesMax));
+    } else if (this.#upstream?.body?.write(chunk) === false && this.#upload !== 'done') {
+      this.#upload = 'blocked';
+      request.pause();
+    }
+    this.#restartTimer();
+  };
+
+  readonly #onUploadDrain = (): void => {
+    this.#upload = 'reading';
+    this.exchange.request.resume();
+    this.#restartTimer();
+  };
+
+  readonly #onUploadEnd = (): void => {
+    this.#upload = 'done';
+    // A reset HTTP/2 stream also emits 'end'. The backend must not take that body for complete.
+    if (isClientGone(this.exchange.request)) this.#onClientGone();
+    else this.#upstream?.body?.end();
+    this.#restartTimer();
+  };
+
+  readonly #onDownloadDrain = (): void => {
+    this.#download = 'reading';
+    this.#restartTimer();
+    this.#upstream?.resume();
+  };
+
+  #abort(error: ForwardError): void {
+    this.release();
+    this.#upstream?.abort(error);
+  }
+
+  /** Progress in either direction restarts the timer, so a transfer may take any time. */
+  #restartTimer(): void {
+    this.#cancelTimer?.();
+    this.#cancelTimer = undefined;
+    const { isTimed, options: { readTimeoutMs, sendTimeoutMs } = {} } = this.exchange;
+    if (isTimed === true || this.#download === 'done' || this.#download === 'blocked') return;
+    if (this.#download !== 'waiting') {
+      if (readTimeoutMs !== undefined) this.#failAfter(readTimeoutMs, 504, 'reading the response from the pod');
+    } else if (this.#upload === 'blocked') this.#failAfter(sendTimeoutMs ?? idleTimeoutMs, 504, 'sending the request to the pod');
+    else if (this.#upload === 'done') this.#failAfter(readTimeoutMs ?? idleTimeoutMs, 504, 'waiting for the pod to respond');
+    else this.#failAfter(Math.max(readTimeoutMs ?? 0, idleTimeoutMs), 408, 'waiting for the request body');
+  }
+
+  #failAfter(delayMs: number, code: number, activity: string): void {
+    this.#cancelTimer = this.#clock.after(delayMs, () => this.#abort(new ForwardError(code, `timed out ${activity}`)));
+  }
+}

@@ -1,0 +1,14 @@
+import type { Endpoint } from '../routing/backends.js';
+
+/** One position per endpoint list. `Backends` returns the same list until its Service changes. */
+export class RoundRobin {
+  readonly #positions = new WeakMap<readonly Endpoint[], number>();
+
+  /** All endpoints, starting with the one whose turn it is. */
+  order(endpoints: readonly Endpoint[]): readonly Endpoint[] {
+    if (endpoints.length < 2) return endpoints;
+    const first = this.#positions.get(endpoints) ?? 0;
+    this.#positions.set(endpoints, (first + 1) % endpoints.length);
+    return [...endpoints.slice(first), ...endpoints.slice(0, first)];
+  }
+}

@@ -1,0 +1,69 @@
+import { type Node, resourceTypes, type Secret } from '@flotilla/api';
+import { type ApiClient, type Informer, InformerFactory } from '@flotilla/client';
+import { Refusal } from '../routing/refusal.js';
+import type { Access } from './access.js';
+
+/** Watches what access restrictions depend on, and only once an Ingress needs it: each password Secret by name, and the Nodes. */
+export class AccessWatches {
+  readonly #client: ApiClient;
+  readonly #changed: () => void;
+  readonly #secrets = new Map<string, { readonly informer: Informer<Secret>; readonly stop: AbortController }>();
+  readonly #stop = new AbortController();
+  #nodes: Informer<Node> | undefined;
+
+  constructor(client: ApiClient, changed: () => void) {
+    this.#client = client;
+    this.#changed = changed;
+  }
+
+  update(all: readonly Access[]): void {
+    if (this.#stop.signal.aborted) return;
+    const keys = new Set(all.flatMap(({ basicAuth }) => basicAuth?.secret ?? []));
+    for (const key of keys) if (!this.#secrets.has(key)) this.#watchSecret(key);
+    for (const [key, { stop }] of this.#secrets) {
+      if (keys.has(key)) continue;
+      stop.abort();
+      this.#secrets.delete(key);
+    }
+    if (all.some(({ allowed, denied }) => allowed !== undefined || denied !== undefined)) this.#nodes ??= this.#watchNodes();
+  }
+
+  readonly secret = (key: string): Secret | undefined => this.#secrets.get(key)?.informer.get(key);
+
+  hasSynced(secretKey: string): boolean {
+    return this.#secrets.get(secretKey)?.informer.hasSynced === true;
+  }
+
+  /** @throws Refusal until the Nodes are known */
+  readonly isNodeAddress = (address: string): boolean => {
+    if (this.#nodes?.hasSynced !== true) throw new Refusal(503, 'cannot check the client address: the Nodes are not listed yet');
+    return this.#nodes.byIndex('address', address).length > 0;
+  };
+
+  close(): void {
+    this.update([]);
+    this.#stop.abort();
+  }
+
+  #watchSecret(key: string): void {
+    const [namespace = '', name] = key.split('/');
+    const factory = new InformerFactory(this.#client);
+    const informer = factory.informer(resourceTypes.secrets, { namespace, fieldSelector: `metadata.name=${name}` });
+    const stop = new AbortController();
+    informer.addHandler({ added: this.#changed, updated: this.#changed, deleted: this.#changed });
+    informer.synced(stop.signal).then(this.#changed, () => {}); // rejects only when stopped
+    void factory.run(stop.signal);
+    this.#secrets.set(key, { informer, stop });
+  }
+
+  #watchNodes(): Informer<Node> {
+    const factory = new InformerFactory(this.#client);
+    const nodes = factory.informer(resourceTypes.nodes);
+    nodes.addIndex('address', ({ spec, status }) => [
+      ...(status?.addresses ?? []).map(({ address }) => address),
+      ...(spec?.podCIDR?.split('/', 1) ?? []), // its address in the VXLAN tunnel
+    ]);
+    void factory.run(this.#stop.signal);
+    return nodes;
+  }
+}

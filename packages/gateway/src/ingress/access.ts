@@ -1,0 +1,58 @@
+import type { IncomingMessage } from 'node:http';
+import { clientAddress, hostOf, schemeOf } from '../forward/headers.js';
+import { Refusal } from '../routing/refusal.js';
+import type { Passwords } from './passwords.js';
+import type { SourceRanges } from './source-ranges.js';
+
+export interface BasicAuth {
+  /** `namespace/name` */
+  readonly secret: string;
+  /** The Secret's keys are user names; otherwise its key `auth` is an htpasswd file. */
+  readonly isMap: boolean;
+  readonly realm: string;
+}
+
+/** The checks that a request must pass before it is forwarded. */
+export interface Access {
+  readonly isClosed?: boolean;
+  readonly requiresHttps?: boolean;
+  readonly allowed?: SourceRanges | undefined;
+  readonly denied?: SourceRanges | undefined;
+  readonly basicAuth?: BasicAuth | undefined;
+  /** An allowed address or a password is enough on its own. */
+  readonly satisfyAny?: boolean;
+}
+
+export interface AccessDeps {
+  readonly passwords: Pick<Passwords, 'verify'>;
+  /** Whether a node may use this address to masquerade clients. */
+  isNodeAddress(address: string): boolean;
+  /** The HTTPS port that goes with the HTTP port a client used; undefined for 443. */
+  httpsPortFor(httpPort: number): number | undefined;
+}
+
+/** @param path normalized @throws Refusal */
+export async function checkAccess(access: Access, request: IncomingMessage, path: string, deps: AccessDeps): Promise<void> {
+  const { isClosed, requiresHttps, allowed, basicAuth, satisfyAny } = access;
+  if (isClosed === true) throw new Refusal(503, 'this route is closed: see the events of its Ingress');
+  if (requiresHttps === true && schemeOf(request) === 'http' && !path.startsWith('/.well-known/acme-challenge/')) {
+    const [suffix = '', httpPort = '80'] = /:(\d+)$/.exec(hostOf(request)) ?? [];
+    const port = deps.httpsPortFor(Number(httpPort));
+    const host = hostOf(request).slice(0, hostOf(request).length - suffix.length);
+    throw new Refusal(308, 'use HTTPS', { location: `https://${host}${port === undefined ? '' : `:${port}`}${request.url}` });
+  }
+  const problem = sourceProblem(access, clientAddress(request), deps);
+  if (problem !== undefined && (satisfyAny !== true || basicAuth === undefined)) throw new Refusal(403, problem);
+  if (basicAuth === undefined || (satisfyAny === true && allowed !== undefined && problem === undefined)) return;
+  if (await deps.passwords.verify(basicAuth, request.headers.authorization)) return;
+  throw new Refusal(401, 'authentication required', { 'www-authenticate': `Basic realm=${JSON.stringify(basicAuth.realm)}` });
+}
+
+function sourceProblem({ allowed, denied }: Access, address: string, deps: AccessDeps): string | undefined {
+  if (allowed === undefined && denied === undefined) return undefined;
+  // Otherwise "allow 10.0.0.0/8" would admit the whole internet through the node port of a node in that range.
+  if (deps.isNodeAddress(address) && allowed?.names(address) !== true)
+    return 'the client address is hidden by the node that forwarded this request: connect to a node that runs a gateway';
+  const isAllowed = address !== '' && denied?.includes(address) !== true && allowed?.includes(address) !== false;
+  return isAllowed ? undefined : `the address ${address} is not allowed`;
+}

@@ -1,0 +1,111 @@
+import type { HTTPIngressPath, Ingress, IngressBackend, Persisted } from '@flotilla/api';
+import { errorMessage } from '@flotilla/base';
+import type { Change } from '../forward/change.js';
+import { patternsPerIngressMax } from '../limits.js';
+import { decodePath, encodeBytes, literalPrefix } from '../routing/paths.js';
+import type { CompilePathPattern } from '../routing/patterns.js';
+import { type Action, ownerOf, type Rule } from '../routing/rule.js';
+import { ingressCertificates } from '../tls/certificates.js';
+import type { Access } from './access.js';
+import { type Annotations, readAnnotations } from './annotations.js';
+
+export interface CompiledIngress {
+  readonly ingress: Persisted<Ingress>;
+  readonly annotations: Annotations;
+  readonly rules: readonly Rule[];
+  /** Why paths are not served. */
+  readonly problems: readonly string[];
+}
+
+type PathRule = Pick<Rule, 'path' | 'pathType' | 'isPath' | 'action'>;
+
+export function compileIngress(ingress: Persisted<Ingress>, compile: CompilePathPattern): CompiledIngress {
+  const annotations = readAnnotations(ingress);
+  // A canary inherits the main Ingress's access restrictions, so it must not be served on its own.
+  if (annotations.isCanary)
+    return { ingress, annotations, rules: [], problems: ['canary Ingresses are not served: use an HTTPRoute with weights'] };
+  const owner = ownerOf('Ingress', ingress);
+  const { rules: hosts = [], defaultBackend } = ingress.spec;
+  const tlsHosts = new Set(ingressCertificates(ingress).map(({ host }) => host));
+  const problems: string[] = [];
+  let patterns = 0;
+  const actionOf = (host: string, backend: IngressBackend): Action => {
+    const destination = { namespace: owner.namespace, backend, ...changeOf(annotations) };
+    const hasTls = host === '' ? ingress.spec.tls !== undefined : tlsHosts.has(host) || tlsHosts.has(host.replace(/^[^.]+/, '*'));
+    return { choose: () => destination, missingCode: 503, proxy: annotations.proxy, access: accessOf(annotations, hasTls) };
+  };
+  const pathRule = (host: string, { path: text = '/', pathType, backend }: HTTPIngressPath): PathRule => {
+    const action = actionOf(host, backend);
+    const path = Buffer.from(text || '/').toString('latin1');
+    // As in ingress-nginx, a target that equals the path rewrites nothing.
+    const target = annotations.rewriteTarget === path ? undefined : annotations.rewriteTarget;
+    if (pathType === 'Exact') return { path: decodePath(path), pathType, action: withRewrite(action, target, () => []) };
+    if (!annotations.usesRegex) return prefixRule(path, action);
+    try {
+      if (++patterns > patternsPerIngressMax)
+        throw new Error(`an Ingress may have at most ${patternsPerIngressMax} regular expressions`);
+      const match = compile(path);
+      // Ranked among the prefixes by length, as in ingress-nginx.
+      return {
+        path,
+        pathType: 'Prefix',
+        isPath: (asked, budget) => match(asked, budget) !== undefined,
+        action: withRewrite(action, target, match),
+      };
+    } catch (error) {
+      problems.push(`path ${JSON.stringify(text.slice(0, 100))} is closed: ${errorMessage(error)}`);
+      const start = literalPrefix(path).toLowerCase();
+      return {
+        path: start,
+        pathType: 'Prefix',
+        isPath: (asked) => asked.toLowerCase().startsWith(start),
+        action: { ...action, access: { isClosed: true } },
+      };
+    }
+  };
+  const fallback = (host: string): readonly Rule[] =>
+    defaultBackend === undefined
+      ? []
+      : [{ owner, ...hostPart(host), path: '', pathType: 'rest', isLeftover: true, action: actionOf(host, defaultBackend) }];
+  const rules = hosts.flatMap(({ host: name = '', http }): readonly Rule[] => {
+    const host = name.toLowerCase();
+    return [...(http?.paths ?? []).map((path) => ({ owner, ...hostPart(host), ...pathRule(host, path) })), ...fallback(host)];
+  });
+  return { ingress, annotations, rules: [...rules, ...fallback('')], problems };
+}
+
+/** In an Ingress, a wildcard matches exactly one label. */
+function hostPart(host: string): Pick<Rule, 'host' | 'isForHost'> {
+  if (!host.startsWith('*')) return { host };
+  return { host, isForHost: (asked) => asked.indexOf('.') === asked.length - host.length + 1 };
+}
+
+function prefixRule(path: string, action: Action): PathRule {
+  return { path: decodePath(path).replace(/\/$/, ''), pathType: 'Prefix', action };
+}
+
+function accessOf({ access, unenforceable, sslRedirect, forceSslRedirect }: Annotations, hasTls: boolean): Access | undefined {
+  const checks = { ...access, isClosed: unenforceable.length > 0, requiresHttps: forceSslRedirect || (sslRedirect && hasTls) };
+  return Object.values(checks).some(Boolean) ? checks : undefined;
+}
+
+function changeOf({ upstreamHost: host, access: { basicAuth } }: Annotations): { readonly change?: Change } {
+  if (host === undefined && basicAuth === undefined) return {};
+  const request = basicAuth === undefined ? [] : [{ verb: 'remove', name: 'authorization', value: '' } as const];
+  return { change: { ...(host !== undefined && { host }), request, response: [] } };
+}
+
+/** As nginx's `rewrite`: the target replaces the whole path, and the client's query is appended unless the target ends in `?`. */
+function withRewrite(action: Action, target: string | undefined, match: ReturnType<CompilePathPattern>): Action {
+  if (target === undefined) return action;
+  const [targetPath = '', ...targetQuery] = target.replace(/\?$/, '').split('?');
+  const rewrite = (decodedPath: string, query: string) => {
+    const groups = match(decodedPath) ?? [];
+    const expand = (text: string, part: 'path' | 'query') =>
+      text.replace(/\$(\d)/g, (_, i: string) => encodeBytes(groups[Number(i)] ?? '', part));
+    const path = expand(targetPath, 'path');
+    const joined = [expand(targetQuery.join('?'), 'query'), target.endsWith('?') ? '' : query.slice(1)].filter(Boolean).join('&');
+    return `${path.startsWith('/') ? '' : '/'}${path}${joined === '' ? '' : `?${joined}`}`;
+  };
+  return { ...action, rewrite };
+}

@@ -1,0 +1,41 @@
+import { compileGoRegexp } from '@flotilla/api';
+import { patternStepsMax, patternTextMax } from '../limits.js';
+import { literalPrefix } from './paths.js';
+import type { MatchBudget } from './request-match.js';
+
+// RE2 matches in linear time. This module is loaded on demand, since few clusters need it.
+
+export type CompilePattern = (pattern: string) => (text: string, budget?: MatchBudget) => boolean;
+
+/** The matcher returns the capture groups, the whole match first, or undefined if the path does not match. */
+export type CompilePathPattern = (pattern: string) => (path: string, budget?: MatchBudget) => readonly string[] | undefined;
+
+/** For the Gateway API: the whole text must match. @throws Error */
+export const compilePattern: CompilePattern = (pattern) => {
+  const compiled = compile(pattern);
+  const prefix = literalPrefix(pattern);
+  return (text, budget) => {
+    if (text.length > patternTextMax || !text.startsWith(prefix)) return false;
+    budget?.spend(compiled.programSize() * text.length);
+    return compiled.matches(text);
+  };
+};
+
+/** For ingress-nginx paths: case-insensitive and anchored at the start. @throws Error */
+export const compilePathPattern: CompilePathPattern = (pattern) => {
+  const compiled = compile(`(?is)^${pattern}`);
+  const prefix = literalPrefix(pattern).toLowerCase();
+  return (path, budget) => {
+    if (path.slice(0, prefix.length).toLowerCase() !== prefix) return undefined;
+    budget?.spend(compiled.programSize() * path.length);
+    const matcher = compiled.matcher(path);
+    if (!matcher.find()) return undefined;
+    return Array.from({ length: compiled.groupCount() + 1 }, (_, i) => matcher.group(i) ?? '');
+  };
+};
+
+function compile(pattern: string): ReturnType<typeof compileGoRegexp> {
+  const compiled = compileGoRegexp(pattern);
+  if (compiled.programSize() > patternStepsMax) throw new RangeError('error parsing regexp: expression too large');
+  return compiled;
+}

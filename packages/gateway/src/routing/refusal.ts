@@ -1,0 +1,11 @@
+/** The gateway responds to a request itself instead of forwarding it. */
+export class Refusal extends Error {
+  readonly code: number;
+  readonly headers: Readonly<Record<string, string>>;
+
+  constructor(code: number, message: string, headers: Readonly<Record<string, string>> = {}) {
+    super(message);
+    this.code = code;
+    this.headers = headers;
+  }
+}
