@@ -1,0 +1,50 @@
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { privileged, program, requires } from '@flotilla/testing';
+import { flotillaCommand } from '../../checkout.js';
+import type { CheckResult } from '../../checks/check.js';
+
+/** Runs `doctor` on a machine where these programs are installed but fail. */
+function doctor(t: TestContext, broken: readonly string[], ...flags: string[]) {
+  const directory = mkdtempSync(join(tmpdir(), 'flotilla-doctor-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  for (const name of broken)
+    writeFileSync(join(directory, name), `#!/bin/sh\necho '${name} is broken' >&2; exit 1`, { mode: 0o755 });
+  const [node, ...main] = flotillaCommand;
+  const env = { ...process.env, PATH: `${directory}:${process.env['PATH']}` };
+  return spawnSync(node, [...main, 'doctor', '--state-dir', join(directory, 'state'), ...flags], { env, encoding: 'utf8' });
+}
+
+test('without namespaces, doctor names every degraded mode and their one cause', (t) => {
+  const { status, stdout } = doctor(t, ['unshare']);
+  assert.equal(status, 1);
+  for (const mode of [
+    'cannot run container images',
+    'limits are not enforced',
+    'userspace proxy',
+    'NetworkPolicies are not enforced',
+  ])
+    assert.match(stdout, new RegExp(`^Warning: .*${mode}`, 'm'));
+  assert.equal(stdout.match(/^ {2}Cause: .+\n {2}Fix: +\S/gm)?.length, 1);
+});
+
+test(
+  'a check tries the operation: a program that is only installed does not pass',
+  requires(privileged, program('ip', 'nft', 'conntrack')),
+  (t) => {
+    const results = (...broken: string[]) =>
+      (JSON.parse(doctor(t, broken, '-o', 'json').stdout) as { checks: CheckResult[] }).checks;
+    const [healthy, broken] = [results(), results('nft', 'conntrack', 'slirp4netns')];
+    for (const name of ['services', 'network-policies', 'conntrack'])
+      assert.equal(healthy.find((one) => one.name === name)?.ok, true, name);
+    for (const name of ['services', 'network-policies', 'conntrack', 'egress']) {
+      const { cause = '', fix = '' } = broken.find((one) => one.name === name) ?? {};
+      assert.match(cause, /is broken/, name);
+      assert.match(fix, /modprobe/, name);
+    }
+  },
+);
