@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { booleanFlag, ConfigError, durationFlag, listFlag } from '@flotilla/process';
 import type { Command } from 'commander';
 import { tokenExpirationMinMs } from '../limits.js';
@@ -64,7 +65,13 @@ function addTokenFlags(command: Command): void {
     'whether Secrets of type bootstrap.kubernetes.io/token are credentials',
     false,
   );
-  listFlag(command, 'service-account-key-file', 'keys that verify service-account tokens; may be repeated');
+  command.option(
+    '--service-account-key-file <list>',
+    'keys that verify service-account tokens; may be repeated',
+    // A comma separates files, unless it is part of one file's path.
+    (text, before: readonly string[]) => [...before, ...(existsSync(text) ? [text] : text.split(',').filter(Boolean))],
+    [],
+  );
   listFlag(command, 'service-account-issuer', 'who issues service-account tokens', [
     'https://kubernetes.default.svc.cluster.local',
   ]);
