@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
-import { existsSync, lstatSync, mkdirSync, readFileSync, realpathSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, lstatSync, mkdirSync, readFileSync, realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
-import { ConfigError } from '@flotilla/process';
+import { ConfigError, writeFileAtomic } from '@flotilla/process';
 import { identify, isAlive, type ProcessIdentity, readIdentity } from './supervisor/process-identity.js';
 import type { Cluster } from './topology/cluster.js';
 import type { Machine } from './topology/machine.js';
@@ -140,17 +140,14 @@ export class StateDir {
   }
 
   save(saved: SavedCluster): void {
-    mkdirSync(this.root, { recursive: true, mode: 0o700 });
-    writeFileSync(`${this.#saved}.new`, `${JSON.stringify(saved, null, 2)}\n`, { mode: 0o600 });
-    renameSync(`${this.#saved}.new`, this.#saved);
+    writeFileAtomic(this.#saved, `${JSON.stringify(saved, null, 2)}\n`, { directoryMode: 0o700 });
   }
 
   /** Leaves word of which process supervises this cluster; one that is gone already is not worth a word. */
   saveSupervisor(pid: number): void {
     const identity = identify(pid);
     if (identity === undefined) return;
-    writeFileSync(`${this.#supervisor}.new`, JSON.stringify(identity));
-    renameSync(`${this.#supervisor}.new`, this.#supervisor);
+    writeFileAtomic(this.#supervisor, JSON.stringify(identity), { durable: false });
   }
 
   /** @returns undefined when no supervisor runs */

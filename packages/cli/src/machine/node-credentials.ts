@@ -6,23 +6,23 @@ import { ConfigError } from '@flotilla/process';
 import type { ClusterInfo } from '../joining/cluster-info.js';
 import { certificateNames, kubeconfigNames } from '../pki/cluster-pki.js';
 import { kubeconfig } from '../pki/kubeconfig.js';
-import { writeWhole } from '../pki/write-whole.js';
+import { writePrivate } from '../pki/write-private.js';
 import type { Host } from '../topology/cluster.js';
 import { connect, withClient } from './api.js';
 import { nodeClient, nodeServer, requestCertificate } from './request-certificate.js';
 
 /** Writes who the cluster's authority is, and who this node is to it. @param server `https://host:port` */
 export function writeNodeClient(pki: string, node: string, { server, ca }: ClusterInfo, pair: KeyPair): void {
-  writeWhole(join(pki, `${certificateNames.ca}.crt`), ca);
+  writePrivate(join(pki, `${certificateNames.ca}.crt`), ca);
   const text = kubeconfig({ serverUrl: server, userName: `system:node:${node}`, caCert: ca, pair, json: true });
   // The proxy is known as its node. Whoever asks processes how they are shows the same certificate.
-  for (const name of [kubeconfigNames.kubelet(node), kubeconfigNames.proxy(node)]) writeWhole(join(pki, name), text);
+  for (const name of [kubeconfigNames.kubelet(node), kubeconfigNames.proxy(node)]) writePrivate(join(pki, name), text);
   writePair(pki, certificateNames.healthClient, pair);
 }
 
 export function writePair(pki: string, name: string, { cert, key }: KeyPair): void {
-  writeWhole(join(pki, `${name}.key`), key);
-  writeWhole(join(pki, `${name}.crt`), cert);
+  writePrivate(join(pki, `${name}.key`), key);
+  writePrivate(join(pki, `${name}.crt`), cert);
 }
 
 /**

@@ -23,7 +23,7 @@ import { parseSettings, writeSettings } from '../joining/cluster-settings.js';
 import { kubeletSettings } from '../joining/kubelet-settings.js';
 import { applyObject, readManifests } from '../manifests.js';
 import { certificateNames } from '../pki/cluster-pki.js';
-import { writeWhole } from '../pki/write-whole.js';
+import { writePrivate } from '../pki/write-private.js';
 import { type ClusterSettings, dnsAddressOf } from '../topology/machine.js';
 import { certificateKeyTtlMs } from './limits.js';
 
@@ -148,7 +148,7 @@ export async function downloadCertificates(client: ApiClient, pki: string, key: 
   const files = Object.entries(secret.data ?? {})
     .filter(([file]) => sharedFiles.includes(file))
     .map(([file, data]) => [file, decrypt(Buffer.from(data, 'base64'), key)] as const);
-  for (const [file, text] of files) writeWhole(join(pki, file), text);
+  for (const [file, text] of files) writePrivate(join(pki, file), text);
 }
 
 /** Says that a node is a control plane, and keeps pods from it that do not ask for such. */

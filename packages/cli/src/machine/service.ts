@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { ConfigError } from '@flotilla/process';
+import { ConfigError, writeFileAtomic } from '@flotilla/process';
 import { flotillaCommand } from '../checkout.js';
 import type { StateDir } from '../state-dir.js';
 import { ControlClient } from '../supervisor/control-client.js';
@@ -74,7 +74,7 @@ export async function startService(state: StateDir): Promise<string> {
   }
   const text = unitText(flotillaCommand, state.root);
   if (!existsSync(unitFile) || readFileSync(unitFile, 'utf8') !== text) {
-    writeFileSync(unitFile, text);
+    writeFileAtomic(unitFile, text, { mode: 0o644 });
     systemctl('daemon-reload');
   }
   systemctl('enable', '--now', unit);

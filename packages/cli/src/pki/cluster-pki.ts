@@ -7,7 +7,7 @@ import { addressAt, parseCidr } from '../topology/addresses.js';
 import { apiUrl, type Cluster } from '../topology/cluster.js';
 import { inKubeconfig, isDue } from './expiry.js';
 import { kubeconfig, valueInKubeconfig } from './kubeconfig.js';
-import { writeWhole } from './write-whole.js';
+import { writePrivate } from './write-private.js';
 
 const authorityDays = 3_650;
 /** Half of its time is left when an authority gets a new certificate: nobody who copied the old one is left behind. */
@@ -254,7 +254,7 @@ class Writer {
   }
 
   #write(name: string, text: string): void {
-    writeWhole(join(this.#folder, name), text);
+    writePrivate(join(this.#folder, name), text);
     this.written++;
   }
 }

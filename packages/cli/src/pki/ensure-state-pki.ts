@@ -1,13 +1,14 @@
-import { copyFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { StateDir } from '../state-dir.js';
 import type { Cluster } from '../topology/cluster.js';
 import { ensureClusterPki, kubeconfigNames } from './cluster-pki.js';
+import { writePrivate } from './write-private.js';
 
 /** `ensureClusterPki` for a cluster with a folder of its own, where the administrator finds his kubeconfig. */
 export async function ensureStatePki(state: StateDir, cluster: Cluster, nowMs: number, all = false): Promise<number> {
   const written = await ensureClusterPki(state.pki, cluster, nowMs, all);
   const kubeconfig = cluster.adminUrl === undefined ? kubeconfigNames.admin : kubeconfigNames.adminExternal;
-  copyFileSync(join(state.pki, kubeconfig), state.kubeconfig);
+  writePrivate(state.kubeconfig, readFileSync(join(state.pki, kubeconfig), 'utf8'));
   return written;
 }

@@ -1,9 +1,6 @@
-import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { writeFileAtomic } from '@flotilla/process';
 
-/** Writes a file for its owner alone, whole or not at all. */
-export function writeWhole(path: string, text: string): void {
-  mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
-  writeFileSync(`${path}.new`, text, { mode: 0o600 });
-  renameSync(`${path}.new`, path);
+/** Durably writes a file that only its owner can read, creating private directories for it. */
+export function writePrivate(path: string, text: string): void {
+  writeFileAtomic(path, text, { directoryMode: 0o700 });
 }

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { errorMessage } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
-import { writeWhole } from '../../pki/write-whole.js';
+import { writePrivate } from '../../pki/write-private.js';
 import { parseClusterFile } from '../../remote/cluster-file.js';
 import { createCluster } from '../../remote/create-cluster.js';
 import type { Verb, VerbGroup } from '../verb.js';
@@ -26,7 +26,7 @@ const cluster: Verb = {
     const width = Math.max(...[...file.controlPlanes, ...file.nodes].map(({ name }) => name.length));
     const kubeconfig = await createCluster(file, (host, line) => console.log(`${host.padEnd(width)}  ${line}`));
     const target = resolve(String(options['kubeconfig'] ?? `${file.name}.kubeconfig`));
-    writeWhole(target, kubeconfig);
+    writePrivate(target, kubeconfig);
     console.log(`\nThe cluster ${file.name} is up.\n\n  export KUBECONFIG=${target}`);
     return 0;
   },
