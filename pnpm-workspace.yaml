@@ -11,3 +11,6 @@ packageExtensions:
 # Lock files must not record download addresses.
 lockfileIncludeTarballUrl: false
 verifyDepsBeforeRun: false
+# As Go's archive/tar: binary PAX values (file capabilities) stay intact, hard links have no data, nothing is read after the end marker.
+patchedDependencies:
+  tar-stream@3.3.0: packages/images/patches/tar-stream.patch

@@ -1,7 +1,10 @@
 export type { Credentials } from './credentials/credentials.js';
-export { credentialsFor } from './credentials/keyring.js';
+export { dockerCredentials } from './credentials/docker-config.js';
+export { credentialsFor, matchesImage } from './credentials/keyring.js';
+export { parseSecretJson, runCredentialProgram } from './credentials/run-program.js';
 export type { ImageConfig, StoredImage } from './image.js';
 export { ImageError, type ImageErrorCode } from './image-error.js';
+export { decompress } from './layers/decompress.js';
 export { imageArchive } from './own/image-archive.js';
 export { ensureOwnImages, findOwnImage } from './own/own-images.js';
 export { type LocalFile, type LocalImage, packLocalImage } from './own/pack-local-image.js';

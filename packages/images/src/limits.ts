@@ -25,8 +25,21 @@ export const redirectsMax = 10;
 /** What `tar` has to say is kept to its first words. */
 export const stderrCharsMax = 2_000;
 
-/** Names and attributes that precede an entry of a layer. */
-export const tarExtensionBytesMax = 4 * 1024 * 1024;
+/** As in Go's archive/tar. */
+export const sparseMapBytesMax = 1024 * 1024;
+
+/** Linux' limits for one path. */
+export const pathBytesMax = 4_096;
+export const symlinksMax = 40;
+
+/** Indexes and manifests that are read in search of this platform's image. */
+export const manifestReadsMax = 16;
+
+/** A registry that asks for a longer pause fails the pull; the kubelet's back-off takes over. */
+export const retryAfterMsMax = 30_000;
+
+/** The kubelet's limit for credential providers. */
+export const credentialProgramTimeoutMs = 60_000;
 
 /** Longer than any pull takes between its first layer and its last. */
 export const orphanAgeMsMin = 3_600_000;

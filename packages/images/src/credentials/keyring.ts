@@ -7,6 +7,8 @@ interface Entry {
   readonly password?: string;
   /** `username:password` in base64. */
   readonly auth?: string;
+  readonly identitytoken?: string;
+  readonly registrytoken?: string;
 }
 
 /** Where credentials are for: `*.example.com:5000/team`. */
@@ -34,6 +36,11 @@ export function credentialsFor(image: string, configs: readonly string[]): Crede
   return chosen.map(({ credentials }) => credentials);
 }
 
+/** Whether a pattern such as `*.example.com:5000/team` covers an image. */
+export function matchesImage(pattern: string, image: string): boolean {
+  return covers(placeOf(keyOf(pattern)), placeOf(parseReference(image).repository));
+}
+
 function readConfig(text: string): [string, Credentials][] {
   let value: { auths?: Record<string, Entry> } & Record<string, unknown>;
   try {
@@ -48,7 +55,9 @@ function readConfig(text: string): [string, Credentials][] {
   });
 }
 
-function credentialsOf({ username = '', password = '', auth }: Entry): Credentials | undefined {
+function credentialsOf({ username = '', password = '', auth, identitytoken, registrytoken }: Entry): Credentials | undefined {
+  if (identitytoken) return { identityToken: identitytoken };
+  if (registrytoken) return { registryToken: registrytoken };
   if (auth === undefined || auth === '') return username === '' ? {} : { username, password };
   const decoded = Buffer.from(auth, 'base64').toString('utf8');
   const colon = decoded.indexOf(':');

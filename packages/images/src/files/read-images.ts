@@ -2,10 +2,10 @@ import { createReadStream } from 'node:fs';
 import { readFile, realpath } from 'node:fs/promises';
 import { join, relative, resolve } from 'node:path';
 import { digestOf, verified, wrongDigest } from '../digest.js';
+import { findManifest } from '../find-manifest.js';
 import { ImageError } from '../image-error.js';
 import type { BlobUnpacker } from '../layers/blob-unpacker.js';
-import { type Descriptor, type Manifest, pairLayers, parseConfiguration, parseManifest } from '../manifest.js';
-import { choosePlatform, hostPlatform } from '../platform.js';
+import { type Descriptor, pairLayers, parseConfiguration, parseManifest } from '../manifest.js';
 import { parseReference } from '../reference.js';
 import type { NewImage } from '../store/new-image.js';
 
@@ -59,13 +59,8 @@ async function readLayout(folder: string, entry: Descriptor, unpacker: BlobUnpac
     if (digestOf(bytes) !== digest) throw wrongDigest('blob', digestOf(bytes), digest);
     return bytes;
   };
-  let manifest = parseManifest(await readBlob(entry));
-  if ('manifests' in manifest) {
-    const chosen = choosePlatform(manifest.manifests, hostPlatform());
-    if (chosen === undefined) throw new ImageError('NotFound', 'no match for platform in manifest: not found');
-    manifest = parseManifest(await readBlob(chosen));
-  }
-  const { config, layers } = manifest as Manifest; // an index in an index fails at its missing configuration
+  const readManifest = async (descriptor: Descriptor) => parseManifest(await readBlob(descriptor));
+  const { config, layers } = await findManifest(await readManifest(entry), readManifest);
   const configuration = await readBlob(config);
   const paths = await Promise.all(layers.map(({ digest }) => blobPath(digest)));
   return {

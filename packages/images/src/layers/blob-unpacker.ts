@@ -24,7 +24,10 @@ export class BlobUnpacker {
         this.#sayOwners();
         try {
           const unpacked = await unpackLayer(verified(decompress(open(signal)), diffId, 'layer'), folder, this.#rights, signal);
-          this.#log.debug({ diffId, ...unpacked }, 'unpacked layer');
+          this.#log.debug(
+            { diffId, sizeBytes: unpacked.sizeBytes, deviceNodesLeftOut: unpacked.deviceNodesLeftOut },
+            'unpacked layer',
+          );
           return unpacked;
         } catch (error) {
           throw withContext(`failed to extract layer ${diffId}`, error);

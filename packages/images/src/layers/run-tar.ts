@@ -4,20 +4,17 @@ import { ImageError } from '../image-error.js';
 import { stderrCharsMax } from '../limits.js';
 import type { FileRights } from './user-namespace.js';
 
-/** What overlayfs reads as its own orders to it: no image may give any. */
-const overlayAttributes = ['--xattrs-exclude=trusted.overlay.*', '--xattrs-exclude=user.overlay.*'];
-
 const unreadCodes = new Set(['EPIPE', 'ECONNRESET', 'ERR_STREAM_PREMATURE_CLOSE']);
 
 /**
- * Unpacks an archive into a folder, with the machine's GNU tar: quicker than any JavaScript, and it knows every kind of file.
+ * Unpacks a trusted archive with the machine's GNU tar: Node.js cannot create device nodes, FIFOs or extended attributes.
  * @throws ImageError with what `tar` says; or what the source throws
  */
 export async function runTar(
   archive: AsyncIterable<Buffer> | Iterable<Buffer>,
   folder: string,
   rights: FileRights,
-  options: { readonly overlayAttributes: boolean; readonly signal?: AbortSignal | undefined },
+  signal?: AbortSignal,
 ): Promise<void> {
   const args = [
     '--extract',
@@ -28,14 +25,13 @@ export async function runTar(
     '--preserve-permissions',
     '--xattrs',
     '--xattrs-include=*',
-    ...(options.overlayAttributes ? [] : overlayAttributes),
     '--warning=no-unknown-keyword',
     '--warning=no-timestamp',
   ];
   // Folders that an archive does not name are made by the umask.
   const child = spawn('/bin/sh', ['-c', 'umask 022 && exec tar "$@"', 'tar', ...args], {
     stdio: ['pipe', 'ignore', 'pipe'],
-    env: { ...process.env, LC_ALL: 'C' },
+    env: { ...process.env, LC_ALL: 'C', TAR_OPTIONS: '' },
   });
   let said = '';
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
@@ -45,7 +41,7 @@ export async function runTar(
     child.once('error', reject);
     child.once('close', resolve);
   });
-  const fed = pipeline(archive, child.stdin, options.signal === undefined ? {} : { signal: options.signal }).then(
+  const fed = pipeline(archive, child.stdin, signal === undefined ? {} : { signal }).then(
     () => undefined,
     (error: unknown) => {
       child.kill(); // it must not take what it has for the whole

@@ -1,17 +1,22 @@
-import { blockBytes } from './tar-header.js';
+export const blockBytes = 512;
 
 export interface TarEntry {
   readonly name: string;
-  /** As in `TarHeader`: `0` file, `3` character device (0:0), `5` folder, … */
+  /** `0` file, `1` hard link, `2` symlink, `3` character device, `4` block device, `5` directory, `6` FIFO. */
   readonly type: string;
   readonly mode?: number;
   readonly uid?: number;
   readonly gid?: number;
   readonly mtimeSeconds?: number;
   readonly linkName?: string;
+  readonly device?: readonly [major: number, minor: number];
+  /** Of the names and attributes. `latin1` holds one byte per character, so that names which are not UTF-8 survive. */
+  readonly encoding?: 'utf8' | 'latin1';
   readonly data?: string | Buffer;
   readonly xattrs?: Readonly<Record<string, string | Buffer>>;
 }
+
+const octalSizeMax = 8 ** 11 - 1;
 
 /** Two blocks of nothing. */
 export const tarEnd: Buffer = Buffer.alloc(2 * blockBytes);
@@ -29,14 +34,20 @@ function blocksOf(entry: TarEntry): Buffer[] {
 
 /** What stands before the data of an entry. */
 export function tarHeaders(entry: Omit<TarEntry, 'data'>, sizeBytes: number): Buffer {
-  const { name, type, mode = 0o755, uid = 0, gid = 0, mtimeSeconds = 0, linkName = '', xattrs = {} } = entry;
+  const { name, type, mode = 0o755, uid = 0, gid = 0, mtimeSeconds = 0, linkName = '', xattrs = {}, encoding = 'utf8' } = entry;
   // Attributes hold whatever the old header has no room for: long names, ids beyond seven octal digits.
   const records = Object.entries({ path: name, uid, gid, mtime: mtimeSeconds, ...(linkName !== '' && { linkpath: linkName }) });
   const attributes = Buffer.concat([
-    ...records.map(([key, value]) => paxRecord(key, String(value))),
-    ...Object.entries(xattrs).map(([key, value]) => paxRecord(`SCHILY.xattr.${key}`, value)),
+    ...records.map(([key, value]) => paxRecord(key, String(value), encoding)),
+    ...(sizeBytes > octalSizeMax ? [paxRecord('size', String(sizeBytes), encoding)] : []),
+    ...Object.entries(xattrs).map(([key, value]) => paxRecord(`SCHILY.xattr.${key}`, value, encoding)),
   ]);
-  const head = [header('x', 0, attributes.length), attributes, tarPadding(attributes.length), header(type, mode, sizeBytes)];
+  const head = [
+    header('x', 0, attributes.length),
+    attributes,
+    tarPadding(attributes.length),
+    header(type, mode, Math.min(sizeBytes, octalSizeMax), entry.device),
+  ];
   return Buffer.concat(head);
 }
 
@@ -46,14 +57,18 @@ export function tarPadding(sizeBytes: number): Buffer {
 }
 
 /** `27 path=some/long/name\n`: the length that begins it counts its own digits. */
-function paxRecord(key: string, value: string | Buffer): Buffer {
-  const rest = Buffer.concat([Buffer.from(` ${key}=`), Buffer.from(value), Buffer.from('\n')]);
+function paxRecord(key: string, value: string | Buffer, encoding: BufferEncoding): Buffer {
+  const rest = Buffer.concat([
+    Buffer.from(` ${key}=`),
+    typeof value === 'string' ? Buffer.from(value, encoding) : value,
+    Buffer.from('\n'),
+  ]);
   let length = rest.length;
   while (length !== rest.length + String(length).length) length = rest.length + String(length).length;
   return Buffer.concat([Buffer.from(String(length)), rest]);
 }
 
-function header(type: string, mode: number, sizeBytes: number): Buffer {
+function header(type: string, mode: number, sizeBytes: number, [major, minor]: readonly [number, number] = [0, 0]): Buffer {
   const block = Buffer.alloc(blockBytes);
   const octal = (value: number, start: number, length: number) =>
     block.write(value.toString(8).padStart(length - 1, '0'), start, length - 1, 'latin1');
@@ -66,8 +81,8 @@ function header(type: string, mode: number, sizeBytes: number): Buffer {
   block.fill(' ', 148, 156); // the sum is made with blanks in its own place
   block.write(type, 156);
   block.write('ustar\x0000', 257, 'latin1');
-  octal(0, 329, 8);
-  octal(0, 337, 8);
+  octal(major, 329, 8);
+  octal(minor, 337, 8);
   const sum = block.reduce((total, byte) => total + byte, 0);
   octal(sum, 148, 7);
   return block;

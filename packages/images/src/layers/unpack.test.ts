@@ -127,7 +127,7 @@ test('overlayfs sees what a layer deletes: in a user namespace', requires(mapped
 
 test('owners, modes, hard links, links and long names stay', requires(rootUser), async () => {
   const long = `${'long-folder-name/'.repeat(20)}file`;
-  const capability = Buffer.from('0100000200040000000000000000000000000000', 'hex'); // cap_net_bind_service=ep
+  const capability = Buffer.from('0100000280040000000000000000000000000000', 'hex'); // cap_setuid,cap_net_bind_service=ep: not valid UTF-8
   const { folder, result } = await unpack([
     { name: 'bin/tool', type: '0', data: 'tool', mode: 0o4755, uid: 1000, gid: 3_000_000, mtimeSeconds: 1_000_000_000 },
     { name: 'bin/same', type: '1', linkName: 'bin/tool' },
@@ -146,7 +146,7 @@ test('owners, modes, hard links, links and long names stay', requires(rootUser),
   assert.ok(again.includes('user.note=kept'));
 });
 
-test('files with holes keep them, in all of the forms that tar has for them', async () => {
+test('sparse files are expanded, or rejected if their format is obsolete', async () => {
   const source = newFolder();
   execFileSync('truncate', ['--size=50M', join(source, 'holes')]);
   execFileSync(
@@ -163,10 +163,12 @@ test('files with holes keep them, in all of the forms that tar has for them', as
     const archive = execFileSync('tar', ['--create', '--sparse', ...format, '-C', source, '.']);
     assert.ok(archive.length < 1_000_000, format.join());
     const folder = newFolder();
-    await unpackLayer(inPieces(archive, 10_000), folder, fileRights());
-    const { size, blocks } = statSync(join(folder, 'holes'));
-    assert.equal(size, 50 * 2 ** 20);
-    assert.ok(blocks * 512 < 2 ** 20, `${format}: ${blocks} blocks`);
+    const unpacked = unpackLayer(inPieces(archive, 10_000), folder, fileRights());
+    if (/gnu|0\.0/.test(format.join())) {
+      await assert.rejects(unpacked, /unsupported.*rebuild the layer/);
+      continue;
+    }
+    await unpacked;
     assert.equal(execFileSync('cmp', [join(source, 'holes'), join(folder, 'holes')], { encoding: 'utf8' }), '');
   }
 });
@@ -192,10 +194,11 @@ const outside = [
   },
   { name: 'a name with .. inside', entries: [folder('a/'), file('a/../../escaped')], message: /outside of the layer/ },
   {
-    name: 'a link to the outside, and a file below it',
-    entries: [{ name: 'up', type: '2', linkName: '..' }, file('up/escaped')],
-    message: /"up\/escaped" lies below the symbolic link "up", outside of the layer/,
+    name: 'a loop of links',
+    entries: [{ name: 'a', type: '2', linkName: 'a' }, file('a/b')],
+    message: /too many levels/,
   },
+  { name: 'a whiteout of the parent', entries: [file('.wh...', '')], message: /not a valid whiteout/ },
   {
     name: 'a hard link to the outside',
     entries: [{ name: 'shadow', type: '1', linkName: '../secret' }],
@@ -207,17 +210,17 @@ const outside = [
       { name: 'up', type: '2', linkName: '..' },
       { name: 'shadow', type: '1', linkName: 'up/secret' },
     ],
-    message: /"shadow" lies below the symbolic link "up"/,
+    message: /not a file of this layer/,
   },
   {
     name: 'a deletion below a link',
     entries: [file('up/.wh.secret', ''), { name: 'up', type: '2', linkName: '..' }],
-    message: /deletes files below "up", which is a symbolic link/,
+    message: /replaces a directory/,
   },
   {
     name: 'a deletion below a link and a missing folder',
     entries: [file('up/new/.wh.secret', ''), { name: 'up', type: '2', linkName: '..' }],
-    message: /deletes files below "up\/new", which is a symbolic link/,
+    message: /replaces a directory/,
   },
 ] satisfies { name: string; entries: TarEntry[]; message: RegExp }[];
 
@@ -248,4 +251,49 @@ test('a damaged or cut archive fails', async () => {
   const whole = writeTar([file('a', 'x'.repeat(5000))]);
   await assert.rejects(unpackLayer(inPieces(whole.subarray(0, 4000)), newFolder(), fileRights()), /unexpected EOF/);
   await assert.rejects(unpackLayer(inPieces(Buffer.alloc(2048, 'no tar file')), newFolder(), fileRights()), /invalid tar header/);
+});
+
+test('symlinks are followed inside the layer, as in a chroot', async () => {
+  const outer = newFolder();
+  const { folder: unpacked } = await unpack([
+    { name: 'var/run', type: '2', linkName: outer },
+    { name: 'up', type: '2', linkName: '..' },
+    { name: 'again', type: '1', linkName: 'up' },
+    file('var/run/pid'),
+    file('again/escaped'),
+  ]);
+  assert.equal(readFileSync(join(unpacked, outer, 'pid'), 'utf8'), 'var/run/pid');
+  assert.equal(readFileSync(join(unpacked, 'escaped'), 'utf8'), 'again/escaped');
+  assert.deepEqual([readdirSync(outer), existsSync(join(dir, 'escaped'))], [[], false]);
+});
+
+test('later entries replace earlier ones, and names keep their bytes', async () => {
+  const link = (name: string): TarEntry => ({ name, type: '2', linkName: 'né' });
+  const { folder: unpacked } = await unpack([
+    file('né'),
+    { ...file('\xff'), encoding: 'latin1' },
+    file('a'),
+    link('a'),
+    link('b'),
+    file('b'),
+    file('c'),
+    folder('c'),
+    file('c/d'),
+  ]);
+  assert.deepEqual(
+    ['a', 'b', 'c/d'].map((name) => readFileSync(join(unpacked, name), 'utf8')),
+    ['né', 'b', 'c/d'],
+  );
+  assert.ok(readdirSync(unpacked, 'latin1').includes('\xff'));
+});
+
+test('an archive may end right after its data, and nothing after its end marker is unpacked', async () => {
+  const whole = writeTar([file('a', 'hello')]);
+  const end = whole.indexOf('hello') + 5;
+  for (const archive of [whole.subarray(0, end), Buffer.concat([whole, writeTar([file('hidden')])])]) {
+    const folder = newFolder();
+    await unpackLayer(inPieces(archive), folder, fileRights());
+    assert.deepEqual(readdirSync(folder), ['a']);
+  }
+  await assert.rejects(unpackLayer(inPieces(whole.subarray(0, end - 1)), newFolder(), fileRights()), /unexpected EOF/);
 });

@@ -1,21 +1,22 @@
-import { lstat } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
 import { ImageError } from '../image-error.js';
-import { LayerFilter } from './layer-filter.js';
+import { LayerTree } from './layer-tree.js';
+import { readTar } from './read-tar.js';
 import { runTar } from './run-tar.js';
-import { type TarEntry, writeTar } from './tar-writer.js';
+import { tarEnd, tarHeaders, tarPadding } from './tar-writer.js';
 import type { FileRights } from './user-namespace.js';
 
 export interface UnpackedLayer {
   readonly sizeBytes: number;
   readonly deviceNodesLeftOut: number;
+  /** Directories that the archive does not list: they have mode 0755 here. */
+  readonly implicitDirectories: readonly string[];
 }
 
 /**
- * Unpacks one layer into an empty folder, in the form that overlayfs mounts: a deleted file becomes a character device 0:0, a folder that
- * hides the ones below it gets the attribute `overlay.opaque`.
+ * Unpacks one layer into an empty directory, in the form that overlayfs mounts: a deleted file becomes a character device 0:0, a directory
+ * that hides those below it gets the attribute `overlay.opaque`. GNU tar writes the files, but sees only headers that are generated here.
  * @param archive the layer's tar file, decompressed
- * @throws ImageError when the archive is damaged or reaches out of the folder; nothing is ever written outside of it
+ * @throws ImageError when the archive is damaged or reaches out of the directory; nothing is ever written outside of it
  */
 export async function unpackLayer(
   archive: AsyncIterable<Buffer>,
@@ -23,52 +24,36 @@ export async function unpackLayer(
   rights: FileRights,
   signal?: AbortSignal,
 ): Promise<UnpackedLayer> {
-  const filter = new LayerFilter({ keepDeviceNodes: rights.privileged });
-  await runTar(filtered(archive, filter), folder, rights, { overlayAttributes: false, signal });
-  const marks = await overlayMarks(folder, filter, rights);
-  if (marks.length > 0) await runTar([writeTar(marks)], folder, rights, { overlayAttributes: true, signal });
-  return { sizeBytes: filter.fileBytes, deviceNodesLeftOut: filter.deviceNodesLeftOut };
-}
-
-async function* filtered(archive: AsyncIterable<Buffer>, filter: LayerFilter): AsyncIterable<Buffer> {
-  for await (const chunk of archive) yield* filter.push(chunk);
-  yield filter.end();
-}
-
-/** What a layer has itself stays, whatever it deletes below: then only the lower layers' folder of that name must not shine through. */
-async function overlayMarks(folder: string, filter: LayerFilter, rights: FileRights): Promise<TarEntry[]> {
-  const entries: TarEntry[] = [];
-  const opaque = new Set(filter.opaque);
-  for (const path of new Set(filter.deleted)) {
-    await refuseLinks(folder, dirname(path));
-    const found = await lstat(join(folder, path)).catch(absent);
-    if (found === undefined) entries.push({ name: path, type: '3', mode: 0 });
-    else if (found.isDirectory()) opaque.add(path);
+  const tree = new LayerTree();
+  const counts = { sizeBytes: 0, deviceNodesLeftOut: 0 };
+  async function* rewritten(): AsyncIterable<Buffer> {
+    for await (const { entry, sizeBytes, content } of readTar(archive)) {
+      if (entry.device !== undefined && !rights.privileged) {
+        counts.deviceNodesLeftOut++;
+        continue;
+      }
+      const placed = tree.add(entry);
+      if (placed === undefined) continue;
+      yield tarHeaders(placed, sizeBytes);
+      if (sizeBytes > 0) yield* exactly(sizeBytes, content);
+      counts.sizeBytes += sizeBytes;
+    }
+    const opaque = { 'user.overlay.opaque': 'y', ...(rights.privileged && { 'trusted.overlay.opaque': 'y' }) };
+    for (const entry of tree.finish(opaque)) yield tarHeaders(entry, 0);
+    yield tarEnd;
   }
-  const xattrs = { 'user.overlay.opaque': 'y', ...(rights.privileged && { 'trusted.overlay.opaque': 'y' }) };
-  for (const path of opaque) {
-    await refuseLinks(folder, path);
-    const found = await lstat(join(folder, path)).catch(absent);
-    const { mode = 0o755, uid = 0, gid = 0, mtimeMs = 0 } = found ?? {};
-    const mtimeSeconds = Math.floor(mtimeMs / 1000);
-    entries.push({ name: path === '' ? '.' : path, type: '5', mode: mode & 0o7777, uid, gid, mtimeSeconds, xattrs });
-  }
-  return entries;
+  await runTar(rewritten(), folder, rights, signal);
+  return { ...counts, implicitDirectories: tree.implicitDirectories() };
 }
 
-/** The layer's links are real by now: a mark below one would be set wherever it leads. */
-async function refuseLinks(folder: string, path: string): Promise<void> {
-  let reached = folder;
-  for (const part of path.split('/')) {
-    reached = join(reached, part);
-    const found = await lstat(reached).catch(absent);
-    if (found === undefined) return;
-    if (found.isSymbolicLink())
-      throw new ImageError('InvalidArgument', `the layer deletes files below "${path}", which is a symbolic link`);
+/** With any other length, GNU tar would take a file's content for a header. */
+async function* exactly(sizeBytes: number, content: AsyncIterable<Buffer>): AsyncIterable<Buffer> {
+  let left = sizeBytes;
+  for await (const chunk of content) {
+    left -= chunk.length;
+    if (left < 0) break;
+    yield chunk;
   }
-}
-
-function absent(error: NodeJS.ErrnoException): undefined {
-  if (error.code === 'ENOENT' || error.code === 'ENOTDIR') return undefined;
-  throw error;
+  if (left !== 0) throw new ImageError('DataLoss', 'archive/tar: unexpected EOF');
+  yield tarPadding(sizeBytes);
 }

@@ -1,6 +1,6 @@
 import { constants } from 'node:fs';
 import { chmod, copyFile, mkdir, realpath, stat, symlink, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { digestOf } from '../digest.js';
 import type { ImageConfig, StoredImage } from '../image.js';
 import { hostPlatform } from '../platform.js';
@@ -52,9 +52,16 @@ async function factsOf(file: LocalFile): Promise<unknown> {
   return { ...file, size, mtimeMs, ino, dev };
 }
 
+/** With mode 0755, whatever the umask. */
+async function createDirectories(path: string): Promise<void> {
+  const first = await mkdir(path, { recursive: true });
+  if (first === undefined) return;
+  for (let dir = resolve(path); dir.startsWith(resolve(first)); dir = dirname(dir)) await chmod(dir, 0o755);
+}
+
 /** @returns the size of what was made */
 async function place(file: LocalFile, path: string): Promise<number> {
-  await mkdir(dirname(path), { recursive: true });
+  await createDirectories(dirname(path));
   if ('folderMode' in file) {
     await mkdir(path, { recursive: true });
     await chmod(path, file.folderMode);
@@ -66,10 +73,12 @@ async function place(file: LocalFile, path: string): Promise<number> {
   }
   if ('text' in file) {
     await writeFile(path, file.text);
+    await chmod(path, 0o644);
     return Buffer.byteLength(file.text);
   }
   if ('program' in file) {
-    await writeFile(path, file.program, { mode: 0o755 });
+    await writeFile(path, file.program);
+    await chmod(path, 0o755);
     return file.program.length;
   }
   const source = await realpath(file.source);

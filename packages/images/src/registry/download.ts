@@ -1,7 +1,8 @@
 import { backoffMs, type Clock, type Random, sleep } from '@flotilla/base';
 import { ImageError } from '../image-error.js';
-import { attemptsMax, documentBytesMax, retryDelay } from '../limits.js';
-import { networkFailure, type RegistryClient } from './registry-client.js';
+import { attemptsMax, documentBytesMax, retryAfterMsMax, retryDelay } from '../limits.js';
+import { networkFailure, ServerBusyError } from './http.js';
+import type { RegistryClient } from './registry-client.js';
 
 export interface DownloadContext {
   readonly client: RegistryClient;
@@ -54,6 +55,8 @@ export async function* download(what: string, context: DownloadContext, accept?:
     }
     failures++;
     if (!(failure instanceof ImageError && failure.isTransient) || failures >= attemptsMax) throw failure;
-    await sleep(clock, backoffMs(failures, retryDelay, random), signal);
+    const requestedMs = failure instanceof ServerBusyError ? failure.retryAfterMs(clock.wallMs()) : 0;
+    if (requestedMs > retryAfterMsMax) throw failure;
+    await sleep(clock, Math.max(requestedMs, backoffMs(failures, retryDelay, random)), signal);
   }
 }

@@ -6,7 +6,6 @@ export interface Endpoint {
   readonly url: string;
   /** `ns=docker.io`: tells a mirror which registry is meant. */
   readonly query: string;
-  /** Credentials are for the registry itself, never for its mirrors. */
   readonly isMirror: boolean;
 }
 

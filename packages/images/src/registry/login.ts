@@ -1,9 +1,10 @@
-import { networkErrorText } from '@flotilla/base';
-import { type Dispatcher, request } from 'undici';
+import type { Dispatcher } from 'undici';
 import type { Credentials } from '../credentials/credentials.js';
 import { ImageError } from '../image-error.js';
 import { type Challenge, parseChallenges } from './challenge.js';
+import { networkFailure, type Request, ServerBusyError, send } from './http.js';
 
+const tokenFailure = 'failed to authorize: failed to fetch token';
 const clientId = 'flotilla';
 
 /**
@@ -41,11 +42,10 @@ async function fetchToken(
   transport: Dispatcher,
   signal: AbortSignal | undefined,
 ): Promise<string> {
-  const fail = (why: string) => new ImageError('PermissionDenied', `failed to authorize: failed to fetch token: ${why}`);
+  const fail = (why: string) => new ImageError('PermissionDenied', `${tokenFailure}: ${why}`);
   if (!URL.canParse(realm)) throw fail('no realm specified for token auth challenge');
   const url = new URL(realm);
   const scope = asked ?? ownScope;
-  const common = { dispatcher: transport, signal: signal ?? null };
   const isExchange = credentials.identityToken !== undefined;
   if (!isExchange) {
     if (service !== undefined) url.searchParams.set('service', service);
@@ -59,24 +59,25 @@ async function fetchToken(
     scope,
     client_id: clientId,
   };
-  const method = isExchange ? 'POST' : 'GET';
-  try {
-    const { statusCode, body } = await (isExchange
-      ? request(url, {
-          ...common,
-          method,
-          headers: { 'content-type': 'application/x-www-form-urlencoded' },
-          body: new URLSearchParams(form).toString(),
-        })
-      : request(url, { ...common, method, headers: authorization === undefined ? {} : { authorization } }));
-    const text = await body.text();
-    if (statusCode !== 200) throw fail(`unexpected status from ${method} request to ${url}: ${statusCode}`);
-    const answer = JSON.parse(text) as { token?: string; access_token?: string };
-    const token = answer.access_token ?? answer.token;
-    if (typeof token !== 'string' || token === '') throw fail('authorization server did not include a token in the response');
-    return token;
-  } catch (error) {
-    signal?.throwIfAborted();
-    throw error instanceof ImageError ? error : fail(`${method} "${url}": ${networkErrorText(error)}`);
+  const request: Request = isExchange
+    ? {
+        method: 'POST',
+        headers: { 'content-type': 'application/x-www-form-urlencoded' },
+        authorization: undefined,
+        body: new URLSearchParams(form).toString(),
+        signal,
+      }
+    : { method: 'GET', headers: {}, authorization, signal };
+  const response = await send(url, request, transport);
+  if (response.statusCode !== 200) {
+    await response.body.dump();
+    const why = `unexpected status from ${request.method} request to ${url}: ${response.statusCode}`;
+    throw ServerBusyError.matches(response) ? new ServerBusyError(`${tokenFailure}: ${why}`, response) : fail(why);
   }
+  const body = (await response.body.json().catch((error: unknown) => {
+    throw networkFailure(tokenFailure, error);
+  })) as { token?: unknown; access_token?: unknown } | null; // checked below
+  const token = body?.access_token || body?.token;
+  if (typeof token !== 'string' || token === '') throw fail('authorization server did not include a token in the response');
+  return token;
 }

@@ -1,10 +1,9 @@
 import { STATUS_CODES } from 'node:http';
-import { networkErrorText } from '@flotilla/base';
-import { type Dispatcher, request } from 'undici';
+import type { Dispatcher } from 'undici';
 import type { Credentials } from '../credentials/credentials.js';
 import { ImageError } from '../image-error.js';
-import { redirectsMax } from '../limits.js';
 import type { Endpoint } from './endpoints.js';
+import { ServerBusyError, send } from './http.js';
 import { logIn } from './login.js';
 
 export interface GetOptions {
@@ -15,8 +14,6 @@ export interface GetOptions {
   readonly offset?: number;
   readonly signal?: AbortSignal | undefined;
 }
-
-const transientCodes = new Set(['ECONNRESET', 'EPIPE', 'UND_ERR_SOCKET', 'UND_ERR_BODY_TIMEOUT', 'UND_ERR_HEADERS_TIMEOUT']);
 
 /** Reads one repository at one address of a registry: logs in when told to, follows redirects. */
 export class RegistryClient {
@@ -30,7 +27,7 @@ export class RegistryClient {
   constructor(endpoint: Endpoint, path: string, credentials: Credentials, transport: Dispatcher) {
     this.endpoint = endpoint;
     this.#path = path;
-    this.#credentials = endpoint.isMirror ? {} : credentials;
+    this.#credentials = credentials;
     this.#transport = transport;
     this.#authorization = this.#credentials.registryToken && `Bearer ${this.#credentials.registryToken}`;
   }
@@ -63,49 +60,14 @@ export class RegistryClient {
     throw await refusal(url, answer);
   }
 
-  async #follow(from: URL, options: GetOptions): Promise<Dispatcher.ResponseData> {
-    let url = from;
-    for (let redirects = 0; redirects <= redirectsMax; redirects++) {
-      const answer = await this.#request(url, from, options);
-      const { location } = answer.headers;
-      if (![301, 302, 303, 307, 308].includes(answer.statusCode) || typeof location !== 'string') return answer;
-      await answer.body.dump();
-      url = new URL(location, url);
-    }
-    throw new ImageError('Unavailable', `failed to do request: Get "${url}": stopped after ${redirectsMax} redirects`);
-  }
-
-  async #request(
-    url: URL,
-    from: URL,
-    { method = 'GET', accept, offset = 0, signal }: GetOptions,
-  ): Promise<Dispatcher.ResponseData> {
-    try {
-      return await request(url, {
-        method,
-        dispatcher: this.#transport,
-        signal: signal ?? null,
-        headers: {
-          'user-agent': 'flotilla',
-          ...(accept !== undefined && { accept }),
-          ...(offset > 0 && { range: `bytes=${offset}-` }),
-          // Registries hand their downloads to other hosts, which are not to learn how we log in.
-          ...(this.#authorization !== undefined && url.origin === from.origin && { authorization: this.#authorization }),
-        },
-      });
-    } catch (error) {
-      signal?.throwIfAborted();
-      throw networkFailure(`failed to do request: Get "${url.origin}${url.pathname}"`, error);
-    }
+  #follow(url: URL, { method = 'GET', accept, offset = 0, signal }: GetOptions): Promise<Dispatcher.ResponseData> {
+    const headers = { ...(accept !== undefined && { accept }), ...(offset > 0 && { range: `bytes=${offset}-` }) };
+    return send(url, { method, headers, authorization: this.#authorization, signal }, this.#transport);
   }
 }
 
-export function networkFailure(what: string, error: unknown): ImageError {
-  const isTransient = transientCodes.has((error as NodeJS.ErrnoException | undefined)?.code ?? '');
-  return new ImageError('Unavailable', `${what}: ${networkErrorText(error)}`, isTransient);
-}
-
-async function refusal(url: URL, { statusCode, body }: Dispatcher.ResponseData): Promise<ImageError> {
+async function refusal(url: URL, response: Dispatcher.ResponseData): Promise<ImageError> {
+  const { statusCode, body } = response;
   const text = await body.text().catch(() => '');
   if (statusCode === 404) return new ImageError('NotFound', 'not found');
   const [reason] = errorsOf(text);
@@ -114,11 +76,8 @@ async function refusal(url: URL, { statusCode, body }: Dispatcher.ResponseData):
   const status =
     `unexpected status from GET request to ${url.origin}${url.pathname}: ${statusCode} ${STATUS_CODES[statusCode] ?? ''}`.trim();
   const message = reason === undefined ? status : `${status}: ${reason}`;
-  return new ImageError(
-    statusCode === 403 ? 'PermissionDenied' : 'Unavailable',
-    message,
-    statusCode === 408 || statusCode >= 500,
-  );
+  if (ServerBusyError.matches(response)) return new ServerBusyError(message, response);
+  return new ImageError(statusCode === 403 ? 'PermissionDenied' : 'Unavailable', message);
 }
 
 /** `{"errors": [{"code": "TOOMANYREQUESTS", "message": "You have reached your pull rate limit."}]}` → `toomanyrequests: You have …` */

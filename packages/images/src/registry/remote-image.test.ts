@@ -185,7 +185,9 @@ test('a registry that answers nothing but errors is given up', async (t) => {
   await assertRefused(name, 'Unavailable', `failed to resolve reference "${name}": ${status}`);
   assert.equal(registry.requests.length, 5);
   registry.intercept = (_, response) => {
-    response.writeHead(429).end('{"errors":[{"code":"TOOMANYREQUESTS","message":"You have reached your pull rate limit."}]}');
+    response
+      .writeHead(429, { 'retry-after': '3600' })
+      .end('{"errors":[{"code":"TOOMANYREQUESTS","message":"You have reached your pull rate limit."}]}');
     return true;
   };
   await assertRefused(name, 'Unavailable', /429 Too Many Requests: toomanyrequests: You have reached your pull rate limit\.$/);

@@ -1,15 +1,15 @@
 import { type Clock, errorMessage, type Logger, type Random } from '@flotilla/base';
 import type { Credentials } from '../credentials/credentials.js';
 import { digestOf, verified, wrongDigest } from '../digest.js';
+import { findManifest } from '../find-manifest.js';
 import type { StoredImage } from '../image.js';
 import { ImageError, withContext } from '../image-error.js';
 import type { BlobUnpacker } from '../layers/blob-unpacker.js';
-import { type ImageIndex, type Manifest, manifestTypes, pairLayers, parseConfiguration, parseManifest } from '../manifest.js';
-import { choosePlatform, hostPlatform } from '../platform.js';
+import { manifestTypes, pairLayers, parseConfiguration, parseManifest } from '../manifest.js';
 import type { Reference } from '../reference.js';
 import type { NewImage } from '../store/new-image.js';
 import { type DownloadContext, download, downloadDocument } from './download.js';
-import { endpointsOf } from './endpoints.js';
+import { type Endpoint, endpointsOf } from './endpoints.js';
 import { RegistryClient } from './registry-client.js';
 import type { RegistrySettings } from './settings.js';
 import { openTransport } from './transport.js';
@@ -37,10 +37,10 @@ export interface ResolveOptions {
  * @throws ImageError of the registry itself, when none has it
  */
 export async function resolveImage(reference: Reference, options: ResolveOptions): Promise<RemoteImage | StoredImage> {
-  const { settings, credentials, signal, present, log } = options;
-  const transport = openTransport(reference.domain, settings);
+  const { settings, signal, present, log } = options;
   let failure: unknown;
-  for (const endpoint of endpointsOf(reference.domain, settings)) {
+  for await (const { endpoint, credentials, host } of attemptsAt(reference, options)) {
+    const transport = openTransport(host, settings);
     const client = new RegistryClient(endpoint, reference.path, credentials, transport);
     try {
       if (present !== undefined && (await isUnchanged(reference, present, client, signal))) {
@@ -51,13 +51,31 @@ export async function resolveImage(reference: Reference, options: ResolveOptions
       return { ...image, close: () => transport.destroy() };
     } catch (error) {
       failure = error;
+      await transport.destroy();
       if (signal?.aborted) break;
       log.info({ url: endpoint.url, error: errorMessage(error) }, 'image not found here');
     }
   }
-  await transport.destroy();
   signal?.throwIfAborted();
   throw explain(reference, failure);
+}
+
+/** A mirror gets the credentials for its own host, never the registry's. It has the registry's TLS settings unless it has its own. */
+async function* attemptsAt(
+  { domain, path }: Reference,
+  { settings, credentials }: ResolveOptions,
+): AsyncIterable<{ endpoint: Endpoint; credentials: Credentials; host: string }> {
+  for (const endpoint of endpointsOf(domain, settings)) {
+    if (!endpoint.isMirror) {
+      yield { endpoint, credentials, host: domain };
+      continue;
+    }
+    const { host } = new URL(endpoint.url);
+    // In an image name, a host without a dot or port would be taken for a Docker Hub user.
+    const own = /[.:]|^localhost$/.test(host) ? await settings.mirrorCredentials?.(`${host}/${path}`) : undefined;
+    for (const one of [...(own ?? []), {}])
+      yield { endpoint, credentials: one, host: settings.hosts?.[host] === undefined ? domain : host };
+  }
 }
 
 /** A registry that does not answer this is asked for the image itself. */
@@ -82,7 +100,7 @@ async function openImage(reference: Reference, unpacker: BlobUnpacker, context: 
     return { digest, value: parseManifest(bytes) };
   };
   const { digest, value } = await readManifest(reference.digest ?? reference.tag ?? 'latest');
-  const { config, layers } = 'manifests' in value ? await readPlatform(value, readManifest) : value;
+  const { config, layers } = await findManifest(value, async (child) => (await readManifest(child.digest)).value);
   const configuration = await downloadDocument(`blobs/${config.digest}`, undefined, context);
   if (digestOf(configuration) !== config.digest) throw wrongDigest('config', digestOf(configuration), config.digest);
   return {
@@ -92,17 +110,6 @@ async function openImage(reference: Reference, unpacker: BlobUnpacker, context: 
       unpacker.layer(diffId, (signal) => verified(download(`blobs/${blob}`, { ...context, signal }), blob, 'blob')),
     ),
   };
-}
-
-async function readPlatform(
-  index: ImageIndex,
-  read: (digest: string) => Promise<{ value: ImageIndex | Manifest }>,
-): Promise<Manifest> {
-  const chosen = choosePlatform(index.manifests, hostPlatform());
-  if (chosen === undefined) throw new ImageError('NotFound', 'no match for platform in manifest: not found');
-  const { value } = await read(chosen.digest);
-  if ('manifests' in value) throw new ImageError('InvalidArgument', 'an image index within an image index is not supported');
-  return value;
 }
 
 /** Registries answer alike for images that are not there and those that one may not see. */

@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { ConfigError, errorMessage } from '@flotilla/base';
 import { parse } from 'yaml';
+import type { Credentials } from '../credentials/credentials.js';
 
 /** How one registry is reached. */
 export interface RegistryHostSettings {
@@ -17,6 +18,8 @@ export interface RegistrySettings {
   readonly hosts?: Readonly<Record<string, RegistryHostSettings>>;
   /** `unix:///path/to.sock` of a `serveConnect`, through which then every connection goes. Without it the variables `HTTP_PROXY`, `HTTPS_PROXY` and `NO_PROXY` count. */
   readonly proxy?: string;
+  /** Looks up the credentials for an image at a mirror: `mirror.example.com/library/nginx`. */
+  readonly mirrorCredentials?: (image: string) => Promise<readonly Credentials[]>;
 }
 
 /**

@@ -1,24 +1,24 @@
 import { readFileSync } from 'node:fs';
-import { rootCertificates } from 'node:tls';
 import { buildConnector, type Dispatcher, EnvHttpProxyAgent, Pool } from 'undici';
 import { ImageError } from '../image-error.js';
 import { bodyTimeoutMs, connectTimeoutMs, headersTimeoutMs } from '../limits.js';
 import { tunnelConnector } from './connect-tunnel.js';
 import type { RegistrySettings } from './settings.js';
+import { trustedCas } from './system-cas.js';
 
 /** The HTTP client for one registry. It honours `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`. */
 export function openTransport(domain: string, settings: RegistrySettings): Dispatcher {
   const { ca, insecure = false } = settings.hosts?.[domain] ?? {};
   const tls = {
     ...(insecure && { rejectUnauthorized: false }),
-    ...(ca !== undefined && { ca: [...rootCertificates, readCertificates(ca)] }),
+    ca: [...trustedCas(), ...(ca === undefined ? [] : [readCertificates(ca)])],
   };
   const timeouts = { headersTimeout: headersTimeoutMs, bodyTimeout: bodyTimeoutMs };
   const direct = process.env['no_proxy'] ?? process.env['NO_PROXY'] ?? '';
   // Like Go's programs, never through a proxy to this machine itself.
   const noProxy = direct === '*' ? direct : [direct, 'localhost', '127.0.0.1', '[::1]'].join(',');
   const connect = connectorFor(settings, tls);
-  const clientFactory = (httpProxy: URL) => new Pool(httpProxy, { connect: connectorFor(settings, {}) });
+  const clientFactory = (httpProxy: URL) => new Pool(httpProxy, { connect: connectorFor(settings, { ca: trustedCas() }) });
   return new EnvHttpProxyAgent({ ...timeouts, connect, clientFactory, requestTls: tls, noProxy });
 }
 

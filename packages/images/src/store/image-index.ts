@@ -10,8 +10,9 @@ import { withLock } from './file-lock.js';
 import { ImageRecords } from './image-records.js';
 import { inParallel } from './in-parallel.js';
 import { InUse } from './in-use.js';
+import { inheritedDirectories } from './inherited-directories.js';
 import { LayerFolders, layerName } from './layer-folders.js';
-import type { NewImage } from './new-image.js';
+import type { NewImage, NewLayer } from './new-image.js';
 import { type CollectionPlan, type CollectionPolicy, planCollection } from './plan-collection.js';
 
 export interface RemovedImage {
@@ -51,11 +52,12 @@ export class ImageIndex {
     const { config } = parseConfiguration(image.configuration);
     const all = image.layers.map(({ diffId }) => layerName(diffId));
     // overlayfs takes no folder twice. Of two equal layers the upper one decides alone: it has, and deletes, all that the lower one does.
-    const layers = all.filter((name, i) => all.lastIndexOf(name) === i);
+    const own = all.filter((name, i) => all.lastIndexOf(name) === i);
     for (;;) {
-      await inParallel(image.layers, parallelLayersMax, signal, ({ diffId, fill }, stop) =>
-        this.layers.ensure(layerName(diffId), (folder) => fill(folder, stop), stop),
-      );
+      await this.#unpack(image.layers, signal);
+      const top = await inheritedDirectories(this.layers, own);
+      if (top !== undefined) await this.#unpack([top], signal);
+      const layers = top === undefined ? own : [...own, layerName(top.diffId)];
       const added = await this.#locked(signal, async () => {
         const sizes = await Promise.all(layers.map((name) => this.layers.sizeBytes(name)));
         if (!sizes.every((size) => size !== undefined)) return undefined; // somebody deleted an image that shared one: once more
@@ -71,6 +73,12 @@ export class ImageIndex {
       });
       if (added !== undefined) return added;
     }
+  }
+
+  #unpack(layers: readonly NewLayer[], signal: AbortSignal | undefined): Promise<void> {
+    return inParallel(layers, parallelLayersMax, signal, ({ diffId, fill }, stop) =>
+      this.layers.ensure(layerName(diffId), (folder) => fill(folder, stop), stop),
+    );
   }
 
   /** See `ImageStore.remove`. */

@@ -33,7 +33,7 @@ export class ImageRecords {
   }
 
   async open(): Promise<void> {
-    for (const folder of [this.#images, this.#names]) await mkdir(folder, { recursive: true });
+    for (const folder of [this.#images, this.#names]) await mkdir(folder, { recursive: true, mode: 0o755 });
   }
 
   async list(): Promise<StoredImage[]> {

@@ -21,7 +21,7 @@ export class InUse {
   }
 
   async open(): Promise<void> {
-    await mkdir(this.#dir, { recursive: true });
+    await mkdir(this.#dir, { recursive: true, mode: 0o755 });
   }
 
   all(): Promise<NodeRecord[]> {

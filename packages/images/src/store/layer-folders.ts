@@ -1,12 +1,15 @@
+import { execFile } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
 import { chmod, mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { lockFile, withLock } from './file-lock.js';
 import { readWhole, writeWhole } from './whole-files.js';
 
 /** What is known of an unpacked layer beside its files. */
 interface LayerRecord {
   readonly sizeBytes: number;
+  readonly implicitDirectories?: readonly string[];
 }
 
 const deletedPart = '.deleted-';
@@ -31,13 +34,18 @@ export class LayerFolders {
   }
 
   async open(): Promise<void> {
-    for (const folder of [this.dir, this.#records, this.#work, this.#locks]) await mkdir(folder, { recursive: true });
+    for (const folder of [this.dir, this.#records, this.#work, this.#locks])
+      await mkdir(folder, { recursive: true, mode: 0o755 });
   }
 
   /** @returns undefined when the layer is not there, or its record is not: a power cut may have taken files of both */
   async sizeBytes(name: string): Promise<number | undefined> {
     const folder = await stat(join(this.dir, name)).catch(() => undefined);
     return folder && (await readWhole<LayerRecord>(this.#record(name)))?.sizeBytes;
+  }
+
+  async implicitDirectories(name: string): Promise<readonly string[]> {
+    return (await readWhole<LayerRecord>(this.#record(name)))?.implicitDirectories ?? [];
   }
 
   /**
@@ -49,11 +57,14 @@ export class LayerFolders {
     if (await isThere()) return;
     await this.#withFolder(name, signal, async (folder) => {
       if (await isThere()) return;
-      const { sizeBytes } = await fill(folder);
+      const { sizeBytes, implicitDirectories = [] } = await fill(folder);
       const place = join(this.dir, name);
+      await rm(this.#record(name), { force: true });
       await rm(place, { recursive: true, force: true });
       await rename(folder, place);
-      await writeWhole(this.#record(name), { sizeBytes } satisfies LayerRecord);
+      // The record says that the layer is complete, so the files must reach the disk first. One syncfs is far faster than an fsync per file.
+      await promisify(execFile)('sync', ['-f', '--', place]);
+      await writeWhole(this.#record(name), { sizeBytes, implicitDirectories } satisfies LayerRecord);
     });
   }
 

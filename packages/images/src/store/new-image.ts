@@ -14,5 +14,8 @@ export interface NewLayer {
   /** `sha256:…`, the same for the same content. */
   readonly diffId: string;
   /** Puts its files into an empty folder; not called for a layer that is there already. */
-  fill(folder: string, signal: AbortSignal): Promise<{ readonly sizeBytes: number }>;
+  fill(
+    folder: string,
+    signal: AbortSignal,
+  ): Promise<{ readonly sizeBytes: number; readonly implicitDirectories?: readonly string[] }>;
 }

@@ -1,13 +1,15 @@
 import { randomBytes } from 'node:crypto';
-import { readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { open, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 
-/** Writes a file so that every reader, in whatever process, sees the old one or the new one. */
+/** Writes a file atomically and durably. */
 export async function writeWhole(path: string, value: unknown): Promise<void> {
   const next = `${path}.${randomBytes(6).toString('hex')}.new`;
   try {
-    await writeFile(next, JSON.stringify(value));
+    await writeFile(next, JSON.stringify(value), { mode: 0o644, flush: true });
     await rename(next, path);
+    const dir = await open(dirname(path));
+    await dir.sync().finally(() => dir.close());
   } catch (error) {
     await rm(next, { force: true });
     throw error;

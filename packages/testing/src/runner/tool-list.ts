@@ -30,6 +30,7 @@ export const systemTools: Packages = {
   faketime: 'faketime',
   git: 'git',
   iptables: 'iptables',
+  'mkfs.ext4': 'e2fsprogs',
   newuidmap: 'uidmap',
   nginx: 'nginx',
   prometheus: 'prometheus',
@@ -55,6 +56,11 @@ export const condaTools: Packages = {
 };
 
 /** The only skips that `scripts/test all` accepts, because installing a package does not resolve them. */
-export const expectedSkips: readonly string[] = ['flux', 'cgroup v1', 'cgroup v2', 'br_netfilter', 'a block device'].map(
-  (name) => `requires ${name}`,
-);
+export const expectedSkips: readonly string[] = [
+  'flux',
+  'cgroup v1',
+  'cgroup v2',
+  'br_netfilter',
+  'a block device',
+  'loop devices',
+].map((name) => `requires ${name}`);

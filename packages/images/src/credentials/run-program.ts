@@ -1,0 +1,39 @@
+import { execFile } from 'node:child_process';
+import { credentialProgramTimeoutMs, stderrCharsMax } from '../limits.js';
+
+export interface ProgramResult {
+  /** May hold secrets: never logged. */
+  readonly stdout: string;
+  readonly failure: string | undefined;
+}
+
+/** Runs a credential helper or provider, without a shell. */
+export function runCredentialProgram(
+  file: string,
+  args: readonly string[],
+  input: string,
+  env: NodeJS.ProcessEnv,
+): Promise<ProgramResult> {
+  return new Promise((resolve) => {
+    const child = execFile(
+      file,
+      args,
+      { env, timeout: credentialProgramTimeoutMs, killSignal: 'SIGKILL' },
+      (error, stdout, stderr) => {
+        const why =
+          error?.code === 'ENOENT' ? 'is not installed' : error?.killed ? 'timed out' : `failed (${error?.code}) ${stderr}`;
+        resolve({ stdout, failure: error === null ? undefined : `${file} ${why}`.trim().slice(0, stderrCharsMax) });
+      },
+    );
+    child.stdin?.on('error', () => {}).end(input); // its exit status says why it did not read
+  });
+}
+
+/** The errors of `JSON.parse` quote their input, which here is secret. */
+export function parseSecretJson<T>(text: string, what: string): Partial<T> {
+  try {
+    return JSON.parse(text) ?? {};
+  } catch {
+    throw new Error(`${what} is not valid JSON`);
+  }
+}

@@ -1,0 +1,56 @@
+import { ImageError } from '../image-error.js';
+import { sparseMapBytesMax } from '../limits.js';
+import { blockBytes } from './tar-writer.js';
+
+const zeros = Buffer.alloc(64 * 1_024);
+
+/**
+ * The content of a sparse file in GNU tar's PAX formats 0.1 and 1.0, with its holes filled, as containerd unpacks it. The map lists the
+ * offset and length of each piece of data: in a PAX record (0.1), or as lines before the data, after their count (1.0).
+ */
+export async function* expandSparse(
+  pax: Readonly<Record<string, string>>,
+  sizeBytes: number,
+  stored: AsyncIterable<Buffer>,
+): AsyncIterable<Buffer> {
+  const chunks = stored[Symbol.asyncIterator]();
+  let rest: Buffer = Buffer.alloc(0);
+  async function* take(bytes: number): AsyncIterable<Buffer> {
+    for (let left = bytes; left > 0; ) {
+      if (rest.length === 0) rest = (await chunks.next()).value ?? invalid();
+      const piece = rest.subarray(0, left);
+      rest = rest.subarray(piece.length);
+      left -= piece.length;
+      yield piece;
+    }
+  }
+  const map = pax['GNU.sparse.major'] === '1' ? await readMap(take) : (pax['GNU.sparse.map']?.split(',') ?? invalid());
+  let at = 0;
+  for (let i = 0; i < map.length; i += 2) {
+    const [offset, length] = [Number(map[i]), Number(map[i + 1])];
+    if (![offset, length].every(Number.isSafeInteger) || offset < at || length < 0 || offset + length > sizeBytes) invalid();
+    yield* hole(offset - at);
+    yield* take(length);
+    at = offset + length;
+  }
+  if (rest.length > 0 || (await chunks.next()).done !== true) invalid();
+  yield* hole(sizeBytes - at);
+}
+
+async function readMap(take: (bytes: number) => AsyncIterable<Buffer>): Promise<readonly string[]> {
+  const lines = [''];
+  for (let bytes = 0; bytes < sparseMapBytesMax; bytes += blockBytes) {
+    for await (const piece of take(blockBytes)) lines.push(...`${lines.pop()}${piece.toString('latin1')}`.split('\n'));
+    const end = 1 + 2 * Number(lines[0]);
+    if (lines.length > end) return lines.slice(1, end);
+  }
+  return invalid();
+}
+
+function* hole(bytes: number): Iterable<Buffer> {
+  for (let left = bytes; left > 0; left -= zeros.length) yield zeros.subarray(0, left);
+}
+
+function invalid(): never {
+  throw new ImageError('DataLoss', 'archive/tar: invalid or unsupported sparse file; rebuild the layer without --sparse');
+}

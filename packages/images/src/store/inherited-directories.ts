@@ -1,0 +1,56 @@
+import { lstat, realpath } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { digestOf } from '../digest.js';
+import { runTar } from '../layers/run-tar.js';
+import { type TarEntry, writeTar } from '../layers/tar-writer.js';
+import { fileRights } from '../layers/user-namespace.js';
+import type { LayerFolders } from './layer-folders.js';
+import type { NewLayer } from './new-image.js';
+
+interface Layer {
+  readonly dir: string;
+  readonly implicit: ReadonlySet<string>;
+}
+
+/**
+ * A directory that a layer has files in but does not list keeps the mode and owner that a lower layer gave it (`/tmp`, for example).
+ * Unpacked layers are shared between images with different lower layers, so the image gets a top layer with only those directories.
+ * @param names the image's layers, the lowest first
+ * @returns undefined if the image needs none, as most do
+ */
+export async function inheritedDirectories(store: LayerFolders, names: readonly string[]): Promise<NewLayer | undefined> {
+  const root = await realpath(store.dir);
+  const layers = await Promise.all(
+    names.toReversed().map(async (name) => ({ dir: join(root, name), implicit: new Set(await store.implicitDirectories(name)) })),
+  );
+  const entries = new Map<string, TarEntry>();
+  for (const path of new Set(layers.slice(0, -1).flatMap(({ implicit }) => [...implicit]))) {
+    const found = await lookUp(layers, path);
+    if (found?.isMasked !== true) continue;
+    const chain: (TarEntry | undefined)[] = [found.entry];
+    for (let parent = dirname(path); parent !== '.'; parent = dirname(parent)) chain.push((await lookUp(layers, parent))?.entry);
+    // An upper layer may have deleted or replaced an ancestor.
+    if (chain.every((entry) => entry !== undefined)) for (const entry of chain.reverse()) entries.set(entry.name, entry);
+  }
+  if (entries.size === 0) return undefined;
+  const archive = writeTar([...entries.values()]);
+  return {
+    diffId: digestOf(archive),
+    fill: (folder, signal) => runTar([archive], folder, fileRights(), signal).then(() => ({ sizeBytes: 0 })),
+  };
+}
+
+/** @param layers the topmost first @returns the directory as it should be, and whether overlayfs would show something else */
+async function lookUp(layers: readonly Layer[], name: string): Promise<{ entry: TarEntry; isMasked: boolean } | undefined> {
+  let shown: TarEntry | undefined;
+  for (const { dir, implicit } of layers) {
+    const path = join(dir, name);
+    const found = await lstat(path).catch(() => undefined);
+    if (found === undefined) continue;
+    if (!found.isDirectory() || (await realpath(path)) !== path) break;
+    const entry = { name, type: '5', mode: found.mode & 0o7777, uid: found.uid, gid: found.gid };
+    shown ??= entry;
+    if (!implicit.has(name)) return { entry, isMasked: JSON.stringify(entry) !== JSON.stringify(shown) };
+  }
+  return shown && { entry: shown, isMasked: false };
+}
