@@ -41,6 +41,8 @@ export interface KubeletFlags {
   readonly imageDir?: string;
   readonly imageProxy?: string;
   readonly registries?: string;
+  readonly imageCredentialProviderConfig?: string;
+  readonly imageCredentialProviderBinDir?: string;
   readonly resolvConf: string;
   readonly podLogsDir?: string;
   readonly podManifestPath?: string;
@@ -83,6 +85,7 @@ export interface KubeletConfig {
   readonly imageProxy: string | undefined;
   /** A file that says how single registries are reached. */
   readonly registries: string | undefined;
+  readonly credentialProviders?: { readonly config: string; readonly binDir: string };
   readonly resolvConf: string;
   /** Of containers that are gone. */
   readonly endedLogs: { readonly ageMaxMs: number; readonly bytesMax: number };
@@ -145,6 +148,12 @@ export function readConfig(flags: KubeletFlags, given: GivenConfiguration = {}):
     imageDir: flags.imageDir === undefined ? join(rootDir, 'images') : realPath(flags.imageDir),
     imageProxy: flags.imageProxy,
     registries: flags.registries,
+    ...((flags.imageCredentialProviderConfig ?? flags.imageCredentialProviderBinDir) !== undefined && {
+      credentialProviders: {
+        config: requiredFlag('image-credential-provider-config', flags.imageCredentialProviderConfig),
+        binDir: requiredFlag('image-credential-provider-bin-dir', flags.imageCredentialProviderBinDir),
+      },
+    }),
     resolvConf: settings.resolvConf,
     endedLogs: {
       ageMaxMs: flags.endedLogsMaxAge ?? endedLogsByDefault.ageMaxMs,

@@ -1,13 +1,13 @@
 import { join } from 'node:path';
 import { isMirror, type Node, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
 import { type Clock, type Logger, type Random, sleep } from '@flotilla/base';
-import { type AccessTtls, type ApiClient, type Informer, InformerFactory } from '@flotilla/client';
+import { type ApiClient, type Informer, InformerFactory } from '@flotilla/client';
 import { EventRecorder } from '@flotilla/controller-kit';
 import { type Metrics, reloadingTls } from '@flotilla/process';
 import type { ContainerRuntime } from '@flotilla/runtimes';
 import type { Tracer } from '@flotilla/tracing';
 import type { KubeletConfig } from './config.js';
-import type { KubeletSettings } from './configuration/kubelet-configuration.js';
+import type { NodeCredentials } from './credentials/node-credentials.js';
 import { pressureRefusal } from './eviction/admit.js';
 import type { EvictionManager } from './eviction/eviction-manager.js';
 import { makeEviction } from './eviction/make-eviction.js';
@@ -31,7 +31,7 @@ import type { Termination } from './pods/pod-worker.js';
 import { PodWorkers } from './pods/pod-workers.js';
 import { sysctlRefusal } from './pods/sysctls.js';
 import { ProbeManager } from './probes/probe-manager.js';
-import { Access } from './server/access/access.js';
+import { Access, accessTtls } from './server/access/access.js';
 import { routes } from './server/routes.js';
 import { type RunningServer, startServer } from './server/server.js';
 import { planShutdown } from './shutdown/plan-shutdown.js';
@@ -49,6 +49,7 @@ import { localStats } from './volumes/local-stats.js';
 export interface KubeletDeps {
   readonly client: ApiClient;
   readonly runtime: ContainerRuntime;
+  readonly credentials?: NodeCredentials;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
@@ -312,6 +313,7 @@ export class Kubelet {
     const runtime = this.#runtime;
     const { volumes, backoff, starter } = makePodStarter({
       ...{ config: this.#config, client, runtime, clock, log, events },
+      credentials: this.#deps.credentials,
       claims: this.#claims,
       csi: this.#csi.volumes,
       services: () => this.#services.list(),
@@ -380,9 +382,4 @@ export class Kubelet {
       log,
     });
   }
-}
-
-function accessTtls({ authentication, authorization }: KubeletSettings): AccessTtls {
-  const { cacheAuthorizedTTL: allowedMs, cacheUnauthorizedTTL: deniedMs } = authorization.webhook;
-  return { tokenMs: authentication.webhook.cacheTTL, allowedMs, deniedMs };
 }

@@ -42,6 +42,8 @@ export const daemon = defineDaemon<KubeletFlags>({
         '--registries <file>',
         'mirrors and certificates of registries: {"docker.io": {"mirrors": ["http://localhost:5000"]}}',
       )
+      .option('--image-credential-provider-config <path>', 'CredentialProviderConfig file, or a directory of them')
+      .option('--image-credential-provider-bin-dir <dir>', 'directory of the credential provider programs')
       .option('--resolv-conf <file>', 'what pods get that use the DNS of this host', '/etc/resolv.conf')
       .option('--pod-logs-dir <dir>', 'directory of container logs, such as /var/log/pods (default: logs/pods in --root-dir)')
       .option('--pod-manifest-path <path>', 'folder of pod manifests, or one, that run here whatever the API says')
@@ -81,13 +83,15 @@ export const daemon = defineDaemon<KubeletFlags>({
       ...(isGiven !== undefined && { isGiven }),
       warn: (fields) => log.warn({ fields }, 'these members of the configuration change nothing here'),
     });
-    const [{ ApiClient, loadKubeconfig }, { Kubelet }, { openRuntime }] = await Promise.all([
+    const [{ ApiClient, loadKubeconfig }, { Kubelet }, { openRuntime }, { openNodeCredentials }] = await Promise.all([
       import('@flotilla/client'),
       import('./kubelet.js'),
       import('./open-runtime.js'),
+      import('./credentials/node-credentials.js'),
     ]);
     const tracer = await tracerOf(config, { clock, random, log });
-    const runtime = await openRuntime(config, { clock, log, tracer });
+    const credentials = await openNodeCredentials(config, clock, log);
+    const runtime = await openRuntime(config, { clock, log, tracer, credentials });
     const connection = await loadKubeconfig(config.kubeconfig);
     const client = new ApiClient({
       connection,
@@ -103,7 +107,18 @@ export const daemon = defineDaemon<KubeletFlags>({
     process.once('SIGPWR', () => shutdown.abort());
     const hostShutdown = shutdown.signal;
     try {
-      const kubelet = new Kubelet(config, { client, runtime, clock, random, log, metrics, tracer, signal, hostShutdown });
+      const kubelet = new Kubelet(config, {
+        client,
+        runtime,
+        credentials,
+        clock,
+        random,
+        log,
+        metrics,
+        tracer,
+        signal,
+        hostShutdown,
+      });
       void terminationRequested
         .then(() => kubelet.terminatePods())
         .catch((error: unknown) => log.error({ err: error }, 'failed to terminate pods; run "flotilla kubelet stop-pods"'))

@@ -7,6 +7,7 @@ import { type ContainerRuntime, RuntimeError, runtimeDir } from '@flotilla/runti
 import type { Tracer } from '@flotilla/tracing';
 import type { KubeletConfig } from './config.js';
 import type { KubeletSettings } from './configuration/kubelet-configuration.js';
+import type { NodeCredentials } from './credentials/node-credentials.js';
 import { settleRuntime } from './runtime-choice.js';
 
 /**
@@ -15,7 +16,17 @@ import { settleRuntime } from './runtime-choice.js';
  */
 export async function openRuntime(
   config: KubeletConfig,
-  { clock, log, tracer }: { readonly clock: Clock; readonly log: Logger; readonly tracer?: Tracer | undefined },
+  {
+    clock,
+    log,
+    tracer,
+    credentials,
+  }: {
+    readonly credentials?: NodeCredentials;
+    readonly clock: Clock;
+    readonly log: Logger;
+    readonly tracer?: Tracer | undefined;
+  },
 ): Promise<ContainerRuntime> {
   const { rootDir, imageCatalog, imageDir, imageProxy, registries, criSocket, settings } = config;
   const housekeeping = housekeepingOf(settings);
@@ -44,7 +55,11 @@ export async function openRuntime(
         collection: housekeeping.images,
         imageDir,
         seccompDir: join(rootDir, 'seccomp'),
-        registries: { hosts, ...(imageProxy !== undefined && { proxy: imageProxy }) },
+        registries: {
+          hosts,
+          ...(credentials !== undefined && { mirrorCredentials: credentials }),
+          ...(imageProxy !== undefined && { proxy: imageProxy }),
+        },
       });
     }
     const { ProcessRuntime, builtInCatalog } = await import('@flotilla/runtimes/process');

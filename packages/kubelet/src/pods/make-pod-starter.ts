@@ -4,6 +4,7 @@ import type { Clock, Logger } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import type { ContainerRuntime } from '@flotilla/runtimes';
 import type { KubeletConfig } from '../config.js';
+import type { NodeCredentials } from '../credentials/node-credentials.js';
 import { crashLoopBackoff } from '../limits.js';
 import { PodLogs } from '../logs/pod-logs.js';
 import type { ClaimedVolumes } from '../volumes/claims.js';
@@ -26,6 +27,7 @@ export interface PodStarterParts {
   readonly clock: Clock;
   readonly log: Logger;
   readonly events: EventSink;
+  readonly credentials: NodeCredentials | undefined;
   readonly claims: ClaimedVolumes;
   readonly csi: Csi['volumes'];
   services(): readonly Service[];
@@ -40,6 +42,7 @@ export function makePodStarter({
   clock,
   log,
   events,
+  credentials,
   claims,
   csi,
   services,
@@ -77,7 +80,11 @@ export function makePodStarter({
       ...(await volumes.mounts(pod, container, place.volumes, place.env, place.features)),
       ...(runtime.ownRoot ? await kubeletMounts(volumes.podDir(pod), pod, container, place, dns.domain) : []),
     ],
-    credentials: (pod, image) => pullCredentials(pod, image, source, events),
+    credentials: async (pod, image) => {
+      const ofPod = await pullCredentials(pod, image, source, events);
+      const ofNode = (await credentials?.(image)) ?? [];
+      return ofNode.length === 0 ? ofPod : [...ofPod, ...ofNode, {}]; // an expired login must not block a public image
+    },
     logPath: (pod, container, attempt) => logs.fileOf(pod, container, attempt),
   });
   const backoff = new RestartBackoff(clock, {

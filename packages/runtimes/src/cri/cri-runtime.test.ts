@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { after, before, type TestContext, test } from 'node:test';
 import { silentLogger, sleep } from '@flotilla/base';
+import { imageArchive } from '@flotilla/images';
 import { pushImage, startRegistry } from '@flotilla/images/testing';
 import { systemClock } from '@flotilla/process';
 import type { ContainerConfig, ContainerSecurity } from '../runtime.js';
@@ -12,7 +13,9 @@ import { pod, type RuntimeUnderTest, run, runtimeContract, shell, untilLog, unti
 import { whyNoContainerd } from '../testing/containerd.js';
 import { ContainerdHost } from '../testing/containerd-runtime.js';
 import type { CriRuntime } from './cri-runtime.js';
+import { rememberPods } from './left-pods.js';
 import { LogRotation } from './log-rotation.js';
+import { CriNodeImages } from './node-images.js';
 
 const missing = whyNoContainerd();
 const options = { skip: missing ?? false, timeout: 60_000 };
@@ -339,4 +342,25 @@ test('a runtime that is started anew finds all containers as they were', options
   assert.deepEqual(await subject.runtime.containerStatus(id), before);
   await subject.runtime.execSync(id, ['touch', '/go'], 5_000);
   assert.equal((await untilState(subject, id, 'CONTAINER_EXITED')).exitCode, 5);
+});
+
+test('a sandbox image that containerd reports as missing is imported', options, async (t) => {
+  const { runtime } = await open(t);
+  await runtime.removePodSandbox((await runtime.runPodSandbox(pod('first'))).id);
+  await runtime.removeImage({ image: '127.0.0.1:1/pause:1', command: [] });
+  assert.equal((await runtime.runPodSandbox(pod('second'))).state, 'SANDBOX_READY');
+});
+
+test("the image commands reach the containerd of a kubelet's root directory", options, async (t) => {
+  const { dir } = await open(t);
+  assert.equal(CriNodeImages.of(dir, systemClock), undefined);
+  rememberPods(dir, { socketPath: host.containerd.socketPath, nodeName: 'n' });
+  const images = CriNodeImages.of(dir, systemClock)!;
+  t.after(() => images.close());
+  const name = 'localhost/loaded:1';
+  await writeFile(join(dir, 'image.tar'), imageArchive({ name, config: {}, files: [{ path: '/a', text: 'a' }] }));
+  await images.load(join(dir, 'image.tar'), undefined);
+  while (!(await images.list()).some(({ repoTags }) => repoTags.includes(name))) await sleep(systemClock, 20);
+  assert.ok((await images.remove(name))?.untagged.includes(name));
+  assert.equal(await images.remove(name), undefined);
 });

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
-import type { Clock, Logger } from '@flotilla/base';
+import { type Clock, errorMessage, type Logger } from '@flotilla/base';
 import type { Housekeeping } from '../housekeeping.js';
 import type {
   AttachedProcess,
@@ -64,6 +64,7 @@ export class CriRuntime implements ContainerRuntime {
   readonly #logs: LogRotation;
   readonly #collector: ImageCollector;
   readonly #options: CriRuntimeOptions;
+  #sandboxImage: Promise<void> | undefined;
   #knowsPodCidr = false;
   /** Read once: a runtime that is set up anew is started anew, and its kubelet with it. */
   readonly #facts = once(() => readRuntimeFacts(this.#client));
@@ -116,8 +117,19 @@ export class CriRuntime implements ContainerRuntime {
     await this.#client.call(runtimeService.updateRuntimeConfig, { runtimeConfig: { networkConfig: { podCidr } } });
   }
 
-  runPodSandbox(config: PodSandboxConfig): Promise<PodSandbox> {
-    return this.#sandboxes.run(config);
+  async runPodSandbox(config: PodSandboxConfig): Promise<PodSandbox> {
+    try {
+      return await this.#sandboxes.run(config);
+    } catch (error) {
+      // containerd 2 names its sandbox image only when it fails to get it.
+      const image = /failed to get sandbox image "([^"]+)"/.exec(errorMessage(error))?.[1];
+      if (image === undefined) throw error;
+      this.#sandboxImage ??= ensureSandboxImage(image, this.#images, this.#options.log).finally(() => {
+        this.#sandboxImage = undefined;
+      });
+      await this.#sandboxImage;
+      return this.#sandboxes.run(config);
+    }
   }
 
   updatePodResources(sandboxId: string, resources: PodResources): Promise<void> {

@@ -1,16 +1,36 @@
 import { spawn } from 'node:child_process';
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
+import { errorMessage } from '@flotilla/base';
 import { imageArchive, type LocalImage } from '@flotilla/images';
+import { RuntimeError } from '../runtime.js';
 
-/** Hands an image to containerd by its own tool, because CRI has no way to do that. @throws Error */
-export async function importImage(endpoint: string, image: LocalImage): Promise<void> {
+/** Imports an image archive into containerd with `ctr`, because CRI has no call for that. @returns what `ctr` printed @throws RuntimeError */
+export async function importArchive(
+  endpoint: string,
+  archive: AsyncIterable<Buffer>,
+  flags: readonly string[] = [],
+): Promise<string> {
   const address = endpoint.replace(/^unix:\/\//, '');
-  const ctr = spawn('ctr', ['--address', address, '--namespace', 'k8s.io', 'images', 'import', '-'], {
-    stdio: ['pipe', 'ignore', 'pipe'],
+  const ctr = spawn('ctr', ['--address', address, '--namespace', 'k8s.io', 'images', 'import', ...flags, '-']);
+  const exited = new Promise<number | null>((resolve, reject) => {
+    ctr.once('error', (error) =>
+      reject(new RuntimeError(`cannot run ctr: ${errorMessage(error)}; put containerd's ctr on PATH`)),
+    );
+    ctr.once('close', resolve);
   });
-  const ended = new Promise<number | null>((resolve, reject) => ctr.once('error', reject).once('close', resolve));
-  // If it ends before it has read everything, it says why.
-  const [code, errors] = await Promise.all([ended, text(ctr.stderr), pipeline(imageArchive(image), ctr.stdin).catch(() => {})]);
-  if (code !== 0) throw new Error(`ctr images import: ${errors.trim()}`);
+  // If it exits before it has read everything, it says why.
+  const [code, output, errors] = await Promise.all([
+    exited,
+    text(ctr.stdout),
+    text(ctr.stderr),
+    pipeline(archive, ctr.stdin).catch(() => {}),
+  ]);
+  if (code !== 0) throw new RuntimeError(`ctr images import: ${errors.trim()}`);
+  return output;
+}
+
+/** @throws RuntimeError */
+export async function importImage(endpoint: string, image: LocalImage): Promise<void> {
+  await importArchive(endpoint, imageArchive(image));
 }

@@ -18,6 +18,15 @@ export function rememberPods(rootDir: string, record: Record): void {
   writeFileSync(join(rootDir, fileName), `${JSON.stringify(record)}\n`);
 }
 
+/** @returns undefined unless the kubelet with this root directory uses a CRI runtime */
+export function readRecord(rootDir: string): Record | undefined {
+  try {
+    return JSON.parse(readFileSync(join(rootDir, fileName), 'utf8')) as Record; // written above
+  } catch {
+    return undefined;
+  }
+}
+
 /**
  * Ends the pods that a kubelet with this root folder has left in a container runtime.
  * @param remove leaves nothing of them there
@@ -25,12 +34,8 @@ export function rememberPods(rootDir: string, record: Record): void {
  * @throws RuntimeError
  */
 export async function stopLeftPods(rootDir: string, graceMs: number, clock: Clock, remove: boolean): Promise<number> {
-  let record: Record;
-  try {
-    record = JSON.parse(readFileSync(join(rootDir, fileName), 'utf8')) as Record; // written above
-  } catch {
-    return 0;
-  }
+  const record = readRecord(rootDir);
+  if (record === undefined) return 0;
   const { socketPath, nodeName } = record;
   const client = new CriClient(socketPath);
   const housekeeping = defaultHousekeeping();

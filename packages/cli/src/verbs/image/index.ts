@@ -1,8 +1,6 @@
-import { join } from 'node:path';
 import type { Command } from 'commander';
 import { needsOwnRoot, rerunAsOwnRoot } from '../../hosts/as-own-root.js';
-import { StateDir } from '../../state-dir.js';
-import type { Verb, VerbGroup, VerbOptions } from '../verb.js';
+import type { Verb, VerbGroup } from '../verb.js';
 import { type ImageAction, runImageAction } from './run-image-action.js';
 
 function imageVerb(action: ImageAction, verb: Pick<Verb, 'description' | 'arguments' | 'options'>): Verb {
@@ -10,16 +8,14 @@ function imageVerb(action: ImageAction, verb: Pick<Verb, 'description' | 'argume
     name: action,
     ...verb,
     options(command) {
-      command.option('--image-dir <folder>', 'where the images are (default: data/images in --state-dir)');
+      command.option(
+        '--image-dir <directory>',
+        'image store to use (default: containerd if the node uses it, else data/images in --state-dir)',
+      );
       verb.options?.(command);
     },
-    run: (positional, options) =>
-      needsOwnRoot() ? rerunAsOwnRoot() : runImageAction(imageDirOf(options), action, positional, options),
+    run: (positional, options) => (needsOwnRoot() ? rerunAsOwnRoot() : runImageAction(action, positional, options)),
   };
-}
-
-function imageDirOf({ imageDir, stateDir }: VerbOptions): string {
-  return imageDir === undefined ? join(new StateDir(String(stateDir)).data, 'images') : String(imageDir);
 }
 
 export const image: VerbGroup = {
@@ -27,7 +23,7 @@ export const image: VerbGroup = {
   description: "The container images of this machine's nodes",
   verbs: [
     imageVerb('list', {
-      description: 'Show the images that are here',
+      description: 'List images',
       options: (command: Command) =>
         void command.option('-o, --output <format>', 'json').option('-q, --quiet', 'only their ids', false),
     }),
@@ -38,15 +34,15 @@ export const image: VerbGroup = {
       options: (command: Command) => void command.option('--name <name>', 'for an image that the file does not name'),
     }),
     imageVerb('pull', {
-      description: 'Bring an image from its registry',
+      description: 'Pull an image from its registry',
       arguments: '<name>',
       options: (command: Command) =>
         void command
-          .option('--creds <user:password>', 'log in at the registry')
+          .option('--creds <user:password>', 'registry credentials (default: those of "docker login")')
           .option('--registries <file>', 'YAML or JSON with mirrors and certificates of registries'),
     }),
     imageVerb('remove', {
-      description: 'Take names from images; with its last tag an image is deleted',
+      description: 'Remove tags; an image is deleted with its last tag',
       arguments: '<names...>',
     }),
   ],

@@ -1,29 +1,50 @@
-import { type Logger, silentLogger } from '@flotilla/base';
+import { join } from 'node:path';
+import { errorMessage, type Logger, silentLogger } from '@flotilla/base';
 import type { ImageStore, StoredImage } from '@flotilla/images';
 import { ConfigError, systemClock } from '@flotilla/process';
+import type { CriNodeImages } from '@flotilla/runtimes/cri';
+import { StateDir } from '../../state-dir.js';
 import { renderColumns } from '../columns.js';
 import type { VerbOptions } from '../verb.js';
 
 export type ImageAction = 'list' | 'load' | 'pull' | 'remove';
 
-/** What concerns the user reads, but not the store's diary. */
+type ListedImage = Omit<StoredImage, 'config' | 'layers'>;
+type Store = ImageStore | CriNodeImages;
+
+/** Only warnings are shown. */
 const log: Logger = { ...silentLogger, warn: (_, message) => console.error(`Warning: ${message}`), child: () => log };
 
-/**
- * Does what one of the image verbs is for, in the namespaces that this process has.
- * @param dir the store's folder
- * @returns the exit code
- */
-export async function runImageAction(
-  dir: string,
-  action: ImageAction,
-  positional: readonly string[],
-  options: VerbOptions,
-): Promise<number> {
-  const { ImageStore, readRegistryHosts } = await import('@flotilla/images'); // other verbs do without
-  const { registries } = options;
-  const hosts = registries === undefined ? {} : await readRegistryHosts(String(registries));
-  const store = await ImageStore.open({ dir, log, clock: systemClock, registries: { hosts } });
+/** Runs an image command on the store that this machine's pods use. @returns the exit code */
+export async function runImageAction(action: ImageAction, positional: readonly string[], options: VerbOptions): Promise<number> {
+  const { ImageStore, dockerCredentials, readRegistryHosts } = await import('@flotilla/images'); // other commands do without
+  const { CriNodeImages } = await import('@flotilla/runtimes/cri');
+  const { registries, imageDir, stateDir } = options;
+  const { data } = new StateDir(String(stateDir));
+  const cri = imageDir === undefined ? CriNodeImages.of(join(data, 'kubelet'), systemClock) : undefined;
+  if (cri === undefined) {
+    const hosts = registries === undefined ? {} : await readRegistryHosts(String(registries));
+    const mirrorCredentials = (image: string) => dockerCredentials(image, log);
+    const dir = String(imageDir ?? join(data, 'images'));
+    return run(
+      await ImageStore.open({ dir, log, clock: systemClock, registries: { hosts, mirrorCredentials } }),
+      action,
+      positional,
+      options,
+    );
+  }
+  try {
+    if (registries !== undefined)
+      throw new Error("--registries does not apply to containerd or CRI-O; set mirrors in the runtime's configuration");
+    return await run(cri, action, positional, options);
+  } catch (error) {
+    throw new ConfigError(errorMessage(error));
+  } finally {
+    cri.close();
+  }
+}
+
+async function run(store: Store, action: ImageAction, positional: readonly string[], options: VerbOptions): Promise<number> {
   const [first = ''] = positional;
   switch (action) {
     case 'list':
@@ -38,7 +59,7 @@ export async function runImageAction(
 }
 
 /** As `crictl images` shows them. */
-function list(images: readonly StoredImage[], { output, quiet }: VerbOptions): number {
+function list(images: readonly ListedImage[], { output, quiet }: VerbOptions): number {
   if (output !== undefined && output !== 'json') throw new ConfigError(`unknown output format "${output}": json`);
   if (output === 'json') {
     const items = images.map(({ id, repoTags, repoDigests, sizeBytes }) => ({
@@ -60,7 +81,7 @@ function list(images: readonly StoredImage[], { output, quiet }: VerbOptions): n
   return 0;
 }
 
-function rowOf({ id, repoDigests, sizeBytes }: StoredImage, tag?: string) {
+function rowOf({ id, repoDigests, sizeBytes }: ListedImage, tag?: string) {
   const colon = tag?.lastIndexOf(':') ?? -1;
   const name = tag?.slice(0, colon) ?? repoDigests[0]?.replace(/@.*/, '') ?? '<none>';
   return { IMAGE: name, TAG: tag?.slice(colon + 1) ?? '<none>', 'IMAGE ID': id.slice(7, 20), SIZE: humanSize(sizeBytes) };
@@ -78,22 +99,30 @@ function humanSize(bytes: number): string {
   return `${Number(value.toPrecision(3))}${units[unit]}`;
 }
 
-async function load(store: ImageStore, file: string, name: string | undefined): Promise<number> {
-  const images = await store.load(file === '-' ? '/dev/stdin' : file, name === undefined ? {} : { name });
+async function load(store: Store, file: string, name: string | undefined): Promise<number> {
+  const path = file === '-' ? '/dev/stdin' : file;
+  if (!('layersDir' in store)) {
+    process.stdout.write(await store.load(path, name));
+    return 0;
+  }
+  const images = await store.load(path, name === undefined ? {} : { name });
   for (const { id, repoTags } of images) {
     console.log(repoTags.length === 0 ? `Loaded image ID: ${id}` : repoTags.map((tag) => `Loaded image: ${tag}`).join('\n'));
   }
   return 0;
 }
 
-async function pull(store: ImageStore, name: string, creds: string | undefined): Promise<number> {
+async function pull(store: Store, name: string, creds: string | undefined): Promise<number> {
   const [, username, password = ''] = /^([^:]*):?(.*)$/s.exec(creds ?? '') ?? [];
-  const { id } = await store.pull(name, creds === undefined ? {} : { credentials: [{ username: username ?? '', password }] });
+  const { dockerCredentials } = await import('@flotilla/images');
+  const credentials =
+    creds === undefined ? [...(await dockerCredentials(name, log)), {}] : [{ username: username ?? '', password }];
+  const { id } = await store.pull(name, { credentials });
   console.log(`Image is up to date for ${id}`);
   return 0;
 }
 
-async function remove(store: ImageStore, names: readonly string[]): Promise<number> {
+async function remove(store: Store, names: readonly string[]): Promise<number> {
   let exitCode = 0;
   for (const name of names) {
     const removed = await store.remove(name);

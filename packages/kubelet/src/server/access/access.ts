@@ -1,6 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { Clock } from '@flotilla/base';
 import { type AccessTtls, type ApiClient, DelegatedAccess } from '@flotilla/client';
+import type { KubeletSettings } from '../../configuration/kubelet-configuration.js';
 import { HttpError } from '../http-error.js';
 import { accessOf } from './attributes.js';
 
@@ -26,4 +27,9 @@ export class Access {
     const asked = `user=${user.username ?? ''}, verb=${verb}, resource=nodes, subresource(s)=[${subresources.join(' ')}]`;
     throw new HttpError(403, `Forbidden (${asked})`);
   }
+}
+
+export function accessTtls({ authentication, authorization }: KubeletSettings): AccessTtls {
+  const { cacheAuthorizedTTL: allowedMs, cacheUnauthorizedTTL: deniedMs } = authorization.webhook;
+  return { tokenMs: authentication.webhook.cacheTTL, allowedMs, deniedMs };
 }

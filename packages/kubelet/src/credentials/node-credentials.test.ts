@@ -1,0 +1,50 @@
+import assert from 'node:assert/strict';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { ManualClock, silentLogger } from '@flotilla/base';
+import { openNodeCredentials } from './node-credentials.js';
+
+test('a credential provider runs for matching images, once per cache period; a bad configuration is rejected', async (t) => {
+  const dir = await mkdtemp(join(tmpdir(), 'flotilla-providers-'));
+  t.after(() => rm(dir, { recursive: true }));
+  process.env['DOCKER_CONFIG'] = join(dir, 'none');
+  const apiVersion = 'credentialprovider.kubelet.k8s.io/v1';
+  const login = { username: 'u', password: 'p' };
+  const response = { apiVersion, kind: 'CredentialProviderResponse', cacheKeyType: 'Registry', auth: { '*.example.com': login } };
+  await writeFile(join(dir, 'cloud'), '#!/bin/sh\ncat >>"$REQUESTS"; echo "$1"', { mode: 0o755 });
+  const clock = new ManualClock();
+  const open = async (more: object = {}) => {
+    const env = [{ name: 'REQUESTS', value: join(dir, 'requests') }];
+    const provider = {
+      name: 'cloud',
+      apiVersion,
+      matchImages: ['*.example.com'],
+      defaultCacheDuration: '1m',
+      args: [JSON.stringify(response)],
+      env,
+      ...more,
+    };
+    await writeFile(join(dir, 'providers.yaml'), JSON.stringify({ kind: 'CredentialProviderConfig', providers: [provider] }));
+    return openNodeCredentials({ rootDir: dir, credentialProviders: { config: dir, binDir: dir } }, clock, silentLogger);
+  };
+  const credentials = await open();
+  assert.deepEqual(await Promise.all(['a.example.com/x:1', 'a.example.com/x:2', 'nginx'].map(credentials)), [
+    [login],
+    [login],
+    [],
+  ]);
+  assert.deepEqual(await credentials('a.example.com/y'), [login]);
+  clock.advance(60_000);
+  await credentials('a.example.com/z');
+  const requests = (await readFile(join(dir, 'requests'), 'utf8')).trim().split('\n');
+  assert.deepEqual(
+    requests.map((line) => JSON.parse(line).image),
+    ['a.example.com/x', 'a.example.com/z'],
+  );
+
+  assert.deepEqual(await (await open({ args: ['not JSON'] }))('a.example.com/x'), []);
+  await assert.rejects(open({ tokenAttributes: {} }), /field "tokenAttributes" is not supported/);
+  await assert.rejects(open({ name: 'absent' }), /no such file.*absent/);
+});

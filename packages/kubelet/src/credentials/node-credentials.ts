@@ -1,0 +1,30 @@
+import { type Clock, errorMessage, type Logger } from '@flotilla/base';
+import { type Credentials, dockerCredentials } from '@flotilla/images';
+import type { KubeletConfig } from '../config.js';
+import { CredentialProvider } from './credential-provider.js';
+
+/** The registry credentials that every pod of the node may use. */
+export type NodeCredentials = (image: string) => Promise<readonly Credentials[]>;
+
+/** Docker's `config.json`, then the credential providers. @throws ConfigError */
+export async function openNodeCredentials(
+  { rootDir, credentialProviders: given }: Pick<KubeletConfig, 'rootDir' | 'credentialProviders'>,
+  clock: Clock,
+  log: Logger,
+): Promise<NodeCredentials> {
+  const providers: CredentialProvider[] = [];
+  if (given !== undefined) {
+    const { readProviderConfigs } = await import('./provider-config.js'); // few nodes need the YAML parser
+    for (const config of await readProviderConfigs(given.config, given.binDir))
+      providers.push(new CredentialProvider(config, clock));
+  }
+  return async (image) => {
+    const provided = providers.map((provider) =>
+      provider.credentials(image).catch((error: unknown) => {
+        log.warn({ image, error: errorMessage(error) }, 'a credential provider failed; pulling without its credentials');
+        return [];
+      }),
+    );
+    return (await Promise.all([dockerCredentials(image, log, [rootDir]), ...provided])).flat();
+  };
+}
