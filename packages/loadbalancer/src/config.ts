@@ -27,6 +27,7 @@ export interface Options {
   readonly timeoutQueue?: string;
   readonly statsAuth?: string;
   readonly virtualIp?: string;
+  readonly virtualIpKeyFile?: string;
   readonly virtualIpInterface?: string;
   readonly virtualRouterId: number;
   readonly priority: number;
@@ -115,4 +116,17 @@ function readCa(path: string): string {
   const pem = readText('--health-check-ca', path);
   if (!pem.includes('-----BEGIN CERTIFICATE-----')) throw new ConfigError(`--health-check-ca: ${path} holds no PEM certificate`);
   return pem;
+}
+
+/** @throws ConfigError */
+export function readVirtualIpSecret({ virtualIp, virtualIpKeyFile: file }: Options): string | undefined {
+  if (file === undefined) return undefined;
+  if (virtualIp === undefined) throw new ConfigError('--virtual-ip-key-file requires --virtual-ip');
+  try {
+    const secret = readFileSync(file, 'latin1').trim();
+    if (secret.length < 32) throw new Error(`${file} has fewer than 32 bytes; generate a key with "openssl rand -hex 32"`);
+    return secret;
+  } catch (error) {
+    throw new ConfigError(`--virtual-ip-key-file: ${errorMessage(error)}`);
+  }
 }

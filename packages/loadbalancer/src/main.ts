@@ -2,7 +2,7 @@ import type { Logger } from '@flotilla/base';
 import { type DaemonContext, defineDaemon, durationFlag, integerFlag, listFlag, reloadingFile } from '@flotilla/process';
 import { balances } from './balance.js';
 import { Balancer } from './balancer.js';
-import { type Options, readBackend, readConfig } from './config.js';
+import { type Options, readBackend, readConfig, readVirtualIpSecret } from './config.js';
 import { Fleet } from './fleet.js';
 import { connectionsMaxDefault } from './limits.js';
 import { collectStats } from './stats.js';
@@ -43,6 +43,7 @@ export const daemon = defineDaemon<Options>({
         'an address that one of several balancers has: the highest --priority with a backend that is up',
       )
       .option('--virtual-ip-interface <name>', 'where it lives (default: the interface whose network it is in)')
+      .option('--virtual-ip-key-file <file>', 'secret shared by the balancers, which authenticates their advertisements')
       .option('--no-preempt', 'leave it where it is when a balancer of higher priority comes back');
     integerFlag(command, 'virtual-router-id', 'tells the balancers of one address from others in the network', 51, {
       min: 1,
@@ -59,6 +60,7 @@ export const daemon = defineDaemon<Options>({
 async function run(options: Options, context: DaemonContext): Promise<void> {
   const { clock, log } = context;
   const config = readConfig(options);
+  const secret = readVirtualIpSecret(options);
   const check = { path: options.healthCheckPath, timeoutMs: options.healthCheckTimeout, ca: config.healthCheckCa };
   const fleet: Fleet = new Fleet(config.backend, check, context, (backend, transition) => balancer.checked(backend, transition));
   const { pool } = fleet;
@@ -79,7 +81,7 @@ async function run(options: Options, context: DaemonContext): Promise<void> {
   log.info({ address: options.bindAddress, port, backends: pool.backends.map(({ name }) => name) }, 'accepting connections');
   fleet.run();
   const follow = followFiles(options, fleet, balancer, log);
-  const floating = await float(options, fleet, context);
+  const floating = await float(options, secret, fleet, context);
 
   await aborted(context.signal);
   follow.close();
@@ -89,12 +91,29 @@ async function run(options: Options, context: DaemonContext): Promise<void> {
   await stats?.close();
 }
 
-async function float(options: Options, { pool }: Fleet, { clock, log }: DaemonContext): Promise<FloatingAddress | undefined> {
+async function float(
+  options: Options,
+  secret: string | undefined,
+  { pool }: Fleet,
+  { clock, log }: DaemonContext,
+): Promise<FloatingAddress | undefined> {
   const { virtualIp: virtualAddress, virtualRouterId: routerId, priority, preempt, advertInt: intervalMs } = options;
   if (virtualAddress === undefined) return undefined;
+  if (secret === undefined) log.warn({}, 'any host on this network can claim the virtual IP; set --virtual-ip-key-file');
   const networkInterface = findInterface(virtualAddress, options.virtualIpInterface);
   const isFit = () => pool.backends.some(({ state }) => state === 'up');
-  return FloatingAddress.open({ virtualAddress, routerId, priority, preempt, intervalMs, networkInterface, clock, log, isFit });
+  return FloatingAddress.open({
+    virtualAddress,
+    secret,
+    routerId,
+    priority,
+    preempt,
+    intervalMs,
+    networkInterface,
+    clock,
+    log,
+    isFit,
+  });
 }
 
 /** What may change while connections go on. */

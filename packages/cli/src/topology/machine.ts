@@ -137,7 +137,9 @@ function balancerOf(plan: Plan, host: Host, virtualIp: string): ProcessSpec {
     apiPort: splitEndpoint(plan.cluster.adminUrl?.slice('https://'.length) ?? '').port,
   };
   const spec = loadbalancer({ ...plan, cluster, statsAddress: `${host.address}:${statsPort}` });
-  return { ...spec, host: host.name, args: [...spec.args, ...restless.balancer, `--virtual-ip=${virtualIp}`] };
+  // Every control plane has the same service account key, and no other node has it.
+  const key = `--virtual-ip-key-file=${join(plan.paths.pki, 'sa.key')}`;
+  return { ...spec, host: host.name, args: [...spec.args, ...restless.balancer, key, `--virtual-ip=${virtualIp}`] };
 }
 
 /** How the store's flags and answers name the member on a host. */

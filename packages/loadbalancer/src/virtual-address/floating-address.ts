@@ -2,13 +2,11 @@ import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import type { Cancel, Clock, Logger } from '@flotilla/base';
 import { listenError } from '@flotilla/process';
-import { decodeMessage, encodeMessage } from './message.js';
+import { Election, type ElectionSettings } from './election.js';
 import { addAddress, announceAddress, type NetworkInterface, removeAddress } from './network-interface.js';
-import { type Action, type RouterSettings, VirtualRouter } from './router.js';
+import type { Role } from './router.js';
 
-export interface FloatingOptions extends Omit<RouterSettings, 'address'> {
-  readonly virtualAddress: string;
-  readonly routerId: number;
+export interface FloatingOptions extends Omit<ElectionSettings, 'address'> {
   readonly networkInterface: NetworkInterface;
   readonly clock: Clock;
   readonly log: Logger;
@@ -21,24 +19,34 @@ const group = '239.255.86.82';
 const port = 8_682;
 /** Between two questions whether this host is fit. */
 const fitnessMs = 200;
+const warningIntervalMs = 60_000;
 
 /** Holds an address while this host should have it, and lets go when another one does. */
 export class FloatingAddress {
   readonly #options: FloatingOptions;
-  readonly #router: VirtualRouter;
+  readonly #election: Election;
   readonly #socket: Socket;
+  #warnedMs = Number.NEGATIVE_INFINITY;
   #cancel: Cancel = () => {};
   /** The system does one thing after the other. */
   #work: Promise<void> = Promise.resolve();
+  readonly #waiting: ('take' | 'announce' | 'leave')[] = [];
 
   private constructor(options: FloatingOptions, socket: Socket) {
     this.#options = options;
     this.#socket = socket;
-    this.#router = new VirtualRouter({ ...options, address: options.networkInterface.address });
-    socket.on('message', (buffer, { address }) => this.#receive(buffer, address));
-    socket.on('error', (error) => options.log.error({ err: error }, 'the virtual address is not spoken about'));
+    this.#election = new Election(
+      { ...options, address: options.networkInterface.address },
+      {
+        send: (packet) => this.#send(packet),
+        change: (action) => this.#enqueue(action),
+        distrusted: (sender) => this.#warnOf(sender),
+      },
+    );
+    socket.on('message', (packet, { address }) => this.#election.receive(packet, address, this.#nowMs));
+    socket.on('error', (error) => options.log.error({ err: error }, 'the virtual IP socket failed'));
     // A process that was killed may have left it here.
-    this.#do(['leave']);
+    this.#enqueue('leave');
     this.#look();
   }
 
@@ -58,14 +66,14 @@ export class FloatingAddress {
     return new FloatingAddress(options, socket);
   }
 
-  get role(): VirtualRouter['role'] {
-    return this.#router.role;
+  get role(): Role {
+    return this.#election.router.role;
   }
 
   /** Gives it up at once, so that nobody has to wait for the silence. */
   async close(): Promise<void> {
     this.#cancel();
-    this.#do(this.#router.healthy(false, this.#nowMs));
+    this.#election.tick(false, this.#nowMs);
     await this.#work;
     await new Promise<void>((resolve) => this.#socket.close(() => resolve()));
   }
@@ -76,30 +84,26 @@ export class FloatingAddress {
 
   #look(): void {
     const { clock, isFit } = this.#options;
-    this.#do(this.#router.healthy(isFit(), this.#nowMs));
-    this.#do(this.#router.tick(this.#nowMs));
-    this.#cancel = clock.after(Math.max(1, Math.min(fitnessMs, this.#router.dueMs - this.#nowMs)), () => this.#look());
+    this.#election.tick(isFit(), this.#nowMs);
+    this.#cancel = clock.after(Math.max(1, Math.min(fitnessMs, this.#election.router.dueMs - this.#nowMs)), () => this.#look());
   }
 
-  #receive(buffer: Buffer, sender: string): void {
-    const { routerId, virtualAddress, networkInterface } = this.#options;
-    const message = decodeMessage(buffer, sender);
-    if (message === undefined || message.routerId !== routerId || sender === networkInterface.address) return;
-    if (message.virtualAddress === virtualAddress) this.#do(this.#router.heard(message, this.#nowMs));
+  #warnOf(sender: string): void {
+    if (this.#nowMs - this.#warnedMs < warningIntervalMs) return;
+    this.#warnedMs = this.#nowMs;
+    this.#options.log.warn({ sender }, 'ignoring an unauthenticated claim to the virtual IP; give every balancer the same key');
   }
 
-  #do(actions: readonly Action[]): void {
-    for (const action of actions) {
-      // Others count on being told in time, whatever the system is busy with.
-      if (action === 'advertise' || action === 'resign') this.#send(action === 'advertise' ? this.#options.priority : 0);
-      else this.#work = this.#work.then(() => this.#change(action));
-    }
+  #enqueue(action: 'take' | 'announce' | 'leave'): void {
+    // An announcement can take a second. Repeats must not pile up in front of a later 'leave'.
+    if (action === 'announce' && this.#waiting.at(-1) === action) return;
+    this.#waiting.push(action);
+    this.#work = this.#work.then(() => this.#change(this.#waiting.shift() ?? action));
   }
 
-  #send(priority: number): void {
-    const message = encodeMessage({ ...this.#options, priority });
-    this.#socket.send(message, port, group, (error) => {
-      if (error !== null) this.#options.log.warn({ err: error }, 'the other holders of the virtual address do not hear us');
+  #send(packet: Buffer): void {
+    this.#socket.send(packet, port, group, (error) => {
+      if (error !== null) this.#options.log.warn({ err: error }, 'failed to send a virtual IP advertisement');
     });
   }
 

@@ -1,0 +1,88 @@
+import { Authenticator } from './authenticator.js';
+import { decodeMessage, encodeMessage, type Message } from './message.js';
+import { type Action, type RouterSettings, VirtualRouter } from './router.js';
+
+export interface ElectionSettings extends RouterSettings {
+  readonly virtualAddress: string;
+  readonly routerId: number;
+  /** Without it, advertisements are not authenticated. */
+  readonly secret: string | undefined;
+}
+
+export interface ElectionEffects {
+  send(packet: Buffer): void;
+  change(action: Exclude<Action, 'advertise' | 'resign'>): void;
+  /** A host claims the address without having authenticated. */
+  distrusted(sender: string): void;
+}
+
+/** Above every configurable priority. */
+const overridingPriority = 255;
+
+/**
+ * Connects a `VirtualRouter` to packets. A balancer with a key never obeys an unauthenticated advertisement. It does send them, with an
+ * overriding priority, so balancers without a key yield to it and a mixed group has one holder during a rolling upgrade.
+ */
+export class Election {
+  readonly router: VirtualRouter;
+  readonly #settings: ElectionSettings;
+  readonly #effects: ElectionEffects;
+  readonly #authenticator: Authenticator | undefined;
+  #lastAuthenticated: string | undefined;
+  #wasContested = false;
+
+  constructor(settings: ElectionSettings, effects: ElectionEffects) {
+    const { secret, routerId, virtualAddress, address } = settings;
+    this.router = new VirtualRouter(settings);
+    this.#settings = settings;
+    this.#effects = effects;
+    this.#authenticator = secret === undefined ? undefined : new Authenticator(secret, `${routerId} ${virtualAddress}`, address);
+    if (this.#authenticator !== undefined) effects.send(this.#authenticator.hello());
+  }
+
+  tick(isHealthy: boolean, nowMs: number): void {
+    this.#perform(this.router.healthy(isHealthy, nowMs));
+    const actions = this.router.tick(nowMs);
+    this.#perform(actions);
+    if (actions.length === 0 || !this.#wasContested) return;
+    // The neighbours' ARP caches may point to a balancer without a key that held the address for a moment.
+    this.#wasContested = false;
+    this.#effects.change('announce');
+  }
+
+  receive(packet: Buffer, sender: string, nowMs: number): void {
+    if (sender === this.#settings.address) return;
+    const opened = this.#authenticator === undefined ? { payload: packet } : this.#authenticator.open(packet, sender);
+    if (opened === undefined) {
+      if (this.#decode(packet, sender) === undefined || sender === this.#lastAuthenticated) return;
+      this.#wasContested = true;
+      this.#effects.distrusted(sender);
+      return;
+    }
+    this.#lastAuthenticated = sender;
+    if ('reply' in opened && opened.reply !== undefined) this.#effects.send(opened.reply);
+    const message = opened.payload && this.#decode(opened.payload, sender);
+    if (message !== undefined) this.#perform(this.router.heard(message, nowMs));
+  }
+
+  #decode(payload: Buffer, sender: string): Message | undefined {
+    const message = decodeMessage(payload, sender);
+    return message?.routerId === this.#settings.routerId && message.virtualAddress === this.#settings.virtualAddress
+      ? message
+      : undefined;
+  }
+
+  #perform(actions: readonly Action[]): void {
+    for (const action of actions) {
+      if (action === 'advertise' || action === 'resign') this.#advertise(action === 'resign' ? 0 : this.#settings.priority);
+      else this.#effects.change(action);
+    }
+  }
+
+  #advertise(priority: number): void {
+    const payload = encodeMessage({ ...this.#settings, priority });
+    this.#effects.send(this.#authenticator?.seal(payload) ?? payload);
+    if (this.#authenticator !== undefined)
+      this.#effects.send(encodeMessage({ ...this.#settings, priority: priority === 0 ? 0 : overridingPriority }));
+  }
+}
