@@ -392,6 +392,9 @@ importers:
       '@flotilla/client':
         specifier: workspace:*
         version: link:../client
+      '@flotilla/controller-kit':
+        specifier: workspace:*
+        version: link:../controller-kit
       '@flotilla/process':
         specifier: workspace:*
         version: link:../process

@@ -6,18 +6,21 @@ import { type TestContext, test } from 'node:test';
 import { silentLogger } from '@flotilla/base';
 import { type DoorAnswer, type DoorRequest, doorKey, systemClock, systemRandom } from '@flotilla/process';
 import { type Doorkeeper, DoorSet } from './door-set.js';
+import { nodePortDoors } from './node-ports.js';
 
 /** Opens doors in this process, at free ports, and refuses each first try for a port that is "taken". */
 class TestDoorkeeper implements Doorkeeper {
   readonly asked: string[] = [];
   readonly opened = new Map<string, Server | DatagramSocket>();
   refusals = 0;
+  taken: readonly string[] = [];
   #listener: Parameters<Doorkeeper['onAnswer']>[0] = () => {};
 
   ask(request: DoorRequest): void {
     const key = doorKey(request);
     this.asked.push(key);
-    if (this.refusals-- > 0) return void setImmediate(() => this.#listener({ door: key, refused: 'in use' }, undefined));
+    if (this.refusals-- > 0 || this.taken.includes(key))
+      return void setImmediate(() => this.#listener({ door: key, refused: 'in use' }, undefined));
     const socket = request.protocol === 'TCP' ? createServer() : createSocket('udp4');
     if ('bind' in socket) socket.bind(0, '127.0.0.1');
     else socket.listen(0, '127.0.0.1');
@@ -109,4 +112,26 @@ test('a door that cannot be opened is asked for again, one that nobody wants any
   assert.equal(keeper.asked.length, 2);
   doors.update([]);
   assert.equal((keeper.opened.get('TCP 127.0.0.1:30080') as Server).listening, false);
+});
+
+test('a LoadBalancer that cannot bind its port is reported, with an address that is open', async (t) => {
+  const keeper = new TestDoorkeeper();
+  keeper.taken = ['TCP 127.0.0.2:80', 'TCP 127.0.0.1:30080'];
+  const service = {
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: { namespace: 'shop', name: 'web' },
+    spec: { ports: [{ port: 80, nodePort: 30_080 }] },
+    status: { loadBalancer: { ingress: [{ ip: '127.0.0.2' }] } },
+  } as const;
+  const event = await new Promise<string>((resolve) => {
+    const doors = new DoorSet(
+      keeper,
+      context,
+      (key, reason, message) => reason === 'SyncLoadBalancerFailed' && resolve(`${key}: ${message}`),
+    );
+    t.after(() => doors.close());
+    doors.update(nodePortDoors([service], [{ outside: '127.10.1.1', inside: '192.0.2.1' }]));
+  });
+  assert.equal(event, 'shop/web: in use; use 127.10.1.1:30080 instead, or stop the program that uses the port');
 });

@@ -2,7 +2,7 @@ import type { Socket as DatagramSocket } from 'node:dgram';
 import type { Server } from 'node:net';
 import { backoffMs, type Cancel } from '@flotilla/base';
 import { type DaemonContext, type DoorAnswer, type DoorRequest, doorKey } from '@flotilla/process';
-import { reopenRetry } from './limits.js';
+import { reopenRetry, reportIntervalMs } from './limits.js';
 import type { WantedDoor } from './node-ports.js';
 import { relayConnections } from './relay-connections.js';
 import { relayDatagrams } from './relay-datagrams.js';
@@ -12,6 +12,7 @@ interface Door {
   /** How to close it, once it is open. */
   close: (() => void) | undefined;
   failures: number;
+  reportedMs?: number;
   cancelRetry: Cancel | undefined;
 }
 
@@ -21,13 +22,18 @@ export interface Doorkeeper {
   onAnswer(listener: (answer: DoorAnswer, socket: Server | DatagramSocket | undefined) => void): void;
 }
 
+/** Emits a Warning event on a Service. @param key `namespace/name` */
+export type WarnService = (key: string, reason: string, message: string) => void;
+
 /** The doors that are open, those that should be, and what goes through them. */
 export class DoorSet {
   readonly #doorkeeper: Doorkeeper;
   readonly #context: Pick<DaemonContext, 'clock' | 'random' | 'log'>;
   readonly #doors = new Map<string, Door>();
+  readonly #warn: WarnService;
 
-  constructor(doorkeeper: Doorkeeper, context: Pick<DaemonContext, 'clock' | 'random' | 'log'>) {
+  constructor(doorkeeper: Doorkeeper, context: Pick<DaemonContext, 'clock' | 'random' | 'log'>, warn: WarnService = () => {}) {
+    this.#warn = warn;
     this.#doorkeeper = doorkeeper;
     this.#context = context;
     doorkeeper.onAnswer((answer, socket) => this.#answered(answer, socket));
@@ -66,6 +72,19 @@ export class DoorSet {
     this.#doorkeeper.ask({ door: 'open', protocol, ...outside });
   }
 
+  #report(door: Door, cause = ''): void {
+    const { protocol, outside, owner } = door.wanted;
+    const nowMs = this.#context.clock.monotonicMs();
+    if (owner === undefined || nowMs - (door.reportedMs ?? Number.NEGATIVE_INFINITY) < reportIntervalMs) return;
+    door.reportedMs = nowMs;
+    const open = owner.alternatives.find((address) => this.#doors.get(doorKey({ protocol, ...address }))?.close !== undefined);
+    const fix = cause.includes('permission denied')
+      ? `run "sudo sysctl net.ipv4.ip_unprivileged_port_start=${outside.port}"`
+      : 'stop the program that uses the port';
+    const advice = open === undefined ? fix : `use ${open.host}:${open.port} instead, or ${fix}`;
+    this.#warn(owner.key, owner.isLoadBalancer ? 'SyncLoadBalancerFailed' : 'NodePortUnavailable', `${cause}; ${advice}`);
+  }
+
   #answered({ door: key, refused }: DoorAnswer, socket: Server | DatagramSocket | undefined): void {
     const door = this.#doors.get(key);
     if (door === undefined) {
@@ -74,7 +93,8 @@ export class DoorSet {
     }
     const { clock, random, log } = this.#context;
     if (socket === undefined) {
-      if (door.failures++ === 0) log.warn({ door: key, refused }, 'a door cannot be opened; trying again');
+      if (door.failures++ === 0) log.warn({ door: key, refused }, 'cannot publish a port; retrying');
+      else this.#report(door, refused); // from the second failure on, when the Service's other ports are open
       door.cancelRetry = clock.after(backoffMs(door.failures, reopenRetry, random), () => this.#ask(door.wanted));
       return;
     }

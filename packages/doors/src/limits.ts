@@ -6,3 +6,5 @@ export const connectTimeoutMs = 5_000;
 export const datagramIdleMs = 60_000;
 /** Clients of one UDP door at a time; of more, the oldest is forgotten. */
 export const datagramClientsMax = 1_000;
+/** A port that stays unavailable is reported again this often, because events expire after an hour. */
+export const reportIntervalMs = 1_800_000;

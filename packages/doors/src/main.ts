@@ -2,6 +2,7 @@ import type { Socket as DatagramSocket } from 'node:dgram';
 import type { Server } from 'node:net';
 import { type Node, resourceTypes } from '@flotilla/api';
 import { ApiClient, InformerFactory, loadKubeconfig } from '@flotilla/client';
+import { EventRecorder } from '@flotilla/controller-kit';
 import { ConfigError, type DoorAnswer, defineDaemon, integerFlag, listFlag, requiredFlag, serveHealth } from '@flotilla/process';
 import { type Options, readConfig } from './config.js';
 import { type Doorkeeper, DoorSet } from './door-set.js';
@@ -22,7 +23,11 @@ export const daemon = defineDaemon<Options>({
   async run(options, context) {
     const { clock, random, log, metrics, signal } = context;
     const config = readConfig(options);
-    const doors = new DoorSet(supervisor(), context);
+    // Only ports of Services are reported, so this runs after the informer and the recorder exist.
+    const doors = new DoorSet(supervisor(), context, (key, reason, message) => {
+      const service = services.get(key);
+      if (service !== undefined) recorder.warning(service, reason, message);
+    });
     const fixed = config.doors.map(({ outside, inside }) => ({ protocol: 'TCP' as const, outside, inside: [inside] }));
     doors.update(fixed);
     const health = await serveHealth({
@@ -34,6 +39,13 @@ export const daemon = defineDaemon<Options>({
     });
     const connection = await loadKubeconfig(requiredFlag('kubeconfig', options.kubeconfig));
     const client = new ApiClient({ connection, clock, random, log, userAgent: 'flotilla-doors' });
+    const recorder = new EventRecorder({
+      events: client.resource(resourceTypes.events),
+      component: 'flotilla-doors',
+      clock,
+      random,
+      log,
+    });
     const factory = new InformerFactory(client);
     const services = factory.informer(resourceTypes.services);
     const look = () =>

@@ -7,6 +7,8 @@ export interface WantedDoor {
   readonly protocol: DoorProtocol;
   readonly outside: Address;
   readonly inside: readonly Address[];
+  /** The Service that is published, and the other addresses at which the same port of it is. */
+  readonly owner?: { readonly key: string; readonly isLoadBalancer: boolean; readonly alternatives: readonly Address[] };
 }
 
 const protocols: readonly DoorProtocol[] = ['TCP', 'UDP'];
@@ -20,7 +22,7 @@ export function nodePortDoors(
   nodes: readonly NodeDoor[],
   anyNode = '127.0.0.1',
 ): readonly WantedDoor[] {
-  return services.flatMap(({ spec, status }) =>
+  return services.flatMap(({ metadata, spec, status }) =>
     (spec.ports ?? []).flatMap(({ protocol: given = 'TCP', nodePort: port = 0, port: servicePort }): WantedDoor[] => {
       const protocol = protocols.find((one) => one === given);
       if (port === 0 || protocol === undefined) return [];
@@ -33,7 +35,12 @@ export function nodePortDoors(
       const balancers = (status?.loadBalancer?.ingress ?? []).flatMap(({ ip = '' }) =>
         ip.startsWith('127.') ? [{ ...anywhere, outside: { host: ip, port: servicePort } }] : [],
       );
-      return [...own, anywhere, ...balancers];
+      const alternatives = [anywhere, ...own].map(({ outside }) => outside);
+      const key = `${metadata.namespace}/${metadata.name}`;
+      return [...own, anywhere, ...balancers].map((door) => ({
+        ...door,
+        owner: { key, isLoadBalancer: balancers.includes(door), alternatives },
+      }));
     }),
   );
 }
