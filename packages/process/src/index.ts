@@ -23,6 +23,7 @@ export { Buckets, type Labels, readHistogram } from './read-histogram.js';
 export { type ReloadingFile, reloadingFile } from './reloading-file.js';
 export { requestUrl } from './request-url.js';
 export { restClientMetrics } from './rest-client-metrics.js';
+export { canaryChain, hasCanary, watchRuleDeletions } from './ruleset-watch.js';
 export { addServingFlags, type ServingFlags, servingOptions } from './serving-flags.js';
 export { Slabs } from './slabs.js';
 export { abortSocket, connectTcp, type Relayed, relaySockets } from './socket-relay.js';

@@ -7,6 +7,7 @@ import { test } from 'node:test';
 import { eventually } from '@flotilla/client/testing';
 import { feature, requires } from '@flotilla/testing';
 import type { Options } from './config.js';
+import { resyncMs } from './limits.js';
 import { type Made, startApi, startProxy } from './testing/host-processes.js';
 import { pod, policy } from './testing/policy-objects.js';
 import { addresses, makeTestHosts, namespacesMissing } from './testing/test-hosts.js';
@@ -31,6 +32,8 @@ function optionsFor(kubeconfig: string): Options {
 /** As Docker, firewalld and ufw have theirs, and an administrator. */
 const foreignRules = `
   table ip filter { chain FORWARD { type filter hook forward priority filter; jump DOCKER-USER; }; chain DOCKER-USER { return; }; chain ufw-user-input { tcp dport 22 accept; }; }
+  table ip filter { chain INPUT { type filter hook input priority filter; }; }
+  table ip6 filter { chain INPUT { type filter hook input priority filter; }; chain FORWARD { type filter hook forward priority filter; }; }
   table ip nat { chain DOCKER { iifname "docker0" return; }; chain POSTROUTING { type nat hook postrouting priority srcnat; ip saddr 172.17.0.0/16 oifname != "docker0" masquerade; }; }
   table inet firewalld { chain filter_FORWARD { type filter hook forward priority filter + 10; ct state established,related accept; }; }
   table ip6 flotilla { set mine { type ipv6_addr; elements = { fd00::1 }; }; }
@@ -81,6 +84,14 @@ test('connections outlive the proxy, and --cleanup takes away all that is ours a
   await eventually('all of it is there', () => isThere(ours), startMs);
   const answers = async () => (await podB.open(service, 80).catch(() => 0)) > 0;
   await eventually('the policies are known, too', answers, startMs);
+  for (const flush of ['flush table ip flotilla-services', 'delete table ip flotilla-pods', 'flush table ip flotilla-pods']) {
+    await run('nft', [flush]);
+    await eventually(
+      `"${flush}" is undone before the periodic resync`,
+      () => isThere(['vmap @services', 'vmap @egress']),
+      resyncMs / 2,
+    );
+  }
   const connection = await podB.open(service, 80);
 
   first.kill('SIGKILL');

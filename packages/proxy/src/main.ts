@@ -1,6 +1,7 @@
 import { networkInterfaces } from 'node:os';
 import { type EndpointSlice, type Node, resourceTypes, type Service } from '@flotilla/api';
 import { ApiClient, type Informer, InformerFactory, loadKubeconfig } from '@flotilla/client';
+import { EventRecorder } from '@flotilla/controller-kit';
 import {
   booleanFlag,
   ConfigError,
@@ -11,12 +12,16 @@ import {
   requiredFlag,
   restClientMetrics,
   serveHealth,
+  watchRuleDeletions,
 } from '@flotilla/process';
 import { type Config, type Options, readConfig } from './config.js';
 import { servicesTable } from './dataplane/nftables/services-table.js';
 import { nftablesProblem } from './dataplane/nftables/support.js';
 import { openDataPlane } from './dataplane/open-data-plane.js';
+import { shieldTable } from './dataplane/userspace/range-shield.js';
+import { removeAcceptRules } from './host/accept-rules.js';
 import { CommandError, runCommand } from './host/command.js';
+import { hostRules } from './host/host-rules.js';
 import { removeTables } from './kernel-table/remove-tables.js';
 import { resyncMs, syncStuckMs } from './limits.js';
 import { registerMetrics, syncTimes } from './metrics.js';
@@ -27,6 +32,7 @@ import type { Flow } from './plan/rule.js';
 import { openPodFirewall } from './policies/open-pod-firewall.js';
 import { podsTable } from './policies/pods-table.js';
 import { policiesProblem } from './policies/support.js';
+import { isSystemSlice, systemPeers } from './policies/system-peers.js';
 import { Proxier } from './proxier.js';
 import { refusePodClash, refuseServiceClash } from './routes/clashing-route.js';
 import { Overlay } from './routes/overlay.js';
@@ -65,6 +71,9 @@ export const daemon = defineDaemon<Options>({
   run: (options, context) => operatorsFault(() => run(options, context)),
 });
 
+/** Deleted rules that mean a flush of one of our tables, or of the iptables chains that hold our rules. */
+const flushedRule = / flotilla-[a-z]+ canary | filter (?:FLOTILLA-)?(?:INPUT|FORWARD) /;
+
 interface Informers {
   readonly services: Informer<Service>;
   readonly slices: Informer<EndpointSlice>;
@@ -76,7 +85,8 @@ async function run(options: Options, context: DaemonContext): Promise<void> {
   const routes = new RouteTable(runCommand, log);
   const overlay = new Overlay(runCommand);
   if (options.cleanup) {
-    await removeTables([servicesTable, podsTable], runCommand);
+    await removeTables([servicesTable, podsTable, shieldTable], runCommand);
+    await removeAcceptRules(runCommand);
     await routes.removeAll();
     return overlay.remove();
   }
@@ -96,11 +106,25 @@ async function run(options: Options, context: DaemonContext): Promise<void> {
   };
   const rulesLoop = new SyncLoop('applying rules', applyRules, context);
   const onChanged = () => rulesLoop.changed();
-  const firewall = await openPodFirewall(config, { ...context, client, nodes: informers.nodes, nodeName, run: runCommand });
+  let flushes = 0;
+  const kernel = { clock, random, log, run: runCommand, flushes: () => flushes };
+  const firewall = await openPodFirewall(config, {
+    ...kernel,
+    client,
+    nodes: informers.nodes,
+    nodeName,
+    systemPeers: () => (synced() ? systemPeers((key) => informers.slices.get(key), informers.nodes.list()) : undefined),
+  });
   // As in the kernel's rules, the node's own traffic is always allowed.
   const allows = (flow: Flow) => isLoopback(flow.client) || firewall.allows(flow) || isOwnAddress(flow.client, config);
-  const dataPlane = await openDataPlane(config, { clock, random, log, run: runCommand, routes, onChanged, allows });
+  const dataPlane = await openDataPlane(config, { ...kernel, routes, onChanged, allows });
   const healthPorts = new HealthPorts(log);
+  const recorder = new EventRecorder({
+    ...context,
+    events: client.resource(resourceTypes.events),
+    component: 'kube-proxy',
+    host: nodeName,
+  });
   const proxier = new Proxier({
     ...informers,
     dataPlane,
@@ -108,6 +132,7 @@ async function run(options: Options, context: DaemonContext): Promise<void> {
     nodeName,
     nodePortRanges: options.nodeportAddresses,
     hostAddresses,
+    warn: (service, reason, message) => recorder.warning(service, reason, message),
     log,
   });
   const routesLoop = new SyncLoop(
@@ -138,8 +163,15 @@ async function run(options: Options, context: DaemonContext): Promise<void> {
     metrics: context.metrics,
     log,
   });
-  const loops = [rulesLoop, firewall, ...(config.podRoutes ? [routesLoop] : [])];
-  listen(informers, rulesLoop, loops);
+  const hostLoop = new SyncLoop('applying host rules', hostRules(config, dataPlane.name === 'userspace', kernel), context);
+  const loops = [rulesLoop, firewall, ...(config.podRoutes ? [routesLoop, hostLoop] : [])];
+  listen(informers, rulesLoop, firewall, loops);
+  const onFlush = () => {
+    flushes++;
+    for (const loop of loops) loop.changed();
+  };
+  const usesNftables = dataPlane.name === 'nftables' || firewall.problem === undefined;
+  const stopWatching = usesNftables ? watchRuleDeletions(flushedRule, onFlush, log) : undefined;
   const cancelResync = resync(context, loops);
   const begin = async () => {
     if (!(await isSynced(factory, signal))) return;
@@ -150,7 +182,8 @@ async function run(options: Options, context: DaemonContext): Promise<void> {
   await Promise.all([watching, firewall.run(signal), begin()]);
 
   cancelResync();
-  await Promise.all([rulesLoop.close(), routesLoop.close()]);
+  stopWatching?.();
+  await Promise.all([rulesLoop.close(), routesLoop.close(), hostLoop.close()]);
   // Routes stay, as kube-proxy's rules do: traffic goes on while this process is being replaced.
   await dataPlane.close();
   healthPorts.close();
@@ -176,10 +209,12 @@ function openInformers(factory: InformerFactory): Informers {
 type Loop = Pick<SyncLoop, 'changed'>;
 
 /** Node heartbeats change nothing here and must not cost a pass. */
-function listen({ services, slices, nodes }: Informers, rulesLoop: Loop, loops: readonly Loop[]): void {
+function listen({ services, slices, nodes }: Informers, rulesLoop: Loop, firewall: Loop, loops: readonly Loop[]): void {
   const onRules = () => rulesLoop.changed();
   services.addHandler({ added: onRules, updated: onRules, deleted: onRules });
   slices.addHandler({ added: onRules, updated: onRules, deleted: onRules });
+  const onSlice = (slice: EndpointSlice) => isSystemSlice(slice) && firewall.changed();
+  slices.addHandler({ added: onSlice, updated: onSlice, deleted: onSlice });
   const onNode = () => {
     for (const loop of loops) loop.changed();
   };

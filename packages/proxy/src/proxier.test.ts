@@ -29,6 +29,7 @@ test('what cannot be served is said once, and again when it fails for another re
     },
     healthPorts: { sync: async () => true },
     ...{ nodeName: 'node-1', nodePortRanges: [], hostAddresses: () => [] },
+    warn: () => {},
     log: { ...silentLogger, warn: (fields: unknown) => warnings.push(fields) },
   });
   assert.equal(await proxier.sync(), false);
@@ -38,4 +39,34 @@ test('what cannot be served is said once, and again when it fails for another re
   problem = 'permission denied';
   await proxier.sync();
   assert.deepEqual(warnings, [warning, { ...warning, detail: problem }]);
+});
+
+test('a LoadBalancer that cannot bind its port gets an event that names its node port', async () => {
+  const events: string[] = [];
+  const service: Persisted<Service> = {
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: { namespace: 'default', name: 'web', uid: '1', resourceVersion: '1', creationTimestamp: '' },
+    spec: { type: 'LoadBalancer', clusterIP: '10.96.0.10', ports: [{ name: 'http', port: 80, nodePort: 30_080 }] },
+    status: { loadBalancer: { ingress: [{ ip: '127.0.0.2' }] } },
+  };
+  await new Proxier({
+    services: { list: () => [service] },
+    slices: { list: () => [] },
+    nodes: { get: () => undefined },
+    dataPlane: {
+      name: 'userspace',
+      servesServiceRange: true,
+      close: async () => {},
+      apply: async (rules) =>
+        rules.filter(({ port }) => port === 80).map((rule) => ({ rule, error: new Error('permission denied') })),
+    },
+    healthPorts: { sync: async () => true },
+    nodeName: 'node-1',
+    nodePortRanges: ['127.0.0.1/32'],
+    hostAddresses: () => ['127.0.0.1'],
+    warn: (_service, reason, message) => events.push(`${reason} ${message}`),
+    log: silentLogger,
+  }).sync();
+  assert.deepEqual(events, ['SyncLoadBalancerFailed node-1: permission denied; use 127.0.0.1:30080 instead']);
 });

@@ -1,11 +1,11 @@
-import type { EndpointSlice, Node, Service } from '@flotilla/api';
+import type { EndpointSlice, Node, Persisted, Service } from '@flotilla/api';
 import type { Logger } from '@flotilla/base';
 import type { ObjectReader } from '@flotilla/client';
 import type { DataPlane, RuleFailure } from './dataplane/data-plane.js';
 import { zoneLabel } from './plan/endpoints.js';
 import { nodePortAddresses } from './plan/node-port-addresses.js';
 import { RulePlanner } from './plan/plan-rules.js';
-import { ruleKey } from './plan/rule.js';
+import { type Rule, ruleKey } from './plan/rule.js';
 import type { HealthPorts } from './service-health/health-ports.js';
 import { planServiceHealth } from './service-health/plan-service-health.js';
 
@@ -20,6 +20,8 @@ export interface ProxierDeps {
   readonly nodePortRanges: readonly string[];
   /** Addresses of this host's interfaces. */
   readonly hostAddresses: () => readonly string[];
+  /** Emits a Warning event. */
+  readonly warn: (service: Persisted<Service>, reason: string, message: string) => void;
   readonly log: Logger;
 }
 
@@ -52,17 +54,24 @@ export class Proxier {
     const failures = await dataPlane.apply(rules);
     this.stats.rules = rules.length;
     this.stats.failed = failures.length;
-    this.#report(failures);
+    this.#report(failures, rules);
     const answering = await healthPorts.sync(planServiceHealth(services, slices, nodeName), addresses);
     return answering && failures.length === 0;
   }
 
   /** Says each problem once, not at every retry. */
-  #report(failures: readonly RuleFailure[]): void {
+  #report(failures: readonly RuleFailure[], rules: readonly Rule[]): void {
     const now = new Map(failures.map(({ rule, error }) => [ruleKey(rule), error.message]));
     for (const { rule, error } of failures) {
       if (this.#reported.get(ruleKey(rule)) === error.message) continue;
       this.#deps.log.warn({ service: rule.service, kind: rule.kind, rule: ruleKey(rule), detail: error.message }, 'cannot serve');
+      if (rule.kind !== 'loadBalancerIP' && rule.kind !== 'nodePort') continue;
+      const [key] = rule.service.split(':');
+      const service = this.#deps.services.list().find(({ metadata }) => `${metadata.namespace}/${metadata.name}` === key);
+      const open = rules.find((other) => other.service === rule.service && other.kind === 'nodePort' && !now.has(ruleKey(other)));
+      const message = `${this.#deps.nodeName}: ${error.message}${open === undefined ? '' : `; use ${open.address}:${open.port} instead`}`;
+      if (service !== undefined)
+        this.#deps.warn(service, rule.kind === 'nodePort' ? 'NodePortUnavailable' : 'SyncLoadBalancerFailed', message);
     }
     this.#reported = now;
   }

@@ -1,6 +1,7 @@
 import { ConfigError } from '@flotilla/process';
 import type { Config } from '../config.js';
 import type { RunCommand } from '../host/command.js';
+import type { KernelTableDeps } from '../kernel-table/kernel-table.js';
 import { removeTables } from '../kernel-table/remove-tables.js';
 import type { RouteTable } from '../routes/route-table.js';
 import type { DataPlane } from './data-plane.js';
@@ -8,10 +9,10 @@ import { NftablesDataPlane } from './nftables/nftables.js';
 import { servicesTable } from './nftables/services-table.js';
 import { nftablesProblem } from './nftables/support.js';
 import { openUserspace, type UserspaceDeps } from './userspace/open-userspace.js';
+import { shieldTable } from './userspace/range-shield.js';
 import { UserspaceDataPlane } from './userspace/userspace.js';
 
-export interface DataPlaneDeps extends UserspaceDeps {
-  readonly run: RunCommand;
+export interface DataPlaneDeps extends UserspaceDeps, KernelTableDeps {
   readonly routes: Pick<RouteTable, 'makeLocal' | 'makeTranslatable'>;
 }
 
@@ -23,6 +24,7 @@ export async function openDataPlane(config: Config, deps: DataPlaneDeps): Promis
   const problem = config.proxyMode === 'userspace' ? '--proxy-mode=userspace is set' : await problemOf(config, deps.run);
   if (problem === undefined) {
     deps.log.info({ mode: 'nftables' }, 'Services are served by the kernel');
+    await removeTables([shieldTable], deps.run);
     await deps.routes.makeTranslatable(config.serviceRange);
     const loopback = new UserspaceDataPlane({ ...deps, claim: { held: true, close: () => {} } });
     return new NftablesDataPlane(

@@ -1,17 +1,23 @@
 import type { Clock, Logger } from '@flotilla/base';
+import { hasCanary } from '@flotilla/process';
 import type { RunCommand } from '../host/command.js';
 import { chainReleaseMs, tableCheckMs } from '../limits.js';
 import { type Contents, goneChains, nothing, renderChanges } from './contents.js';
 import { rememberedElements } from './remembered.js';
 
-export interface KernelTableOptions {
+export interface KernelTableDeps {
+  readonly run: RunCommand;
+  readonly clock: Clock;
+  readonly log: Logger;
+  /** Counts the signs that rules were flushed. After each one, the next `apply` checks the table's `canaryChain`. */
+  readonly flushes?: () => number;
+}
+
+export interface KernelTableOptions extends KernelTableDeps {
   /** With its family: `ip flotilla-services`. */
   readonly name: string;
   /** The table as it is when nobody wants anything. */
   readonly empty: string;
-  readonly run: RunCommand;
-  readonly clock: Clock;
-  readonly log: Logger;
 }
 
 /**
@@ -25,6 +31,7 @@ export class KernelTable {
   /** Empty chains, since when. A kernel before 6.2 takes a moment to notice that a chain is not used any more. */
   readonly #unused = new Map<string, number>();
   #checkedMs = 0;
+  #flushes = 0;
 
   constructor(options: KernelTableOptions) {
     this.#options = options;
@@ -68,12 +75,14 @@ export class KernelTable {
 
   /** Somebody may have removed all rules of the host, as `nft flush ruleset` does. */
   async #check(): Promise<void> {
-    const { name, log, clock } = this.#options;
+    const { name, log, clock, run, flushes = () => 0 } = this.#options;
     const nowMs = clock.monotonicMs();
-    if (this.#present === undefined || nowMs - this.#checkedMs < tableCheckMs) return;
+    const isSuspect = this.#flushes !== flushes();
+    this.#flushes = flushes();
+    if (this.#present === undefined || (!isSuspect && nowMs - this.#checkedMs < tableCheckMs)) return;
     this.#checkedMs = nowMs;
-    if (await this.isThere()) return;
-    log.warn({ table: name }, 'somebody removed our rules; writing them again');
+    if (await (isSuspect ? hasCanary(name, (args) => run('nft', args)) : this.isThere())) return;
+    log.warn({ table: name }, 'the table was flushed; restoring it');
     this.#present = undefined;
   }
 

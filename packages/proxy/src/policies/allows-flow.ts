@@ -1,9 +1,10 @@
-import type { NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort } from '@flotilla/api';
+import type { NetworkPolicy, NetworkPolicyEgressRule, NetworkPolicyPeer, NetworkPolicyPort } from '@flotilla/api';
 import { isInCidr } from '../plan/ip-address.js';
 import type { Flow } from '../plan/rule.js';
 import type { PodGroups } from './pod-groups.js';
 import { type Direction, decides, peersOf } from './policy-chain.js';
 import { namedPortNumbers } from './ports.js';
+import { allowedListeners } from './system-peers.js';
 
 /**
  * Evaluates NetworkPolicies for a connection that the userspace data plane relays. The kernel's rules cannot: they see one connection to
@@ -35,6 +36,10 @@ export function allowsFlow(
     ipBlock === undefined
       ? groups.select(namespaceSelector ?? namespace, podSelector).some(({ ip }) => ip === address)
       : isInCidr(address, ipBlock.cidr) && !(ipBlock.except ?? []).some((cidr) => isInCidr(address, cidr));
+  const reachesSystem = ({ to = [], ports = [] }: NetworkPolicyEgressRule, namespace: string): boolean =>
+    allowedListeners(groups.selectSystem(to, namespace), ports).some(
+      (listener) => listener.ip === target.ip && listener.port === target.port && listener.protocol === protocol,
+    );
   const allows = (direction: Direction, subject: string, peer: string): boolean => {
     const isolating = policies.filter(
       (policy) =>
@@ -44,7 +49,8 @@ export function allowsFlow(
     return noneOrSome(isolating, ({ metadata: { namespace = '' }, spec }) =>
       (spec[direction] ?? []).some(
         (rule) =>
-          noneOrSome(rule.ports ?? [], matchesPort) && noneOrSome(peersOf(rule), (one) => matchesPeer(one, namespace, peer)),
+          reachesSystem(rule, namespace) ||
+          (noneOrSome(rule.ports ?? [], matchesPort) && noneOrSome(peersOf(rule), (one) => matchesPeer(one, namespace, peer))),
       ),
     );
   };

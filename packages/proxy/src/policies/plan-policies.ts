@@ -3,11 +3,13 @@ import { type Chain, type Contents, chainName, type Element } from '../kernel-ta
 import { familyWords, type IpFamily } from '../plan/ip-address.js';
 import { type NetworkPod, PodGroups } from './pod-groups.js';
 import { type Direction, decides, policyChainName, policyRules } from './policy-chain.js';
+import type { SystemPeer } from './system-peers.js';
 
 export interface PolicyInputs {
   readonly policies: readonly NetworkPolicy[];
   readonly pods: readonly Pod[];
   readonly namespaces: readonly Namespace[];
+  readonly system?: readonly SystemPeer[];
   readonly nodeName: string;
   /** Where the addresses of this node's pods come from, those of this family. */
   readonly nodeRanges: readonly string[];
@@ -43,12 +45,12 @@ export class PolicyPlanner {
 }
 
 function planPolicies(
-  { policies, pods, namespaces, nodeName, nodeRanges }: PolicyInputs,
+  { policies, pods, namespaces, nodeName, nodeRanges, system }: PolicyInputs,
   family: IpFamily,
 ): ReadonlyMap<string, Contents> {
   const plan = new Map<string, Contents>();
   if (policies.length === 0) return everythingOpen;
-  const groups = new PodGroups(pods, namespaces, nodeName, family);
+  const groups = new PodGroups(pods, namespaces, nodeName, family, system);
   const local = groups.all.filter(({ isLocal }) => isLocal);
   if (nodeRanges.length === 0 && local.every(({ ip }) => ip === undefined)) return everythingOpen;
   const chainsOf = new Map(directions.map((direction) => [direction, new Map<NetworkPod, string[]>()]));

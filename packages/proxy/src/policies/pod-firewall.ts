@@ -1,7 +1,7 @@
 import { type Namespace, type NetworkPolicy, type Node, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { type Informer, InformerFactory, type ObjectReader } from '@flotilla/client';
-import type { RunCommand } from '../host/command.js';
+import type { KernelTableDeps } from '../kernel-table/kernel-table.js';
 import { policiesWaitMs } from '../limits.js';
 import { type IpFamily, ipFamily } from '../plan/ip-address.js';
 import { podCidrs } from '../plan/plan-routes.js';
@@ -12,12 +12,14 @@ import { BridgedPods } from './bridged-pods.js';
 import { PodGroups } from './pod-groups.js';
 import { PolicyTable } from './policy-table.js';
 import { type PolicyWarningsDeps, warnOfPolicies } from './policy-warnings.js';
+import type { SystemPeer } from './system-peers.js';
 
-export interface PodFirewallDeps extends PolicyWarningsDeps {
+export interface PodFirewallDeps extends PolicyWarningsDeps, KernelTableDeps {
   readonly nodes: Pick<ObjectReader<Node>, 'get'>;
   /** The addresses of all pods. */
   readonly podRanges: Readonly<Partial<Record<IpFamily, string>>>;
-  readonly run: RunCommand;
+  /** Returns undefined until they are known. */
+  readonly systemPeers?: () => readonly SystemPeer[] | undefined;
 }
 
 /** Whom policies are about. Watched only while there are policies: most clusters have none, and every node would hear of every pod. */
@@ -71,7 +73,7 @@ export class PodFirewall {
     const family = ipFamily(flow.target.ip) ?? 'IPv4';
     const groups =
       this.#groups.get(family) ??
-      new PodGroups(this.#peers?.pods.list() ?? [], this.#peers?.namespaces.list() ?? [], nodeName, family);
+      new PodGroups(this.#peers?.pods.list() ?? [], this.#peers?.namespaces.list() ?? [], nodeName, family, this.#system);
     this.#groups.set(family, groups);
     return allowsFlow(flow, this.#policies.list(), groups, podCidrs(nodes.get(nodeName)));
   }
@@ -105,13 +107,19 @@ export class PodFirewall {
     const ranges = podCidrs(nodes.get(nodeName));
     for (const [family, table] of this.#tables) {
       const nodeRanges = ranges.filter((range) => ipFamily(range.split('/')[0] ?? '') === family);
-      await table.apply({ policies, pods, namespaces, nodeName, nodeRanges }).catch((error: unknown) => {
-        this.#warn(errorMessage(error).split('\n')[0]);
-        throw error;
-      });
+      await table
+        .apply({ policies, pods, namespaces, nodeName, nodeRanges, system: this.#system ?? [] })
+        .catch((error: unknown) => {
+          this.#warn(errorMessage(error).split('\n')[0]);
+          throw error;
+        });
     }
     this.#warn(policies.length > 0 ? await this.#bridged.problem() : undefined);
     return true;
+  }
+
+  get #system(): readonly SystemPeer[] | undefined {
+    return this.#deps.systemPeers === undefined ? [] : this.#deps.systemPeers();
   }
 
   #warn(problem: string | undefined): void {
@@ -128,7 +136,9 @@ export class PodFirewall {
   #isTold(): boolean {
     const { hasSynced } = this.#policies;
     const peers = this.#peers;
-    return hasSynced && (peers === undefined || (peers.pods.hasSynced && peers.namespaces.hasSynced));
+    return (
+      hasSynced && (peers === undefined || (peers.pods.hasSynced && peers.namespaces.hasSynced && this.#system !== undefined))
+    );
   }
 
   #giveUp(): void {

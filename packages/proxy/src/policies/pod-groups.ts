@@ -1,5 +1,13 @@
-import { type LabelSelector, labelSelectorRequirements, matchesRequirements, type Namespace, type Pod } from '@flotilla/api';
+import {
+  type LabelSelector,
+  labelSelectorRequirements,
+  matchesRequirements,
+  type Namespace,
+  type NetworkPolicyPeer,
+  type Pod,
+} from '@flotilla/api';
 import { type IpFamily, ipFamily } from '../plan/ip-address.js';
+import { type SystemPeer, systemNamespace } from './system-peers.js';
 
 /** A pod with a network of its own. */
 export interface NetworkPod {
@@ -25,10 +33,18 @@ export class PodGroups {
   readonly all: readonly NetworkPod[];
   /** Of the addresses. */
   readonly family: IpFamily;
+  readonly #system: readonly SystemPeer[];
   readonly #groups = new Map<string, PodGroup>();
   readonly #namespaces: ReadonlyMap<string, Readonly<Record<string, string>>>;
 
-  constructor(pods: readonly Pod[], namespaces: readonly Namespace[], nodeName: string, family: IpFamily) {
+  constructor(
+    pods: readonly Pod[],
+    namespaces: readonly Namespace[],
+    nodeName: string,
+    family: IpFamily,
+    system: readonly SystemPeer[] = [],
+  ) {
+    this.#system = system;
     this.family = family;
     this.#namespaces = new Map(namespaces.map(({ metadata }) => [metadata.name ?? '', metadata.labels ?? {}]));
     for (const pod of pods) {
@@ -52,6 +68,19 @@ export class PodGroups {
       if (isWithin(namespace) && matchesRequirements(requirements, labels)) found.push(...pods);
     }
     return found;
+  }
+
+  /** The host processes that the peers of a rule select. @param namespace the policy's */
+  selectSystem(peers: readonly NetworkPolicyPeer[], namespace: string | undefined): readonly SystemPeer[] {
+    const inSystem = peers.filter(({ ipBlock, namespaceSelector }) => {
+      if (ipBlock !== undefined) return false;
+      if (namespaceSelector === undefined) return namespace === systemNamespace;
+      const labels = this.#namespaces.get(systemNamespace);
+      return labels !== undefined && matchesRequirements(labelSelectorRequirements(namespaceSelector), labels);
+    });
+    return this.#system.filter(({ labels }) =>
+      inSystem.some(({ podSelector = {} }) => matchesRequirements(labelSelectorRequirements(podSelector), labels)),
+    );
   }
 
   #inNamespaces(selector: LabelSelector): (namespace: string) => boolean {

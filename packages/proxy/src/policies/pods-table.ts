@@ -1,6 +1,17 @@
+import { canaryChain } from '@flotilla/process';
 import { familyWords, type IpFamily } from '../plan/ip-address.js';
 
 export const podsTable = 'flotilla-pods';
+
+const ttl = { IPv4: 'ip ttl', IPv6: 'ip6 hoplimit' } as const;
+
+/**
+ * Matches connections that another node itself opens to a pod IP, as opposed to those it masquerades, which have the same source address.
+ * A node sends its own with TTL 255, which no forwarded packet can have (RFC 5082); this host has subtracted one.
+ */
+export function openedByNode(family: IpFamily): string {
+  return `${ttl[family]} 254`;
+}
 
 /**
  * What is the same whatever pods and policies there are. All that pods say to one another or to the world is forwarded by their host, and
@@ -17,9 +28,14 @@ export function renderPodsTable(family: IpFamily, podRange: string | undefined):
 type nat hook postrouting priority 100;
 ${ip} saddr ${podRange} ${ip} daddr != { ${podRange}, ${multicast} } masquerade fully-random
 }
+chain from-host {
+type filter hook output priority -105;
+${ip} daddr ${podRange} tcp flags & (syn | ack) == syn ${ttl[family]} set 255
+}
 `;
   return `table ${ip} ${podsTable} {
 comment "NetworkPolicies, and pods that leave the cluster, by flotilla proxy"
+${canaryChain}
 set known { type ${address}; comment "pods of this host whose policies are in force"; }
 map egress { type ${address} : verdict; }
 map ingress { type ${address} : verdict; }

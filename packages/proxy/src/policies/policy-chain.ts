@@ -9,9 +9,11 @@ import {
   type NetworkPolicyPort,
 } from '@flotilla/api';
 import type { Contents } from '../kernel-table/contents.js';
-import { familyWords, type IpFamily, widestRanges } from '../plan/ip-address.js';
+import { familyWords, type IpFamily, ipFamily, widestRanges } from '../plan/ip-address.js';
 import type { NetworkPod, PodGroups } from './pod-groups.js';
+import { openedByNode } from './pods-table.js';
 import { namedPortNumbers, portMatches } from './ports.js';
+import { allowedListeners, type SystemPeer } from './system-peers.js';
 
 export type Direction = 'ingress' | 'egress';
 
@@ -56,14 +58,32 @@ export function policyRules(
   return (rules ?? []).flatMap((rule) => {
     const peers = peersOf(rule);
     const places = peers.length === 0 ? [''] : peers.flatMap(peerMatch);
+    const system = groups.selectSystem(peers, policy.metadata.namespace);
+    if (direction === 'ingress') places.push(...fromSystem(system, groups.family));
     const called = () => (direction === 'ingress' ? selected : groups.all);
     const ports = portTexts(rule.ports ?? [], ip, called);
-    return places.flatMap((place) => ports.map((port) => [place, port, 'accept'].filter((part) => part !== '').join(' ')));
+    const accepts = places.flatMap((place) =>
+      ports.map((port) => [place, port, 'accept'].filter((part) => part !== '').join(' ')),
+    );
+    return direction === 'ingress' ? accepts : [...accepts, ...toSystem(system, rule.ports ?? [], groups.family)];
   });
 }
 
 export function peersOf(rule: NetworkPolicyIngressRule & NetworkPolicyEgressRule): readonly NetworkPolicyPeer[] {
   return rule.from ?? rule.to ?? [];
+}
+
+function fromSystem(peers: readonly SystemPeer[], family: IpFamily): readonly string[] {
+  const ips = new Set(peers.flatMap(({ sources }) => sources).filter((ip) => ipFamily(ip) === family));
+  return ips.size === 0 ? [] : [`${familyWords[family].table} saddr { ${[...ips].join(', ')} } ${openedByNode(family)}`];
+}
+
+function toSystem(peers: readonly SystemPeer[], ports: readonly NetworkPolicyPort[], family: IpFamily): readonly string[] {
+  const listeners = allowedListeners(peers, ports).filter(({ ip }) => ipFamily(ip) === family);
+  const keys = new Set(listeners.map(({ ip, protocol, port }) => `${ip} . ${protocol.toLowerCase()} . ${port}`));
+  return keys.size === 0
+    ? []
+    : [`${familyWords[family].table} daddr . meta l4proto . th dport { ${[...keys].join(', ')} } accept`];
 }
 
 /** @returns nothing for a block of the other family */

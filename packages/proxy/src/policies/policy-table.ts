@@ -1,16 +1,8 @@
-import type { Clock, Logger } from '@flotilla/base';
-import type { RunCommand } from '../host/command.js';
 import type { Contents } from '../kernel-table/contents.js';
-import { KernelTable } from '../kernel-table/kernel-table.js';
+import { KernelTable, type KernelTableDeps } from '../kernel-table/kernel-table.js';
 import { familyWords, type IpFamily } from '../plan/ip-address.js';
 import { everythingClosed, everythingOpen, type PolicyInputs, PolicyPlanner } from './plan-policies.js';
 import { podsTable, renderPodsTable } from './pods-table.js';
-
-export interface PolicyTableDeps {
-  readonly run: RunCommand;
-  readonly clock: Clock;
-  readonly log: Logger;
-}
 
 /**
  * The policies of one family of addresses in the kernel. A cluster need not have both: where no pod range of the family is known, its table is
@@ -24,7 +16,7 @@ export class PolicyTable {
   /** Whether the kernel has the table, or is to have it; undefined until that was looked up. */
   #isUsed: boolean | undefined;
 
-  constructor(family: IpFamily, podRange: string | undefined, deps: PolicyTableDeps) {
+  constructor(family: IpFamily, podRange: string | undefined, deps: KernelTableDeps) {
     this.#family = family;
     this.#podRange = podRange;
     this.#planner = new PolicyPlanner(family);

@@ -19,6 +19,7 @@ export interface TestHosts {
   readonly hostPid: number;
   /** Runs a program on the host. */
   readonly run: RunCommand;
+  readonly runInNeighbour: RunCommand;
   readonly runInPods: readonly [RunCommand, RunCommand];
 }
 
@@ -128,6 +129,7 @@ export async function makeTestHosts(t: Pick<TestContext, 'after'>): Promise<Test
     neighbour: await open(neighbour),
     hostPid: host,
     run: runIn(host),
+    runInNeighbour: runIn(neighbour),
     runInPods: [runIn(podA), runIn(podB)],
   };
 }

@@ -1,7 +1,5 @@
-import type { Clock, Logger } from '@flotilla/base';
-import type { RunCommand } from '../../host/command.js';
 import type { Contents } from '../../kernel-table/contents.js';
-import { KernelTable } from '../../kernel-table/kernel-table.js';
+import { KernelTable, type KernelTableDeps } from '../../kernel-table/kernel-table.js';
 import { familyWords, type IpFamily, ipFamily, isLoopback } from '../../plan/ip-address.js';
 import { type Rule, ruleKey } from '../../plan/rule.js';
 import type { DataPlane, RuleFailure } from '../data-plane.js';
@@ -10,12 +8,9 @@ import { ruleContents } from './rule-contents.js';
 import { renderServicesTable, type ServicesTableOptions, servicesTable } from './services-table.js';
 import { StaleFlows } from './stale-flows.js';
 
-export interface NftablesDeps {
+export interface NftablesDeps extends KernelTableDeps {
   /** Serves 127.0.0.1, from where the kernel does not route to a pod. */
   readonly loopback: DataPlane;
-  readonly run: RunCommand;
-  readonly clock: Clock;
-  readonly log: Logger;
 }
 
 /** Where a rule belongs, and as what. */
@@ -61,7 +56,7 @@ export class NftablesDataPlane implements DataPlane {
     for (const [family, table] of this.#tables) await table.apply(wanted[family]);
     this.#timeoutsSet ??= setFlowTimeouts(this.#deps.run, this.#deps.log);
     await this.#timeoutsSet;
-    await this.#staleFlows.end(served);
+    await this.#staleFlows.end(served, this.#deps.flushes?.());
     return this.#deps.loopback.apply(loopback);
   }
 

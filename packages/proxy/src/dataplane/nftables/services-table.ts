@@ -1,3 +1,4 @@
+import { canaryChain } from '@flotilla/process';
 import { familyWords, type IpFamily } from '../../plan/ip-address.js';
 
 /** How the kubelet names the links of its pods. */
@@ -33,6 +34,7 @@ export function renderServicesTable(family: IpFamily, { podRange, serviceRange }
   const lines = [
     `table ${ip} ${servicesTable} {`,
     'comment "Services, by flotilla proxy"',
+    canaryChain,
     `map services { type ${frontend} : verdict; }`,
     `map services-inside { type ${frontend} : verdict; }`,
     // One a protocol: nft understands no maps to a port of any.

@@ -17,6 +17,7 @@ export class StaleFlows {
   readonly #run: RunCommand;
   readonly #log: Logger;
   #before: readonly Rule[] = [];
+  #flushes = 0;
   #available = true;
 
   constructor({ run, log }: { readonly run: RunCommand; readonly log: Logger }) {
@@ -24,11 +25,13 @@ export class StaleFlows {
     this.#log = log;
   }
 
-  /** Ends the flows to endpoints that these rules do not know. */
-  async end(rules: readonly Rule[]): Promise<void> {
+  /** Ends the flows to endpoints that these rules do not know. @param flushes see `KernelTableDeps`: a flush leaves untranslated flows */
+  async end(rules: readonly Rule[], flushes = 0): Promise<void> {
     const udp = rules.filter(({ protocol }) => protocol === 'UDP');
-    const unchanged = udp.length === this.#before.length && udp.every((rule, i) => rule === this.#before[i]);
+    const unchanged =
+      flushes === this.#flushes && udp.length === this.#before.length && udp.every((rule, i) => rule === this.#before[i]);
     this.#before = udp;
+    this.#flushes = flushes;
     if (unchanged || udp.length === 0 || !this.#available) return;
     try {
       const listed = await this.#run('conntrack', ['-L', '-p', 'udp']);

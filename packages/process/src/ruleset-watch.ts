@@ -1,0 +1,56 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import type { Socket } from 'node:net';
+import { createInterface } from 'node:readline';
+import type { Logger } from '@flotilla/base';
+
+/** Put this chain into an nftables table: its only rule disappears when the table is flushed or deleted, and at no other time. */
+export const canaryChain = 'chain canary { return; }';
+
+/** `nft monitor` gives no sign when it has subscribed. */
+const subscribeMs = 1_000;
+const restartMsMax = 60_000;
+
+/** Whether a table still has its `canaryChain`. @param table with its family @param nft runs nft and returns its output */
+export async function hasCanary(table: string, nft: (args: readonly string[]) => Promise<string>): Promise<boolean> {
+  return (await nft(['--terse', 'list', 'chain', ...table.split(' '), 'canary']).catch(() => '')).includes('return');
+}
+
+/**
+ * Reports deleted nftables rules from the kernel's notifications, without polling. It also calls back whenever notifications may have been
+ * missed. It does not keep the process alive.
+ * @param relevant matched against lines such as `delete rule ip filter FORWARD handle 4`
+ * @returns a function that stops it
+ */
+export function watchRuleDeletions(relevant: RegExp, deleted: () => void, log: Logger): () => void {
+  let child: ChildProcess | undefined;
+  let timer: NodeJS.Timeout | undefined;
+  let restartMs = 250;
+  const start = () => {
+    const monitor = spawn('setpriv', ['--pdeathsig', 'KILL', 'nft', 'monitor', 'destroy', 'rules'], {
+      stdio: ['ignore', 'pipe', 'ignore'],
+    });
+    const startedMs = performance.now();
+    child = monitor;
+    monitor.unref();
+    (monitor.stdout as Socket).unref(); // a pipe is a socket
+    createInterface(monitor.stdout).on('line', (line) => (relevant.test(line) || line.includes('ERROR')) && deleted());
+    timer = setTimeout(deleted, subscribeMs).unref();
+    monitor.on('error', () => {}); // 'close' follows
+    monitor.once('close', (code, signal) => {
+      clearTimeout(timer);
+      if (child === undefined) return;
+      if (performance.now() - startedMs > restartMsMax) restartMs = 250;
+      if (restartMs === 1_000)
+        log.warn({ code, signal }, '"setpriv nft monitor" keeps exiting; restoring flushed rules may take a minute');
+      deleted();
+      timer = setTimeout(start, restartMs).unref();
+      restartMs = Math.min(2 * restartMs, restartMsMax);
+    });
+  };
+  start();
+  return () => {
+    clearTimeout(timer);
+    child?.kill();
+    child = undefined;
+  };
+}

@@ -1,0 +1,57 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { silentLogger } from '@flotilla/base';
+import { systemClock } from '@flotilla/process';
+import { program, requires } from '@flotilla/testing';
+import { readConfig } from '../config.js';
+import { addresses, makeTestHosts, namespacesMissing } from '../testing/test-hosts.js';
+import { AcceptRules, removeAcceptRules } from './accept-rules.js';
+import { hostRules } from './host-rules.js';
+
+const config = readConfig({
+  bindAddress: '',
+  healthzPort: 0,
+  proxyMode: 'auto',
+  clusterCidr: '10.244.0.0/16',
+  serviceClusterIpRange: '10.96.0.0/16',
+  nodeportAddresses: [],
+  cleanup: false,
+});
+
+for (const catchAll of ['-P FORWARD DROP', '-A FORWARD -j DROP']) {
+  test(`pods pass "iptables ${catchAll}", but not an administrator's specific rule`, {
+    skip: namespacesMissing || requires(program('iptables')).skip,
+  }, async (t) => {
+    const { podA, podB, run } = await makeTestHosts(t);
+    for (const port of [80, 81]) await podA.serve(addresses.podA, 'a', port);
+    for (const rule of ['-A FORWARD -p tcp --dport 81 -j DROP', catchAll]) await run('iptables', rule.split(' '));
+    const before = await run('iptables', ['-S']);
+    const programs: string[] = [];
+    const rules = new AcceptRules(
+      config,
+      (name, ...rest) => {
+        programs.push(name);
+        return run(name, ...rest);
+      },
+      silentLogger,
+    );
+    assert.deepEqual([await rules.sync(), await rules.sync()], [true, true]);
+    assert.deepEqual(programs, ['iptables', 'iptables-restore', 'iptables'], 'the second sync writes nothing');
+    assert.equal(await podB.ask(addresses.podA, 80), 'a');
+    await assert.rejects(podB.ask(addresses.podA, 81));
+    await removeAcceptRules(run);
+    assert.equal(await run('iptables', ['-S']), before);
+  });
+}
+
+test('in userspace mode, a hostPort does not capture Services on the same port', { skip: namespacesMissing }, async (t) => {
+  const { host, podA, podB, run } = await makeTestHosts(t);
+  await run('ip', ['route', 'add', 'local', '10.96.0.0/16', 'dev', 'lo']);
+  await run('nft', [
+    `table ip ports { chain pre { type nat hook prerouting priority -101; fib daddr type local tcp dport 80 dnat to ${addresses.podA}; }; }`,
+  ]);
+  await host.serve('10.96.0.5', 'service', 80);
+  await podA.serve(addresses.podA, 'hostPort', 80);
+  await hostRules(config, true, { run, clock: systemClock, log: silentLogger })();
+  assert.deepEqual([await podB.ask('10.96.0.5', 80), await podB.ask(addresses.host, 80)], ['service', 'hostPort']);
+});

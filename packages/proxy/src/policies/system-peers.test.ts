@@ -1,0 +1,74 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { EndpointSlice, NetworkPolicyPeer, NetworkPolicyPort } from '@flotilla/api';
+import { silentLogger } from '@flotilla/base';
+import { systemClock } from '@flotilla/process';
+import { namespace, pod, policy } from '../testing/policy-objects.js';
+import { addresses, makeTestHosts, namespacesMissing } from '../testing/test-hosts.js';
+import { allowsFlow } from './allows-flow.js';
+import { PodGroups } from './pod-groups.js';
+import { PolicyTable } from './policy-table.js';
+import { systemPeers } from './system-peers.js';
+
+test('selectors match cluster DNS and the gateway, and nothing else of their node', { skip: namespacesMissing }, async (t) => {
+  const { podA, podB, neighbour, run, runInNeighbour } = await makeTestHosts(t);
+  const {
+    outside: node,
+    ranges: [near, , all],
+  } = addresses;
+  const slice = (key: string): EndpointSlice => ({
+    apiVersion: 'discovery.k8s.io/v1',
+    kind: 'EndpointSlice',
+    metadata: {},
+    addressType: 'IPv4',
+    endpoints: [{ addresses: [node] }],
+    ports: key === 'kube-system/kube-dns' ? [{ name: 'dns-tcp', port: 53 }] : [{ name: 'http', port: 10_080 }],
+  });
+  const system = systemPeers(slice, []);
+  const pods = [pod('shop/a', addresses.podA, {}), pod('other/b', addresses.podB, {})];
+  const namespaces = [namespace('shop'), namespace('other'), namespace('kube-system', { name: 'kube-system' })];
+  const deps = { clock: systemClock, log: silentLogger };
+  const table = new PolicyTable('IPv4', all, { ...deps, run });
+  await new PolicyTable('IPv4', all, { ...deps, run: runInNeighbour }).open();
+  // A node port on the gateway's node: the pod sees the same source address as for the gateway.
+  await runInNeighbour('sh', ['-c', 'echo 1 >/proc/sys/net/ipv4/ip_forward']);
+  await runInNeighbour('nft', [
+    `table ip node-port {
+    chain pre { type nat hook prerouting priority -100; tcp dport 30080 dnat to ${addresses.podA}:8080; }
+    chain post { type nat hook postrouting priority 100; ct status dnat masquerade; }
+  }`,
+  ]);
+  await podA.serve(addresses.podA, 'a', 8080);
+  for (const port of [22, 53]) await neighbour.serve(node, 'node', port);
+
+  const namespaceSelector = { matchLabels: { name: 'kube-system' } };
+  const dns = { namespaceSelector, podSelector: { matchLabels: { 'k8s-app': 'kube-dns' } } };
+  const cases: [NetworkPolicyPeer, NetworkPolicyPort[], string][] = [
+    [{ ipBlock: { cidr: `${node}/32` } }, [], 'dns ssh gateway nodePort'],
+    [{ namespaceSelector }, [], 'dns gateway'],
+    [{ namespaceSelector }, [{ port: 22 }], ''],
+    [dns, [{ port: 'dns-tcp' }, { port: 8080 }], 'dns'],
+    [{ podSelector: {} }, [], ''],
+  ];
+  for (const [peer, ports, expected] of cases) {
+    const policies = [policy('shop/p', { podSelector: {}, ingress: [{ from: [peer], ports }], egress: [{ to: [peer], ports }] })];
+    await table.apply({ policies, pods, namespaces, system, nodeName: 'node-1', nodeRanges: [near] });
+    const attempts = {
+      dns: podA.ask(node, 53),
+      ssh: podA.ask(node, 22),
+      gateway: neighbour.ask(addresses.podA, 8080),
+      nodePort: podB.ask(node, 30_080),
+    };
+    const results = await Promise.allSettled(Object.values(attempts));
+    assert.equal(
+      Object.keys(attempts)
+        .filter((_, i) => results[i]?.status === 'fulfilled')
+        .join(' '),
+      expected,
+    );
+    const groups = new PodGroups(pods, namespaces, 'node-1', 'IPv4', system);
+    const relays = (port: number) =>
+      allowsFlow({ client: addresses.podA, target: { ip: node, port }, protocol: 'TCP' }, policies, groups, [near]);
+    assert.deepEqual([relays(53), relays(22)], [expected.includes('dns'), expected.includes('ssh')]);
+  }
+});

@@ -1,0 +1,58 @@
+import type { EndpointSlice, NetworkPolicyPort, Node } from '@flotilla/api';
+import { firstAddress } from '../plan/ip-address.js';
+import { internalIps, ownRanges } from '../plan/plan-routes.js';
+
+export const systemNamespace = 'kube-system';
+
+/** A host process that policy peers select as if it were a pod in kube-system. */
+export interface SystemPeer {
+  readonly labels: Readonly<Record<string, string>>;
+  /** Where it listens. An egress rule opens these ports and nothing else of the host. */
+  readonly listeners: readonly Listener[];
+  /** The addresses from which it connects to pods. */
+  readonly sources: readonly string[];
+}
+
+interface Listener {
+  readonly ip: string;
+  readonly protocol: string;
+  readonly port: number;
+  readonly name: string;
+}
+
+const components = [
+  { slice: `${systemNamespace}/kube-dns`, labels: { 'k8s-app': 'kube-dns' }, connectsToPods: false },
+  { slice: `${systemNamespace}/gateway`, labels: { 'app.kubernetes.io/name': 'gateway' }, connectsToPods: true },
+] as const;
+
+export function isSystemSlice({ metadata }: EndpointSlice): boolean {
+  return components.some(({ slice }) => slice === `${metadata.namespace}/${metadata.name}`);
+}
+
+/** Cluster DNS and the gateway, from their EndpointSlices. */
+export function systemPeers(sliceOf: (key: string) => EndpointSlice | undefined, nodes: readonly Node[]): readonly SystemPeer[] {
+  return components.map(({ slice: key, labels, connectsToPods }) => {
+    const slice = sliceOf(key);
+    const ips = (slice?.endpoints ?? []).flatMap(({ addresses }) => addresses);
+    const listeners = ips.flatMap((ip) =>
+      (slice?.ports ?? []).flatMap(({ protocol = 'TCP', port, name = '' }) =>
+        port === undefined ? [] : { ip, protocol, port, name },
+      ),
+    );
+    const hosts = nodes.filter((node) => internalIps(node).some((ip) => ips.includes(ip)));
+    const tunnelAddresses = hosts.flatMap(ownRanges).map(firstAddress);
+    return { labels, listeners, sources: connectsToPods ? [...ips, ...tunnelAddresses] : [] };
+  });
+}
+
+/** The listeners that the ports of a rule cover; no ports cover all. */
+export function allowedListeners(peers: readonly SystemPeer[], ports: readonly NetworkPolicyPort[]): readonly Listener[] {
+  const covers = ({ protocol = 'TCP', port, endPort }: NetworkPolicyPort, listener: Listener) => {
+    if (protocol !== listener.protocol) return false;
+    if (typeof port === 'string') return port === listener.name;
+    return port === undefined || (listener.port >= port && listener.port <= (endPort ?? port));
+  };
+  return peers
+    .flatMap(({ listeners }) => listeners)
+    .filter((listener) => ports.length === 0 || ports.some((port) => covers(port, listener)));
+}
