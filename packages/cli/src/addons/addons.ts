@@ -47,6 +47,7 @@ export async function applyAddons(
   cluster: Cluster,
   pki: string,
   hosts: AddonHosts = hostsOfAddons(cluster),
+  onlyKinds?: readonly string[],
 ): Promise<void> {
   const { dnsAddress } = cluster;
   const authority = readFileSync(join(pki, `${certificateNames.ca}.crt`), 'utf8');
@@ -54,7 +55,7 @@ export async function applyAddons(
   for (const manifest of dnsAddress === undefined ? everywhere : [...everywhere, ...ofProcesses]) {
     const objects = readManifests(join(checkoutRoot, 'packages', manifest));
     if (await isReplaced(client, objects)) continue;
-    for (const object of objects) await put(client, fillIn(object, particulars));
+    for (const object of objects) if (onlyKinds?.includes(object.kind) ?? true) await put(client, fillIn(object, particulars));
   }
 }
 

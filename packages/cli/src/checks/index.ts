@@ -1,10 +1,20 @@
 import { errorMessage } from '@flotilla/base';
 import type { Check, CheckContext, CheckResult } from './check.js';
 import { images, resourceLimits, userIds } from './container-checks.js';
+import { firewall } from './firewall/index.js';
 import { connectionTracking, egress, networkPolicies, services } from './network-checks.js';
 
 /** The one list behind `doctor` and the warnings of `up`, `init`, `join` and `status`. */
-const checks: readonly Check[] = [images, userIds, resourceLimits, services, networkPolicies, connectionTracking, egress];
+const checks: readonly Check[] = [
+  images,
+  userIds,
+  resourceLimits,
+  services,
+  networkPolicies,
+  connectionTracking,
+  egress,
+  firewall,
+];
 
 /** Runs the checks that apply, starting now. @returns a function that gives their results, running live checks again at each call */
 export function startChecks(context: CheckContext): () => Promise<readonly CheckResult[]> {

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { ConfigError } from '@flotilla/process';
+import { firewallPreflight } from '../checks/firewall/index.js';
 import { namespacesProblem } from '../hosts/probe.js';
 import { isInstalled, isRoot } from '../hosts/unshare-flags.js';
 import type { StateDir } from '../state-dir.js';
@@ -67,6 +68,7 @@ export function machineChecks(state: StateDir, machine: Machine, specs: readonly
       name: 'FileExisting-ip',
       problem: () => (isInstalled('ip') ? undefined : 'ip not found in system path; apt install iproute2'),
     },
+    { name: 'Firewall', warning: true, problem: () => firewallPreflight(machine) },
     { name: 'FileContent--proc-sys-net-ipv4-ip_forward', problem: () => allowForwarding() },
     {
       name: 'ContainerRuntime',

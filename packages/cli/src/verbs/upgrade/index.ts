@@ -1,10 +1,15 @@
+import { join } from 'node:path';
 import { type Node, resourceTypes } from '@flotilla/api';
 import { loadKubeconfig } from '@flotilla/client';
 import { ConfigError } from '@flotilla/process';
+import { addonsEverywhere, applyAddons } from '../../addons/addons.js';
 import { buildFacts } from '../../build-facts.js';
+import { openCluster } from '../../cluster-client.js';
 import { connect, withClient } from '../../machine/api.js';
 import { allHealthy } from '../../machine/come-up.js';
 import { startService, stopService } from '../../machine/service.js';
+import { StoreMembers } from '../../machine/store-members.js';
+import { kubeconfigNames } from '../../pki/cluster-pki.js';
 import { StateDir } from '../../state-dir.js';
 import { clusterOf, type Machine, machineProcesses } from '../../topology/machine.js';
 import { stopProcesses } from '../down/stop-cluster.js';
@@ -46,10 +51,19 @@ const apply: Verb = {
     await stopProcesses(state);
     console.log(`[upgrade] Processes run by ${await startService(state)}`);
     await allHealthy(state);
+    if (machine.controlPlane) await upgradeAddons(machine, pki);
     console.log(`[upgrade] ${machine.host.name} runs ${buildFacts().version}`);
     return 0;
   },
 };
+
+/** Updates the add-ons' permissions and endpoints. Their Services keep the administrator's changes. */
+async function upgradeAddons(machine: Machine, pki: string): Promise<void> {
+  const members = new StoreMembers([machine.host.address], pki);
+  const hosts = addonsEverywhere(await members.hosts().finally(() => members.close()));
+  const client = await openCluster({ kubeconfig: join(pki, kubeconfigNames.admin), stateDir: '' });
+  await withClient(client, () => applyAddons(client, clusterOf(machine), pki, hosts, ['ClusterRole', 'EndpointSlice']));
+}
 
 function openMachine(folder: unknown): { readonly state: StateDir; readonly machine: Machine } {
   const state = new StateDir(String(folder));
