@@ -781,6 +781,9 @@ importers:
         specifier: 1.1.0
         version: 1.1.0
     devDependencies:
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../testing
       '@types/node':
         specifier: 20.19.43
         version: 20.19.43

@@ -1,20 +1,29 @@
+import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
+import { promisify } from 'node:util';
 import { errorMessage, type Logger } from '@flotilla/base';
+import { canaryChain, hasCanary, watchRuleDeletions } from '@flotilla/process';
 import type { SandboxRecord } from '../local/sandbox-store.js';
 import type { PortMapping } from '../runtime.js';
 import { feedProgram } from './feed-program.js';
 import { linkName, podLinks } from './pod-network.js';
 
-/**
- * Ports of the node that lead to pods: a table of nftables, written anew as a whole whenever a pod with such ports comes or goes.
- * Without nft(8) pods run all the same, and the log tells.
- */
+type MappedPod = Pick<SandboxRecord, 'id' | 'ip' | 'portMappings'>;
+
+const run = promisify(execFile);
+
+/** hostPort mappings, as the CNI portmap plugin makes them: one nftables table, rewritten whenever they change or it is flushed. */
 export class HostPorts {
   readonly #log: Logger;
   readonly #table: string;
   /** What the kernel has, as far as this process knows. */
   #present: string | undefined;
+  #mapped: readonly MappedPod[] = [];
+  /** The UDP mappings in the kernel, as `<hostPort> <pod IP>`. */
+  #udp: ReadonlySet<string> = new Set();
+  #problem: string | undefined;
+  #stopWatching: (() => void) | undefined;
   #last: Promise<void> = Promise.resolve();
 
   /** @param dir the runtime's: several kubelets may share a network */
@@ -23,23 +32,69 @@ export class HostPorts {
     this.#table = `flotilla-ports-${createHash('sha256').update(dir).digest('hex').slice(0, 8)}`;
   }
 
-  /** @param pods those that run */
-  async apply(pods: readonly SandboxRecord[]): Promise<void> {
-    const mapped = pods.filter(({ portMappings }) => portMappings?.some(isIpv4)); // older records have none
-    const text = mapped.length === 0 ? '' : renderHostPorts(this.#table, mapped);
-    this.#last = this.#last.then(() => this.#write(text, mapped));
+  /** Never rejects; see `problemOf`. @param pods those that run */
+  async apply(pods: readonly MappedPod[]): Promise<void> {
+    this.#mapped = pods.filter(({ portMappings }) => portMappings?.some(isIpv4)); // older records have none
+    this.#last = this.#last.then(() => this.#write());
     await this.#last;
   }
 
-  async #write(text: string, mapped: readonly SandboxRecord[]): Promise<void> {
+  /** Why some hostPorts of a pod do not work. */
+  problemOf({ portMappings = [] }: Partial<MappedPod>): string | undefined {
+    if (!portMappings.every(isIpv4)) return 'a hostPort with an IPv6 hostIP is not mapped: the pod has no IPv6 address';
+    return portMappings.length === 0 ? undefined : this.#problem;
+  }
+
+  /** Stops restoring the table. The mappings stay. */
+  close(): void {
+    this.#stopWatching?.();
+    this.#stopWatching = undefined;
+  }
+
+  async #write(): Promise<void> {
+    const mapped = this.#mapped;
+    const text = mapped.length === 0 ? '' : renderHostPorts(this.#table, mapped);
     if (this.#present === text) return;
     try {
       await feedProgram(['nft', '-f', '-'], 'nft', `add table ip ${this.#table}\ndelete table ip ${this.#table}\n${text}`);
+      if (text === '') this.close();
+      else this.#stopWatching ??= watchRuleDeletions(new RegExp(`${this.#table} canary`), () => this.#restore(), this.#log);
+      await this.#deleteStaleFlows(mapped);
       // Only now, when the table keeps pods from the host's own 127.0.0.1.
       for (const { id } of mapped) await writeFile(`/proc/sys/net/ipv4/conf/${linkName(id)}/route_localnet`, '1');
       this.#present = text;
+      this.#problem = undefined;
     } catch (error) {
-      if (text !== '') this.#log.warn({ reason: errorMessage(error) }, 'ports of this node do not lead to pods');
+      this.#present = undefined;
+      this.#problem = `failed to set up hostPort mappings: ${errorMessage(error)}; run "flotilla doctor" on the node`;
+      if (text !== '') this.#log.warn({ reason: errorMessage(error) }, 'failed to set up hostPort mappings');
+    }
+  }
+
+  #restore(): void {
+    this.#last = this.#last.then(async () => {
+      if (await hasCanary(`ip ${this.#table}`, async (args) => (await run('nft', args)).stdout)) return;
+      this.#present = undefined;
+      this.#udp = new Set();
+      await this.#write();
+    });
+  }
+
+  /** A UDP client that keeps sending keeps its conntrack entry, which leads to the previous pod or to none. */
+  async #deleteStaleFlows(mapped: readonly MappedPod[]): Promise<void> {
+    const before = this.#udp;
+    this.#udp = new Set(
+      mapped.flatMap(({ ip, portMappings }) =>
+        portMappings.flatMap(({ protocol, hostPort }) => (protocol === 'UDP' ? `${hostPort} ${ip}` : [])),
+      ),
+    );
+    for (const mapping of [...before, ...this.#udp].filter((one) => before.has(one) !== this.#udp.has(one))) {
+      const [port = '', ip = ''] = mapping.split(' ');
+      const onlyToPod = before.has(mapping) ? ['--reply-src', ip] : [];
+      await run('conntrack', ['-D', '-p', 'udp', '--orig-port-dst', port, ...onlyToPod]).catch((error: unknown) => {
+        const reason = errorMessage(error);
+        if (!reason.includes('0 flow entries')) this.#log.warn({ port, reason }, 'failed to delete stale UDP conntrack entries');
+      });
     }
   }
 }
@@ -53,6 +108,7 @@ function renderHostPorts(table: string, pods: readonly Pick<SandboxRecord, 'ip' 
   );
   return `table ip ${table} {
 comment "ports of this node that lead to pods, by flotilla kubelet"
+${canaryChain}
 chain translate {
 ${translations.join('\n')}
 }

@@ -1,0 +1,58 @@
+import assert from 'node:assert/strict';
+import { execFile, spawn } from 'node:child_process';
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import { test } from 'node:test';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { silentLogger } from '@flotilla/base';
+import { privileged, program, requires } from '@flotilla/testing';
+import { HostPorts } from './host-ports.js';
+import { connectPod } from './pod-network.js';
+
+const run = promisify(execFile);
+
+/** A UDP server in its own network namespace, which responds with its ID. */
+async function startPod(id: string, ip: string) {
+  const server = `const s = dgram.createSocket('udp4', (_, from) => s.send('${id}', from.port, from.address)).bind(53, () => console.log());
+    process.stdin.resume().on('end', process.exit)`;
+  const child = spawn('unshare', ['--net', process.execPath, '-e', server]);
+  await once(child.stdout, 'data');
+  await connectPod(id, child.pid!, ip);
+  return { id, ip, portMappings: [{ protocol: 'UDP', hostIp: '', hostPort: 5353, containerPort: 53 } as const] };
+}
+
+/** Prints who responds to one client socket after each change. */
+async function scenario(): Promise<void> {
+  await run('sh', ['-ec', 'ip link set lo up; ip address add 192.0.2.1/32 dev lo']);
+  const [first, second] = await Promise.all([startPod('first', '10.244.0.2'), startPod('second', '10.244.0.3')]);
+  const host = createSocket('udp4', (_, from) => host.send('host', from.port, from.address)).bind(5353);
+  const client = createSocket('udp4');
+  const query = async () => {
+    client.send('?', 5353, '192.0.2.1');
+    process.stdout.write(`${(await once(client, 'message'))[0]}\n`);
+  };
+  const ports = new HostPorts('/test', silentLogger);
+  const unrelated = { ...first, portMappings: [{ protocol: 'TCP', hostIp: '', hostPort: 80, containerPort: 80 } as const] };
+  for (const pod of [unrelated, first, second, unrelated]) {
+    await ports.apply([pod]);
+    await query();
+  }
+  await run('nft', ['flush', 'ruleset']);
+  while (!(await run('nft', ['list', 'ruleset'])).stdout.includes('dport 80'));
+  process.stdout.write('restored');
+  process.exit();
+}
+
+if (process.argv[2] === '--in-own-network') await scenario();
+
+test(
+  'a UDP client follows its hostPort from pod to pod, and a flushed table is restored',
+  requires(privileged, program('ip', 'nft', 'conntrack')),
+  async () => {
+    const { stdout } = await run('unshare', ['--net', process.execPath, fileURLToPath(import.meta.url), '--in-own-network'], {
+      timeout: 60_000,
+    });
+    assert.deepEqual(stdout.trim().split('\n'), ['host', 'first', 'second', 'host', 'restored']);
+  },
+);
