@@ -190,7 +190,7 @@ test('a CSI driver in a pod mounts volumes for other pods', options, async (t) =
 
 test("a pod's cgroup has its limit, follows a resize and is removed with the pod", options, async (t) => {
   const { subject, start } = await startNode(t);
-  await start();
+  const stop = await start();
   const sized = (memory: string, cpu: string): PodSpec => ({
     ...script(''),
     nodeName,
@@ -214,4 +214,8 @@ test("a pod's cgroup has its limit, follows a resize and is removed with the pod
   }
   await subject.terminatePods();
   assert.equal(existsSync(limitFile), false);
+  await stop();
+  await stopPods(subject.rootDir, { clock: systemClock, remove: true });
+  assert.equal(existsSync(join(limitFile, '../..')), false);
+  assert.deepEqual(await readdir(join(host.containerd.dir, 'cni')), []);
 });

@@ -36,7 +36,7 @@ export async function openRuntime(
     if (runtime === 'cri') {
       const { openCri, rememberPods } = await import('@flotilla/runtimes/cri');
       const { nodeName, nodeIp: hostIp, cgroupRoot, sandboxImage } = config;
-      rememberPods(rootDir, { socketPath: criSocket, nodeName });
+      rememberPods(rootDir, { socketPath: criSocket, nodeName, cgroupRoot });
       const node = { nodeName, hostIp, rootDir, cgroupRoot, sandboxImage };
       const headers = tracer && (() => tracer.headers()); // containerd traces, too
       return await openCri(criSocket, { ...node, housekeeping, clock, log, headers });

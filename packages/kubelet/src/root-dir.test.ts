@@ -10,6 +10,7 @@ import { PodLogs } from './logs/pod-logs.js';
 import { readHostDns } from './pods/dns-config.js';
 import { allocateIdRange } from './pods/user-namespaces.js';
 import { settleRuntime } from './runtime-choice.js';
+import { publishedIn, targetPathOf, writeVolumeData } from './volumes/csi/volume-data.js';
 
 async function scratch(t: TestContext): Promise<string> {
   const dir = await mkdtemp(join(tmpdir(), 'flotilla-root-'));
@@ -77,4 +78,14 @@ test("pods get systemd-resolved's upstream servers instead of its stub", async (
   await writeFile(join(dir, 'stub'), 'nameserver 127.0.0.53\n');
   await writeFile(join(dir, 'upstream'), 'nameserver 192.0.2.1\n');
   assert.deepEqual(readHostDns(join(dir, 'stub'), join(dir, 'upstream')).servers, ['192.0.2.1']);
+});
+
+test('an empty vol_data.json does not keep the kubelet from recovering the other volumes', async (t) => {
+  const dir = await scratch(t);
+  for (const name of ['a', 'b']) await writeVolumeData(targetPathOf(dir, name), { driverName: 'd', volumeHandle: name });
+  await writeFile(join(targetPathOf(dir, 'a'), '../vol_data.json'), '');
+  assert.deepEqual(
+    (await publishedIn(dir)).map(({ data }) => data.volumeHandle),
+    ['b'],
+  );
 });

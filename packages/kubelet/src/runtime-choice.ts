@@ -2,9 +2,9 @@ import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock, Logger } from '@flotilla/base';
+import { writeFileAtomic } from '@flotilla/process';
 import { chooseRuntime, runtimeDir, stopAllContainers } from '@flotilla/runtimes';
 import type { KubeletConfig } from './config.js';
-import { replaceFile } from './replace-file.js';
 
 const kinds = ['cri', 'builtin', 'process'] as const;
 type Kind = (typeof kinds)[number];
@@ -34,6 +34,6 @@ export async function settleRuntime(
     );
     await rm(criRecord, { force: true });
   }
-  if (recorded !== chosen) replaceFile(record, chosen);
+  if (recorded !== chosen) writeFileAtomic(record, `${chosen}\n`, { mode: 0o644 });
   return chosen;
 }

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { cp, mkdir, readdir, readFile, rename, rm, rmdir, stat, statfs, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { Pod } from '@flotilla/api';
@@ -94,7 +93,8 @@ export class EndedLogs {
         if ((await stat(join(from, file))).size === 0) continue;
         await mkdir(to, { recursive: true, mode: 0o700 });
         const told = join(dir, uid, podFile);
-        if (!existsSync(told)) await writeFile(told, JSON.stringify({ namespace, name, labels } satisfies EndedPod));
+        if ((await readPod(told)) === undefined)
+          await writeFile(told, JSON.stringify({ namespace, name, labels } satisfies EndedPod));
         // /var/log may be another file system; the original is removed with its container.
         await rename(join(from, file), join(to, file)).catch(() =>
           cp(join(from, file), join(to, file), { preserveTimestamps: true }),
@@ -109,8 +109,8 @@ export class EndedLogs {
     const { dir } = this.#options;
     const found: EndedLogFile[] = [];
     for (const uid of await namesIn(dir)) {
-      const pod = await readPod(join(dir, uid, podFile));
-      if (pod === undefined) continue;
+      // Logs whose record a power cut has emptied belong to no namespace, but still expire.
+      const pod = (await readPod(join(dir, uid, podFile))) ?? { namespace: '', name: '', labels: {} };
       for (const container of (await namesIn(join(dir, uid))).filter((name) => name !== podFile)) {
         for (const file of await namesIn(join(dir, uid, container))) {
           const path = join(dir, uid, container, file);

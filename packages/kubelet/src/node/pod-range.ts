@@ -1,7 +1,7 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { errorMessage } from '@flotilla/base';
-import { ConfigError } from '@flotilla/process';
+import { ConfigError, writeFileAtomic } from '@flotilla/process';
 import { makeRangeLocal } from './machine.js';
 import type { RuntimeMonitor } from './runtime-monitor.js';
 
@@ -32,14 +32,14 @@ export class PodRange {
     } catch {
       return; // the node has never had one
     }
-    await this.#tell(this.#cidr);
+    if (this.#cidr !== '') await this.#tell(this.#cidr);
   }
 
   /** @param cidr as the Node has it; empty as long as it has none @throws ConfigError */
   async use(cidr: string): Promise<void> {
     if (cidr === '' || cidr === this.#cidr) return this.#options.monitor.check();
     this.#cidr = cidr;
-    if (this.#options.isKept) writeFileSync(this.#file, `${cidr}\n`);
+    if (this.#options.isKept) writeFileAtomic(this.#file, `${cidr}\n`);
     await this.#tell(cidr);
   }
 

@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { writeFileAtomic } from '@flotilla/process';
 import type { IdRange } from '@flotilla/runtimes';
-import { replaceFile } from '../replace-file.js';
 
 const idsPerPod = 65_536;
 const fileName = 'userns';
@@ -17,14 +17,14 @@ export function allocateIdRange(podDir: string): IdRange {
   const taken = new Set(readdirSync(dirname(podDir)).map((uid) => firstIdOf(join(dirname(podDir), uid))));
   let hostId = idsPerPod;
   while (taken.has(hostId)) hostId += idsPerPod;
-  replaceFile(join(podDir, fileName), String(hostId));
+  writeFileAtomic(join(podDir, fileName), String(hostId));
   return { hostId, length: idsPerPod };
 }
 
 function firstIdOf(podDir: string): number | undefined {
   try {
     const id = Number(readFileSync(join(podDir, fileName), 'utf8'));
-    return id >= idsPerPod ? id : undefined; // a file emptied by a power cut must not map to the host's root
+    return id >= idsPerPod ? id : undefined; // a damaged file must not map to the host's root
   } catch {
     return undefined;
   }

@@ -2,8 +2,8 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Container, jsonText, type Pod } from '@flotilla/api';
 import type { Logger } from '@flotilla/base';
+import { writeFileAtomic } from '@flotilla/process';
 import { podKey } from '../pods/pod-state.js';
-import { replaceFile } from '../replace-file.js';
 
 const fileName = 'termination.json';
 
@@ -16,7 +16,7 @@ export function saveCheckpoint(podDir: string, pod: Pod, log: Logger): boolean {
   const trim = ({ name, ports, restartPolicy, lifecycle }: Container) => ({ name, ports, restartPolicy, lifecycle });
   const spec = { terminationGracePeriodSeconds, containers: containers.map(trim), initContainers: initContainers.map(trim) };
   try {
-    replaceFile(join(podDir, fileName), jsonText(spec), 0o600);
+    writeFileAtomic(join(podDir, fileName), jsonText(spec), { directoryMode: 0o755, durable: false });
     return true;
   } catch (error) {
     log.warn({ err: error, pod: podKey(pod) }, 'failed to write the pod checkpoint; retrying at the next sync');

@@ -2,8 +2,8 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Pod } from '@flotilla/api';
 import type { Logger } from '@flotilla/base';
+import { writeFileAtomic } from '@flotilla/process';
 import { graceMs, podKey } from '../pods/pod-state.js';
-import { replaceFile } from '../replace-file.js';
 
 export interface TerminatingPod {
   readonly pod: Pod;
@@ -18,7 +18,7 @@ export async function reportProgress(rootDir: string, pods: readonly Terminating
   const report = () => {
     const entries = [...running].map((pod) => ({ pod: podKey(pod), graceSeconds: graceMs(pod) / 1_000 }));
     try {
-      replaceFile(path, JSON.stringify(entries));
+      writeFileAtomic(path, JSON.stringify(entries), { mode: 0o644, durable: false });
     } catch (error) {
       log.warn({ err: error, path }, 'failed to report which pods are still terminating');
     }

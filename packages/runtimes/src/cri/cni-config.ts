@@ -1,10 +1,14 @@
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, readFile, rename, writeFile } from 'node:fs/promises';
+import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Logger } from '@flotilla/base';
+import { writeFileAtomic } from '@flotilla/process';
 
-/** Read last: the configuration of another network that is installed later counts first. */
-const fileName = '99-flotilla.conflist';
+/** Sorts after the files of network add-ons, which take over when they are installed, and before Podman's `87-podman-bridge.conflist`. */
+const fileName = '80-flotilla.conflist';
+const ownPattern = /^\d+-flotilla\.conflist$/;
+/** Single-host networks of other tools: pods in them cannot reach other nodes. */
+const singleHostPattern = /podman|nerdctl/;
 
 export interface CniConfigOptions {
   readonly podCidr: string;
@@ -15,9 +19,10 @@ export interface CniConfigOptions {
   readonly log: Logger;
 }
 
-/** Whether pods get their network from a file that this kubelet, or an earlier one, has written. */
+/** Whether pods need the kubelet's own configuration, because no network add-on is installed. */
 export async function isOwnCniConfig(confDir: string): Promise<boolean> {
-  return (await configsIn(confDir))[0] === fileName;
+  const [first = ''] = await configsIn(confDir);
+  return ownPattern.test(first) || singleHostPattern.test(first);
 }
 
 /**
@@ -25,7 +30,7 @@ export async function isOwnCniConfig(confDir: string): Promise<boolean> {
  * out of the cluster, is `flotilla proxy`'s.
  */
 export async function writeCniConfig({ podCidr, confDir, binDirs, leasesDir, log }: CniConfigOptions): Promise<void> {
-  const foreign = (await configsIn(confDir)).find((name) => name !== fileName);
+  const foreign = (await configsIn(confDir)).find((name) => !ownPattern.test(name) && !singleHostPattern.test(name));
   if (foreign !== undefined) {
     log.info({ file: join(confDir, foreign) }, 'pods get their network from the configuration that is there');
     return;
@@ -39,10 +44,20 @@ export async function writeCniConfig({ podCidr, confDir, binDirs, leasesDir, log
   const text = `${JSON.stringify(conflist(podCidr, leasesDir, hasPortMap), null, 2)}\n`;
   const path = join(confDir, fileName);
   if ((await readFile(path, 'utf8').catch(() => '')) === text) return;
-  await mkdir(confDir, { recursive: true, mode: 0o755 });
-  await writeFile(`${path}.new`, text);
-  await rename(`${path}.new`, path); // the runtime reads it as soon as it is there
+  writeFileAtomic(path, text, { mode: 0o644, directoryMode: 0o755 });
+  for (const name of await configsIn(confDir)) {
+    if (name !== fileName && ownPattern.test(name)) await rm(join(confDir, name));
+    else if (name < fileName)
+      log.warn({ file: join(confDir, name) }, "this CNI file takes precedence over the cluster's; rename or remove it");
+  }
   log.info({ file: path, podCIDR: podCidr }, 'network configuration for pods written');
+}
+
+/** Removes the configuration if the kubelet with this directory of leases has written it. */
+export async function removeCniConfig(confDir: string, leasesDir: string): Promise<void> {
+  for (const name of (await configsIn(confDir)).filter((one) => ownPattern.test(one))) {
+    if ((await readFile(join(confDir, name), 'utf8')).includes(JSON.stringify(leasesDir))) await rm(join(confDir, name));
+  }
 }
 
 /** In the order in which runtimes look at them: the first counts. */

@@ -181,8 +181,11 @@ test('pods get a network where nobody else gives them one', async (t) => {
   await writeCniConfig(options);
   assert.match(said.pop() ?? '', /CNI plugins are not installed/);
   for (const plugin of ['ptp', 'host-local', 'portmap']) await writeFile(join(dir, plugin), '');
+  await mkdir(confDir);
+  for (const name of ['87-podman-bridge.conflist', '99-flotilla.conflist']) await writeFile(join(confDir, name), '{}');
   await writeCniConfig(options);
-  const [file = ''] = await readdir(confDir);
+  const [file = '', ...others] = await readdir(confDir);
+  assert.deepEqual(others, ['87-podman-bridge.conflist']);
   const written = JSON.parse(await readFile(join(confDir, file), 'utf8')) as { plugins: { type: string; ipam?: object }[] };
   assert.deepEqual(
     written.plugins.map(({ type }) => type),

@@ -1,21 +1,26 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Clock, silentLogger } from '@flotilla/base';
+import { writeFileAtomic } from '@flotilla/process';
 import { defaultHousekeeping } from '../housekeeping.js';
 import { StopDeadline } from '../runtime.js';
+import { removeCniConfig } from './cni-config.js';
 import { CriClient } from './cri-client.js';
 import { CriRuntime } from './cri-runtime.js';
+import { releaseNodeCgroups } from './pod-cgroups.js';
+import { readRuntimeFacts } from './runtime-facts.js';
 
 interface Record {
   readonly socketPath: string;
   readonly nodeName: string;
+  readonly cgroupRoot?: string;
 }
 
 const fileName = 'cri.json';
 
 /** Writes down where the pods of a kubelet are, for who has to end them without it. */
 export function rememberPods(rootDir: string, record: Record): void {
-  writeFileSync(join(rootDir, fileName), `${JSON.stringify(record)}\n`);
+  writeFileAtomic(join(rootDir, fileName), `${JSON.stringify(record)}\n`);
 }
 
 /** @returns undefined unless the kubelet with this root directory uses a CRI runtime */
@@ -48,6 +53,11 @@ export async function stopLeftPods(rootDir: string, graceMs: number, clock: Cloc
     await Promise.all(running.map(({ id }) => runtime.stopContainer(id, deadline)));
     const sandboxes = await runtime.listPodSandboxes();
     await Promise.all(sandboxes.map(({ id }) => (remove ? runtime.removePodSandbox(id) : runtime.stopPodSandbox(id))));
+    if (remove) {
+      const { cniConfDir, cgroupDriver } = await readRuntimeFacts(client);
+      await removeCniConfig(cniConfDir, join(rootDir, 'pod-addresses'));
+      await releaseNodeCgroups(cgroupDriver, record.cgroupRoot ?? '/');
+    }
     return running.length;
   } finally {
     await runtime.close();

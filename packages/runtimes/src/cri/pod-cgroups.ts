@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, rmdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 import { errorMessage } from '@flotilla/base';
@@ -62,6 +62,19 @@ export async function releaseCgroup(parent: string): Promise<void> {
     await systemctl('stop', parent);
     await systemctl('revert', '--no-reload', parent); // removes the drop-ins of set-property
     await updateQosSlice(parent);
+  }
+}
+
+/** Removes `kubepods` and its QoS cgroups, unless pods of another kubelet are in them. @throws RuntimeError */
+export async function releaseNodeCgroups(driver: CgroupDriver, root: string): Promise<void> {
+  for (const path of ['kubepods/besteffort', 'kubepods/burstable', 'kubepods']) {
+    const slice = `${path.replace('/', '-')}.slice`;
+    const dirs = hierarchies()
+      .map((dir) => join(dir, driver === 'SYSTEMD' ? slicePath(slice) : join(root, path)))
+      .filter(existsSync);
+    if (dirs.some((dir) => readdirSync(dir, { withFileTypes: true }).some((entry) => entry.isDirectory()))) continue;
+    if (driver === 'SYSTEMD') await releaseCgroup(slice);
+    else for (const dir of dirs) if (existsSync(dir)) rmdirSync(dir); // two controllers may share a hierarchy
   }
 }
 

@@ -1,5 +1,6 @@
-import { mkdir, readdir, readFile, rename, rm, rmdir, writeFile } from 'node:fs/promises';
+import { readdir, readFile, rm, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { writeFileAtomic } from '@flotilla/process';
 
 /** `vol_data.json` beside a mounted volume, in Kubernetes' words: all that is needed to take it away again, by whichever kubelet comes. */
 export interface VolumeData {
@@ -26,11 +27,7 @@ export function targetPathOf(podDir: string, specName: string): string {
 
 /** @param path of the mount; the file lies beside it */
 export async function writeVolumeData(path: string, data: VolumeData): Promise<void> {
-  const folder = dirname(path);
-  await mkdir(folder, { recursive: true, mode: 0o750 });
-  const file = join(folder, fileName);
-  await writeFile(`${file}.new`, JSON.stringify(data), { mode: 0o600 });
-  await rename(`${file}.new`, file);
+  writeFileAtomic(join(dirname(path), fileName), JSON.stringify(data), { directoryMode: 0o750 });
 }
 
 /** Deletes a volume's folder. @throws Error when the driver has left something there: that may be the data itself */
@@ -62,7 +59,8 @@ async function readVolumeData(folder: string): Promise<VolumeData | undefined> {
   try {
     return JSON.parse(await readFile(join(folder, fileName), 'utf8')) as VolumeData;
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+    // The next set-up rewrites a damaged file.
+    if (error instanceof SyntaxError || (error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
     throw error;
   }
 }
