@@ -122,7 +122,7 @@ export class CriRuntime implements ContainerRuntime {
       return await this.#sandboxes.run(config);
     } catch (error) {
       // containerd 2 names its sandbox image only when it fails to get it.
-      const image = /failed to get sandbox image "([^"]+)"/.exec(errorMessage(error))?.[1];
+      const image = /failed to (?:get sandbox|pull) image "([^"]+)"/.exec(errorMessage(error))?.[1];
       if (image === undefined) throw error;
       this.#sandboxImage ??= ensureSandboxImage(image, this.#images, this.#options.log).finally(() => {
         this.#sandboxImage = undefined;
