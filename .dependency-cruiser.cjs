@@ -20,7 +20,7 @@ const allowed = {
   apiserver: ['base', 'api', 'cel', 'store-client', 'process', 'grpc', 'http', 'tracing'],
   scheduler: ['base', 'controller-kit', 'client', 'api', 'process', 'tracing'],
   'controller-manager': ['base', 'controller-kit', 'client', 'api', 'process', 'pki'],
-  runtimes: ['base', 'api', 'grpc', 'http', 'images', 'process'],
+  runtimes: ['base', 'grpc', 'http', 'images', 'process'],
   kubelet: ['base', 'http', 'runtimes', 'controller-kit', 'client', 'api', 'process', 'images', 'grpc', 'tracing'],
   proxy: ['base', 'controller-kit', 'client', 'api', 'process'],
   loadbalancer: ['base', 'process', 'http'],

@@ -1,8 +1,8 @@
 packages:
   - packages/*
-# No dependency may run an install script: classic-level ships its binaries in the package.
+# No dependency may run an install script: classic-level and koffi ship prebuilt binaries.
 onlyBuiltDependencies: []
-ignoredBuiltDependencies: [classic-level, esbuild, protobufjs]
+ignoredBuiltDependencies: [classic-level, esbuild, koffi, protobufjs]
 # The checker of the layer walls reads TypeScript through the compiler's JavaScript API, which ends with version 6.
 packageExtensions:
   dependency-cruiser:

@@ -16,6 +16,24 @@ const addons = {
           cpSync(join(root, 'prebuilds', platform), join(output, 'prebuilds', platform), { recursive: true });
     },
   },
+  koffi: {
+    plugins: [
+      {
+        name: 'binaries-beside',
+        setup({ onResolve, onLoad }) {
+          onResolve({ filter: /\/koffi\/index\.js$/ }, ({ path }) => ({ path: path.replace(/js$/, 'cjs') }));
+          onLoad({ filter: /static\.cjs$/ }, () => ({
+            contents: "exports.loadStatic = (platform) => require(['.', platform].join('/'));",
+          }));
+        },
+      },
+    ],
+    copyBinaries(root, output) {
+      const scope = join(dirname(root), '@koromix');
+      for (const kind of existsSync(scope) ? readdirSync(scope) : [])
+        cpSync(join(scope, kind), join(output, kind.slice('koffi-'.length)), { recursive: true, dereference: true });
+    },
+  },
   '@lydell/node-pty': {
     plugins: [
       {

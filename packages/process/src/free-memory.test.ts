@@ -1,10 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { readdirSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { test } from 'node:test';
 import { feature, requires } from '@flotilla/testing';
-import { trimAddon } from './trim-addon.js';
 
 /** Lets go of 100 MB, but for a small piece every now and then, which keeps glibc from giving any of it back. */
 const script = `
@@ -23,8 +20,8 @@ const script = `
     await new Promise((resolve) => setTimeout(resolve, 50));
   }
   const free = residentKilobytes();
-  giveBackFreeMemory();
-  giveBackFreeMemory();
+  await giveBackFreeMemory();
+  await giveBackFreeMemory();
   console.log(JSON.stringify([full, free, residentKilobytes(), kept.every((piece) => piece.every((byte) => byte === 1))]));
 `;
 
@@ -34,22 +31,19 @@ function isGlibc(): boolean {
 }
 
 test('free memory between pieces that are in use goes back to the system', {
-  ...requires(feature('glibc on x64 or arm64', trimAddon(process.arch) !== undefined && isGlibc())),
+  ...requires(feature('glibc', isGlibc())),
 }, () => {
-  const before = readdirSync(tmpdir()).filter((name) => name.startsWith('flotilla-trim-'));
   const text = execFileSync(process.execPath, ['--expose-gc', '--input-type=module', '--eval', script], { encoding: 'utf8' });
   const [full, free, trimmed, isWhole] = JSON.parse(text) as [number, number, number, boolean];
   assert.ok(free > full - 20_000, `${text}: glibc has kept it`);
   assert.ok(trimmed < full - 80_000, text);
   assert.equal(isWhole, true);
-  const after = readdirSync(tmpdir()).filter((name) => name.startsWith('flotilla-trim-'));
-  assert.deepEqual(after, before);
 });
 
-test('a machine without such an addon goes on as it is', () => {
+test('it needs no temp directory, and does nothing on a platform that koffi lacks', () => {
   const other = `
     import { giveBackFreeMemory } from '${new URL('./free-memory.js', import.meta.url)}';
-    giveBackFreeMemory();
+    await giveBackFreeMemory();
     console.log('fine');`;
   const run = (env: NodeJS.ProcessEnv, ...flags: readonly string[]) =>
     execFileSync(process.execPath, [...flags, '--input-type=module', '--eval', other], { encoding: 'utf8', env });

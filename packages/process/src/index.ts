@@ -4,7 +4,6 @@ export { leaveRoomForGroups } from './cgroup-leaf.js';
 export { type Daemon, type DaemonContext, defineDaemon, runDaemon } from './daemon.js';
 export { type DoorAnswer, type DoorProtocol, type DoorRequest, doorKey } from './door-protocol.js';
 export { parseDuration } from './duration.js';
-export { plainStack, writeElfHeaders } from './elf.js';
 export { booleanFlag, durationFlag, hasCloudController, integerFlag, listFlag, requiredFlag } from './flags.js';
 export { type HealthCheck, type HealthOptions, type HealthServer, runChecks, serveHealth } from './health.js';
 export {
@@ -14,6 +13,7 @@ export {
 } from './leader-election-flags.js';
 export { listen, listenBacklog } from './listen.js';
 export { listenError } from './listen-error.js';
+export { type Koffi, loadKoffi } from './load-koffi.js';
 export { createLogger, type LogOptions } from './logging.js';
 export { machineCode } from './machine-code.js';
 export { createMetrics, leaderGauge, type Metrics } from './metrics.js';

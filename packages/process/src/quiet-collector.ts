@@ -82,6 +82,6 @@ export function ownHeap(): HeapView {
       (runInNewContext('gc') as () => void)(); // that is what the flag adds to new contexts
       setFlagsFromString('--no-expose-gc');
     },
-    trim: giveBackFreeMemory,
+    trim: () => void giveBackFreeMemory(),
   };
 }

@@ -1,32 +1,48 @@
 #!/bin/sh
-# The parent of one container, in the namespaces of its pod: holds the container's pipes open and leaves its exit status in a file, so that
-# the kubelet and the keeper of the logs may come and go. Its one child is the container; the rest it does with the shell's own commands.
-#   container.sh FOLDER
-here=${0%/*}
+# The parent of one container. It holds the container's pipes open and records its exit status, so that the kubelet and the log keeper
+# can restart at any time. The bundle's `commands` file defines $pipes, $oom_counter, run and delete.
+#   container.sh BUNDLE
 cd "$1" || exit 1
-. ./parent
-enter="unshare --mount ${tied:+--propagation unchanged} --cgroup /bin/sh $here/init.sh $PWD"
+umask 022
+. ./commands
+
+count_oom_kills() {
+  oom_kills=0
+  [ ! -e "$oom_counter" ] || while read -r key value; do
+    [ "$key" != oom_kill ] || oom_kills=$value
+  done <"$oom_counter"
+}
+
+count_oom_kills
+oom_kills_before=$oom_kills
 if [ -z "$pipes" ]; then # on a terminal, which a shim holds
+  trap : INT QUIT
   exec 5<&0
-  $enter <&5 5<&- &
-  exec </dev/null 5<&-
-  wait $!
-  exit $?
-fi
-exec 3<>out 4<>err
-if [ -n "$stdin" ]; then
-  exec 5<>in
-  trap 'exec 5<&-' USR1 # whoever was attached has left for good
-  setsid $enter <in >out 2>err 3>&- 4>&- 5<&- &
+  run <&5 5<&- &
 else
-  setsid $enter </dev/null >out 2>err 3>&- 4>&- &
+  mkfifo -m 666 $pipes || exit 1 # another parent was first
+  exec 3<>out 4<>err
+  input=/dev/null
+  if [ -p in ]; then
+    input=in
+    exec 5<>in
+    trap 'exec 5<&-' USR1 # stdinOnce: the client has detached
+  fi
+  {
+    exec <"$input" >out 2>err 3>&- 4>&- 5<&-
+    : >ready
+    run
+  } &
 fi
-container=$!
-: >ready
+child=$!
 while :; do
-  wait "$container"
+  wait "$child" 2>/dev/null
   code=$?
-  kill -0 "$container" 2>/dev/null || break
+  kill -0 "$child" 2>/dev/null || break
 done
+count_oom_kills
+[ "$oom_kills" -le "$oom_kills_before" ] || : >oom
 echo "$code" >code
-read -r _ <done # until the keeper has its end of the pipes: what they still hold must not be lost
+{ delete && umount -n --lazy rootfs && rmdir rootfs; } >>shim.err 2>&1
+[ -z "$pipes" ] || read -r _ <done # wait until the log keeper has opened the pipes, which may still hold output
+exit "$code"

@@ -1,21 +1,19 @@
 #!/bin/sh
-# Holds the namespaces of a pod: the containers join them, and they go when this process does.
-#   sandbox.sh HOSTNAME own|shared [SYSCTL=VALUE…]
+# Sets up a pod's namespaces, in which it was started, and holds them until it is killed.
+#   sandbox.sh HOSTNAME own|shared SHM-DIRECTORY|'' [/proc/sys/FILE VALUE]…
+set -e
 if [ "$2" = shared ]; then
-  # Pid 1 of all containers, since it is the first child of who has unshared the pid namespace. It reaps what they leave.
+  # The first child is PID 1 of the unshared PID namespace. Ignoring SIGCHLD reaps orphans.
   env --ignore-signal=CHLD sleep infinity </dev/null >/dev/null 2>&1 &
 fi
-[ -z "$1" ] || hostname "$1"
-shift 2
-{
-  # As container runtimes have it: who is not root may ping, and listen on ports below 1024.
-  echo 0 >/proc/sys/net/ipv4/ip_unprivileged_port_start
-  echo "0 2147483647" >/proc/sys/net/ipv4/ping_group_range
-} 2>/dev/null
-for setting; do
-  name=${setting%%=*}
-  case $name in */*) ;; *) name=$(IFS=.; set -- $name; IFS=/; echo "$*") ;; esac
-  echo "${setting#*=}" >"/proc/sys/$name" || exit 1
-done
+[ -z "$1" ] || hostname -- "$1"
+[ -z "$3" ] || mount -n -t tmpfs -o nosuid,nodev,noexec,mode=1777,size=65536k shm "$3"
+shift 3
+apply='while [ $# -gt 0 ]; do printf "%s\n" "$2" >"$1" || { echo "cannot write \"$2\" to $1" >&2; exit 1; }; shift 2; done'
+if [ $# -eq 0 ] || [ -w "$1" ]; then
+  eval "$apply"
+else # inside a container, /proc/sys is read-only
+  unshare --mount-proc /bin/sh -c "$apply" sh "$@"
+fi
 echo ready
 exec env --ignore-signal=CHLD sleep infinity </dev/null >/dev/null 2>&1

@@ -25,3 +25,7 @@ export const runtimeConnectTimeoutMs = 120_000;
 export const runtimeChoiceTimeoutMs = 5_000;
 /** How often images that nobody uses are looked for: Kubernetes' number. */
 export const imageCollectionMs = 300_000;
+/** Flotilla's own limit on the processes of one container, so that a fork bomb does not take the node down. */
+export const containerProcessesMax = 8_192;
+/** How long a helper program such as `mount` or `runc delete` may take. */
+export const programTimeoutMs = 120_000;

@@ -1,7 +1,7 @@
 import { type ContainerConfig, RuntimeConfigError } from './runtime.js';
 
 /** Kubernetes' words for what `runAsNonRoot` refuses. */
-export function checkNonRoot({ security }: ContainerConfig, imageUser: string, uid: number): void {
+export function checkNonRoot({ security }: Pick<ContainerConfig, 'security'>, imageUser: string, uid: number): void {
   if (!security.runAsNonRoot) return;
   const name = imageUser.split(':')[0] ?? '';
   if (security.runAsUser === undefined && name !== '' && !/^\d+$/.test(name))

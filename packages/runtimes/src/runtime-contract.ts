@@ -27,9 +27,13 @@ export interface RuntimeUnderTest {
 }
 
 /** What every container runtime must do, whatever it runs containers with. */
-export function runtimeContract(name: string, open: (t: TestContext) => Promise<RuntimeUnderTest>): void {
+export function runtimeContract(
+  name: string,
+  open: (t: TestContext) => Promise<RuntimeUnderTest>,
+  guard: { readonly skip?: string | false } = {},
+): void {
   const contract = (what: string, body: (subject: RuntimeUnderTest) => Promise<void>) =>
-    test(`${name}: ${what}`, { timeout: 30_000 }, async (t) => body(await open(t)));
+    test(`${name}: ${what}`, { ...guard, timeout: 30_000 }, async (t) => body(await open(t)));
 
   contract('a container runs to its end, and its exit code is kept', async (subject) => {
     for (const [script, exitCode, reason] of [

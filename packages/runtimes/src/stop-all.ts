@@ -1,16 +1,16 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Clock, silentLogger } from '@flotilla/base';
-import { cgroupNameOf, openCgroupHome, removeGroups } from './builtin/cgroups.js';
+import { cgroupNameOf, openCgroupHome, removeCgroupHome } from './builtin/cgroups.js';
+import { detachMounts, detachUnrecorded, releaseBundle } from './builtin/engines.js';
 import { HostPorts } from './builtin/host-ports.js';
-import { removeDevices } from './builtin/host-tools.js';
 import { KeeperProcess } from './builtin/keeper-process.js';
 import { parentLauncher } from './builtin/parent-launcher.js';
+import { releaseSandbox, sandboxDir } from './builtin/pod-sandbox.js';
 import { stopLeftPods } from './cri/left-pods.js';
 import type { Launcher } from './local/container-process.js';
 import { ContainerSet } from './local/container-set.js';
 import { containersDir } from './local/local-runtime.js';
-import { isAlive, signalQuietly } from './local/proc.js';
 import { SandboxStore } from './local/sandbox-store.js';
 import { shimLauncher } from './process/shim-launcher.js';
 import { stopStrays } from './process/strays.js';
@@ -46,20 +46,25 @@ async function stopContainers(dir: string, launcher: Launcher, clock: Clock): Pr
   const deadline = new StopDeadline(clock.monotonicMs() + graceMs);
   await Promise.all(running.map((container) => containers.stop(container, deadline)));
   containers.close();
+  if (launcher === parentLauncher)
+    for (const container of containers.list()) await releaseBundle(container.dir, container.record);
+  const sandboxes = new SandboxStore(join(dir, '..', 'sandboxes'));
+  for (const { id } of sandboxes.list()) sandboxes.markNotReady(id);
   return running.length;
 }
 
-/** With what stays while a kubelet is away: the processes that hold pods' namespaces, the keeper of the logs, ports of the node, devices. */
+/** With what stays while a kubelet is away: the processes that hold pods' namespaces, the keeper of the logs, ports of the node, mounts, cgroups. */
 async function stopBuiltin(dir: string, clock: Clock): Promise<number> {
   if (!existsSync(dir)) return 0;
   const keeper = new KeeperProcess(dir, containersDir(dir), clock, silentLogger);
+  await detachUnrecorded(containersDir(dir));
   keeper.start(); // it writes down the exits
   const stopped = await stopContainers(containersDir(dir), parentLauncher, clock);
-  for (const { holder } of new SandboxStore(join(dir, 'sandboxes')).list())
-    if (holder !== undefined && isAlive(holder)) signalQuietly(-holder.pid, 'SIGKILL'); // it leads a group
+  for (const sandbox of new SandboxStore(join(dir, 'sandboxes')).list())
+    await releaseSandbox(sandboxDir(dir, sandbox.id), sandbox);
   keeper.stop();
   await new HostPorts(dir, silentLogger).apply([]);
-  await removeDevices(dir);
-  removeGroups(openCgroupHome(cgroupNameOf(dir))?.folders ?? []);
+  await detachMounts(dir);
+  for (const fromRoot of [false, true]) removeCgroupHome(openCgroupHome(cgroupNameOf(dir), { fromRoot }));
   return stopped;
 }

@@ -44,7 +44,7 @@ export async function findOwnImage(reference: string): Promise<LocalImage | unde
 }
 
 /** With the tools that each one has beside its program. */
-const ownPrograms: Readonly<Record<string, readonly string[]>> = { hello: ['sh', ...shellTools], pause: ['sh', 'sleep'] };
+const ownPrograms: Readonly<Record<string, readonly string[]>> = { hello: ['sh', ...shellTools], pause: ['sh', 'env', 'sleep'] };
 
 async function ownImage(program: string): Promise<LocalImage> {
   const path = join(programsDir, `${program}.json`);

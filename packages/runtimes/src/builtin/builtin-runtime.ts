@@ -1,8 +1,8 @@
-import { execFile } from 'node:child_process';
-import { existsSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import type { Duplex } from 'node:stream';
-import { promisify } from 'node:util';
+import { errorMessage } from '@flotilla/base';
 import {
   type CollectionPolicy,
   ensureOwnImages,
@@ -11,8 +11,7 @@ import {
   type StoredImage,
   urgent,
 } from '@flotilla/images';
-import { type ContainerRecord, containerIdVariable } from '../local/container-files.js';
-import { marked } from '../local/container-mark.js';
+import type { ContainerRecord, OciRuntime } from '../local/container-files.js';
 import type { ContainerProcess } from '../local/container-process.js';
 import type { Command } from '../local/exec.js';
 import {
@@ -23,45 +22,48 @@ import {
   type LocalRuntimeOptions,
   toSandbox,
 } from '../local/local-runtime.js';
-import { isAlive, signalQuietly } from '../local/proc.js';
 import type { SandboxRecord } from '../local/sandbox-store.js';
-import { lockedOptions, mountOf, readMounts, shareMountOf } from '../mount-table.js';
-import { checkNonRoot } from '../non-root.js';
-import { formatResolvConf } from '../resolv-conf.js';
+import { pauseImage } from '../pause.js';
+import { applyPodCgroup, podCgroupPath, removePodCgroup } from '../pod-cgroups.js';
 import {
   type ContainerConfig,
   type ContainerResources,
   type ContainerStats,
-  type ExecResult,
   type Image,
   type ImageSpec,
-  type Mount,
+  type PodResources,
   type PodSandbox,
   type PodSandboxConfig,
   type RegistryCredentials,
   RuntimeError,
+  type RuntimeFeatures,
 } from '../runtime.js';
-import { type CgroupHome, cgroupNameOf, makeGroups, openCgroupHome, removeGroups } from './cgroups.js';
+import { detachMounts, detachUnrecorded, engineOf, prepareParent, releaseBundle } from './engines.js';
 import { HostPorts } from './host-ports.js';
-import { copyHostDevices, isForeignDevice, layOutDevices, prepareDevices } from './host-tools.js';
-import { readImageFile } from './image-files.js';
 import { ImageUse } from './image-use.js';
-import { findUser } from './image-user.js';
 import { KeeperProcess } from './keeper-process.js';
-import { type Launch, launchScript, rootMounts, tiedMounts, volumeMounts } from './launch-files.js';
-import { launchFile } from './launch-folder.js';
 import { connectLocalhost } from './localhost.js';
-import { withProgram } from './missing-program.js';
+import { fallbackWarning, type NodeSetup, setUpNode } from './node-setup.js';
+import { specResources } from './oci/resources.js';
 import { parentLauncher } from './parent-launcher.js';
+import { startPauseContainer } from './pause-container.js';
 import { PodDialer } from './pod-dialer.js';
 import { connectPod } from './pod-network.js';
+import {
+  isRunning,
+  pauseDir,
+  pidNamespace,
+  podNamespaces,
+  releaseSandbox,
+  sandboxDir,
+  withSandboxMounts,
+  writeSandboxFiles,
+} from './pod-sandbox.js';
+import { createBundle, sharesPids } from './prepare/create-bundle.js';
+import { stopSignalOf } from './prepare/stop-signal.js';
+import { programEnvironment } from './run-program.js';
 import { startHolder } from './sandbox-holder.js';
-import { ContainerFilters } from './seccomp/container-filters.js';
-import { quote } from './shell-words.js';
-import { readUserNamespace } from './user-namespace.js';
-
-const run = promisify(execFile);
-const pathDefault = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+import { statsOf } from './stats.js';
 
 export interface BuiltinRuntimeOptions extends LocalRuntimeOptions {
   readonly imageDir: string;
@@ -70,9 +72,11 @@ export interface BuiltinRuntimeOptions extends LocalRuntimeOptions {
   readonly collection: CollectionPolicy;
   /** Where `Localhost` seccomp profiles are. */
   readonly seccompDir: string;
+  /** The name or path of the OCI runtime, or `none` for the fallback. Default: `FLOTILLA_OCI_RUNTIME`, else the first that works. */
+  readonly ociRuntime?: string;
 }
 
-/** Images in containers made of Linux' own namespaces, with what every distribution ships; as root, or as root of a user namespace. */
+/** Provides images, pod networking and logs, and has runc or crun run the containers; as root, or as root of a user namespace. */
 export class BuiltinRuntime extends LocalRuntime {
   readonly name = 'builtin';
   readonly version = '0.1.0';
@@ -80,29 +84,26 @@ export class BuiltinRuntime extends LocalRuntime {
   readonly #images: ImageStore;
   readonly #imageDir: string;
   readonly #collection: CollectionPolicy;
-  readonly #devDir: string;
+  readonly #seccompDir: string;
+  readonly #node: NodeSetup;
   readonly #keeper: KeeperProcess;
   readonly #use: ImageUse;
   readonly #hostPorts: HostPorts;
   readonly #dialers = new Map<string, PodDialer>();
-  /** Undefined where no limits can be had. */
-  readonly #cgroups: CgroupHome | undefined;
-  readonly #userNamespace = readUserNamespace();
-  readonly #filters: ContainerFilters;
+  /** The images of bundles that have no record yet, by their IDs. */
+  readonly #pendingImages = new Map<string, string>();
 
-  private constructor(options: BuiltinRuntimeOptions, images: ImageStore, devDir: string) {
+  private constructor(options: BuiltinRuntimeOptions, images: ImageStore, node: NodeSetup) {
     super(options, parentLauncher);
     this.#images = images;
     this.#imageDir = options.imageDir;
     this.#collection = options.collection;
-    this.#devDir = devDir;
+    this.#seccompDir = options.seccompDir;
+    this.#node = node;
     this.#keeper = new KeeperProcess(options.dir, containersDir(options.dir), options.clock, options.log);
     this.#keeper.start();
     this.#use = new ImageUse(images, options.dir, options);
     this.#hostPorts = new HostPorts(options.dir, options.log);
-    this.#filters = new ContainerFilters({ ...options, profilesDir: options.seccompDir });
-    this.#cgroups = openCgroupHome(cgroupNameOf(options.dir));
-    if (this.#cgroups === undefined) options.log.info({}, 'no control groups may be made here: containers have no limits');
   }
 
   /** @throws RuntimeError naming what this machine lacks */
@@ -110,28 +111,34 @@ export class BuiltinRuntime extends LocalRuntime {
     const { clock, log, imageDir, registries } = options;
     const images = await ImageStore.open({ dir: imageDir, clock, log, registries });
     await ensureOwnImages(images);
-    let devDir: string;
-    try {
-      devDir = await prepareDevices(options.dir);
-    } catch (error) {
-      throw new RuntimeError(`this machine cannot run containers: ${messageOf(error)}`, { cause: error });
-    }
-    const runtime = new BuiltinRuntime(options, images, devDir);
+    const node = await setUpNode(options.dir, { imageDir, choice: options.ociRuntime }, log);
+    await detachUnrecorded(containersDir(options.dir));
+    const runtime = new BuiltinRuntime(options, images, node);
     await runtime.#applyHostPorts();
     return runtime;
   }
 
+  async features(): Promise<RuntimeFeatures> {
+    return this.#node.features;
+  }
+
   protected async makeSandbox(config: PodSandboxConfig): Promise<PodSandbox> {
+    const { engine, host, features } = this.#node;
+    if (config.userNamespace !== undefined && !features.userNamespaces)
+      throw new RuntimeError('this node does not support user namespaces for pods; remove "hostUsers: false"');
     const record = this.sandboxes.create(config, this.options.clock.wallMs());
     try {
-      const holder = await startHolder(config);
-      this.sandboxes.setHolder(record.id, holder);
+      if (host.cgroups !== undefined) applyPodCgroup(host.cgroups, config, config.resources);
+      const shmDir = writeSandboxFiles(this.#sandboxDir(record.id), record);
+      const holder = await startHolder(config, {
+        shmDir,
+        idCount: host.idCount,
+        holdsPids: config.shareProcesses && engine === 'fallback',
+      });
+      this.sandboxes.update(record.id, { holder });
       if (config.hostAddress === undefined) await connectPod(record.id, holder.pid, record.ip);
+      if (config.shareProcesses && engine !== 'fallback') await this.#startPause({ ...record, holder }, engine);
       await this.#applyHostPorts();
-      const dir = this.#sandboxDir(record.id);
-      mkdirSync(dir, { recursive: true, mode: 0o755 });
-      writeFileSync(join(dir, 'hostname'), `${config.hostname}\n`);
-      if (config.dns !== undefined) writeFileSync(join(dir, 'resolv.conf'), formatResolvConf(config.dns));
       return toSandbox(record);
     } catch (error) {
       await this.removePodSandbox(record.id);
@@ -154,36 +161,46 @@ export class BuiltinRuntime extends LocalRuntime {
     this.#dialers.get(sandboxId)?.close();
     this.#dialers.delete(sandboxId);
     await super.stopPodSandbox(sandboxId);
-    const holder = this.sandboxes.get(sandboxId)?.holder;
-    if (holder !== undefined && isAlive(holder)) signalQuietly(-holder.pid, 'SIGKILL'); // it leads a group
+    const sandbox = this.sandboxes.get(sandboxId);
+    if (sandbox === undefined) return;
+    for (const { dir, record } of this.containersOf(sandboxId)) await releaseBundle(dir, record);
+    await releaseSandbox(this.#sandboxDir(sandboxId), sandbox);
+    const { cgroups } = this.#node.host;
+    const isReplaced = this.sandboxes.list().some(({ podUid, state }) => podUid === sandbox.podUid && state === 'SANDBOX_READY');
+    if (cgroups !== undefined && !isReplaced) removePodCgroup(cgroups, sandbox);
     await this.#applyHostPorts();
   }
 
   override async removePodSandbox(sandboxId: string): Promise<void> {
     await super.removePodSandbox(sandboxId);
-    await run('rm', ['-rf', this.#sandboxDir(sandboxId)]);
+    await rm(this.#sandboxDir(sandboxId), { recursive: true, force: true });
   }
 
   override async removeContainer(containerId: string): Promise<void> {
-    const groups = this.containers.get(containerId)?.record.groups ?? [];
+    const container = this.containers.get(containerId);
+    if (container === undefined) return;
+    await this.containers.kill(container);
+    await releaseBundle(container.dir, container.record);
     await super.removeContainer(containerId);
-    removeGroups(groups);
     await this.#use.tell(this.#imagesInUse());
   }
 
   async containerStats(): Promise<ReadonlyMap<string, ContainerStats>> {
-    const { statsByNamespace } = await import('./stats.js');
-    const running = this.containers.list().flatMap(({ state, process: main, record: { id } }) => {
-      return state === 'CONTAINER_RUNNING' && main !== undefined ? [{ id, pid: main.pid, dir: this.containerDir(id) }] : [];
-    });
-    return statsByNamespace(running);
+    return statsOf(this.containers.list());
+  }
+
+  async updatePodResources(sandboxId: string, resources: PodResources): Promise<void> {
+    const [sandbox, { cgroups }] = [this.sandboxes.get(sandboxId), this.#node.host];
+    if (sandbox?.state === 'SANDBOX_READY' && cgroups !== undefined) applyPodCgroup(cgroups, sandbox, resources);
   }
 
   async updateContainerResources(containerId: string, resources: ContainerResources): Promise<void> {
+    const [container, { cgroups }] = [this.containers.get(containerId), this.#node.host];
+    if (container?.state !== 'CONTAINER_RUNNING' || cgroups === undefined) return;
     try {
-      if (this.#cgroups !== undefined) makeGroups(this.#cgroups, containerId, resources);
+      await engineOf(container.record.engine).update(container, specResources(resources, cgroups));
     } catch (error) {
-      throw new RuntimeError(messageOf(error), { cause: error });
+      throw new RuntimeError(errorMessage(error), { cause: error });
     }
   }
 
@@ -204,7 +221,7 @@ export class BuiltinRuntime extends LocalRuntime {
     try {
       return toImage(await this.#images.pull(image, { credentials }));
     } catch (error) {
-      throw new RuntimeError(messageOf(error), { cause: error });
+      throw new RuntimeError(errorMessage(error), { cause: error });
     }
   }
 
@@ -223,174 +240,100 @@ export class BuiltinRuntime extends LocalRuntime {
     await super.close();
   }
 
-  /** A sandbox whose namespaces are gone, as after a reboot, is none. */
   protected override describe(record: SandboxRecord): PodSandbox {
     const sandbox = toSandbox(record);
-    return record.holder !== undefined && isAlive(record.holder) ? sandbox : { ...sandbox, state: 'SANDBOX_NOTREADY' };
+    return isRunning(record) ? sandbox : { ...sandbox, state: 'SANDBOX_NOTREADY' };
   }
 
-  protected async prepare(identity: ContainerIdentity, config: ContainerConfig): Promise<ContainerRecord> {
+  protected prepare(identity: ContainerIdentity, config: ContainerConfig): Promise<ContainerRecord> {
     const { dir, id, sandbox } = identity;
-    const image = await this.#images.find(config.image.image);
-    if (image === undefined)
-      throw new RuntimeError(`failed to create containerd container: image "${config.image.image}": not found`);
-    await this.#use.tell([...this.#imagesInUse(), image.id]);
-    const launch = await this.#launch(dir, sandbox, config, image);
-    const groups = this.#cgroups === undefined ? [] : makeGroups(this.#cgroups, id, config.resources);
-    for (const folder of ['root', 'work', 'upper', 'upper/proc', 'upper/dev', 'upper/sys'])
-      mkdirSync(join(dir, folder), { mode: 0o755 });
-    if (launch.ownDevDir !== undefined) {
-      mkdirSync(launch.ownDevDir, { mode: 0o755 });
-      layOutDevices(launch.ownDevDir);
-      if (launch.security.privileged && !launch.userNamespace.nested) await copyHostDevices(launch.ownDevDir);
+    const { targetId, stdin } = config;
+    const { engine } = this.#node;
+    return this.#withImage(identity, config.image.image, async (image) => {
+      if (engine === 'fallback') config.warn?.(fallbackWarning);
+      const namespaces = [...podNamespaces(sandbox), ...pidNamespace(sandbox, targetId, this.containers.get(targetId ?? ''))];
+      const mounts = withSandboxMounts(this.#sandboxDir(sandbox.id), sandbox, config);
+      const spec = await createBundle(
+        { ...identity, ...this.#sources(), config: { ...config, mounts }, image, namespaces },
+        this.#node,
+      );
+      const groups = this.#cgroupsOf(identity);
+      return {
+        ...commonRecord(identity, config, this.options),
+        imageRef: toImage(image).ref,
+        imageId: image.id,
+        engine,
+        rawTerminal: engine !== 'fallback',
+        groups,
+        sharesPids: sharesPids(namespaces),
+        stopSignal: stopSignalOf(image.config, config.warn),
+        argv: await prepareParent(engine, { id, dir, spec, groups, stdin }),
+        env: programEnvironment(),
+        cwd: '/',
+      };
+    });
+  }
+
+  protected inContainer(container: ContainerProcess, command: readonly string[], tty: boolean): Command {
+    return engineOf(container.record.engine).exec(container, command, tty);
+  }
+
+  async #startPause(sandbox: SandboxRecord, engine: OciRuntime): Promise<void> {
+    const identity = { id: sandbox.id, dir: pauseDir(this.#sandboxDir(sandbox.id)), sandbox };
+    await ensureOwnImages(this.#images); // it may have been garbage collected
+    await this.#withImage(identity, pauseImage, async (image) => {
+      const namespaces = [...podNamespaces(sandbox), { type: 'pid' } as const];
+      const process = await startPauseContainer({ ...identity, ...this.#sources(), image, namespaces }, engine, this.#node);
+      this.sandboxes.update(sandbox.id, { pause: { process, engine, imageId: image.id } });
+    });
+  }
+
+  /** Keeps an image from garbage collection while a bundle is created from it, and unmounts the bundle if that fails. */
+  async #withImage<T>({ id, dir }: ContainerIdentity, name: string, create: (image: StoredImage) => Promise<T>): Promise<T> {
+    const image = await this.#images.find(name);
+    if (image === undefined) throw new RuntimeError(`failed to create container: image "${name}": not found`);
+    this.#pendingImages.set(id, image.id);
+    try {
+      await this.#use.tell(this.#imagesInUse());
+      return await create(image);
+    } catch (error) {
+      await detachMounts(dir);
+      throw error;
+    } finally {
+      this.#pendingImages.delete(id);
     }
-    writeFileSync(join(dir, 'fstab.root'), rootMounts(launch, existsSync));
-    writeFileSync(join(dir, 'fstab.volumes'), volumeMounts(launch));
-    writeFileSync(join(dir, 'launch'), launchScript(launch), { mode: 0o600 });
-    const pipes = config.tty ? [] : ['out', 'err', 'done', ...(config.stdin ? ['in'] : [])];
-    writeFileSync(
-      join(dir, 'parent'),
-      `pipes='${pipes.join(' ')}'\nstdin=${config.stdin ? 'yes' : ''}\ncgroup=${quote(groups.join(' '))}\noom=${config.resources.oomScoreAdj}\ntied=${tiedMounts(launch).length > 0 ? 'yes' : ''}\n`,
-    );
-    const { StopSignal } = image.config;
-    return {
-      ...commonRecord(identity, config, this.options),
-      imageRef: toImage(image).ref,
-      imageId: image.id,
-      groups,
-      argv: [
-        ...['/bin/sh', launchFile('enter.sh'), dir],
-        ...this.#joinPod(sandbox, id, config.targetId),
-        ...['/bin/sh', launchFile('container.sh'), dir],
-      ],
-      env: { PATH: process.env['PATH'] ?? pathDefault, [containerIdVariable]: id },
-      cwd: '/',
-      ...(StopSignal !== undefined && { stopSignal: signalName(StopSignal) }),
-    };
   }
 
-  override async execSync(containerId: string, command: readonly string[], timeoutMs: number): Promise<ExecResult> {
-    return withProgram(command, await super.execSync(containerId, command, timeoutMs));
+  #sources(): { readonly layersDir: string; readonly seccompDir: string } {
+    return { layersDir: this.#images.layersDir, seccompDir: this.#seccompDir };
   }
 
-  protected inContainer({ dir, process: main }: ContainerProcess, command: readonly string[], tty: boolean): Command {
-    if (main === undefined) throw new RuntimeError('the container does not run');
-    const target = ['--target', String(main.pid), '--mount', '--uts', '--ipc', '--net', '--pid', '--cgroup', '--root', '--wd'];
-    return {
-      argv: ['/bin/sh', launchFile('exec.sh'), dir, tty ? 'TERM=xterm' : '', target.join(' '), ...command],
-      cwd: '/',
-      env: { PATH: process.env['PATH'] ?? pathDefault },
-    };
-  }
-
-  async #launch(dir: string, sandbox: SandboxRecord, config: ContainerConfig, image: StoredImage): Promise<Launch> {
-    const { Entrypoint = [], Cmd = [], Env = [], User = '', WorkingDir = '' } = image.config;
-    const { command, args, security } = config;
-    const argv = command.length > 0 ? [...command, ...args] : [...Entrypoint, ...(args.length > 0 ? args : Cmd)];
-    if (argv.length === 0) throw new RuntimeError('no command specified');
-    const { layersDir } = this.#images;
-    const folders = image.layers.map((layer) => join(layersDir, layer));
-    const user = findUser({
-      imageUser: User,
-      runAsUser: security.runAsUser,
-      runAsGroup: security.runAsGroup,
-      supplementalGroups: security.supplementalGroups,
-      passwd: readImageFile(folders, 'etc/passwd'),
-      group: readImageFile(folders, 'etc/group'),
-    });
-    checkNonRoot(config, User, user.uid);
-    const ofImage = Env.map((entry): [string, string] => {
-      const at = entry.indexOf('=');
-      return at < 0 ? [entry, ''] : [entry.slice(0, at), entry.slice(at + 1)];
-    });
-    const env = {
-      PATH: pathDefault,
-      HOSTNAME: sandbox.hostname,
-      HOME: user.home,
-      ...(config.tty && { TERM: 'xterm' }),
-      ...Object.fromEntries(ofImage),
-      ...Object.fromEntries(config.envs.map(({ name, value }) => [name, value])),
-    };
-    const mounts = await this.#mounts(sandbox, config.mounts);
-    const tied = tiedMounts({ mounts });
-    for (const { hostPath } of tied) await shareMountOf(hostPath);
-    const needsOwnDevices = security.privileged || mounts.some(({ containerPath }) => isForeignDevice(containerPath));
-    return {
-      dir,
-      layers: image.layers,
-      layersDir,
-      devDir: this.#devDir,
-      ownDevDir: needsOwnDevices ? join(dir, 'dev') : undefined,
-      argv,
-      env,
-      cwd: config.workingDir || WorkingDir || '/',
-      user,
-      security,
-      filter: this.#filters.programFor(security),
-      mounts,
-      mountPoint: tied.length === 0 ? '' : (mountOf(await readMounts(), dir)?.path ?? '/'),
-      userNamespace: this.#userNamespace,
-    };
-  }
-
-  /** With the pod's own files, unless the container brings them. */
-  async #mounts({ id, dns }: SandboxRecord, mounts: readonly Mount[]): Promise<Launch['mounts']> {
-    const own = ['hostname', ...(dns === undefined ? [] : ['resolv.conf'])].map((name) => {
-      return { hostPath: join(this.#sandboxDir(id), name), containerPath: `/etc/${name}`, readOnly: false };
-    });
-    const taken = new Set(mounts.map(({ containerPath }) => containerPath));
-    const table = this.#userNamespace.nested ? await readMounts() : [];
-    return [...own.filter(({ containerPath }) => !taken.has(containerPath)), ...mounts].map((mount) => ({
-      ...mount,
-      isFile: statSync(mount.hostPath, { throwIfNoEntry: false })?.isDirectory() !== true,
-      locked: lockedOptions(table, mount.hostPath),
-    }));
-  }
-
-  /** Leads into the pod's namespaces. A container that has no pid namespace of its own is marked, to find all of its processes again. */
-  #joinPod(sandbox: SandboxRecord, containerId: string, targetId: string | undefined): readonly string[] {
-    const { holder, hostAddress, hostIpc, hostPid, shareProcesses } = sandbox;
-    if (holder === undefined) throw new RuntimeError('the pod has no namespaces');
-    const join = [
-      ...['nsenter', '--target', String(holder.pid), '--uts'],
-      ...(hostIpc ? [] : ['--ipc']),
-      ...(hostAddress === undefined ? ['--net'] : []),
-    ];
-    const joinProcesses = (namespace: string) => [...marked(containerId), ...join, `--pid=${namespace}`, '--no-fork', '--'];
-    if (shareProcesses) return joinProcesses(`/proc/${holder.pid}/ns/pid_for_children`);
-    if (hostPid) return [...marked(containerId), ...join, '--'];
-    if (targetId === undefined) return [...join, '--', 'unshare', '--pid'];
-    const target = this.containers.get(targetId);
-    if (target?.state === 'CONTAINER_RUNNING' && target.process !== undefined)
-      return joinProcesses(`/proc/${target.process.pid}/ns/pid`);
-    const why = `container "${targetId}" ${target === undefined ? 'does not exist' : `is not running - in state ${target.state}`}`;
-    throw new RuntimeError(`failed to generate container "${containerId}" spec: invalid target container: ${why}`);
+  /** The container's cgroup in each hierarchy. Creates the pod's if it is missing, as it is for an adopted pod. */
+  #cgroupsOf({ id, sandbox }: ContainerIdentity): readonly string[] {
+    const { cgroups } = this.#node.host;
+    if (cgroups === undefined) return [];
+    const groups = cgroups.folders.map((home) => join(home, podCgroupPath(sandbox), id));
+    if (!groups.map(dirname).every(existsSync)) applyPodCgroup(cgroups, sandbox, sandbox.resources);
+    return groups;
   }
 
   #applyHostPorts(): Promise<void> {
-    const runs = ({ state, holder }: SandboxRecord) => state === 'SANDBOX_READY' && holder !== undefined && isAlive(holder);
-    return this.#hostPorts.apply(this.sandboxes.list().filter(runs));
+    return this.#hostPorts.apply(this.sandboxes.list().filter(isRunning));
   }
 
   #imagesInUse(): readonly string[] {
-    return this.containers.list().flatMap(({ record }) => record.imageId ?? []);
+    return [
+      ...this.containers.list().flatMap(({ record }) => record.imageId ?? []),
+      ...this.sandboxes.list().flatMap(({ pause }) => pause?.imageId ?? []),
+      ...this.#pendingImages.values(),
+    ];
   }
 
   #sandboxDir(sandboxId: string): string {
-    return join(this.options.dir, 'pods', sandboxId);
+    return sandboxDir(this.options.dir, sandboxId);
   }
 }
 
 function toImage({ id, repoDigests, repoTags, sizeBytes }: StoredImage): Image {
   return { ref: repoDigests[0] ?? id, sizeBytes, names: [...repoTags, ...repoDigests] };
-}
-
-/** `SIGQUIT`, `QUIT` or `3`. */
-function signalName(text: string): NodeJS.Signals {
-  return (text.startsWith('SIG') ? text : `SIG${text}`) as NodeJS.Signals; // process.kill refuses what is none
-}
-
-function messageOf(error: unknown): string {
-  const { stderr } = error as { stderr?: string }; // of a child process
-  return stderr?.trim() || (error instanceof Error ? error.message : String(error));
 }

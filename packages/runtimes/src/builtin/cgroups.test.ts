@@ -3,7 +3,8 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { limitsOf, makeGroups, openCgroupHome, ranOutOfMemory, removeGroups } from './cgroups.js';
+import { openCgroupHome, ranOutOfMemory } from './cgroups.js';
+import { cgroupUsage } from './stats.js';
 
 /** A recorded tree: files by their paths. */
 async function tree(t: TestContext, files: Record<string, string>): Promise<string> {
@@ -17,7 +18,6 @@ async function tree(t: TestContext, files: Record<string, string>): Promise<stri
 }
 
 const scope = 'user.slice/user-1000.slice/user@1000.service/app.slice/run-u7.scope';
-const resources = { memoryBytes: 64 * 1024 * 1024, cpuMillis: 250, cpuRequestMillis: 100 };
 
 test('in a delegated group of cgroup v2 the kubelet makes room for pods beside itself', async (t) => {
   const root = await tree(t, {
@@ -26,12 +26,12 @@ test('in a delegated group of cgroup v2 the kubelet makes room for pods beside i
     [`sys/fs/cgroup/${scope}/cgroup.controllers`]: 'cpu memory pids\n',
     [`sys/fs/cgroup/${scope}/pods/cgroup.controllers`]: 'cpu memory pids\n',
   });
-  const home = openCgroupHome('pods', root);
+  const home = openCgroupHome('pods', { root });
   const base = join(root, 'sys/fs/cgroup', scope);
-  assert.deepEqual(home, { version: 2, folders: [join(base, 'pods')] });
+  assert.deepEqual([home?.version, home?.folders, home?.path], [2, [join(base, 'pods/kubepods')], `/${scope}/pods/kubepods`]);
   assert.equal(await readFile(join(base, 'control/cgroup.procs'), 'utf8'), String(process.pid));
-  assert.equal(await readFile(join(base, 'cgroup.subtree_control'), 'utf8'), '+memory +cpu +pids');
-  assert.equal(await readFile(join(base, 'pods/cgroup.subtree_control'), 'utf8'), '+memory +cpu +pids');
+  assert.equal(await readFile(join(base, 'cgroup.subtree_control'), 'utf8'), '+cpu +memory +pids');
+  assert.equal(await readFile(join(base, 'pods/cgroup.subtree_control'), 'utf8'), '+cpu +memory +pids');
 });
 
 test('where others are members of the group, the topmost one takes the pods', async (t) => {
@@ -43,7 +43,7 @@ test('where others are members of the group, the topmost one takes the pods', as
     [`sys/fs/cgroup/${session}/cgroup.controllers`]: 'cpu memory pids\n',
     [`sys/fs/cgroup/${session}/cgroup.subtree_control/refused`]: 'the kernel says EBUSY; a folder cannot be written either',
   });
-  assert.deepEqual(openCgroupHome('pods', root), { version: 2, folders: [join(root, 'sys/fs/cgroup/pods')] });
+  assert.deepEqual(openCgroupHome('pods', { root })?.folders, [join(root, 'sys/fs/cgroup/pods/kubepods')]);
 });
 
 test('who was started beside others that moved already takes the group above', async (t) => {
@@ -52,7 +52,7 @@ test('who was started beside others that moved already takes the group above', a
     'sys/fs/cgroup/cgroup.controllers': 'memory\n',
     [`sys/fs/cgroup/${scope}/cgroup.controllers`]: 'memory\n',
   });
-  assert.deepEqual(openCgroupHome('pods', root)?.folders, [join(root, 'sys/fs/cgroup', scope, 'pods')]);
+  assert.deepEqual(openCgroupHome('pods', { root })?.folders, [join(root, 'sys/fs/cgroup', scope, 'pods/kubepods')]);
 });
 
 test('cgroup v1 has a folder a controller; without any there are no limits', async (t) => {
@@ -61,29 +61,30 @@ test('cgroup v1 has a folder a controller; without any there are no limits', asy
     'sys/fs/cgroup/memory/a/tasks': '',
     'sys/fs/cgroup/cpu/b/tasks': '',
   });
-  assert.deepEqual(openCgroupHome('pods', root), {
+  assert.deepEqual(openCgroupHome('pods', { root }), {
     version: 1,
-    folders: [join(root, 'sys/fs/cgroup/memory/a/pods'), join(root, 'sys/fs/cgroup/cpu/b/pods')],
+    folders: [join(root, 'sys/fs/cgroup/memory/a/pods/kubepods'), join(root, 'sys/fs/cgroup/cpu/b/pods/kubepods')],
+    path: 'pods/kubepods',
+    controllers: ['memory', 'cpu', 'cpuacct'],
   });
-  assert.equal(openCgroupHome('pods', await tree(t, { 'proc/self/cgroup': '' })), undefined);
+  assert.equal(openCgroupHome('pods', { root: await tree(t, { 'proc/self/cgroup': '' }) }), undefined);
 });
 
-test("limits are Kubernetes' numbers in the kernel's words", () => {
-  assert.deepEqual(limitsOf(2, resources), {
-    'memory.max': '67108864',
-    'cpu.max': '25000 100000',
-    'cpu.weight': '4',
-    'pids.max': '8192',
+test('usage is CPU time and the working set, in both versions', async (t) => {
+  const root = await tree(t, {
+    'two/memory.current': '1000\n',
+    'two/memory.stat': 'active_file 1\ninactive_file 300\n',
+    'two/cpu.stat': 'usage_usec 5\nuser_usec 1\n',
+    'two/pids.current': '2\n',
+    'memory/memory.usage_in_bytes': '1000\n',
+    'memory/memory.stat': 'inactive_file 1\ntotal_inactive_file 300\n',
+    'cpuacct/cpuacct.usage': '5000\n',
+    'pids/pids.current': '2\n',
   });
-  assert.deepEqual(limitsOf(1, resources), {
-    'memory.limit_in_bytes': '67108864',
-    'cpu.cfs_period_us': '100000',
-    'cpu.cfs_quota_us': '25000',
-    'cpu.shares': '102',
-    'pids.max': '8192',
-  });
-  const none = { memoryBytes: undefined, cpuMillis: undefined, cpuRequestMillis: undefined };
-  assert.deepEqual(limitsOf(2, none), { 'cpu.weight': '1', 'pids.max': '8192' });
+  const usage = (...groups: readonly string[]) => cgroupUsage(groups.map((group) => join(root, group)));
+  assert.deepEqual(usage('two'), { cpuNanos: 5_000, memoryBytes: 700, processes: 2 });
+  assert.deepEqual(usage('memory', 'cpuacct', 'pids'), usage('two'));
+  assert.equal(usage('pids'), undefined);
 });
 
 test('a container killed for its memory is told apart', async (t) => {
@@ -93,15 +94,4 @@ test('a container killed for its memory is told apart', async (t) => {
   });
   assert.equal(ranOutOfMemory([join(root, 'two')]), true);
   assert.equal(ranOutOfMemory([join(root, 'one'), join(root, 'none')]), false);
-});
-
-const real = openCgroupHome('flotilla-test');
-test('a real limit holds', { skip: real === undefined ? 'no control groups may be made here' : false }, async () => {
-  assert.ok(real);
-  const groups = makeGroups(real, 'c', resources);
-  const files = real.version === 2 ? 'memory.max' : 'memory.limit_in_bytes';
-  const texts = await Promise.all(groups.map((folder) => readFile(join(folder, files), 'utf8').catch(() => '')));
-  assert.ok(texts.includes('67108864\n'), texts.join());
-  removeGroups(real.folders);
-  assert.equal(ranOutOfMemory(groups), false);
 });

@@ -7,8 +7,8 @@ import {
   type ExitRecord,
   exitFile,
   readJson,
+  readRecord,
   shimFile,
-  specFile,
   writeJson,
 } from '../local/container-files.js';
 import { LogWriter } from '../local/log-writer.js';
@@ -40,7 +40,7 @@ export class KeptContainer {
 
   /** Does what the files in the container's folder now ask for. */
   look(): void {
-    const record = readJson<ContainerRecord>(this.#dir, specFile);
+    const record = readRecord(this.#dir);
     if (record === undefined) return;
     if (record.tty || readJson(this.#dir, exitFile) !== undefined) {
       this.#leave();

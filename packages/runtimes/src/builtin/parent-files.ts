@@ -1,34 +1,76 @@
-import { readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { StartedRecord } from '../local/container-files.js';
-import { identityOf } from '../local/proc.js';
+import { readJson, readText, type StartedRecord, shimFile, writeJson } from '../local/container-files.js';
+import { descendsFrom, identify, identityOf, type ProcessIdentity } from '../local/proc.js';
+import { describeSpawnError } from '../local/spawn-error.js';
 
-/** `started`, which `launch/init.sh` writes as it becomes the container's program. @returns undefined until then */
+/** The engine writes the container's PID there once its program runs. */
+export const pidFile = 'pid';
+export const runtimeLogFile = 'runtime.log';
+const processFile = 'process.json';
+
+/** @returns undefined until the container's program runs */
 export function readStarted(dir: string): StartedRecord | undefined {
-  const file = readWhole(join(dir, 'started'));
-  return file === undefined ? undefined : { container: identityOf(file.text), startedAtMs: file.atMs };
+  const file = readLine(join(dir, pidFile));
+  if (file === undefined) {
+    const adopted = readLine(join(dir, 'started')); // the previous release wrote /proc/<pid>/stat there
+    return adopted && { container: identityOf(adopted.text), startedAtMs: adopted.atMs };
+  }
+  const known = readJson<StartedRecord>(dir, processFile);
+  if (known !== undefined) return known;
+  const pid = Number(file.text);
+  const parent = readJson<ProcessIdentity>(dir, shimFile);
+  // The container may have exited, and another process may have its PID by now.
+  const container = parent !== undefined && descendsFrom(pid, parent) ? identify(pid) : undefined;
+  if (container === undefined) return { container: { pid, startTicks: 'exited', bootId: '' }, startedAtMs: file.atMs };
+  const started = { container, startedAtMs: file.atMs };
+  try {
+    writeJson(dir, processFile, started);
+  } catch {
+    // the disk is full; the next reader identifies the process again
+  }
+  return started;
 }
 
-/** `code`, which `launch/container.sh` writes when the container has ended. */
+/** `code`, which `launch/container.sh` writes when the container has exited. */
 export function readExitCode(dir: string): { readonly code: number; readonly atMs: number } | undefined {
-  const file = readWhole(join(dir, 'code'));
+  const file = readLine(join(dir, 'code'));
   return file === undefined ? undefined : { code: Number(file.text), atMs: file.atMs };
 }
 
-/** What went wrong before the container's own program ran; empty when nothing did. */
-export function readFailure(dir: string): string {
-  try {
-    return readFileSync(join(dir, 'fail'), 'utf8').trim();
-  } catch {
-    return '';
-  }
+export function wasOomKilled(dir: string): boolean {
+  return existsSync(join(dir, 'oom'));
 }
 
-/** A shell writes a line at once, but the file is there before the line is. */
-function readWhole(path: string): { readonly text: string; readonly atMs: number } | undefined {
+/** Why the engine failed to start the container; empty if it did not say. */
+export function readFailure(dir: string): string {
+  return readRuntimeError(join(dir, runtimeLogFile)) ?? readText(join(dir, 'fail')).trim();
+}
+
+/** The last error in the JSON log of an OCI runtime. */
+export function readRuntimeError(log: string): string | undefined {
+  const errors = readText(log)
+    .split('\n')
+    .flatMap((line) => {
+      try {
+        const { level, msg }: { level: string; msg: string } = JSON.parse(line);
+        return level === 'error' || level === 'fatal'
+          ? [msg.replace(/^.*unable to start container process: (error during container init: )?/, '')]
+          : [];
+      } catch {
+        return [];
+      }
+    });
+  // Users search for runc's wording of the most common error, so crun's is translated.
+  const [, missing] = /^executable file `(.*)` not found.*No such file or directory$/.exec(errors.at(-1) ?? '') ?? [];
+  return missing === undefined ? errors.at(-1) : describeSpawnError(missing, { code: 'ENOENT', message: '' });
+}
+
+/** The line is written in one piece, but the file may exist before it. */
+function readLine(path: string): { readonly text: string; readonly atMs: number } | undefined {
   try {
-    const text = readFileSync(path, 'utf8');
-    return text.endsWith('\n') ? { text: text.trim(), atMs: statSync(path).mtimeMs } : undefined;
+    const text = readFileSync(path, 'utf8').trim();
+    return text === '' ? undefined : { text, atMs: statSync(path).mtimeMs };
   } catch {
     return undefined;
   }

@@ -3,7 +3,7 @@ import type { Launcher } from '../local/container-process.js';
 import { identify } from '../local/proc.js';
 import { spawnParent, spawnShim } from '../local/spawn-parent.js';
 import { ranOutOfMemory } from './cgroups.js';
-import { readExitCode, readFailure, readStarted } from './parent-files.js';
+import { readExitCode, readFailure, readStarted, wasOomKilled } from './parent-files.js';
 
 /** How long the keeper may take to write down an exit before it is believed without its word. */
 const keeperMsMax = 5_000;
@@ -21,8 +21,8 @@ export const parentLauncher: Launcher = {
     const exit = readJson<ExitRecord>(dir, exitFile) ?? withoutKeeper(dir);
     if (exit === undefined) return undefined;
     if (readStarted(dir) !== undefined)
-      return exit.exitCode === 137 && ranOutOfMemory(groups) ? { ...exit, reason: 'OOMKilled' } : exit;
-    const message = readFailure(dir) || `the container ended with ${exit.exitCode} before its program ran`;
+      return exit.exitCode !== 0 && (wasOomKilled(dir) || ranOutOfMemory(groups)) ? { ...exit, reason: 'OOMKilled' } : exit;
+    const message = readFailure(dir) || `the container exited with status ${exit.exitCode} before its program ran`;
     return { ...exit, exitCode: 128, signal: undefined, reason: 'StartError', message, startedAtMs: undefined };
   },
   isEnding: (dir) => readExitCode(dir) !== undefined,

@@ -1,8 +1,8 @@
-import { openCgroupHome, removeGroups } from './cgroups.js';
+import { enforcesLimits, openCgroupHome, removeCgroupHome } from './cgroups.js';
 
 /** Whether this process can create the cgroups that enforce limits: creates one, and removes it again. */
 export function canLimitResources(): boolean {
   const home = openCgroupHome(`flotilla-trial-${process.pid}`);
-  removeGroups(home?.folders ?? []);
-  return home !== undefined;
+  removeCgroupHome(home);
+  return enforcesLimits(home);
 }

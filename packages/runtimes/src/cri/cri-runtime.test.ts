@@ -52,7 +52,7 @@ async function open(t: TestContext): Promise<RuntimeUnderTest> {
   };
 }
 
-if (missing === undefined) runtimeContract('containerd', open);
+runtimeContract('containerd', open, { skip: missing ?? false });
 
 let pods = 0;
 

@@ -1,7 +1,8 @@
 import { errorMessage, type Logger } from '@flotilla/base';
+import { findOwnImage } from '@flotilla/images';
 import { sandboxImagePullTimeoutMs } from '../limits.js';
+import { pauseCommand, pauseImage, pauseUser } from '../pause.js';
 import type { Images } from './images.js';
-import { pauseProgram } from './pause-program.js';
 
 /**
  * Without the image of the process that holds a pod's namespaces, a runtime starts no pod. It is pulled, or, where no registry can be reached,
@@ -15,11 +16,9 @@ export async function ensureSandboxImage(image: string, images: Images, log: Log
   } catch (error) {
     log.info({ image, error: errorMessage(error) }, 'the image for pod sandboxes cannot be pulled; importing one made here');
   }
-  const program = pauseProgram();
-  if (program === undefined) return;
-  const files = [{ path: '/pause', program }];
   try {
-    await images.import({ name: image, files, config: { Entrypoint: ['/pause'], User: '65535:65535' } });
+    const files = (await findOwnImage(pauseImage))?.files ?? [];
+    await images.import({ name: image, files, config: { Entrypoint: pauseCommand, User: `${pauseUser}:${pauseUser}` } });
   } catch (error) {
     log.warn({ image, error: errorMessage(error) }, 'the image for pod sandboxes cannot be imported');
   }

@@ -1,5 +1,5 @@
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import type { ProcessIdentity } from './proc.js';
 
 /**
@@ -25,15 +25,32 @@ export interface ContainerRecord {
   readonly stdin: boolean;
   readonly stdinOnce: boolean;
   readonly tty: boolean;
+  /** See `TerminalCommand`. */
+  readonly rawTerminal?: boolean;
   readonly logPath: string;
   readonly logBytesMax: number;
   readonly logFilesMax: number;
   /** What asks it to end; SIGTERM unless the image says otherwise. */
-  readonly stopSignal?: NodeJS.Signals;
+  readonly stopSignal?: NodeJS.Signals | number;
   /** The image's id, in runtimes that keep images. */
   readonly imageId?: string;
-  /** Control groups of the container's own. */
+  /** The container's cgroup in each hierarchy. */
   readonly groups?: readonly string[];
+  /** What runs the container's bundle, in the builtin runtime. */
+  readonly engine?: OciRuntime | 'fallback';
+  /** It has no PID namespace of its own, so the kernel does not kill its other processes when the main one exits. */
+  readonly sharesPids?: boolean;
+  /** The container's directory when it was created. */
+  readonly dir?: string;
+}
+
+export interface OciRuntime {
+  readonly path: string;
+  readonly name: 'runc' | 'crun';
+  readonly version: string;
+  /** It has `run --keep`, which leaves the cgroup and its OOM counter in place. */
+  readonly canKeep: boolean;
+  readonly usesCgroups: boolean;
 }
 
 export interface StartedRecord {
@@ -77,4 +94,25 @@ export function writeJson(dir: string, file: string, value: object): void {
 
 export function makeDir(dir: string): void {
   mkdirSync(dir, { recursive: true, mode: 0o700 });
+}
+
+/** @returns the empty string if the file cannot be read */
+export function readText(path: string): string {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch {
+    return '';
+  }
+}
+
+/** Reads a container's record. If the kubelet's root directory was moved or copied, a log inside it is found at its new path. */
+export function readRecord(dir: string): ContainerRecord | undefined {
+  const record = readJson<ContainerRecord>(dir, specFile);
+  if (record === undefined) return undefined;
+  // Records of the previous release name the directory only in their command line or environment.
+  const mention =
+    record.dir ?? [...record.argv, ...Object.values(record.env)].find((text) => text.includes(`/containers/${record.id}`));
+  const rootOf = (path: string) => path.replace(new RegExp(`/runtimes/\\w+/containers/${record.id}.*$`), '');
+  const log = relative(rootOf(mention ?? dir), record.logPath);
+  return log.startsWith('../') ? record : { ...record, logPath: join(rootOf(dir), log) };
 }

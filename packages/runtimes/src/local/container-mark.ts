@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { containerIdVariable } from './container-files.js';
-import { listPids, pidsWithEnvironment } from './proc.js';
+import { listPids, pidsWithEnvironment, readStat } from './proc.js';
 
 const prlimit = '/usr/bin/prlimit';
 
@@ -10,7 +10,7 @@ const prlimit = '/usr/bin/prlimit';
  * ordinary process. Children inherit it wherever they go, and unlike the environment it survives what daemons do to become one: nginx
  * overwrites its own when it changes its title.
  */
-function markOf(containerId: string): number {
+export function markOf(containerId: string): number {
   return createHash('sha256').update(containerId).digest().readUIntBE(0, 6);
 }
 
@@ -19,7 +19,7 @@ export function marked(containerId: string): readonly string[] {
   return existsSync(prlimit) ? [prlimit, `--rttime=${markOf(containerId)}:`, '--'] : [];
 }
 
-/** Every process of the container, except `parent`, which carries the mark too. */
+/** Every process of the container, except `parent` and the OCI runtime in its session, which may carry the mark too. */
 export function pidsOfContainer(containerId: string, parent: number | undefined): readonly number[] {
   const line = new RegExp(`^Max realtime timeout +${markOf(containerId)} `, 'm');
   const carriesMark = (pid: number) => {
@@ -30,5 +30,5 @@ export function pidsOfContainer(containerId: string, parent: number | undefined)
     }
   };
   const found = new Set([...pidsWithEnvironment(`${containerIdVariable}=${containerId}`), ...listPids().filter(carriesMark)]);
-  return [...found].filter((pid) => pid !== parent && pid !== process.pid);
+  return [...found].filter((pid) => pid !== parent && pid !== process.pid && readStat(pid)?.sessionId !== parent);
 }

@@ -62,6 +62,8 @@ export class ContainerProcess {
     this.#started ??= this.#launcher.readStarted(this.dir);
     this.#exit = this.#launcher.readExit(this.dir, this.record);
     if (this.#exit === undefined && shimGone && !this.#launcher.isEnding(this.dir)) this.#lost();
+    // Leftover processes hold the container's output open, which delays the report of its exit. On a terminal, the shim kills them.
+    if (this.record.sharesPids && !this.record.tty && this.process !== undefined && !isAlive(this.process)) this.killAll();
     return this.state !== before;
   }
 
@@ -70,16 +72,16 @@ export class ContainerProcess {
   }
 
   /** @returns false when there is nothing to signal any more */
-  signal(signal: NodeJS.Signals): boolean {
+  signal(signal: NodeJS.Signals | number): boolean {
     const main = this.#started?.container;
     if (main === undefined || !isAlive(main)) return false;
     // The group gets the kill, the main process alone everything else: it is the one to hand a signal on, as pid 1 of a container is.
-    return signalQuietly(signal === 'SIGKILL' ? -main.pid : main.pid, signal);
+    return (signal === 'SIGKILL' && signalQuietly(-main.pid, signal)) || signalQuietly(main.pid, signal);
   }
 
   /** Kills everything of this container, also what left its process group, and the shim if it is stuck. */
   killAll(): void {
-    this.signal('SIGKILL');
+    if (this.signal('SIGKILL') && this.record.sharesPids === false) return; // the kernel kills the rest of the PID namespace
     for (const pid of pidsOfContainer(this.record.id, this.#shim?.pid)) signalQuietly(pid, 'SIGKILL');
   }
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { type Cancel, type Clock, type Logger, sleep } from '@flotilla/base';
 import { killTimeoutMs, relistMs } from '../limits.js';
 import type { StopDeadline } from '../runtime.js';
-import { type ContainerRecord, type ExitRecord, makeDir, readJson, specFile } from './container-files.js';
+import { type ContainerRecord, type ExitRecord, makeDir, readRecord } from './container-files.js';
 import { ContainerProcess, type Launcher } from './container-process.js';
 
 interface Watched {
@@ -157,7 +157,7 @@ export class ContainerSet {
 
   #adopt(name: string): void {
     const dir = join(this.dir, name);
-    const record = readJson<ContainerRecord>(dir, specFile);
+    const record = readRecord(dir);
     if (record?.id === name) this.add(record);
     else rmSync(dir, { recursive: true, force: true }); // a creation or removal that a crash cut short
   }

@@ -5,12 +5,13 @@ import { Writable } from 'node:stream';
 import { type AttachedProcess, type CommandEnd, type ExecResult, RuntimeError, type StreamOptions } from '../runtime.js';
 import { signalQuietly } from './proc.js';
 import { describeSpawnError } from './spawn-error.js';
-import { spawnTerminal } from './terminal.js';
+import { spawnTerminal, type TerminalCommand } from './terminal.js';
 
-export interface Command {
-  readonly argv: readonly string[];
-  readonly cwd: string;
-  readonly env: Readonly<Record<string, string>>;
+export interface Command extends TerminalCommand {
+  /** For a command that starts a process in a container: kills that process. What it leaves in the background stays with the container. */
+  readonly kill?: () => void;
+  /** Called once the command has exited. @returns why it failed to start the process, if it did */
+  readonly finish?: (result?: ExecResult) => string | undefined;
 }
 
 /** More output than this of a probe or hook is of no use to anybody. */
@@ -19,7 +20,7 @@ const outputBytesMax = 65_536;
 const lastOutputMs = 1_000;
 
 /** Runs a command to its end, in a process group of its own that is killed at the timeout. @throws RuntimeError when it cannot be started */
-export function runCommand({ argv, cwd, env }: Command, timeoutMs: number): Promise<ExecResult> {
+export function runCommand({ argv, cwd, env, kill, finish }: Command, timeoutMs: number): Promise<ExecResult> {
   return new Promise((resolve, reject) => {
     const [file = '', ...args] = argv;
     const child = spawn(file, args, { cwd, env, stdio: ['ignore', 'pipe', 'pipe'], detached: true });
@@ -28,23 +29,28 @@ export function runCommand({ argv, cwd, env }: Command, timeoutMs: number): Prom
     let timedOut = false;
     const timer = setTimeout(() => {
       timedOut = true;
+      kill?.();
       if (child.pid !== undefined) signalQuietly(-child.pid, 'SIGKILL');
     }, timeoutMs);
     child.on('error', (error: NodeJS.ErrnoException) => {
       clearTimeout(timer);
+      finish?.();
       reject(new RuntimeError(describeSpawnError(file, error)));
     });
     child.on('exit', (code, signal) => {
       clearTimeout(timer);
-      if (child.pid !== undefined) signalQuietly(-child.pid, 'SIGKILL');
+      if (child.pid !== undefined && kill === undefined) signalQuietly(-child.pid, 'SIGKILL');
       const exitCode = timedOut ? undefined : (code ?? (signal === null ? 0 : 137));
-      const finish = () => {
+      const settle = () => {
         clearTimeout(enough);
         for (const stream of [child.stdout, child.stderr]) stream.destroy();
-        resolve({ stdout: stdout(), stderr: stderr(), exitCode });
+        const result = { stdout: stdout(), stderr: stderr(), exitCode };
+        const failure = finish?.(result);
+        if (failure === undefined || timedOut) resolve(result);
+        else reject(new RuntimeError(failure));
       };
-      const enough = setTimeout(finish, lastOutputMs);
-      child.once('close', finish);
+      const enough = setTimeout(settle, lastOutputMs);
+      child.once('close', settle);
     });
   });
 }
@@ -59,6 +65,7 @@ export async function startCommand(command: Command, streams: StreamOptions): Pr
   );
   const child = spawn(file, args, { cwd, env, stdio, detached: true });
   for (const stream of child.stdio) stream?.on('error', () => {}); // who reads and writes them sees that they have ended
+  child.once('close', () => command.finish?.());
   await spawned(child, file);
   return {
     stdin: child.stdin ?? undefined,
@@ -83,6 +90,7 @@ async function onTerminal(command: Command, streams: StreamOptions): Promise<Att
   let gone = false;
   const ended: Promise<CommandEnd> = terminal.ended.finally(() => {
     gone = true;
+    command.finish?.();
   });
   return {
     stdin: streams.stdin ? stdin : undefined,

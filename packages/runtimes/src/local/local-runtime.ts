@@ -237,13 +237,14 @@ export interface ContainerIdentity {
 
 /** What a container's record says whatever runs it. */
 export function commonRecord(
-  { id, sandbox }: ContainerIdentity,
+  { id, dir, sandbox }: ContainerIdentity,
   config: ContainerConfig,
   { logBytesMax, logFilesMax, clock }: LocalRuntimeOptions,
 ): Omit<ContainerRecord, 'imageRef' | 'argv' | 'env' | 'cwd'> {
   const { name, attempt, specHash, stdin, stdinOnce, tty, logPath } = config;
   return {
     id,
+    dir,
     sandboxId: sandbox.id,
     podUid: sandbox.podUid,
     namespace: sandbox.namespace,

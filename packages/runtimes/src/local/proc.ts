@@ -11,6 +11,7 @@ export interface ProcessIdentity {
 export interface ProcessStat {
   readonly pid: number;
   readonly state: string;
+  readonly parentPid: number;
   readonly sessionId: number;
   readonly cpuTicks: number;
   readonly startTicks: string;
@@ -43,6 +44,7 @@ function parseStat(text: string): ProcessStat {
   return {
     pid,
     state: fields[0] ?? '',
+    parentPid: Number(fields[1]),
     sessionId: Number(fields[3]),
     cpuTicks: Number(fields[11]) + Number(fields[12]),
     startTicks: fields[19] ?? '',
@@ -69,6 +71,11 @@ export function isAlive(identity: ProcessIdentity): boolean {
   return stat !== undefined && stat.startTicks === identity.startTicks && stat.state !== 'Z' && stat.state !== 'X';
 }
 
+export function descendsFrom(pid: number, ancestor: ProcessIdentity): boolean {
+  const parent = readStat(pid)?.parentPid ?? 0;
+  return parent === ancestor.pid ? isAlive(ancestor) : parent > 1 && descendsFrom(parent, ancestor);
+}
+
 export function listPids(): number[] {
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))
@@ -88,7 +95,7 @@ export function pidsWithEnvironment(entry: string): number[] {
 }
 
 /** @param pid negative for a process group @returns false when there is nothing to signal */
-export function signalQuietly(pid: number, signal: NodeJS.Signals): boolean {
+export function signalQuietly(pid: number, signal: NodeJS.Signals | number): boolean {
   try {
     return process.kill(pid, signal);
   } catch {

@@ -3,7 +3,7 @@ import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type PodSandbox, type PodSandboxConfig, RuntimeError } from '../runtime.js';
 import { nextAddress } from './addresses.js';
-import { makeDir, readJson, writeJson } from './container-files.js';
+import { makeDir, type OciRuntime, readJson, writeJson } from './container-files.js';
 import type { ProcessIdentity } from './proc.js';
 
 export interface SandboxRecord extends PodSandboxConfig {
@@ -13,6 +13,8 @@ export interface SandboxRecord extends PodSandboxConfig {
   readonly state: PodSandbox['state'];
   /** The process that holds the pod's namespaces, in runtimes that have one. */
   readonly holder?: ProcessIdentity;
+  /** The container that is PID 1 of a pod with a shared PID namespace. */
+  readonly pause?: { readonly process: ProcessIdentity; readonly engine: OciRuntime; readonly imageId: string };
 }
 
 /**
@@ -69,10 +71,10 @@ export class SandboxStore {
     return record;
   }
 
-  setHolder(id: string, holder: ProcessIdentity): void {
+  update(id: string, change: Pick<SandboxRecord, 'holder' | 'pause'>): void {
     const record = this.#records.get(id);
     if (record === undefined) return;
-    const held: SandboxRecord = { ...record, holder };
+    const held: SandboxRecord = { ...record, ...change };
     writeJson(this.#dir, `${id}.json`, held);
     this.#records.set(id, held);
   }

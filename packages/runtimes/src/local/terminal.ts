@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { Readable } from 'node:stream';
 import { type CommandEnd, RuntimeError, type TerminalSize } from '../runtime.js';
 import { findSpawnError } from './spawn-error.js';
@@ -6,6 +7,8 @@ export interface TerminalCommand {
   readonly argv: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   readonly cwd: string;
+  /** The command relays to a terminal of its own, so this one must not echo or translate. */
+  readonly rawTerminal?: boolean;
 }
 
 /** A program in a session of its own on a pseudo-terminal. */
@@ -21,12 +24,13 @@ export interface Terminal {
 }
 
 /** @throws RuntimeError when there is no such program */
-export async function spawnTerminal({ argv, env, cwd }: TerminalCommand): Promise<Terminal> {
+export async function spawnTerminal({ argv, env, cwd, rawTerminal }: TerminalCommand): Promise<Terminal> {
   const [file = '', ...args] = argv;
   const problem = findSpawnError(file, cwd, env['PATH'] ?? '');
   if (problem !== undefined) throw new RuntimeError(problem);
   const { spawn } = await import('@lydell/node-pty'); // native code, which most containers never need
   const pty = spawn(file, args, { name: env['TERM'] ?? 'xterm', cwd, env: { TERM: 'xterm', ...env }, encoding: null });
+  if (rawTerminal && 'ptsName' in pty) spawnSync('stty', ['-F', String(pty.ptsName), 'raw', '-echo', '-iexten'], { env });
   const output = new Readable({ read: () => pty.resume() });
   // With no encoding the data are buffers, whatever the type says.
   pty.onData((data: string | Buffer) => {

@@ -1,4 +1,6 @@
+import { realpathSync } from 'node:fs';
 import { type ImageStore, type LocalFile, type LocalImage, packLocalImage } from '@flotilla/images';
+import { findProgram } from '@flotilla/testing';
 
 const programs = [
   'cat',
@@ -26,8 +28,10 @@ const programs = [
   'wc',
 ];
 
-const files: readonly LocalFile[] = [
-  { path: '/bin/busybox', source: '/bin/busybox' },
+const busybox = findProgram('busybox');
+
+export const busyboxFiles: readonly LocalFile[] = [
+  { path: '/bin/busybox', source: busybox === undefined ? 'busybox' : realpathSync(busybox) },
   ...programs.map((program) => ({ path: `/bin/${program}`, linkTo: 'busybox' })),
   { path: '/tmp', folderMode: 0o1777 },
   { path: '/run', folderMode: 0o755 },
@@ -38,9 +42,9 @@ const files: readonly LocalFile[] = [
 
 /** `test/busybox`, and `test/echo`, which prints its arguments: made of this machine's static busybox, without a registry. */
 export const busyboxImages: readonly LocalImage[] = [
-  { name: 'test/busybox', files, config: { Cmd: ['sh'] } },
-  { name: 'test/ada', files, config: { Cmd: ['sh'], User: 'ada' } },
-  { name: 'test/echo', files, config: { Entrypoint: ['echo'], Cmd: ['nothing'] } },
+  { name: 'test/busybox', files: busyboxFiles, config: { Cmd: ['sh'] } },
+  { name: 'test/ada', files: busyboxFiles, config: { Cmd: ['sh'], User: 'ada' } },
+  { name: 'test/echo', files: busyboxFiles, config: { Entrypoint: ['echo'], Cmd: ['nothing'] } },
 ];
 
 export async function makeBusyboxImages(store: ImageStore): Promise<void> {

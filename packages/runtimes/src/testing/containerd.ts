@@ -5,14 +5,13 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { sleep } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
+import { feature, privileged, requires } from '@flotilla/testing';
 
 const programs = ['/usr/bin/containerd', '/usr/bin/ctr', '/usr/sbin/runc', '/usr/lib/cni/ptp', '/bin/busybox'];
 
 /** Why there can be no containerd of a test's own here; undefined if there can. */
 export function whyNoContainerd(): string | undefined {
-  if (process.getuid?.() !== 0) return 'containerd needs root';
-  const missing = programs.filter((path) => !existsSync(path));
-  return missing.length === 0 ? undefined : `missing: ${missing.join(', ')}`;
+  return requires(privileged, ...programs.map((path) => feature(path, existsSync(path)))).skip || undefined;
 }
 
 /** A containerd with all of its files in one folder. It can be killed and started again: containers outlive it. */

@@ -1,0 +1,58 @@
+#!/bin/sh
+# Runs a container on a node without runc or crun. The bundle's `fallback` file, translated from config.json, defines join, mounts and enter.
+#   fallback.sh run BUNDLE
+#   fallback.sh exec BUNDLE PID TERM=VALUE|'' COMMAND…
+step=$1 bundle=$2 term=
+shift 2
+cd "$bundle" || exit 1
+. ./fallback
+
+close_inherited_descriptors() {
+  for descriptor in /proc/self/fd/*; do
+    descriptor=${descriptor##*/}
+    # Only bash can name a descriptor above 9; 255 is its script.
+    case $descriptor${BASH_VERSION:+b} in 255b) ;; [3-9] | [3-9]b | ??*b) eval "exec $descriptor>&-" ;; esac
+  done
+}
+
+case $step in
+run)
+  close_inherited_descriptors
+  join /bin/sh "$0" wait "$bundle"
+  ;;
+wait) # Its first child enters the PID namespace. The shell's own "Killed" stays out of the log.
+  trap : INT QUIT
+  exec 9>&2 2>/dev/null
+  (exec unshare --mount --propagation unchanged /bin/sh "$0" init "$bundle" 2>fail)
+  exit $?
+  ;;
+init)
+  set -e
+  exec 8>pid
+  read -r pid _ </proc/self/stat
+  limit
+  mount --make-private rootfs
+  mounts
+  # The new root holds only the tools, with the container's root below it. The dynamic loader obeys /etc/ld.so.preload, so
+  # no tool may start inside the image while it is privileged or can see the node's files.
+  mount --make-private "$bundle_mount"
+  mount --bind --make-private ../../fallback-tools jail
+  mount -o remount,bind,ro "$bundle/jail"
+  mount --move rootfs jail/rootfs
+  cd jail
+  pivot_root . host
+  cd /
+  $tools/mount -n --make-rslave /host
+  $tools/umount -n --lazy /host
+  echo "$pid" >&8
+  exec 2>&9 8>&- 9>&-
+  main
+  ;;
+exec)
+  close_inherited_descriptors
+  limit || exit 1
+  nsenter="nsenter --target $1 --mount --uts --ipc --net --pid --" term=$2
+  shift 2
+  enter "$@"
+  ;;
+esac

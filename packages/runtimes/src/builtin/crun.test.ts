@@ -1,0 +1,21 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after } from 'node:test';
+import { longRun, program } from '@flotilla/testing';
+import { mountSuite } from './testing/mount-suite.js';
+import { ociSuite } from './testing/oci-suite.js';
+import { processSuite } from './testing/process-suite.js';
+import { testEngine } from './testing/subject.js';
+
+// crun rejects a hybrid cgroup layout whose v2 hierarchy has controllers. There it runs in a mount namespace that shows plain v1.
+const wrapper = `#!/bin/sh
+mountpoint -q /sys/fs/cgroup/unified || exec crun "$@"
+exec unshare --mount --propagation unchanged sh -ec 'mount --make-rprivate /sys/fs/cgroup; mount -t tmpfs none /sys/fs/cgroup/unified; exec crun "$@"' sh "$@"
+`;
+const dir = mkdtempSync(join(tmpdir(), 'flotilla-crun-'));
+writeFileSync(join(dir, 'crun'), wrapper, { mode: 0o755 });
+after(() => rmSync(dir, { recursive: true }));
+
+const test = testEngine(join(dir, 'crun'), longRun, program('crun'));
+for (const suite of [processSuite, mountSuite, ociSuite]) suite(test);

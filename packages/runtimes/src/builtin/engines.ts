@@ -1,0 +1,87 @@
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { type ContainerRecord, readJson, specFile } from '../local/container-files.js';
+import { mountsBelow, readMounts } from '../mount-table.js';
+import { oomFiles, removeGroups } from './cgroups.js';
+import type { Bundle, Engine } from './engine.js';
+import { fallbackEngine } from './fallback/fallback-engine.js';
+import { launchFile } from './launch-folder.js';
+import { OciEngine } from './oci/oci-engine.js';
+import { rootfsName } from './oci/spec.js';
+import { programEnvironment, runProgram } from './run-program.js';
+import { quote } from './shell-words.js';
+
+type EngineChoice = ContainerRecord['engine'];
+
+/** For a container without a bundle, adopted from the previous release. Its directory has the shell functions that enter it. */
+const adoptedEngine: Engine = {
+  ...fallbackEngine,
+  exec({ dir, process: main }, command, tty) {
+    const script = '. ./parent; for group in $cgroup; do echo 0 >"$group/cgroup.procs"; done; . ./launch; inside "$@"';
+    const enter = `nsenter --target ${main?.pid} --mount --uts --ipc --net --pid --cgroup --root --wd -- `;
+    return {
+      argv: ['/bin/sh', '-c', script, 'sh', enter, tty ? 'TERM=xterm' : '', ...command],
+      cwd: dir,
+      env: programEnvironment(),
+    };
+  },
+};
+
+/** A container stays with the engine that started it, whatever the node uses now. */
+export function engineOf(choice: EngineChoice): Engine {
+  if (choice === undefined) return adoptedEngine;
+  return choice === 'fallback' ? fallbackEngine : new OciEngine(choice);
+}
+
+/** Writes the `commands` file that `launch/container.sh` reads. @returns the command line of the container's parent */
+export async function prepareParent(choice: EngineChoice, bundle: Bundle): Promise<readonly string[]> {
+  const { id, dir, spec, groups, stdin } = bundle;
+  const engine = engineOf(choice);
+  // An OCI runtime without --keep removes the container's cgroup on exit. On cgroup v2 the pod's counts its OOM kills too.
+  const counting = typeof choice === 'object' && !choice.canKeep ? dirname : (group: string) => group;
+  const [oomCounter = ''] = groups.flatMap((group) =>
+    oomFiles.filter((file) => existsSync(join(dirname(group), file))).map((file) => join(counting(group), file)),
+  );
+  const commands = [
+    `pipes='${spec.process.terminal ? '' : `out err done${stdin ? ' in' : ''}`}'`,
+    `oom_counter=${quote(oomCounter)}`,
+    // The shell ignores SIGINT and SIGQUIT in a background command, and the container would inherit that.
+    `run() { exec env --default-signal /bin/sh -c 'exec "$@"' sh ${quote(...(await engine.prepare(bundle)))}; }`,
+    `delete() { ${quote(...engine.deleteCommand(id, dir))}; }`,
+  ];
+  writeFileSync(join(dir, 'commands'), `${commands.join('\n')}\n`, { mode: 0o600 });
+  return ['/bin/sh', launchFile('container.sh'), dir];
+}
+
+/** Releases what a stopped container still holds because its parent was killed or never ran. Idempotent. */
+export async function releaseBundle(
+  dir: string,
+  { id, engine, groups = [] }: Pick<ContainerRecord, 'id' | 'engine' | 'groups'>,
+): Promise<void> {
+  const rootfs = join(dir, rootfsName);
+  // Without the mount, the state is from before a reboot or from a copy of the directory, and its processes and cgroups are not ours.
+  if (existsSync(rootfs) && mountsBelow(await readMounts(), rootfs).length > 0) {
+    await runProgram(engineOf(engine).deleteCommand(id, dir)).catch(() => {}); // the runtime may have been uninstalled
+    await detachMounts(rootfs);
+  }
+  // overlayfs leaves a directory of mode 000 there, which a non-root user could not copy.
+  rmSync(join(dir, 'work'), { recursive: true, force: true });
+  removeGroups(groups);
+}
+
+/** Unmounts everything at or below a directory. A container's parent may be doing the same. @throws RuntimeError if a mount stays */
+export async function detachMounts(dir: string): Promise<void> {
+  const mounted = async () => mountsBelow(await readMounts(), dir).map(({ path }) => path);
+  const paths = await mounted();
+  try {
+    if (paths.length > 0) await runProgram(['umount', '-n', '--lazy', ...paths]);
+  } catch (error) {
+    if ((await mounted()).length > 0) throw error;
+  }
+}
+
+/** Unmounts the bundles whose creation was interrupted, so that their directories can be deleted. */
+export async function detachUnrecorded(containersDir: string): Promise<void> {
+  for (const { path } of mountsBelow(await readMounts(), containersDir))
+    if (dirname(dirname(path)) === containersDir && readJson(dirname(path), specFile) === undefined) await detachMounts(path);
+}

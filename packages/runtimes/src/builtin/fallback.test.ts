@@ -1,0 +1,25 @@
+import assert from 'node:assert/strict';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { longRun } from '@flotilla/testing';
+import { shell } from '../runtime-contract.js';
+import { mountSuite } from './testing/mount-suite.js';
+import { processSuite } from './testing/process-suite.js';
+import { outputOf, outputWith, testEngine } from './testing/subject.js';
+
+const test = testEngine('none', longRun);
+for (const suite of [processSuite, mountSuite]) suite(test);
+
+test('it warns, and rejects security settings that it cannot enforce', async (subject) => {
+  const warnings: string[] = [];
+  const security = { ...shell(subject, '').security, addCapabilities: ['MKNOD'] };
+  await outputWith(subject, 'true', { security, warn: (message) => warnings.push(message) });
+  assert.match(warnings.join('\n'), /not a security boundary.*\ncapability CAP_MKNOD is not granted/);
+  const features = await subject.runtime.features?.('');
+  assert.deepEqual([features?.seccomp, features?.appArmor, features?.recursiveReadOnlyMounts], [false, false, false]);
+  await mkdir(join(subject.dir, 'seccomp'));
+  await writeFile(join(subject.dir, 'seccomp/p'), '{"defaultAction":"SCMP_ACT_LOG"}');
+  await assert.rejects(outputOf(subject, 'true', { seccomp: { type: 'Localhost', localhost: 'p' } }), /cannot enforce seccomp/);
+  const mounts = [{ hostPath: subject.dir, containerPath: '/v', readOnly: true, recursiveReadOnly: true }];
+  await assert.rejects(outputWith(subject, 'true', { mounts }), /cannot enforce recursiveReadOnly/);
+});

@@ -1,0 +1,60 @@
+import { existsSync, statSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import type { Spec, SpecMount } from '../oci/spec.js';
+import { resolveInRoot } from '../prepare/rootfs.js';
+import { quote } from '../shell-words.js';
+import { toolsMountPoint } from './tools.js';
+
+const standardDevices = ['null', 'zero', 'full', 'random', 'urandom', 'tty'].map((name) => `/dev/${name}`);
+const devLinks = { fd: '/proc/self/fd', stdin: 'fd/0', stdout: 'fd/1', stderr: 'fd/2', ptmx: 'pts/ptmx' };
+
+export interface MountPlan {
+  /** Shell commands that apply the spec's mounts below the root file system. */
+  readonly commands: readonly string[];
+  /** Where the node has, before those commands run, what the container will have at a path without links. */
+  readonly onNode: (path: string) => string;
+}
+
+/** @param tools the source of the mount at `toolsMountPoint` */
+export function planMounts({ mounts, linux, process, root }: Spec, rootfs: string, tools: string): MountPlan {
+  const commands: string[] = [];
+  const mounted: SpecMount[] = [];
+  const onNode = (path: string) => {
+    const top = mounted.find(({ destination }) => `${path}/`.startsWith(`${destination}/`));
+    if (top === undefined) return join(rootfs, path);
+    return top.type === 'bind' ? join(top.source, relative(top.destination, path)) : '';
+  };
+  const add = ({ type, source, options, ...mount }: SpecMount) => {
+    const destination = resolveInRoot(mount.destination, onNode);
+    const target = join(rootfs, destination);
+    const isFile = type === 'bind' && !statSync(source).isDirectory();
+    const dir = quote(isFile ? dirname(target) : target);
+    commands.push(`[ -d ${dir} ] || mkdir -p ${dir}`);
+    if (isFile) commands.push(`[ -e ${quote(target)} ] || : >${quote(target)}`);
+    commands.push(quote('mount', '-n', '-t', type === 'bind' ? 'none' : type, '-o', options.join(','), source, target));
+    mounted.unshift({ destination, type, source, options });
+  };
+  const bind = (source: string, destination: string) => add({ destination, type: 'bind', source, options: ['bind', 'private'] });
+  const inRoot = (path: string) => join(rootfs, resolveInRoot(path, onNode));
+  // With the target alone, mount(8) keeps the other flags, some of which a user namespace cannot clear.
+  const makeReadOnly = (path: string) => commands.push(quote('mount', '-n', '-o', 'remount,bind,ro', inRoot(path)));
+
+  bind(tools, toolsMountPoint);
+  makeReadOnly(toolsMountPoint);
+  for (const mount of mounts.filter(({ type }) => type !== 'cgroup')) {
+    add(mount);
+    if (mount.destination !== '/dev' || mount.type === 'bind') continue;
+    const others = linux.devices.map(({ path }) => relative('/dev', path));
+    if (others.length > 0) commands.push(`(cd /dev && ${quote('cp', '-a', '--parents', ...others, inRoot('/dev'))})`);
+    for (const device of standardDevices) bind(device, device);
+    for (const [name, target] of Object.entries(devLinks)) commands.push(quote('ln', '-s', target, inRoot(`/dev/${name}`)));
+  }
+  for (const path of linux.maskedPaths.filter(existsSync))
+    if (statSync(path).isDirectory()) add({ destination: path, type: 'tmpfs', source: 'tmpfs', options: ['ro'] });
+    else bind('/dev/null', path);
+  for (const path of linux.readonlyPaths.filter(existsSync))
+    commands.push(quote('mount', '-n', '-o', 'bind,ro,nosuid,nodev,noexec', inRoot(path), inRoot(path)));
+  commands.push(quote('mkdir', '-p', inRoot(process.cwd)));
+  if (root.readonly) makeReadOnly('/');
+  return { commands, onNode };
+}

@@ -1,0 +1,44 @@
+import { chmodSync, copyFileSync, existsSync, mkdirSync, renameSync, rmSync, symlinkSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { RuntimeError } from '../../runtime.js';
+import { findPrograms, runProgram } from '../run-program.js';
+
+/** The node's programs that run after the node's root has been left. */
+const programs = ['mount', 'umount', 'setpriv', 'unshare', 'env'];
+
+/** Where containers see the tools. */
+export const toolsMountPoint = '/.flotilla';
+
+export function toolsDir(runtimeDir: string): string {
+  return join(runtimeDir, 'fallback-tools');
+}
+
+/**
+ * Copies the tools with their libraries and loader into one directory, so that they run in any root file system. It also serves as
+ * the root of each container's mount namespace; see `launch/fallback.sh`.
+ * @throws RuntimeError if a program is missing
+ */
+export async function copyTools(runtimeDir: string): Promise<void> {
+  const dir = toolsDir(runtimeDir);
+  if (existsSync(dir)) return;
+  const fresh = `${dir}.new`;
+  rmSync(fresh, { recursive: true, force: true });
+  for (const name of ['host', 'rootfs']) mkdirSync(join(fresh, name), { recursive: true });
+  chmodSync(fresh, 0o755);
+  symlinkSync('rootfs/proc', join(fresh, 'proc'));
+  symlinkSync('.', join(fresh, toolsMountPoint));
+  const copy = (source: string, name: string) => {
+    copyFileSync(source, join(fresh, name));
+    chmodSync(join(fresh, name), 0o755); // mount is setuid on the node
+  };
+  for (const program of programs) {
+    const [path] = findPrograms(program);
+    if (path === undefined)
+      throw new RuntimeError(`cannot run containers: found neither runc, crun nor "${program}"; install runc`);
+    copy(path, program);
+    for (const [, library = ''] of (await runProgram(['ldd', path])).matchAll(/(\/\S+) \(0x/g))
+      copy(library, /\/ld[-.\w]*\.so/.test(library) ? 'ld.so' : basename(library));
+  }
+  await runProgram(['sync', '--file-system', fresh]);
+  renameSync(fresh, dir);
+}

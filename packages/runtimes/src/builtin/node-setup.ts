@@ -1,0 +1,51 @@
+import { errorMessage, type Logger } from '@flotilla/base';
+import type { OciRuntime } from '../local/container-files.js';
+import type { RuntimeFeatures } from '../runtime.js';
+import { cgroupNameOf, enforcesLimits, openCgroupHome } from './cgroups.js';
+import { copyTools } from './fallback/tools.js';
+import { findOciRuntime, type OciSearch } from './oci/find-runtime.js';
+import { type Host, kernelAtLeast, readHost, versionAtLeast } from './oci/host.js';
+import { enableAppArmor } from './prepare/apparmor.js';
+import { isSeLinuxEnabled } from './prepare/selinux.js';
+
+/** How this node runs new containers. */
+export interface NodeSetup {
+  readonly engine: OciRuntime | 'fallback';
+  readonly host: Host;
+  readonly features: RuntimeFeatures;
+}
+
+export const fallbackWarning =
+  'no working runc or crun on this node: the fallback runtime is not a security boundary and provides no /sys/fs/cgroup; install runc and restart the node';
+
+/** @param dir the runtime's directory @throws RuntimeError if the node cannot run containers at all */
+export async function setUpNode(dir: string, search: OciSearch, log: Logger): Promise<NodeSetup> {
+  const cgroupName = cgroupNameOf(dir);
+  const { found, failures } = await findOciRuntime({ ...search, cgroupName });
+  const host = found?.host ?? readHost(openCgroupHome(cgroupName), false);
+  const runtime = found?.runtime;
+  if (runtime === undefined) {
+    log.warn({ failures }, fallbackWarning);
+    await copyTools(dir);
+  } else log.info({ path: runtime.path, version: runtime.version, failures }, `containers run with ${runtime.name}`);
+  if (host.cgroups === undefined) log.info({}, 'cgroups are unavailable: containers have no resource limits');
+  const tryAppArmor = () =>
+    enableAppArmor().catch((error: unknown) => {
+      log.warn(
+        { error: errorMessage(error) },
+        'failed to load the default AppArmor profile; pods that request AppArmor will not start',
+      );
+      return false;
+    });
+  const features = {
+    recursiveReadOnlyMounts:
+      runtime !== undefined && kernelAtLeast('5.12') && versionAtLeast(runtime.version, runtime.name === 'runc' ? '1.1' : '1.9'),
+    userNamespaces: false,
+    supplementalGroupsPolicy: true,
+    appArmor: runtime !== undefined && !host.rootless && (await tryAppArmor()),
+    seLinux: runtime !== undefined && isSeLinuxEnabled(),
+    seccomp: host.seccomp,
+    resourceLimits: enforcesLimits(host.cgroups),
+  };
+  return { engine: runtime ?? 'fallback', host, features };
+}

@@ -1,0 +1,111 @@
+import { randomUUID } from 'node:crypto';
+import { existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { errorMessage } from '@flotilla/base';
+import { type OciRuntime, writeJson } from '../../local/container-files.js';
+import { RuntimeError } from '../../runtime.js';
+import { openCgroupHome, removeCgroupHome } from '../cgroups.js';
+import { readFailure } from '../parent-files.js';
+import { findPrograms, runProgram } from '../run-program.js';
+import { containerSpec } from './container-spec.js';
+import { type Host, readHost } from './host.js';
+import { OciEngine } from './oci-engine.js';
+import { plainContainer } from './plain-container.js';
+import { configFile, rootfsName } from './spec.js';
+
+/** Overrides the search: the name or path of an OCI runtime, or `none` for the fallback. */
+export const ociRuntimeVariable = 'FLOTILLA_OCI_RUNTIME';
+
+export interface OciSearch {
+  /** A runtime that Flotilla has obtained is kept with the images, for all nodes that share them. */
+  readonly imageDir: string | undefined;
+  /** Default: the value of `ociRuntimeVariable`. */
+  readonly choice?: string | undefined;
+  /** The node's cgroup, which is created if possible. Without it, the runtime is tried without cgroups. */
+  readonly cgroupName?: string;
+}
+
+export interface OciSearchResult {
+  readonly found?: { readonly runtime: OciRuntime; readonly host: Host };
+  /** Why each failed trial failed. */
+  readonly failures: readonly string[];
+}
+
+export function obtainedRuntimePath(imageDir: string): string {
+  return join(imageDir, 'oci-runtime', 'runc');
+}
+
+/** Finds the first OCI runtime that really runs a container here, with cgroups if any can. @throws RuntimeError if the chosen one does not */
+export async function findOciRuntime(search: OciSearch): Promise<OciSearchResult> {
+  const { imageDir, cgroupName, choice = process.env[ociRuntimeVariable] ?? '' } = search;
+  const failures: string[] = [];
+  if (choice === 'none') return { failures };
+  for (const name of new Set([cgroupName, undefined]))
+    for (const path of candidates(choice, imageDir)) {
+      let cgroups: Host['cgroups'];
+      try {
+        const runtime = await describe(path);
+        cgroups = name === undefined ? undefined : openCgroupHome(name, { fromRoot: runtime.name === 'crun' });
+        const found = { runtime: { ...runtime, usesCgroups: cgroups !== undefined }, host: readHost(cgroups, true) };
+        await runTrial(found.runtime, found.host);
+        return { found, failures };
+      } catch (error) {
+        removeCgroupHome(cgroups);
+        failures.push(`${path}: ${errorMessage(error)}`);
+      }
+    }
+  if (choice === '') return { failures: [...new Set(failures)] };
+  throw new RuntimeError(
+    `${ociRuntimeVariable}=${choice} cannot run containers: ${failures.at(-1) ?? 'no such program'}; name a working runc or crun, or unset the variable`,
+  );
+}
+
+function candidates(choice: string, imageDir: string | undefined): ReadonlySet<string> {
+  const names = choice === '' ? ['runc', 'crun', ...(imageDir === undefined ? [] : [obtainedRuntimePath(imageDir)])] : [choice];
+  const paths = names.flatMap((name) => (name.includes('/') ? [name].filter(existsSync) : findPrograms(name)));
+  return new Set(paths.map((path) => realpathSync(path)));
+}
+
+async function describe(path: string): Promise<Omit<OciRuntime, 'usesCgroups'>> {
+  const [banner, help] = await Promise.all([runProgram([path, '--version']), runProgram([path, 'run', '--help'])]);
+  const [, name, version = ''] = /^(\w+) version v?(\S+)/.exec(banner) ?? [];
+  if (name !== 'runc' && name !== 'crun') throw new RuntimeError('it is neither runc nor crun');
+  return { path, name, version, canKeep: help.includes('--keep') };
+}
+
+/** Runs the node's own shell in a container with the default spec. */
+async function runTrial(runtime: OciRuntime, host: Host): Promise<void> {
+  const isRoot = process.getuid?.() === 0;
+  const id = `trial-${randomUUID()}`;
+  const { spec } = containerSpec(
+    {
+      config: plainContainer(['/bin/sh', '-c', ':'], 0),
+      image: {},
+      user: { uid: 0, gid: 0, groups: [], home: '/' },
+      hostname: id,
+      mounts: ['/usr', '/bin', '/lib', '/lib64', '/nix']
+        .filter(existsSync)
+        .map((path) => ({ hostPath: realpathSync(path), containerPath: path, readOnly: false })),
+      namespaces: [{ type: 'pid' }, { type: 'network' }, { type: 'ipc' }, { type: 'uts' }],
+      cgroup: id,
+    },
+    isRoot ? host : { ...host, rootless: true, idCount: 1, oomScoreAdjMin: 1_000 },
+  );
+  const dir = realpathSync(mkdtempSync(join(tmpdir(), 'flotilla-trial-')));
+  try {
+    mkdirSync(join(dir, rootfsName));
+    writeJson(dir, configFile, spec);
+    // In a private mount namespace, so that no mount of the trial can appear in the directory that is deleted below.
+    await runProgram([
+      'unshare',
+      '--mount',
+      ...(isRoot ? [] : ['--map-root-user']),
+      ...new OciEngine(runtime).runCommand(id, dir, []),
+    ]);
+  } catch (error) {
+    throw new RuntimeError(readFailure(dir) || errorMessage(error), { cause: error });
+  } finally {
+    rmSync(dir, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,57 @@
+import { readFileSync } from 'node:fs';
+import { release } from 'node:os';
+import type { CgroupHome } from '../cgroups.js';
+import { allCapabilities } from './capabilities.js';
+
+/** The properties of a node that a container's spec depends on. */
+export interface Host {
+  /** As Node.js names it. */
+  readonly arch: string;
+  /** The runtime runs in a user namespace. */
+  readonly rootless: boolean;
+  /** How many user IDs exist, counted from 0: one for a user without subordinate IDs. */
+  readonly idCount: number;
+  /** The runtime's own bounding set, which no container can exceed. */
+  readonly capabilities: readonly string[];
+  readonly oomScoreAdjMin: number;
+  /** Undefined if the runtime cannot create cgroups. */
+  readonly cgroups: CgroupHome | undefined;
+  /** A device filter or a user namespace keeps containers from opening device nodes that they create. */
+  readonly restrictsDevices: boolean;
+  readonly seccomp: boolean;
+}
+
+/** @param hasOciRuntime false for the fallback, which installs neither device nor seccomp filters */
+export function readHost(cgroups: CgroupHome | undefined, hasOciRuntime: boolean): Host {
+  const read = (file: string) => readFileSync(`/proc/self/${file}`, 'utf8').trim();
+  const count = (map: string) => map.split('\n').reduce((sum, line) => sum + Number(line.trim().split(/\s+/)[2]), 0);
+  const idCount = Math.min(count(read('uid_map')), count(read('gid_map')));
+  const rootless = idCount < 2 ** 32 - 1;
+  const status = read('status');
+  const bounding = BigInt(`0x${/^CapBnd:\s*(\w+)/m.exec(status)?.[1] ?? 0}`);
+  const capabilities = allCapabilities.filter((_name, bit) => ((bounding >> BigInt(bit)) & 1n) === 1n);
+  return {
+    arch: process.arch,
+    rootless,
+    idCount,
+    capabilities,
+    oomScoreAdjMin: !rootless && capabilities.includes('CAP_SYS_RESOURCE') ? -1_000 : Number(read('oom_score_adj')),
+    cgroups,
+    restrictsDevices: rootless || (hasOciRuntime && cgroups?.controllers.includes('devices') === true),
+    seccomp: hasOciRuntime && /^Seccomp:/m.test(status),
+  };
+}
+
+/** @param version such as `5.12` */
+export function kernelAtLeast(version: string): boolean {
+  return versionAtLeast(release(), version);
+}
+
+/** Compares major and minor version. */
+export function versionAtLeast(actual: string, wanted: string): boolean {
+  const rank = (version: string) => {
+    const [major = 0, minor = 0] = version.split('.').map((part) => Number.parseInt(part, 10));
+    return major * 1_000 + minor;
+  };
+  return rank(actual) >= rank(wanted);
+}

@@ -1,0 +1,94 @@
+import { randomUUID } from 'node:crypto';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { type OciRuntime, readJson, readText, writeJson } from '../../local/container-files.js';
+import type { ContainerProcess } from '../../local/container-process.js';
+import type { Command } from '../../local/exec.js';
+import { readStat, signalQuietly } from '../../local/proc.js';
+import { RuntimeError } from '../../runtime.js';
+import type { Bundle, Engine } from '../engine.js';
+import { launchFile } from '../launch-folder.js';
+import { pidFile, readRuntimeError, runtimeLogFile } from '../parent-files.js';
+import { programEnvironment, runProgram } from '../run-program.js';
+import { configFile, type Spec, type SpecResources } from './spec.js';
+
+const relayProgram = fileURLToPath(new URL('./terminal-relay.js', import.meta.url));
+
+/** The command lines of runc and crun. Their state is kept in the bundle, so none outlives it. */
+export class OciEngine implements Engine {
+  readonly #runtime: OciRuntime;
+
+  constructor(runtime: OciRuntime) {
+    this.#runtime = runtime;
+  }
+
+  async prepare({ id, dir, spec, stdin }: Bundle): Promise<readonly string[]> {
+    if (spec.process.terminal) return onTerminal(dir, pidFile, (flags) => this.runCommand(id, dir, flags));
+    const run = this.runCommand(id, dir, this.#runtime.canKeep ? ['--keep'] : []);
+    return stdin ? this.#withPipes(run) : run;
+  }
+
+  runCommand(id: string, dir: string, flags: readonly string[]): readonly string[] {
+    return [...this.#program(dir, runtimeLogFile), 'run', ...flags, '--bundle', dir, '--pid-file', join(dir, pidFile), id];
+  }
+
+  deleteCommand(id: string, dir: string): readonly string[] {
+    return [...this.#program(dir), 'delete', '--force', id];
+  }
+
+  exec({ dir, record }: ContainerProcess, args: readonly string[], terminal: boolean): Command {
+    const main = readJson<Spec>(dir, configFile)?.process;
+    if (main === undefined) throw new RuntimeError(`container ${record.id} has been removed`);
+    const name = `exec-${randomUUID()}`;
+    const [processFile, log, pid] = [`${name}.json`, `${name}.log`, `${name}.pid`];
+    const env = terminal && !main.env.some((entry) => entry.startsWith('TERM=')) ? [...main.env, 'TERM=xterm'] : main.env;
+    // In a file, because the environment may hold secrets and every user can read a command line.
+    writeJson(dir, processFile, { ...main, args, env, terminal });
+    const flags = ['--process', join(dir, processFile), '--pid-file', join(dir, pid), ...(terminal ? ['--tty'] : [])];
+    // Older versions of crun do not apply the OOM score to an exec.
+    const oomScore = this.#runtime.name === 'crun' ? ['choom', '-n', String(main.oomScoreAdj), '--'] : [];
+    const argv = (more: readonly string[]) => [...oomScore, ...this.#program(dir, log), 'exec', ...flags, ...more, record.id];
+    const readPid = () => Number(readText(join(dir, pid)));
+    return {
+      argv: terminal ? onTerminal(dir, pid, argv) : this.#withPipes(argv([])),
+      rawTerminal: true,
+      cwd: '/',
+      env: programEnvironment(),
+      kill: () => {
+        // The runtime gives it a session and process group of its own, which under crun it does not lead.
+        const group = readStat(readPid())?.sessionId ?? readPid();
+        if (group > 1) signalQuietly(-group, 'SIGKILL');
+      },
+      finish: () => {
+        const failure = readPid() > 0 ? undefined : readRuntimeError(join(dir, log));
+        for (const file of [processFile, log, pid]) rmSync(join(dir, file), { force: true });
+        return failure;
+      },
+    };
+  }
+
+  async update({ dir, record }: ContainerProcess, resources: SpecResources): Promise<void> {
+    writeJson(dir, 'resources.json', resources);
+    await runProgram([...this.#program(dir), 'update', '--resources', join(dir, 'resources.json'), record.id]);
+  }
+
+  #program(dir: string, log?: string): readonly string[] {
+    const { path, name, usesCgroups } = this.#runtime;
+    const withoutCgroups = name === 'crun' ? '--cgroup-manager=disabled' : '--rootless=true';
+    return [
+      ...[path, '--root', join(dir, 'state'), ...(usesCgroups ? [] : [withoutCgroups])],
+      // crun takes what precedes a colon for the type of the log.
+      ...(log === undefined ? [] : ['--log', `${name === 'crun' ? 'file:' : ''}${join(dir, log)}`, '--log-format', 'json']),
+    ];
+  }
+
+  #withPipes(argv: readonly string[]): readonly string[] {
+    return this.#runtime.name === 'crun' ? ['/bin/sh', launchFile('with-pipes.sh'), ...argv] : argv;
+  }
+}
+
+function onTerminal(dir: string, pid: string, command: (flags: readonly string[]) => readonly string[]): readonly string[] {
+  const socket = `${pid}.sock`;
+  return [process.execPath, relayProgram, dir, socket, pid, ...command(['--detach', '--console-socket', socket])];
+}

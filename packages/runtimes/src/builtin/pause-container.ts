@@ -1,0 +1,47 @@
+import { join } from 'node:path';
+import { errorMessage } from '@flotilla/base';
+import { makeDir, type OciRuntime, readText } from '../local/container-files.js';
+import { identify, type ProcessIdentity } from '../local/proc.js';
+import { pauseCommand, pauseUser } from '../pause.js';
+import { RuntimeError } from '../runtime.js';
+import type { NodeSetup } from './node-setup.js';
+import { OciEngine } from './oci/oci-engine.js';
+import { plainContainer } from './oci/plain-container.js';
+import { pidFile, readFailure } from './parent-files.js';
+import { type BundleRequest, createBundle } from './prepare/create-bundle.js';
+import { runProgram } from './run-program.js';
+
+/**
+ * Starts PID 1 of a pod with `shareProcessNamespace`. It is a container of its own because the pod can see it:
+ * `/proc/1/root` of a plain process would lead to the node's files.
+ */
+export async function startPauseContainer(
+  request: Omit<BundleRequest, 'config'>,
+  runtime: OciRuntime,
+  node: NodeSetup,
+): Promise<ProcessIdentity> {
+  const { id, dir } = request;
+  const plain = plainContainer(pauseCommand, Math.min(pauseUser, node.host.idCount - 1));
+  makeDir(dir);
+  await createBundle(
+    { ...request, config: { ...plain, mounts: [], security: { ...plain.security, readOnlyRootFilesystem: true } } },
+    node,
+  );
+  try {
+    // A detached container inherits the streams, and would keep pipes open.
+    await runProgram([
+      '/bin/sh',
+      '-c',
+      'exec "$@" >/dev/null 2>&1',
+      'sh',
+      ...new OciEngine(runtime).runCommand(id, dir, ['--detach']),
+    ]);
+  } catch (error) {
+    throw new RuntimeError(`failed to start the pod's pause container: ${readFailure(dir) || errorMessage(error)}`, {
+      cause: error,
+    });
+  }
+  const identity = identify(Number(readText(join(dir, pidFile))));
+  if (identity === undefined) throw new RuntimeError("the pod's pause container exited immediately");
+  return identity;
+}

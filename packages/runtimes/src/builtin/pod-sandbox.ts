@@ -1,0 +1,86 @@
+import { chmodSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import type { ContainerProcess } from '../local/container-process.js';
+import { isAlive, signalQuietly } from '../local/proc.js';
+import type { SandboxRecord } from '../local/sandbox-store.js';
+import { formatResolvConf } from '../resolv-conf.js';
+import { type ContainerConfig, type Mount, RuntimeError } from '../runtime.js';
+import { detachMounts, releaseBundle } from './engines.js';
+import type { Namespace } from './oci/spec.js';
+
+/** Holds the files that a pod's containers share. */
+export function sandboxDir(runtimeDir: string, sandboxId: string): string {
+  return join(runtimeDir, 'pods', sandboxId);
+}
+
+export function pauseDir(dir: string): string {
+  return join(dir, 'pause');
+}
+
+/** @returns the directory on which the pod's `/dev/shm` is to be mounted; undefined if it uses the node's */
+export function writeSandboxFiles(dir: string, { hostname, dns, hostIpc }: SandboxRecord): string | undefined {
+  const shm = hostIpc ? undefined : join(dir, 'shm');
+  mkdirSync(shm ?? dir, { recursive: true, mode: 0o700 });
+  for (const [name, text] of Object.entries({
+    hostname: `${hostname}\n`,
+    ...(dns && { 'resolv.conf': formatResolvConf(dns) }),
+  })) {
+    writeFileSync(join(dir, name), text);
+    chmodSync(join(dir, name), 0o644);
+  }
+  return shm;
+}
+
+/** The container's mounts, after those of the pod's shared files that it does not replace. */
+export function withSandboxMounts(
+  dir: string,
+  { hostIpc }: SandboxRecord,
+  { mounts, security }: ContainerConfig,
+): readonly Mount[] {
+  const readOnly = security.readOnlyRootFilesystem;
+  const shared = [
+    { hostPath: join(dir, 'hostname'), containerPath: '/etc/hostname', readOnly, selinuxRelabel: true },
+    { hostPath: join(dir, 'resolv.conf'), containerPath: '/etc/resolv.conf', readOnly, selinuxRelabel: true },
+    { hostPath: hostIpc ? '/dev/shm' : join(dir, 'shm'), containerPath: '/dev/shm', readOnly: false, selinuxRelabel: !hostIpc },
+  ];
+  const taken = new Set(mounts.map(({ containerPath }) => resolve('/', containerPath)));
+  return [...shared.filter(({ hostPath, containerPath }) => existsSync(hostPath) && !taken.has(containerPath)), ...mounts];
+}
+
+/** False once the pod's namespaces are gone, as after a reboot. */
+export function isRunning({ state, holder, pause }: SandboxRecord): boolean {
+  return state === 'SANDBOX_READY' && holder !== undefined && isAlive(holder) && (pause === undefined || isAlive(pause.process));
+}
+
+/** The UTS, IPC and network namespaces that the pod's containers join. @throws RuntimeError */
+export function podNamespaces(sandbox: SandboxRecord): readonly Namespace[] {
+  const { id, holder, hostIpc, hostAddress } = sandbox;
+  if (!isRunning(sandbox)) throw new RuntimeError(`sandbox ${id} is not running`);
+  const held = (type: Namespace['type'], file: string = type) => ({ type, path: `/proc/${holder?.pid}/ns/${file}` });
+  return [held('uts'), ...(hostIpc ? [] : [held('ipc')]), ...(hostAddress === undefined ? [held('network', 'net')] : [])];
+}
+
+/** A container's PID namespace; none for the node's. @throws RuntimeError if its target does not run */
+export function pidNamespace(
+  { holder, pause, hostPid, shareProcesses }: SandboxRecord,
+  targetId: string | undefined,
+  target: ContainerProcess | undefined,
+): readonly Namespace[] {
+  if (pause !== undefined) return [{ type: 'pid', path: `/proc/${pause.process.pid}/ns/pid` }];
+  if (shareProcesses) return [{ type: 'pid', path: `/proc/${holder?.pid}/ns/pid_for_children` }];
+  if (hostPid) return [];
+  if (targetId === undefined) return [{ type: 'pid' }];
+  if (target?.state === 'CONTAINER_RUNNING') return [{ type: 'pid', path: `/proc/${target.process?.pid}/ns/pid` }];
+  const why = target === undefined ? 'does not exist' : `is not running - in state ${target.state}`;
+  throw new RuntimeError(`invalid target container: container "${targetId}" ${why}`);
+}
+
+/** Kills the processes that hold a pod's namespaces, and unmounts its files. Idempotent. */
+export async function releaseSandbox(dir: string, { id, holder, pause }: SandboxRecord): Promise<void> {
+  if (holder !== undefined && isAlive(holder)) signalQuietly(-holder.pid, 'SIGKILL'); // it leads a process group
+  if (pause !== undefined) {
+    if (isAlive(pause.process)) signalQuietly(pause.process.pid, 'SIGKILL');
+    await releaseBundle(pauseDir(dir), { id, engine: pause.engine });
+  }
+  await detachMounts(dir);
+}

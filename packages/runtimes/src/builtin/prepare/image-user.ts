@@ -1,0 +1,59 @@
+import { RuntimeError } from '../../runtime.js';
+
+/** Whom a container runs as. */
+export interface ContainerUser {
+  readonly uid: number;
+  readonly gid: number;
+  /** Supplementary groups: the one above, and the user's own ones by the image's `/etc/group` among them, as containerd has it. */
+  readonly groups: readonly number[];
+  readonly home: string;
+}
+
+export interface UserRequest {
+  /** The image's `User`: `name`, `uid`, `name:group`, `uid:gid` or empty. */
+  readonly imageUser: string;
+  readonly runAsUser: number | undefined;
+  readonly runAsGroup: number | undefined;
+  readonly supplementalGroups: readonly number[];
+  readonly supplementalGroupsPolicy?: 'Merge' | 'Strict' | undefined;
+  /** The image's own files; empty where it has none. */
+  readonly passwd: string;
+  readonly group: string;
+}
+
+/** Finds user and groups as container runtimes do. @throws RuntimeError for a name that the image does not know */
+export function findUser(request: UserRequest): ContainerUser {
+  const [userText = '', groupText] = request.imageUser.split(':');
+  const users = parse(request.passwd);
+  const groups = parse(request.group);
+  const wanted = request.runAsUser === undefined ? userText || '0' : String(request.runAsUser);
+  const entry = users.find((line) => line[/^\d+$/.test(wanted) ? 2 : 0] === wanted); // a number is never a name
+  if (entry === undefined && !/^\d+$/.test(wanted))
+    throw new RuntimeError(`unable to find user ${wanted}: no matching entries in passwd file`);
+  const uid = Number(entry?.[2] ?? wanted);
+  const ofImage = request.runAsUser === undefined && groupText ? groupId(groupText, groups) : undefined;
+  const gid = request.runAsGroup ?? ofImage ?? (Number(entry?.[3]) || 0);
+  const member = request.supplementalGroupsPolicy === 'Strict' ? undefined : entry?.[0];
+  const own = groups
+    .filter((line) => member !== undefined && (line[3] ?? '').split(',').includes(member))
+    .map((line) => Number(line[2]));
+  return {
+    uid,
+    gid,
+    groups: [...new Set([gid, ...own, ...request.supplementalGroups])],
+    home: entry?.[5] || (uid === 0 ? '/root' : '/'),
+  };
+}
+
+function groupId(text: string, groups: readonly (readonly string[])[]): number {
+  const found = groups.find(([name]) => name === text)?.[2] ?? text;
+  if (!/^\d+$/.test(found)) throw new RuntimeError(`unable to find group ${text}: no matching entries in group file`);
+  return Number(found);
+}
+
+function parse(text: string): readonly (readonly string[])[] {
+  return text
+    .split('\n')
+    .map((line) => line.trim().split(':'))
+    .filter((fields) => /^\d+$/.test(fields[2] ?? ''));
+}

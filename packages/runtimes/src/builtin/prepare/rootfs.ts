@@ -1,0 +1,91 @@
+import { chmodSync, closeSync, lstatSync, mkdirSync, openSync, readFileSync, readlinkSync, type Stats } from 'node:fs';
+import { join } from 'node:path';
+import { RuntimeError } from '../../runtime.js';
+import { type Host, kernelAtLeast } from '../oci/host.js';
+import { rootfsName } from '../oci/spec.js';
+import { runProgram } from '../run-program.js';
+
+/** The directory of a bundle that holds all that the container writes. */
+export const writableName = 'writable';
+const symlinksMax = 40;
+const accountFileBytesMax = 16 * 1024 * 1024;
+
+export interface Layers {
+  readonly dir: string;
+  /** Directories in `dir`, the lowest first. */
+  readonly names: readonly string[];
+}
+
+/** Mounts an image with a writable layer in a bundle. @returns the mount point */
+export async function mountRootfs(bundle: string, layers: Layers, host: Host, seLinuxLabel?: string): Promise<string> {
+  const [rootfs, upper] = [join(bundle, rootfsName), join(bundle, writableName, 'upper')];
+  for (const dir of [rootfs, upper, join(bundle, 'work')]) mkdirSync(dir, { recursive: true });
+  chmodSync(upper, 0o755);
+  // No option contains a path of the node, which may have commas or colons. Relative names also fit 127 layers into the 4,096 bytes allowed.
+  const options = [
+    `lowerdir=${[...new Set([...layers.names].reverse())].join(':')}`,
+    `upperdir=/proc/self/fd/3/${writableName}/upper`,
+    'workdir=/proc/self/fd/3/work',
+    // The layer is never mounted twice, and without this each unmount syncs the node's whole file system.
+    ...(kernelAtLeast('5.10') ? ['volatile'] : []),
+    ...(host.rootless ? ['userxattr'] : []),
+    ...(host.restrictsDevices ? [] : ['nodev']),
+    ...(seLinuxLabel === undefined ? [] : [`context="${seLinuxLabel}"`]),
+  ];
+  const descriptor = openSync(bundle, 'r');
+  try {
+    const mount = ['mount', '-n', '-t', 'overlay', '-o', options.join(','), 'overlay', rootfs];
+    await runProgram(mount, { cwd: layers.dir, descriptors: [descriptor] });
+  } finally {
+    closeSync(descriptor);
+  }
+  return rootfs;
+}
+
+/**
+ * Follows symbolic links as the container would, never above its root. The path need not exist.
+ * @param onNode maps a container path without links to the node's path
+ * @returns a container path without links
+ */
+export function resolveInRoot(path: string, onNode: (path: string) => string): string {
+  const pending = path.split('/');
+  let resolved = '/';
+  let links = 0;
+  for (let part = pending.shift(); part !== undefined; part = pending.shift()) {
+    const next = join(resolved, part);
+    if (entryAt(onNode(next))?.isSymbolicLink() !== true) {
+      resolved = next;
+      continue;
+    }
+    if (++links > symlinksMax) throw new RuntimeError(`${path}: too many levels of symbolic links in the image`);
+    const target = readlinkSync(onNode(next));
+    if (target.startsWith('/')) resolved = '/';
+    pending.unshift(...target.split('/'));
+  }
+  return resolved;
+}
+
+/** The node's path of what the image has at `path`. */
+export function pathInRootfs(rootfs: string, path: string): string {
+  const onNode = (inside: string) => join(rootfs, inside);
+  return onNode(resolveInRoot(path, onNode));
+}
+
+/** `/etc/passwd` or `/etc/group` of an image; empty unless it is a regular file. */
+export function readAccountFile(rootfs: string, path: string): string {
+  const file = pathInRootfs(rootfs, path);
+  const entry = entryAt(file);
+  if (entry?.isFile() !== true) return '';
+  if (entry.size > accountFileBytesMax)
+    throw new RuntimeError(`${path} of the image is larger than ${accountFileBytesMax} bytes`);
+  return readFileSync(file, 'utf8');
+}
+
+/** lstat(2); undefined if the path does not exist or leads through a file. */
+export function entryAt(path: string): Stats | undefined {
+  try {
+    return lstatSync(path, { throwIfNoEntry: false });
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,31 @@
+import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { type ContainerSecurity, type Mount, RuntimeError } from '../../runtime.js';
+import type { SpecInput } from '../oci/container-spec.js';
+import { runProgram } from '../run-program.js';
+
+export function isSeLinuxEnabled(): boolean {
+  return existsSync('/sys/fs/selinux/enforce');
+}
+
+/**
+ * The labels of a container that sets `seLinuxOptions`, with the types of the container-selinux policy as defaults. Other containers
+ * are not labeled, as under containerd's default configuration.
+ */
+export function seLinuxLabels({ seLinux, privileged }: ContainerSecurity, podUid: string): SpecInput['seLinux'] {
+  if (privileged || seLinux === undefined || !Object.values(seLinux).some(Boolean)) return undefined;
+  const hash = createHash('sha256').update(podUid).digest();
+  const level = seLinux.level || `s0:c${hash.readUInt16BE(0) % 512},c${512 + (hash.readUInt16BE(2) % 512)}`;
+  const user = seLinux.user || 'system_u';
+  const process = [user, seLinux.role || 'system_r', seLinux.type || 'container_t', level].join(':');
+  // The label becomes a quoted mount option.
+  if (!/^[\w:,.-]+$/.test(process))
+    throw new RuntimeError(`invalid SELinux label ${JSON.stringify(process)}; check seLinuxOptions`);
+  return { process, mount: `${user}:object_r:container_file_t:${level}` };
+}
+
+/** Gives the container's label to the volumes that ask for it. */
+export async function relabel(mounts: readonly Mount[], label: string): Promise<void> {
+  const paths = mounts.filter(({ selinuxRelabel }) => selinuxRelabel).map(({ hostPath }) => hostPath);
+  if (paths.length > 0) await runProgram(['chcon', '--recursive', '--no-dereference', '--', label, ...paths]);
+}

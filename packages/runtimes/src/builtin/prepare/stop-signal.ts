@@ -1,0 +1,19 @@
+import { constants } from 'node:os';
+import type { ImageConfig } from '@flotilla/images';
+
+const [realTimeMin, realTimeMax] = [34, 64];
+const signals: Readonly<Record<string, number>> = { ...constants.signals, SIGRTMIN: realTimeMin, SIGRTMAX: realTimeMax };
+
+/** The signal that asks the image's program to stop. */
+export function stopSignalOf({ StopSignal }: ImageConfig, warn?: (message: string) => void): number {
+  const signal = parseSignal(StopSignal || 'SIGTERM');
+  if (signal === undefined) warn?.(`the image's STOPSIGNAL "${StopSignal}" is not a signal; SIGTERM is sent instead`);
+  return signal ?? constants.signals.SIGTERM;
+}
+
+/** `SIGQUIT`, `quit`, `3` or `SIGRTMIN+3`. @returns undefined if it is no signal */
+function parseSignal(text: string): number | undefined {
+  const [, name, offset = 0] = /^(?:SIG)?([A-Z]+\d?)((?<=RTMIN)\+\d+|(?<=RTMAX)-\d+)?$/.exec(text.toUpperCase()) ?? [];
+  const signal = /^\d+$/.test(text) ? Number(text) : Number(signals[`SIG${name}`]) + Number(offset);
+  return signal >= (offset === 0 ? 1 : realTimeMin) && signal <= realTimeMax ? signal : undefined;
+}

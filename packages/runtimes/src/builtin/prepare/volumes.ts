@@ -1,0 +1,56 @@
+import { chmodSync, existsSync, mkdirSync, realpathSync, statSync } from 'node:fs';
+import { join, relative, resolve } from 'node:path';
+import type { ImageConfig } from '@flotilla/images';
+import { lockedOptions, readMounts, shareMountOf } from '../../mount-table.js';
+import type { Mount } from '../../runtime.js';
+import type { Host } from '../oci/host.js';
+import type { ResolvedMount } from '../oci/mounts.js';
+import { rootfsName } from '../oci/spec.js';
+import { runProgram } from '../run-program.js';
+import { deviceNumber } from './devices.js';
+import { entryAt, pathInRootfs, writableName } from './rootfs.js';
+
+/** A directory for each `VOLUME` at which the pod mounts nothing, with the image's content. It lives as long as the container. */
+export async function imageVolumes(bundle: string, image: ImageConfig, mounts: readonly Mount[]): Promise<readonly Mount[]> {
+  const inImage = (path: string) => pathInRootfs(join(bundle, rootfsName), path);
+  const volumes: Mount[] = [];
+  for (const containerPath of Object.keys(image.Volumes ?? {})) {
+    const content = inImage(containerPath);
+    // containerd also mounts one below a volume of the pod. Here that would hide data that the volume already holds.
+    const isCovered = mounts.some((mount) => `${content}/`.startsWith(`${inImage(mount.containerPath)}/`));
+    if (isCovered || content === inImage('/')) continue;
+    const hostPath = join(bundle, writableName, `volume-${volumes.length}`);
+    if (entryAt(content) === undefined) {
+      mkdirSync(hostPath);
+      chmodSync(hostPath, 0o755);
+    } else await runProgram(['cp', '-a', content, hostPath]);
+    volumes.push({ hostPath, containerPath, readOnly: false, selinuxRelabel: true });
+  }
+  return volumes;
+}
+
+/** Looks up the sources of mounts. A missing source is created as a directory, as containerd does. */
+export async function resolveMounts(
+  mounts: readonly Mount[],
+  host: Host,
+  warn: (message: string) => void,
+): Promise<readonly ResolvedMount[]> {
+  const table = host.rootless ? await readMounts() : [];
+  const hasNodeDev = mounts.some(({ hostPath, containerPath }) =>
+    [hostPath, containerPath].every((path) => resolve('/', path) === '/dev'),
+  );
+  const resolved: ResolvedMount[] = [];
+  for (const mount of mounts) {
+    const target = resolve('/', mount.containerPath);
+    if (host.rootless && hasNodeDev && !relative('/dev', target).startsWith('..') && !existsSync(target)) {
+      warn(`${target} is not mounted: a rootless node cannot create it in the node's /dev; choose a path outside /dev`);
+      continue;
+    }
+    if (!existsSync(mount.hostPath)) mkdirSync(mount.hostPath, { recursive: true, mode: 0o755 });
+    const hostPath = realpathSync(mount.hostPath);
+    if (mount.propagation !== undefined) await shareMountOf(hostPath);
+    const device = mount.isDevice ? deviceNumber(statSync(hostPath)) : undefined;
+    resolved.push({ ...mount, hostPath, locked: lockedOptions(table, hostPath), device });
+  }
+  return resolved;
+}
