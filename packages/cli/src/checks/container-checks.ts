@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
-import { canLimitResources } from '@flotilla/runtimes/builtin';
+import { canLimitResources, findOciRuntime, ociRuntimeVariable } from '@flotilla/runtimes/builtin';
 import { asRoot, installCommand } from '../hosts/install-command.js';
+import { imageDirOf } from '../hosts/oci-runtime.js';
 import { namespacesProblem } from '../hosts/probe.js';
 import { runTrial } from '../hosts/trial.js';
 import { isInstalled, isRoot } from '../hosts/unshare-flags.js';
@@ -22,6 +23,21 @@ export const images: Check = {
   degraded: 'Pods cannot run container images, only plain processes',
   applies: ({ runtime }) => runtime !== 'cri',
   run: (context) => (context.runtime === 'process' ? plainProcesses(context) : namespacesProblem()),
+};
+
+export const isolation: Check = {
+  name: 'isolation',
+  passed: 'Containers are isolated by runc or crun',
+  degraded: 'Containers run on the fallback runtime, which is not a security boundary',
+  applies: ({ runtime }) => runtime === 'builtin',
+  async run({ saved }) {
+    if (process.env[ociRuntimeVariable] === 'none')
+      return { cause: `${ociRuntimeVariable} is "none"`, fix: `unset ${ociRuntimeVariable}` };
+    const { found, failures } = await findOciRuntime({ imageDir: imageDirOf(saved) });
+    if (found !== undefined) return undefined;
+    const other = failures.some((failure) => failure.includes('/runc: ')) ? 'crun' : 'runc';
+    return { cause: failures.join('; ') || 'neither runc nor crun is installed', fix: installCommand([other]) };
+  },
 };
 
 export const userIds: Check = {

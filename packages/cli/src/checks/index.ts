@@ -1,12 +1,13 @@
 import { errorMessage } from '@flotilla/base';
 import type { Check, CheckContext, CheckResult } from './check.js';
-import { images, resourceLimits, userIds } from './container-checks.js';
+import { images, isolation, resourceLimits, userIds } from './container-checks.js';
 import { firewall } from './firewall/index.js';
 import { connectionTracking, egress, networkPolicies, services } from './network-checks.js';
 
 /** The one list behind `doctor` and the warnings of `up`, `init`, `join` and `status`. */
 const checks: readonly Check[] = [
   images,
+  isolation,
   userIds,
   resourceLimits,
   services,

@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { ConfigError, writeFileAtomic } from '@flotilla/process';
 import { flotillaCommand } from '../checkout.js';
+import { ensureOciRuntime } from '../hosts/oci-runtime.js';
 import type { StateDir } from '../state-dir.js';
 import { ControlClient } from '../supervisor/control-client.js';
 import { spawnSupervisor } from '../supervisor/spawn-supervisor.js';
@@ -68,6 +69,7 @@ export async function startService(state: StateDir): Promise<string> {
   // An interrupted `down` leaves the supervisor running without its kubelet.
   for (const { name, component, wanted } of processes ?? [])
     if (component === 'kubelet' && !wanted) await control.act(name, 'start');
+  if (!running) await ensureOciRuntime(state.load(), (line) => console.log(`[runtime] ${line}`));
   if (!hasSystemd()) {
     if (!running) spawnSupervisor(state, '--keep-pods'); // who stops pods says so
     return 'a supervisor in the background';

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { ConfigError } from '@flotilla/process';
 import type { SavedCluster } from '../state-dir.js';
 import { shellQuote } from '../verbs/env/index.js';
+import { runcSupplier } from './bring-runc.js';
 import type { ClusterFile, RemoteHost } from './cluster-file.js';
 import { hasPackage, installPackage, packOwn } from './install.js';
 import { RemoteShell } from './ssh.js';
@@ -70,11 +71,13 @@ async function installEverywhere(
       await installPackage(shell, file, digest);
       tell(shell.host.name, '[install] flotilla installed');
     };
+    const bringRunc = runcSupplier(folder);
     await allOrFirstError(
       shells.map(async (shell) => {
         if (await hasPackage(shell, digest)) tell(shell.host.name, '[install] flotilla is there');
         else if ((await run(shell.host, `cat ${savedCluster} 2>/dev/null || true`)) === '') await install(shell);
         else running.push(shell);
+        if (await bringRunc(shell)) tell(shell.host.name, '[install] runc copied');
       }),
     );
     for (const shell of shells.filter((one) => running.includes(one))) {

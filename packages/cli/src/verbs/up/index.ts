@@ -3,6 +3,7 @@ import { ConfigError, systemClock } from '@flotilla/process';
 import { applyAddons } from '../../addons/addons.js';
 import { printWarnings } from '../../checks/report.js';
 import { openCluster } from '../../cluster-client.js';
+import { ensureOciRuntime } from '../../hosts/oci-runtime.js';
 import { endsAtLogout } from '../../hosts/own-cgroup.js';
 import { requireLinux } from '../../hosts/platform.js';
 import { type SavedCluster, StateDir } from '../../state-dir.js';
@@ -75,6 +76,7 @@ async function startCluster(options: UpOptions, state: StateDir, progress: Progr
     checkWritable(state.root);
     const saved = await prepare(options, state, progress);
     await checkAddressesFree(saved.specs);
+    await ensureOciRuntime(saved, (line) => progress.step(line));
     interrupted.signal.throwIfAborted();
     rmSync(state.upFinished, { force: true });
     spawnSupervisor(state);

@@ -1,0 +1,54 @@
+import { execFile } from 'node:child_process';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { isInstalled } from './unshare-flags.js';
+
+const stepTimeoutMs = 120_000;
+/** An offline machine gives up after one short attempt. */
+const impatient = ['Acquire::Retries=0', 'Acquire::http::Timeout=5', 'Acquire::https::Timeout=5'];
+
+/** Takes runc from the distribution's package, which apt verifies. Needs no root and installs nothing. @throws Error saying why not */
+export async function downloadRunc(target: string): Promise<void> {
+  if (!isInstalled('apt-get')) throw new Error('this machine has no apt-get');
+  const dir = mkdtempSync(join(tmpdir(), 'flotilla-runc-'));
+  try {
+    await downloadPackage(dir);
+    await run(dir, 'dpkg-deb', '--extract', readdirSync(dir).find((name) => name.endsWith('.deb')) ?? '', 'files');
+    const program = ['usr/sbin/runc', 'usr/bin/runc'].map((path) => join(dir, 'files', path)).find(existsSync);
+    if (program === undefined) throw new Error('the package contains no runc');
+    mkdirSync(dirname(target), { recursive: true });
+    writeFileSync(`${target}.new`, readFileSync(program), { mode: 0o755, flush: true });
+    renameSync(`${target}.new`, target);
+  } finally {
+    rmSync(dir, { recursive: true, force: true });
+  }
+}
+
+async function downloadPackage(dir: string): Promise<void> {
+  const apt = (settings: readonly string[], ...args: readonly string[]) =>
+    run(dir, 'apt-get', '-qq', ...[...impatient, ...settings].flatMap((setting) => ['-o', setting]), ...args);
+  try {
+    await apt([], 'download', 'runc');
+  } catch (error) {
+    if (/connect|resolv|timed out/i.test(String(error))) throw error;
+    // The system's package lists are missing or stale, and only root may update them. Its update hooks write to /var.
+    mkdirSync(join(dir, 'lists/partial'), { recursive: true });
+    writeFileSync(join(dir, 'apt.conf'), '#clear APT::Update;\n');
+    const privateLists = [`Dir::State::Lists=${dir}/lists`, `Dir::Cache=${dir}`, 'Acquire::Languages=none'];
+    // One unreachable source does not matter if another has the package.
+    const updateError = await apt(privateLists, '-c', 'apt.conf', '-o', 'APT::Update::Error-Mode=any', 'update').catch(
+      (cause: unknown) => cause,
+    );
+    await apt(privateLists, 'download', 'runc').catch((cause: unknown) => Promise.reject(updateError ?? cause));
+  }
+}
+
+function run(cwd: string, program: string, ...args: readonly string[]): Promise<void> {
+  return new Promise((resolve, reject) => {
+    execFile(program, args, { cwd, timeout: stepTimeoutMs, env: { ...process.env, LC_ALL: 'C' } }, (error, _output, stderr) => {
+      if (error === null) resolve();
+      else reject(new Error(error.killed ? `${program} timed out` : (/^E: (.*)/m.exec(stderr)?.[1] ?? error.message)));
+    });
+  });
+}
