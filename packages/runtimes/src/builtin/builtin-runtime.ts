@@ -236,6 +236,7 @@ export class BuiltinRuntime extends LocalRuntime {
   override async close(): Promise<void> {
     this.#keeper.close();
     this.#use.close();
+    this.#hostPorts.close();
     for (const dialer of this.#dialers.values()) dialer.close();
     await super.close();
   }
@@ -251,6 +252,8 @@ export class BuiltinRuntime extends LocalRuntime {
     const { engine } = this.#node;
     return this.#withImage(identity, config.image.image, async (image) => {
       if (engine === 'fallback') config.warn?.(fallbackWarning);
+      const portProblem = this.#hostPorts.problemOf(sandbox);
+      if (portProblem !== undefined) config.warn?.(portProblem);
       const namespaces = [...podNamespaces(sandbox), ...pidNamespace(sandbox, targetId, this.containers.get(targetId ?? ''))];
       const mounts = withSandboxMounts(this.#sandboxDir(sandbox.id), sandbox, config);
       const spec = await createBundle(
