@@ -1,36 +1,52 @@
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
+import { whyNoContainerd } from '@flotilla/kubelet/testing';
+import { runInOwnMachine } from '../../comparison/kubelets/own-machine.js';
 import { TestCluster } from '../../harness/cluster.js';
-import { Report } from '../measuring/report.js';
-import { Latencies } from '../measuring/statistics.js';
-import { PodTimer } from './pod-timer.js';
+import { Report, type Row } from '../measuring/report.js';
+import { measureNode } from './measure-node.js';
 
-const singles = 20;
-const batches = 5;
-const batchSize = 30;
+type Size = 'full' | 'quick';
 
 /**
- * How long a pod takes from `create` until the API shows it Running, its image there: one, and thirty at once; and what one more container costs
- * in memory of ours, without its own program. On one node of namespaces, everything on this machine.
- * @param args `--json` for machines
+ * Pod start latency and memory per container, on one node.
+ * @param args `--kubelet PATH` also measures that stock kubelet on containerd, under the same control plane; `--quick`; `--json`
  */
 export async function benchNode(args: readonly string[]): Promise<void> {
-  const report = new Report(args.includes('--json'));
+  const options = { kubelet: { type: 'string' }, quick: { type: 'boolean' }, json: { type: 'boolean' } } as const;
+  const { kubelet, quick, json = false } = parseArgs({ args: [...args], options }).values;
+  const size = quick ? 'quick' : 'full';
+  const report = new Report(json);
+  for (const row of await (kubelet === undefined ? alone(size) : besideStock(resolve(kubelet), size))) report.add(row);
+  report.end();
+}
+
+async function alone(size: Size): Promise<readonly Row[]> {
   const cluster = await TestCluster.start({ hosts: 'namespaces', controlPlanes: 1, nodes: 1, bare: true });
   try {
-    const client = await cluster.client();
-    const node = new PodTimer(client);
-    await node.start();
-    await node.run(1); // the first loads code
-    const single = new Latencies();
-    for (let i = 0; i < singles; i++) for (const ms of await node.run(1)) single.add(ms);
-    report.add({ measure: 'one pod until Running, ms', subject: 'builtin', figures: single.quantiles() });
-    const many = new Latencies();
-    for (let i = 0; i < batches; i++) for (const ms of await node.run(batchSize)) many.add(ms);
-    report.add({ measure: `${batchSize} pods at once, ms`, subject: 'builtin', figures: many.quantiles() });
-    const kib = await node.memoryPerContainer(cluster.stateDir, batchSize);
-    report.add({ measure: 'memory of ours a container', subject: 'builtin', figures: { KiB: kib } });
-    node.stop();
+    return await measureNode(await cluster.client(), 'builtin', 'flotilla/pause', size);
   } finally {
     await cluster.wipe();
-    report.end();
   }
+}
+
+async function besideStock(stock: string, size: Size): Promise<readonly Row[]> {
+  const problem = whyNoContainerd();
+  if (problem !== undefined) throw new Error(`--kubelet ${problem}`);
+  const dir = mkdtempSync(join(tmpdir(), 'flotilla-bench-'));
+  const rows: Row[] = [];
+  for (const [name, kubelet] of Object.entries({ builtin: '', stock })) {
+    const code = await runInOwnMachine(fileURLToPath(new URL('in-machine.js', import.meta.url)), [
+      kubelet,
+      join(dir, name),
+      size,
+    ]);
+    if (code !== 0) throw new Error(`measuring the ${name} node failed; see the logs in ${dir}`);
+    rows.push(...JSON.parse(readFileSync(join(dir, `${name}.json`), 'utf8')));
+  }
+  rmSync(dir, { recursive: true });
+  return rows;
 }

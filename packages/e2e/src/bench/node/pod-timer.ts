@@ -1,19 +1,20 @@
-import { readdirSync, readFileSync } from 'node:fs';
 import { kinds, type Pod } from '@flotilla/api';
 import { type ApiClient, InformerFactory } from '@flotilla/client';
 import { eventually } from '../../harness/eventually.js';
 
-const timeoutMs = 60_000;
+const timeoutMs = 180_000;
 
 /** Makes pods that only wait, and takes them away again. */
 export class PodTimer {
   readonly #client: ApiClient;
+  readonly #image: string;
   readonly #stop = new AbortController();
   readonly #running = new Map<string, number>();
   readonly #gone = new Set<string>();
   #next = 0;
 
-  constructor(client: ApiClient) {
+  constructor(client: ApiClient, image = 'flotilla/pause') {
+    this.#image = image;
     this.#client = client;
   }
 
@@ -44,23 +45,12 @@ export class PodTimer {
     return tookMs;
   }
 
-  /** Proportional sizes of what stays beside the containers' programs: parents, and the processes that hold pods' namespaces. */
-  async memoryPerContainer(stateDir: string, count: number): Promise<number> {
+  /** Takes a measurement while that many pods run. */
+  async whileRunning<T>(count: number, measure: () => T): Promise<T> {
     const { names } = await this.#create(count);
-    const sizes = readdirSync('/proc').flatMap((entry) => {
-      try {
-        const line = readFileSync(`/proc/${entry}/cmdline`, 'utf8').replaceAll('\0', ' ');
-        const ours = line.includes('/container.sh') && line.includes(stateDir);
-        const holder = line === 'sleep infinity ';
-        return ours || holder
-          ? [Number(/^Pss:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${entry}/smaps_rollup`, 'utf8'))?.[1] ?? 0)]
-          : [];
-      } catch {
-        return []; // no process, or gone
-      }
-    });
+    const result = measure();
     await this.#delete(names);
-    return sizes.reduce((sum, size) => sum + size, 0) / count;
+    return result;
   }
 
   async #create(count: number): Promise<{ names: readonly string[]; beganMs: number }> {
@@ -74,7 +64,7 @@ export class PodTimer {
           metadata: { name, namespace: 'default' },
           spec: {
             terminationGracePeriodSeconds: 1,
-            containers: [{ name: 'pause', image: 'flotilla/pause', imagePullPolicy: 'IfNotPresent' }],
+            containers: [{ name: 'pause', image: this.#image, imagePullPolicy: 'IfNotPresent' }],
           },
         } as Pod),
       ),

@@ -20,6 +20,17 @@ const onPurpose: readonly (readonly [what: RegExp, why: string])[] = [
   [/^too-large (Log|Pod)\/(fills|writes)[ /]/, 'the containers of an evicted pod have ended, and are not "unknown"'],
   [/^resize Pod\/grows .*lastProbeTime/, 'a refused resize is no new status each time that it is looked at'],
   [/^ephemeral-containers Pod\/looked-into .*\[h\]/, 'an ephemeral container without its program has ended, and does not wait'],
+  [/^commands Log\/\S+ \.text: "("|runc run failed: )/, "runc's start error also appears in the container's log"],
+  [/^inside-view \S+pids\.max:/, 'a container is limited to 8,192 processes'],
+  [
+    /^inside-view \S+fd\/0'_->_'(pipe|\/dev\/null)/,
+    'without stdin, runc in the foreground provides an empty pipe instead of /dev/null',
+  ],
+  [
+    /^inside-view \S+:sysctls:(ip_unprivileged_port_start|ping_group_range):/,
+    'every user may ping and bind low ports, as under containerd 2 but not 1',
+  ],
+  [/^inside-view Answer\/terminal:limits:Max_realtime_timeout/, 'RLIMIT_RTTIME marks the processes of a container on a terminal'],
 ];
 
 /** Sorts out differences that are meant, and knows in the end why. */

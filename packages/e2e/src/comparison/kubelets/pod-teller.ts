@@ -12,7 +12,7 @@ import {
   type PodStatus,
 } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
-import { run } from '../../harness/command.js';
+import { output, run } from '../../harness/command.js';
 import type { ObservedCluster } from '../observed-cluster.js';
 import { Teller } from '../story.js';
 import { nodeName } from './node-under-test.js';
@@ -88,6 +88,24 @@ export class PodTeller extends Teller {
     const { kubeconfig } = this.#place;
     const answer = await run('kubectl', [`--kubeconfig=${kubeconfig}`, `--namespace=${this.namespace}`, ...args], { stdin });
     this.#answers.push({ kind: 'Answer', metadata: { name: `kubectl:${args.join('_').replaceAll(' ', '_')}` }, ...answer });
+  }
+
+  /** Adds each line of a text to the next look as an object of its own, so that a difference shows just that line. */
+  lines(subject: string, text: string): void {
+    for (const line of new Set(text.trim().split('\n')))
+      this.#answers.push({ kind: 'Answer', metadata: { name: `${subject}:${line.trim().replaceAll(/\s+/g, '_')}` } });
+  }
+
+  /** The standard output of a command in a pod. @throws Error if it fails */
+  exec(pod: string, ...command: readonly string[]): Promise<string> {
+    return output('kubectl', [
+      `--kubeconfig=${this.#place.kubeconfig}`,
+      `--namespace=${this.namespace}`,
+      'exec',
+      pod,
+      '--',
+      ...command,
+    ]);
   }
 
   statusOf(name: string): PodStatus {

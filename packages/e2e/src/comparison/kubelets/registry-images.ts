@@ -7,7 +7,7 @@ const Env = ['PATH=/bin'];
 
 /**
  * Fills a registry with what the stories' containers run: `busybox:1`, the same for an ordinary user as `user:1` and `named:1`,
- * `fresh:1` for a story that pulls it, `greets:1` with defaults of its own, and `pause:1`.
+ * `fresh:1` for a story that pulls it, `greets:1` with defaults of its own, `waits:1` for the benchmark, and `pause:1`.
  */
 export async function pushImages(registry: string, folder: string): Promise<void> {
   const layer = join(folder, 'busybox');
@@ -23,6 +23,7 @@ export async function pushImages(registry: string, folder: string): Promise<void
     user: { Cmd: ['sh'], Env, User: '1000' },
     named: { Cmd: ['sh'], Env, User: 'ada' },
     greets: { Entrypoint: ['echo', 'hello'], Cmd: ['world'], Env: [...Env, 'WHO=nobody'], WorkingDir: '/tmp', User: 'ada' },
+    waits: { Cmd: ['sleep', '3600'], Env },
     pause: { Entrypoint: ['/bin/sleep', '2147483647'], Env },
   };
   for (const [name, config] of Object.entries(configs)) await pushImage(registry, `${name}:1`, { layers: [layer], config });

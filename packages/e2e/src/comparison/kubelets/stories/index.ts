@@ -4,6 +4,7 @@ import { changes } from './changes.js';
 import { deletions } from './deletions.js';
 import { endings } from './endings.js';
 import { initContainers } from './init-containers.js';
+import { inside } from './inside.js';
 import { logs } from './logs.js';
 import { probes } from './probes.js';
 import { staticPods } from './static-pods.js';
@@ -20,6 +21,7 @@ export const podStories: Readonly<Record<string, PodStory>> = {
   ...changes,
   ...logs,
   ...surroundings,
+  ...inside,
   ...deletions,
   ...staticPods,
 };

@@ -1,0 +1,56 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import type { ApiClient } from '@flotilla/client';
+import type { Row } from '../measuring/report.js';
+import { Latencies } from '../measuring/statistics.js';
+import { PodTimer } from './pod-timer.js';
+
+const sizes = { full: { singles: 20, batches: 5 }, quick: { singles: 3, batches: 1 } } as const;
+const batchSize = 30;
+
+/** The processes that stay beside a container's own, by command line: parents and namespace holders; runc, crun, and containerd's shim and pause. */
+const helpers = {
+  Flotilla: /\/container\.sh |^sleep infinity $/,
+  others: /\/(runc|crun) --root |containerd-shim|^\/bin\/sleep 2147483647 $/,
+};
+
+/** The time from `create` until the API shows a pod Running, with its image present, and the memory of helper processes per container. */
+export async function measureNode(
+  client: ApiClient,
+  subject: string,
+  image: string,
+  size: keyof typeof sizes,
+): Promise<readonly Row[]> {
+  const node = new PodTimer(client, image);
+  const time = async (rounds: number, count: number) => {
+    const latencies = new Latencies();
+    for (let i = 0; i < rounds; i++) for (const ms of await node.run(count)) latencies.add(ms);
+    return latencies.quantiles();
+  };
+  await node.start();
+  try {
+    await node.run(1); // pulls the image and loads code
+    const earlier = new Set(readdirSync('/proc'));
+    const memory = () =>
+      Object.fromEntries(Object.entries(helpers).map(([name, pattern]) => [name, pssKiB(pattern, earlier) / batchSize]));
+    return [
+      { measure: 'one pod until Running, ms', subject, figures: await time(sizes[size].singles, 1) },
+      { measure: `${batchSize} pods at once, ms`, subject, figures: await time(sizes[size].batches, batchSize) },
+      { measure: 'memory per container, KiB', subject, figures: await node.whileRunning(batchSize, memory) },
+    ];
+  } finally {
+    node.stop();
+  }
+}
+
+function pssKiB(commandLine: RegExp, skipped: ReadonlySet<string>): number {
+  let sum = 0;
+  for (const pid of readdirSync('/proc').filter((entry) => !skipped.has(entry))) {
+    try {
+      if (commandLine.test(readFileSync(`/proc/${pid}/cmdline`, 'utf8').replaceAll('\0', ' ')))
+        sum += Number(/^Pss:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8'))?.[1] ?? 0);
+    } catch {
+      // it has exited
+    }
+  }
+  return sum;
+}
