@@ -88,7 +88,7 @@ export function unpackTools(tools: Packages, root: string, scratch: string): voi
   if (unknown.length > 0) throw new Error(`apt did not find ${unknown.join(', ')}; check the network and the package sources`);
 }
 
-/** Makes the unpacked tools that the system lacks available in `bin`, through a wrapper if they need unpacked libraries. */
+/** Makes the unpacked tools that the system lacks available in `bin`, through a wrapper if they need other unpacked files. */
 export function linkUnpackedTools(tools: Packages, root: string, bin: string): void {
   const quote = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
   const libraries = [join(root, 'usr/lib'), join(root, 'lib')]
@@ -97,9 +97,13 @@ export function linkUnpackedTools(tools: Packages, root: string, bin: string): v
   for (const [tool] of missing(tools)) {
     const path = findUnpacked(tool, root);
     if (path === undefined) continue;
-    const wrapper = `#!/bin/sh\nLD_LIBRARY_PATH=${quote(libraries.join(':'))} exec ${quote(path)} "$@"\n`;
-    if (spawnSync('ldd', [path], { encoding: 'utf8' }).stdout.includes('not found'))
-      writeFileSync(join(bin, tool), wrapper, { mode: 0o755 });
+    const needsLibraries = spawnSync('ldd', [path], { encoding: 'utf8' }).stdout.includes('not found');
+    const variables = [
+      ...(needsLibraries ? [`LD_LIBRARY_PATH=${quote(libraries.join(':'))}`] : []),
+      ...(tool === 'openssl' ? [`OPENSSL_CONF=${quote(join(root, 'etc/ssl/openssl.cnf'))}`] : []),
+    ];
+    const wrapper = `#!/bin/sh\n${variables.join(' ')} exec ${quote(path)} "$@"\n`;
+    if (variables.length > 0) writeFileSync(join(bin, tool), wrapper, { mode: 0o755 });
     else symlinkSync(path, join(bin, tool));
   }
 }

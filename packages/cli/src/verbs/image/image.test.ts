@@ -24,7 +24,8 @@ test('images are pulled, listed and removed by the command line', requires(progr
     const { status, stdout, stderr } = spawnSync(executable, [...leading, 'image', verb, '--state-dir', dir, ...args], {
       encoding: 'utf8',
     });
-    return { status, stdout, stderr };
+    // A non-root user without subordinate IDs gets this warning.
+    return { status, stdout, stderr: stderr.replace(/^Warning: .*\/etc\/subuid.*\n/, '') };
   };
 
   const titles = 'IMAGE   TAG   IMAGE ID   SIZE\n';
