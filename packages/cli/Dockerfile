@@ -12,8 +12,8 @@ COPY packages packages
 RUN export CI=true && scripts/build && scripts/pnpm install --prod --frozen-lockfile --offline --silent && rm -rf .tools
 
 FROM ${BASE_IMAGE}
-# What nodes route and filter with.
-RUN command -v ip nft conntrack >/dev/null || { apt-get update && apt-get install -y --no-install-recommends iproute2 nftables conntrack && rm -rf /var/lib/apt/lists/*; }
+# Nodes run containers with runc, and route and filter with the others.
+RUN apt-get update && apt-get install -y --no-install-recommends runc iproute2 nftables conntrack && rm -rf /var/lib/apt/lists/*
 COPY --from=build /opt/flotilla /opt/flotilla
 RUN ln -s /opt/flotilla/scripts/flotilla /usr/local/bin/flotilla
 ENV NODE_ENV=production FLOTILLA_STATE_DIR=/var/lib/flotilla

@@ -1,67 +1,64 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileRequires, systemChanges } from '@flotilla/testing';
-import { checkout } from './harness/cluster.js';
-import { output, run } from './harness/command.js';
+import { fileRequires, isolatedNetwork, privileged, program, systemChanges } from '@flotilla/testing';
+import { output } from './harness/command.js';
+import { ComposeProject } from './harness/compose-project.js';
 import { proveDenial } from './harness/denial.js';
-import { DockerEngine } from './harness/docker-engine.js';
 import { eventually } from './harness/eventually.js';
 import { kubectlBinaries } from './harness/kubectl.js';
+import { readmeBlock, readmeCurl } from './harness/readme.js';
+import { recentKubectl } from './harness/requirements.js';
 
-const { after, before, describe, test } = fileRequires(systemChanges);
+const { after, before, describe, test } = fileRequires(
+  systemChanges,
+  privileged,
+  isolatedNetwork,
+  recentKubectl,
+  program('curl', 'debootstrap', 'docker', 'docker-buildx', 'docker-compose', 'dockerd', 'git', 'iptables'),
+);
 
-const image = 'flotilla-base:e2e';
-/** Ports that a cluster of this machine's user does not have. */
-const ports = { API_PORT: '26443', STATS_PORT: '28404', DASHBOARD_PORT: '28480', HELLO_PORT: '28080' };
-const buildTimeoutMs = 600_000;
+const nodes = ['node-1', 'node-2', 'node-3'];
 
 describe('docker compose up', () => {
-  let engine: DockerEngine;
-  let folder: string;
-  const compose = (...args: string[]) =>
-    engine.compose(
-      ['--project-name', 'flotilla-e2e', '--project-directory', checkout, '-f', join(checkout, 'docker-compose.yml'), ...args],
-      { BASE_IMAGE: image, ...ports },
+  let project: ComposeProject;
+  const kubeconfig = (): string => join(project.directory, 'kubeconfig');
+  const compose = (...args: string[]): Promise<string> => project.docker('compose', ...args);
+  const kubectl = (...args: string[]): Promise<string> =>
+    output(kubectlBinaries().at(-1)!.path, ['--kubeconfig', kubeconfig(), ...args], { timeoutMs: 150_000 });
+  const servesExample = (url: string): Promise<void> =>
+    eventually(
+      `${url} responds`,
+      async () => assert.match(await output('curl', ['-sSk', '--max-time', '5', url]), /hello-/),
+      90_000,
     );
-  const kubectl = (...args: string[]) =>
-    output(kubectlBinaries().at(-1)!.path, ['--kubeconfig', join(folder, 'admin.conf'), ...args]);
 
-  before(
-    async () => {
-      folder = mkdtempSync(join(tmpdir(), 'flotilla-compose-'));
-      engine = await DockerEngine.start();
-      await output(join(checkout, 'packages/e2e/scripts/base-image'), [image], { env: engine.env, timeoutMs: buildTimeoutMs });
-      const build = [
-        'build',
-        '--network',
-        'host',
-        '--build-arg',
-        `BASE_IMAGE=${image}`,
-        '-f',
-        'packages/cli/Dockerfile',
-        '-t',
-        'flotilla:0.1.0',
-        '.',
-      ];
-      await output('docker', build, { env: engine.env, cwd: checkout, timeoutMs: buildTimeoutMs });
-      const up = await compose('up', '-d', '--no-build');
-      assert.equal(up.code, 0, up.stderr);
-    },
-    { timeout: 2 * buildTimeoutMs },
-  );
-  after(async () => {
-    if (engine !== undefined) {
-      await compose('down', '--volumes', '--timeout', '20');
-      await engine.stop();
+  before(async () => {
+    project = new ComposeProject();
+    await project.prepare();
+    await project.shell(readmeBlock('docker compose up -d'));
+  });
+  after(() => project?.remove());
+
+  test("the README's curl lists the nodes", async () => assert.deepEqual(await readmeCurl(kubeconfig()), nodes));
+
+  test('one service builds the image', async () => {
+    const { services } = JSON.parse(await compose('config', '--format=json')) as { services: Record<string, object> };
+    assert.equal(Object.values(services).filter((service) => 'build' in service).length, 1);
+  });
+
+  test('nodes and the load balancer have no signing key, admin kubeconfig or key of another host', async () => {
+    for (const host of [...nodes, 'loadbalancer']) {
+      const files = (await compose('exec', '-T', host, 'ls', '/pki')).trim().split('\n');
+      const own = new RegExp(`^(ca\\.crt$|health-client\\.|${host === 'loadbalancer' ? 'dashboard' : 'gateway'}\\.)|-${host}\\.`);
+      assert.deepEqual(
+        files.filter((file) => !own.test(file)),
+        [],
+        host,
+      );
     }
-    rmSync(folder, { recursive: true, force: true });
   });
 
   test('three nodes are Ready and the example answers from every pod, through any node', async (t) => {
-    const container = (await compose('ps', '-q', 'control-plane-1')).stdout.trim();
-    await output('docker', ['cp', `${container}:/pki/admin-external.conf`, join(folder, 'admin.conf')], { env: engine.env });
     await kubectl('wait', 'nodes', '--all', '--for=condition=Ready', '--timeout=60s');
     t.diagnostic(await kubectl('get', 'nodes', '-o', 'wide'));
     assert.equal((await kubectl('get', 'nodes', '-o', 'name')).trim().split('\n').length, 3);
@@ -73,7 +70,7 @@ describe('docker compose up', () => {
     assert.equal(names.length, 3);
     await eventually('the published port reaches every pod', async () => {
       const answers = await Promise.all(
-        Array.from({ length: 12 }, () => output('curl', ['-sS', '--max-time', '5', `http://127.0.0.1:${ports.HELLO_PORT}/`])),
+        Array.from({ length: 12 }, () => output('curl', ['-sS', '--max-time', '5', 'http://127.0.0.1:30080/'])),
       );
       assert.deepEqual(
         names.filter((name) => answers.some((answer) => answer.includes(name))),
@@ -87,20 +84,20 @@ describe('docker compose up', () => {
     assert.equal(ips.filter((ip) => ip.startsWith('10.244.')).length, 3, ips.join(' '));
     const clusterIp = await kubectl('get', 'service', 'hello', '-o', 'jsonpath={.spec.clusterIP}');
     assert.match(clusterIp, /^10\.96\./);
-    for (const node of ['node-1', 'node-2', 'node-3']) {
+    for (const node of nodes) {
       for (const url of [...ips.map((ip) => `http://${ip}:8080/`), `http://${clusterIp}/`, 'http://172.31.240.22:30080/']) {
         const script = `fetch(${JSON.stringify(url)}, { signal: AbortSignal.timeout(5000) }).then((r) => r.text()).then(console.log)`;
-        const { stdout, stderr } = await compose('exec', '-T', node, 'node', '-e', script);
-        assert.match(stdout, /hello-/, `${node} → ${url}: ${stderr}`);
+        const stdout = await compose('exec', '-T', node, 'node', '-e', script);
+        assert.match(stdout, /hello-/, `${node} → ${url}`);
       }
     }
   });
 
-  test('the page answers, and a link signs in', async () => {
-    const url = `http://127.0.0.1:${ports.DASHBOARD_PORT}`;
-    const verb = ['flotilla', 'sign-in', '--kubeconfig', '/pki/admin.conf', '--url', url];
-    const { stdout, stderr } = await compose('exec', '-T', 'control-plane-1', ...verb);
-    assert.ok(stdout.startsWith(`${url}/login/`), stderr);
+  test('the dashboard responds, and a link signs in', async () => {
+    const url = 'http://127.0.0.1:8480';
+    const verb = ['flotilla', 'sign-in', '--kubeconfig', '/pki/admin.conf'];
+    const stdout = await compose('exec', '-T', 'control-plane-1', ...verb);
+    assert.ok(stdout.startsWith(`${url}/login/`), stdout);
     assert.match(await (await fetch(stdout.trim())).text(), /<title>Flotilla<\/title>/);
     const code = stdout.trim().split('/').at(-1);
     const answer = await fetch(`${url}/sign-in`, { method: 'POST', body: JSON.stringify({ code }) });
@@ -124,23 +121,35 @@ describe('docker compose up', () => {
 
   test('a policy that denies all denies all, from the first packet on', () => proveDenial(kubectl));
 
+  test('an Ingress is reachable from the host, with and without TLS', async () => {
+    await kubectl('create', 'ingress', 'hello', '--rule=hello.localhost/*=hello:80');
+    await servesExample('http://hello.localhost:30081/');
+    await servesExample('https://hello.localhost:30082/');
+  });
+
   test('a control plane and a node that are killed come back', async () => {
-    const ids = (await Promise.all(['control-plane-1', 'node-1'].map((name) => compose('ps', '-q', name)))).map(({ stdout }) =>
-      stdout.trim(),
-    );
-    await output('docker', ['kill', ...ids], { env: engine.env });
+    const ids = (await compose('ps', '-q', 'control-plane-1', 'node-1')).trim().split('\n');
+    await project.docker('kill', ...ids);
     await kubectl('scale', 'deployment', 'hello', '--replicas=4');
-    await output('docker', ['start', ...ids], { env: engine.env });
+    await project.docker('start', ...ids);
     await kubectl('rollout', 'status', 'deployment/hello', '--timeout=120s');
+    const healthy = (): Promise<string> => project.docker('ps', '--filter=health=healthy', '--quiet');
     await eventually(
       'all containers are healthy',
-      async () => {
-        const { stdout } = await run('docker', ['ps', '--filter', 'health=healthy', '--format', '{{.Names}}'], {
-          env: engine.env,
-        });
-        assert.equal(stdout.trim().split('\n').length, 7, stdout);
-      },
+      async () => assert.equal((await healthy()).trim().split('\n').length, 7),
       90_000,
     );
+  });
+
+  test('a cluster that has only the shared pki volume keeps its data and its kubeconfig', async () => {
+    const uid = (): Promise<string> => kubectl('get', 'ingress', 'hello', '-o', 'jsonpath={.metadata.uid}');
+    const original = await uid();
+    await compose('down');
+    const perHost = (await project.docker('volume', 'ls', '--quiet', '--filter=name=_pki-')).trim().split('\n');
+    assert.equal(perHost.length, 7);
+    await project.docker('volume', 'rm', ...perHost);
+    await compose('up', '-d');
+    assert.equal(await uid(), original);
+    await servesExample('http://hello.localhost:30081/');
   });
 });

@@ -1,77 +1,88 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
+import {
+  closeSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { type CommandResult, output, run } from './command.js';
+import { basename, join } from 'node:path';
+import { findProgram, onHostNetwork } from '@flotilla/testing';
+import { output } from './command.js';
 import { eventually } from './eventually.js';
 
-const stopMs = 30_000;
+const stopMs = 60_000;
+/** dockerd and containerd create these regardless of their flags. */
+const fixedPaths = ['/etc/docker/key.json', '/opt/containerd', '/run/docker'];
 
-/** A Docker engine of the test's own, with its data in a folder that goes away with it. */
+/** A private Docker engine with its data in a temporary directory. */
 export class DockerEngine {
-  readonly env: Readonly<Record<string, string>>;
-  readonly #folder: string;
-  readonly #daemon: ChildProcess;
-  /** The machine's packet filter as it was before: the engine does not take its own rules out. */
-  readonly #filter: string;
+  readonly #directory = mkdtempSync(join(tmpdir(), 'flotilla-docker-'));
+  readonly #cgroup = basename(this.#directory);
+  readonly #created = fixedPaths.filter((path) => !existsSync(path));
+  #daemon: ChildProcess | undefined;
+  /** Points the `docker` command to this engine and to the Compose and Buildx plugins on PATH. */
+  readonly env = {
+    DOCKER_HOST: `unix://${join(this.#directory, 'docker.sock')}`,
+    DOCKER_CONFIG: join(this.#directory, 'client'),
+  };
 
-  private constructor(folder: string, daemon: ChildProcess, filter: string) {
-    this.#folder = folder;
-    this.#daemon = daemon;
-    this.#filter = filter;
-    this.env = { DOCKER_HOST: `unix://${join(folder, 'docker.sock')}`, DOCKER_BUILDKIT: '0', COMPOSE_DOCKER_CLI_BUILD: '0' };
+  constructor() {
+    writeFileSync(join(this.#directory, 'daemon.json'), '{}');
+    const plugins = join(this.env.DOCKER_CONFIG, 'cli-plugins');
+    mkdirSync(plugins, { recursive: true });
+    for (const plugin of ['docker-compose', 'docker-buildx']) symlinkSync(findProgram(plugin)!, join(plugins, plugin));
   }
 
-  /** @throws when there is no `dockerd` on PATH, or it does not start */
-  static async start(): Promise<DockerEngine> {
-    const folder = mkdtempSync(join(tmpdir(), 'flotilla-docker-'));
-    const filter = (await output('iptables-save', ['-t', 'filter'])) + (await output('iptables-save', ['-t', 'nat']));
-    const log = openSync(join(folder, 'log'), 'a');
-    const args = [
-      `--data-root=${join(folder, 'data')}`,
-      `--exec-root=${join(folder, 'exec')}`,
-      `--pidfile=${join(folder, 'pid')}`,
-      '--bridge=none', // compose makes its own network, and takes it away again
-      `--host=unix://${join(folder, 'docker.sock')}`,
+  /**
+   * Starts or restarts the engine; images and the build cache persist.
+   * @param network `host` is for builds that download packages, and changes no network setting; `test` is for running containers
+   */
+  async start(network: 'host' | 'test'): Promise<void> {
+    await this.#stop();
+    const path = (name: string): string => join(this.#directory, name);
+    const flags = [
+      `--config-file=${path('daemon.json')}`,
+      `--data-root=${path('data')}`,
+      `--exec-root=${path('exec')}`,
+      `--pidfile=${path('pid')}`,
+      `--host=${this.env.DOCKER_HOST}`,
+      '--exec-opt=native.cgroupdriver=cgroupfs',
+      `--cgroup-parent=/${this.#cgroup}`,
+      '--bridge=none', // Compose creates its own
     ];
-    const daemon = spawn('dockerd', args, { stdio: ['ignore', log, log] });
+    const [command, args] =
+      network === 'host' ? onHostNetwork('dockerd', [...flags, '--iptables=false', '--ip-forward=false']) : ['dockerd', flags];
+    const log = openSync(path('log'), 'a');
+    // The engine's mounts disappear with its mount namespace.
+    this.#daemon = spawn('unshare', ['--mount', command, ...args], { stdio: ['ignore', log, log] });
     closeSync(log);
-    const failed = new Promise<never>((_, reject) => daemon.once('error', reject));
-    const engine = new DockerEngine(folder, daemon, filter);
     try {
-      await Promise.race([eventually('the engine answers', () => output('docker', ['info'], { env: engine.env })), failed]);
+      await eventually('the engine responds', () => output('docker', ['version'], { env: this.env }));
     } catch (error) {
-      throw new Error(`dockerd does not start: ${readFileSync(join(folder, 'log'), 'utf8').slice(-1_000)}`, { cause: error });
+      throw new Error(`dockerd failed to start: ${readFileSync(path('log'), 'utf8').slice(-1_000)}`, { cause: error });
     }
-    return engine;
   }
 
-  /** Whichever compose there is: the plugin or the tool of Debian. */
-  async compose(args: readonly string[], env: Readonly<Record<string, string>>): Promise<CommandResult> {
-    const plugin = (await run('docker', ['compose', 'version'])).code === 0;
-    const [program, leading] = plugin ? ['docker', ['compose']] : ['docker-compose', []];
-    return run(program, [...leading, ...args], { env: { ...this.env, ...env }, timeoutMs: 240_000 });
+  /** Stops the engine and deletes its data. */
+  async remove(): Promise<void> {
+    await this.#stop();
+    for (const path of [this.#directory, ...this.#created]) rmSync(path, { recursive: true, force: true });
+    const cgroups = ['/sys/fs/cgroup', '-ignore_readdir_race', '-depth', '-path', `*/${this.#cgroup}*`, '-type', 'd'];
+    await eventually('the cgroups are removed', () => output('find', [...cgroups, '-delete']));
   }
 
-  /** Ends the engine and deletes all that it held. */
-  async stop(): Promise<void> {
-    const ended = once(this.#daemon, 'exit');
-    this.#daemon.kill('SIGTERM');
-    const timer = setTimeout(() => this.#daemon.kill('SIGKILL'), stopMs);
-    await ended;
+  async #stop(): Promise<void> {
+    const daemon = this.#daemon;
+    if (daemon === undefined || !daemon.kill('SIGTERM')) return;
+    const timer = setTimeout(() => daemon.kill('SIGKILL'), stopMs);
+    await once(daemon, 'exit');
     clearTimeout(timer);
-    await output('iptables-restore', [], { stdin: this.#filter });
-    for (const mount of mountsBelow(this.#folder)) await output('umount', ['--lazy', mount]);
-    rmSync(this.#folder, { recursive: true, force: true });
   }
-}
-
-/** The engine leaves the network namespaces' mounts of its containers behind. */
-function mountsBelow(folder: string): string[] {
-  return readFileSync('/proc/self/mounts', 'utf8')
-    .split('\n')
-    .flatMap((line) => line.split(' ')[1] ?? [])
-    .filter((path) => path.startsWith(`${folder}/`))
-    .reverse();
 }

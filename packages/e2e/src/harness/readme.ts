@@ -7,7 +7,7 @@ import { output } from './command.js';
 const defaultApiUrl = 'https://127.0.0.1:6443';
 
 /** @returns the first shell block of the root README that contains `text` */
-function readmeBlock(text: string): string {
+export function readmeBlock(text: string): string {
   const blocks = [...readFileSync(join(checkout, 'README.md'), 'utf8').matchAll(/^```sh\n(.*?)^```$/gms)];
   return blocks.find(([block]) => block.includes(text))?.[1] ?? assert.fail(`README.md has no shell block with "${text}"`);
 }

@@ -4,13 +4,22 @@ import type { Verb } from '../verb.js';
 
 export const certificates: Verb = {
   name: 'certificates',
-  description: 'Make the CA, certificates and kubeconfigs of a cluster of several hosts; keeps what is there and good',
-  options: addClusterFlags,
+  description: 'Create the CAs, certificates and kubeconfigs of a cluster of several hosts, and renew those that expire soon',
+  options(command) {
+    addClusterFlags(command);
+    command.option(
+      '--hosts-dir <directory>',
+      'also copy the files that each host needs to DIRECTORY/HOST, for use as its --pki-dir',
+    );
+  },
   async run(_, options) {
     const { ensureClusterPki } = await import('../../pki/cluster-pki.js');
-    const folder = String(options['pkiDir']);
-    const written = await ensureClusterPki(folder, readClusterFlags(options), systemClock.wallMs());
-    console.log(`${written} files written to ${folder}`);
+    const { distributeCredentials } = await import('./host-credentials.js');
+    const [pkiDir, hostsDir] = [String(options['pkiDir']), options['hostsDir']];
+    const cluster = readClusterFlags(options);
+    console.log(`${await ensureClusterPki(pkiDir, cluster, systemClock.wallMs())} files written to ${pkiDir}`);
+    if (typeof hostsDir === 'string')
+      console.log(`${distributeCredentials(pkiDir, hostsDir, cluster)} files copied to ${hostsDir}`);
     return 0;
   },
 };

@@ -1,0 +1,54 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import { ensureClusterPki } from '../../pki/cluster-pki.js';
+import { readClusterFlags } from '../../topology/cluster-flags.js';
+import { distributeCredentials } from './host-credentials.js';
+
+const cluster = readClusterFlags({
+  controlPlanes: 'cp1=192.0.2.1,cp2=192.0.2.2,cp3=192.0.2.3',
+  nodes: 'n1=192.0.2.11,n2=192.0.2.12,n3=192.0.2.13',
+  apiServer: '192.0.2.10:6443',
+  apiHosts: '',
+  clusterCidr: '10.244.0.0/16',
+  serviceClusterIpRange: '10.96.0.0/16',
+  clusterDns: '10.96.0.10',
+});
+const directory = mkdtempSync(join(tmpdir(), 'flotilla-credentials-'));
+const [pki, hosts] = [join(directory, 'pki'), join(directory, 'hosts')];
+
+before(async () => {
+  await ensureClusterPki(pki, cluster, Date.now());
+  distributeCredentials(pki, hosts, cluster);
+});
+after(() => rmSync(directory, { recursive: true }));
+
+test('nodes and the load balancer get only their own keys', () => {
+  const secrets = (host: string): string[] =>
+    readdirSync(join(hosts, host))
+      .filter((file) => !file.endsWith('.crt'))
+      .sort();
+  assert.deepEqual(secrets('n3'), ['health-client.key', 'kubelet-n3.conf', 'kubelet-n3.key', 'proxy-n3.conf']);
+  assert.deepEqual(secrets('loadbalancer'), ['dashboard.conf', 'health-client.key']);
+  assert.equal(statSync(join(hosts, 'n3/kubelet-n3.key')).mode & 0o777, 0o600);
+});
+
+test('a signing key goes only to the hosts that sign with it', () => {
+  const holders = (file: string): string[] =>
+    readdirSync(hosts)
+      .filter((host) => readdirSync(join(hosts, host)).includes(file))
+      .sort();
+  assert.deepEqual(holders('ca.key'), ['cp1', 'cp2']);
+  for (const file of ['sa.key', 'admin.conf']) assert.deepEqual(holders(file), ['cp1', 'cp2', 'cp3']);
+  for (const file of ['store-ca.key', 'front-proxy-ca.key']) assert.deepEqual(holders(file), []);
+});
+
+test('a second run copies only what was renewed', async () => {
+  assert.equal(distributeCredentials(pki, hosts, cluster), 0);
+  rmSync(join(pki, 'kubelet-n1.conf'));
+  await ensureClusterPki(pki, cluster, Date.now());
+  assert.equal(distributeCredentials(pki, hosts, cluster), 1);
+  assert.deepEqual(readFileSync(join(hosts, 'n1/kubelet-n1.conf')), readFileSync(join(pki, 'kubelet-n1.conf')));
+});

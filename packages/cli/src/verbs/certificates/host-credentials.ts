@@ -1,0 +1,44 @@
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { certificateNames, kubeconfigNames } from '../../pki/cluster-pki.js';
+import { writePrivate } from '../../pki/write-private.js';
+import { type Cluster, loadbalancerHost } from '../../topology/cluster.js';
+import { hostProcesses } from '../../topology/processes.js';
+
+const pair = (name: string): string[] => [`${name}.crt`, `${name}.key`];
+
+/** For the supervisor's health checks. */
+const onEveryHost = [`${certificateNames.ca}.crt`, ...pair(certificateNames.healthClient)];
+/** As with kubeadm, administrators work on control planes. */
+const onControlPlanes = [kubeconfigNames.admin, kubeconfigNames.adminExternal, ...pair(certificateNames.storeClient)];
+
+/** Derived from the flags of the host's processes, so that there is no second list to keep up to date. */
+function filesOf(cluster: Cluster, host: string): ReadonlySet<string> {
+  const paths = { pki: '/pki', data: '/data' };
+  const values = hostProcesses(cluster, host, paths).flatMap(({ args }) => args.map((arg) => arg.slice(arg.indexOf('=') + 1)));
+  return new Set([
+    ...values.filter((value) => dirname(value) === paths.pki).map((path) => basename(path)),
+    ...onEveryHost,
+    ...(cluster.controlPlanes.some(({ name }) => name === host) ? onControlPlanes : []),
+  ]);
+}
+
+/**
+ * Copies the files of `pkiDir` that each host needs to `hostsDir/HOST`.
+ * @returns how many files were written
+ */
+export function distributeCredentials(pkiDir: string, hostsDir: string, cluster: Cluster): number {
+  const hosts = new Set([loadbalancerHost, ...[...cluster.controlPlanes, ...cluster.nodes].map(({ name }) => name)]);
+  const files = readdirSync(pkiDir);
+  let written = 0;
+  for (const host of hosts) {
+    const needed = filesOf(cluster, host);
+    for (const file of files.filter((name) => needed.has(name))) {
+      const [text, target] = [readFileSync(join(pkiDir, file), 'utf8'), join(hostsDir, host, file)];
+      if (existsSync(target) && readFileSync(target, 'utf8') === text) continue;
+      writePrivate(target, text);
+      written++;
+    }
+  }
+  return written;
+}
