@@ -831,6 +831,9 @@ importers:
         specifier: workspace:*
         version: link:../raft
     devDependencies:
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../testing
       '@types/node':
         specifier: 20.19.43
         version: 20.19.43

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { fileRequires, program } from '@flotilla/testing';
+import { fileRequires, longRun, program } from '@flotilla/testing';
 import {
   ApiException,
   AppsV1Api,
@@ -16,7 +16,7 @@ import { TestCluster } from './harness/cluster.js';
 import { output } from './harness/command.js';
 import { eventually } from './harness/eventually.js';
 
-const { after, before, test } = fileRequires(program('curl'));
+const { after, before, test } = fileRequires(longRun, program('curl'));
 
 const namespace = 'default';
 let cluster: TestCluster;

@@ -18,7 +18,10 @@ const { after, before, test } = fileRequires(namespaceHosts, program('bash', 'bu
 let directory: string;
 let registry: TestRegistry;
 let cluster: TestCluster;
-const kubectl = (...args: readonly string[]): Promise<string> => cluster.kubectl(args);
+const kubectl = (...args: readonly string[]): Promise<string> =>
+  cluster.kubectl(args).catch(async (error: Error) => {
+    throw new Error(`${error.message}\n${await cluster.kubectl(['get', 'events', '-A', '--field-selector=type=Warning'])}`);
+  });
 
 function serves(url: string, body: string, ...flags: readonly string[]): Promise<void> {
   return eventually(`${url} responds`, async () =>

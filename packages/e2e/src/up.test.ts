@@ -4,7 +4,7 @@ import { chmod, mkdtemp, rm } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileRequires, program } from '@flotilla/testing';
+import { fileRequires, program, requires, rootUser } from '@flotilla/testing';
 import { flotilla, TestCluster } from './harness/cluster.js';
 import { output, run } from './harness/command.js';
 import { eventually } from './harness/eventually.js';
@@ -60,14 +60,13 @@ describe('flotilla up, status, env, down', () => {
     );
   });
 
-  test('the example answers from all three pods, on every node port and on the cluster address', async () => {
+  async function allPodsRespondAt(addresses: readonly string[]): Promise<void> {
     const { items } = JSON.parse(await cluster.kubectl(['get', 'pods', '-l', 'app=hello', '-o', 'json'])) as {
       items: { metadata: { name: string } }[];
     };
     const names = items.map(({ metadata }) => metadata.name).sort();
     assert.equal(names.length, 3);
-    const clusterIp = await cluster.kubectl(['get', 'service', 'hello', '-o', 'jsonpath={.spec.clusterIP}']);
-    for (const address of [1, 2, 3].map((n) => `${cluster.nodeAddress(n)}:30080`).concat(`${clusterIp}:80`)) {
+    for (const address of addresses) {
       await eventually(`${address} answers from all pods`, async () => {
         const answers = await Promise.all(
           Array.from({ length: 12 }, () => output('curl', ['-sS', '--max-time', '5', `http://${address}/`])),
@@ -78,6 +77,14 @@ describe('flotilla up, status, env, down', () => {
         );
       });
     }
+  }
+
+  test('the example responds from all three pods on every node port', () =>
+    allPodsRespondAt([1, 2, 3].map((n) => `${cluster.nodeAddress(n)}:30080`)));
+
+  // On loopback hosts the proxy itself listens on the Service's port, 80.
+  test('the example responds from all three pods on its cluster IP', requires(rootUser), async () => {
+    await allPodsRespondAt([await cluster.kubectl(['get', 'service', 'hello', '-o', 'jsonpath={.spec.clusterIP}'])]);
   });
 
   test('a second up finds the cluster and says so', async () => {

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { fileRequires, longRun } from '@flotilla/testing';
 import { eventually, findLeader, type MemberProcess, startCluster } from './node/process-cluster.test.js';
 import { etcdctl, withEtcdctl } from './server/etcdctl-process.test.js';
+
+const { test } = fileRequires(longRun);
 
 interface Status {
   readonly dbSize: string;

@@ -4,6 +4,6 @@
  */
 export function onHostNetwork(command: string, args: readonly string[]): [command: string, args: readonly string[]] {
   const namespace = process.env['FLOTILLA_TEST_HOST_NETWORK'];
-  const proxies = JSON.parse(process.env['FLOTILLA_TEST_HOST_PROXIES'] ?? '[]') as string[];
-  return ['env', [...proxies, ...(namespace === undefined ? [] : ['nsenter', `--net=${namespace}`, '--']), command, ...args]];
+  const variables = JSON.parse(process.env['FLOTILLA_TEST_HOST_ENV'] ?? '[]') as string[];
+  return ['env', [...variables, ...(namespace === undefined ? [] : ['nsenter', `--net=${namespace}`, '--']), command, ...args]];
 }

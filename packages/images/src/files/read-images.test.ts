@@ -36,9 +36,13 @@ after(async () => {
 
 /** Has skopeo write the image the way that `to` says: `oci-archive:FILE:NAME`. */
 const copy = (to: string) =>
-  run('skopeo', ['--insecure-policy', 'copy', '--src-tls-verify=false', `docker://${registry.host}/app:1`, to], {
-    env: { ...process.env, _CONTAINERS_ROOTLESS_UID: '1000', XDG_DATA_HOME: dir }, // where it keeps its cache
-  });
+  run(
+    'skopeo',
+    ['--insecure-policy', `--tmpdir=${dir}`, 'copy', '--src-tls-verify=false', `docker://${registry.host}/app:1`, to],
+    {
+      env: { ...process.env, _CONTAINERS_ROOTLESS_UID: '1000', XDG_DATA_HOME: dir }, // where it keeps its cache
+    },
+  );
 
 const openStore = async () => ImageStore.open({ dir: await mkdtemp(join(dir, 'store-')), log: silentLogger, clock: realClock });
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { longRun, requires } from '@flotilla/testing';
 import { type Mutation, simulate } from './simulation.js';
 
 /** `SEED=17 node --test dist/simulation.test.js` replays one history. */
@@ -10,7 +11,7 @@ for (const [members, seeds] of [
   [3, firstSeeds(60)],
   [5, firstSeeds(30)],
 ] as const) {
-  test(`${members} members keep Raft’s promises through crashes, partitions and a bad network`, () => {
+  test(`${members} members keep Raft’s promises through crashes, partitions and a bad network`, requires(longRun), () => {
     let committed = 0;
     for (const seed of seeds) {
       try {
@@ -52,7 +53,7 @@ const mutations: readonly { mutation: Mutation; firstSeed: number; expected: Reg
 ];
 
 for (const { mutation, firstSeed, expected } of mutations) {
-  test(`the checkers notice a cluster that does “${mutation}”`, () => {
+  test(`the checkers notice a cluster that does “${mutation}”`, requires(longRun), () => {
     for (let seed = firstSeed; seed < firstSeed + 300; seed++) {
       try {
         simulate({ seed, members: 3, durationMs: 6_000, mutation });

@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
+import type { TestContext } from 'node:test';
+import { fileRequires, longRun } from '@flotilla/testing';
 import { eventually, findLeader, type MemberProcess, startCluster } from './process-cluster.test.js';
+
+const { test } = fileRequires(longRun);
 
 const info = ['--log-level', 'info'];
 

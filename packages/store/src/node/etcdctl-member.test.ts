@@ -3,9 +3,11 @@ import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
-import { program, requires } from '@flotilla/testing';
+import type { TestContext } from 'node:test';
+import { fileRequires, longRun, program, requires } from '@flotilla/testing';
 import { eventually, findLeader, MemberProcess, startCluster } from './process-cluster.test.js';
+
+const { test } = fileRequires(longRun);
 
 const options = { timeout: 120_000, ...requires(program('etcdctl')) };
 

@@ -38,7 +38,7 @@ test('kill -9 of the leader: writes resume, nothing acknowledged is lost, the me
   const leader = await findLeader(members);
   let stopped = false;
   const writing = write(t, members, () => stopped);
-  await eventually(async () => assert.notEqual(await leader.get('key-200'), undefined));
+  await eventually(async () => assert.ok((await leader.metric('etcd_server_proposals_applied_total')) > 200));
   await leader.stop('SIGKILL');
   const next = await findLeader(members.filter((member) => member !== leader));
   const mark = await next.metric('etcd_server_proposals_applied_total');
@@ -57,7 +57,7 @@ test('kill -9 of all: every acknowledged write is there after the restart', asyn
   const leader = await findLeader(members);
   let stopped = false;
   const writing = write(t, [leader], () => stopped);
-  await eventually(async () => assert.notEqual(await leader.get('key-100'), undefined));
+  await eventually(async () => assert.ok((await leader.metric('etcd_server_proposals_applied_total')) > 100));
   await Promise.all(members.map((member) => member.stop('SIGKILL')));
   stopped = true;
   const { acknowledged } = await writing;

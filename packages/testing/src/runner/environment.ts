@@ -4,7 +4,7 @@ import type { Plan } from './plan.js';
 /** Settings that would lead tests to the user's own cluster, Docker engine or directories. */
 const userSettings = /^(KUBECONFIG$|KUBERNETES_|ETCD[A-Z]*_|FLOTILLA_|DOCKER_|COMPOSE_|HELM_|XDG_\w+_HOME$|NODE_TEST_CONTEXT$)/;
 /** Tests connect to their own servers only. `onHostNetwork` restores these for downloads. */
-const proxySettings = /^(https?|all|no)_proxy$/i;
+const downloadSettings = /^((https?|all|no)_proxy|NODE_EXTRA_CA_CERTS)$/i;
 
 /** Debian omits the sbin directories from the PATH of non-root users. */
 export function searchPath(path: string | undefined, ...first: readonly string[]): string {
@@ -13,12 +13,12 @@ export function searchPath(path: string | undefined, ...first: readonly string[]
 
 export function testEnvironment(given: NodeJS.ProcessEnv, mode: Plan['mode']): NodeJS.ProcessEnv {
   const entries = Object.entries(given);
-  const proxies = entries.filter(([name]) => proxySettings.test(name)).map(([name, value]) => `${name}=${value}`);
+  const forDownloads = entries.filter(([name]) => downloadSettings.test(name)).map(([name, value]) => `${name}=${value}`);
   const mayChangeSystem = mode === 'all' || given['FLOTILLA_TEST_SYSTEM_CHANGES'] === '1';
   return {
-    ...Object.fromEntries(entries.filter(([name]) => !userSettings.test(name) && !proxySettings.test(name))),
+    ...Object.fromEntries(entries.filter(([name]) => !userSettings.test(name) && !downloadSettings.test(name))),
     LC_ALL: 'C.UTF-8', // tests match the messages of system programs
-    FLOTILLA_TEST_HOST_PROXIES: JSON.stringify(proxies),
+    FLOTILLA_TEST_HOST_ENV: JSON.stringify(forDownloads),
     ...(mode === 'default' && { FLOTILLA_TEST_QUICK: '1' }),
     ...(mayChangeSystem && { FLOTILLA_TEST_SYSTEM_CHANGES: '1' }),
   };

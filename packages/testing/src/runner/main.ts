@@ -110,10 +110,11 @@ async function runPlan(plan: Plan, scratch: string, verbose: boolean, signal: Ab
     verbose,
     labelSuffix: '',
   };
+  const unitOptions = { ...options, jobs: jobs + 1 }; // many unit tests wait for timers
   const results = [
     ...(plan.lint ? [lint()] : []),
-    ...(await runPhase('Unit tests', plan.unit, options)),
-    ...(await runOnNewerNode(plan.unitOnNewerNode, options)),
+    ...(await runPhase('Unit tests', plan.unit, unitOptions)),
+    ...(await runOnNewerNode(plan.unitOnNewerNode, unitOptions)),
     ...(await runPhase('End-to-end tests', plan.e2e, { ...options, jobs: isolated ? jobs : 1 })),
   ];
   return plan.mode === 'all' ? results.map((result) => failUnexpectedSkips(result, expectedSkips)) : results;

@@ -26,7 +26,7 @@ const versionSensitive =
   /^packages\/(apiserver|cli|client|dashboard|dns|gateway|grpc|images|loadbalancer|metrics|process|store|testing)\/(?!src\/simulation\/)/;
 
 /** These start first, because at the end they would run alone. */
-const longest = /\/(simulation|compose|machine-faults|images|faults|machines)\.test\.ts$/;
+const longest = /\/(simulation|compose|up|containers|machine-faults|images|faults|machines)\.test\.ts$/;
 
 const buildOutput = ['node_modules', 'dist', 'bundle', 'generated'];
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { pick, type Random, randomInt, seededRandom } from '@flotilla/base';
-import { program, requires } from '@flotilla/testing';
+import { longRun, program, requires } from '@flotilla/testing';
 import { serveForTest } from '../serve-for-test.test.js';
 import { startEtcd } from '../start-etcd.test.js';
 
@@ -11,7 +11,7 @@ import { startEtcd } from '../start-etcd.test.js';
  */
 
 const seed = Number(process.env['SEED'] ?? 1);
-const options = { timeout: 60_000, ...requires(program('etcd')) };
+const options = { timeout: 60_000, ...requires(longRun, program('etcd')) };
 
 test(`users may do what they may on etcd, seed ${seed}`, options, async () => {
   const etcd = await startEtcd(['--bcrypt-cost', '4']);

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import test from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { program, requires } from '@flotilla/testing';
+import { longRun, program, requires } from '@flotilla/testing';
 import { serveForTest, testTls } from '../serve-for-test.test.js';
 import { startEtcd } from '../start-etcd.test.js';
 
@@ -12,7 +12,7 @@ import { startEtcd } from '../start-etcd.test.js';
  */
 
 const environment = { ...process.env, ETCDCTL_API: '3', ETCDCTL_COMMAND_TIMEOUT: '20s' };
-const options = { timeout: 120_000, ...requires(program('etcdctl')) };
+const options = { timeout: 120_000, ...requires(longRun, program('etcdctl')) };
 const file = fileURLToPath(new URL('../../../testdata/auth.txt', import.meta.url));
 
 test('etcdctl tells our store about users and roles', options, async () => {
@@ -24,7 +24,7 @@ test('etcdctl tells our store about users and roles', options, async () => {
   }
 });
 
-test('etcdctl tells etcd the same', { ...options, ...requires(program('etcd', 'etcdctl')) }, async () => {
+test('etcdctl tells etcd the same', { ...options, ...requires(longRun, program('etcd', 'etcdctl')) }, async () => {
   const etcd = await startEtcd();
   try {
     const told = await tell(etcd.url);

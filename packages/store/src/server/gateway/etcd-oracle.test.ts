@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { pick, type Random, randomInt, seededRandom } from '@flotilla/base';
-import { program, requires } from '@flotilla/testing';
+import { longRun, program, requires } from '@flotilla/testing';
 import { serveForTest } from '../serve-for-test.test.js';
 import { startEtcd } from '../start-etcd.test.js';
 
@@ -14,7 +14,7 @@ const seed = Number(process.env['SEED'] ?? 1);
 
 test(`answers what etcd answers, seed ${seed}`, {
   timeout: 60_000,
-  ...requires(program('etcd')),
+  ...requires(longRun, program('etcd')),
 }, async () => {
   const etcd = await startEtcd();
   const ours = await serveForTest();
