@@ -6,8 +6,8 @@ import { errorMessage, type Logger } from '@flotilla/base';
 import { canaryChain, hasCanary, watchRuleDeletions } from '@flotilla/process';
 import type { SandboxRecord } from '../local/sandbox-store.js';
 import type { PortMapping } from '../runtime.js';
-import { feedProgram } from './feed-program.js';
 import { linkName, podLinks } from './pod-network.js';
+import { runProgram } from './run-program.js';
 
 type MappedPod = Pick<SandboxRecord, 'id' | 'ip' | 'portMappings'>;
 
@@ -56,7 +56,7 @@ export class HostPorts {
     const text = mapped.length === 0 ? '' : renderHostPorts(this.#table, mapped);
     if (this.#present === text) return;
     try {
-      await feedProgram(['nft', '-f', '-'], 'nft', `add table ip ${this.#table}\ndelete table ip ${this.#table}\n${text}`);
+      await runProgram(['nft', '-f', '-'], { input: `add table ip ${this.#table}\ndelete table ip ${this.#table}\n${text}` });
       if (text === '') this.close();
       else this.#stopWatching ??= watchRuleDeletions(new RegExp(`${this.#table} canary`), () => this.#restore(), this.#log);
       await this.#deleteStaleFlows(mapped);
