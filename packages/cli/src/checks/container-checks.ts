@@ -35,8 +35,10 @@ export const isolation: Check = {
       return { cause: `${ociRuntimeVariable} is "none"`, fix: `unset ${ociRuntimeVariable}` };
     const { found, failures } = await findOciRuntime({ imageDir: imageDirOf(saved) });
     if (found !== undefined) return undefined;
-    const other = failures.some((failure) => failure.includes('/runc: ')) ? 'crun' : 'runc';
-    return { cause: failures.join('; ') || 'neither runc nor crun is installed', fix: installCommand([other]) };
+    const untried = ['runc', 'crun'].find((name) => !failures.some((failure) => failure.includes(`/${name}: `)));
+    const fix =
+      untried === undefined ? 'resolve the error above, or run Flotilla in a virtual machine' : installCommand([untried]);
+    return { cause: failures.join('; ') || 'neither runc nor crun is installed', fix };
   },
 };
 

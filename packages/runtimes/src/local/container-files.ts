@@ -51,6 +51,8 @@ export interface OciRuntime {
   /** It has `run --keep`, which leaves the cgroup and its OOM counter in place. */
   readonly canKeep: boolean;
   readonly usesCgroups: boolean;
+  /** The node may not use the kernel's keyrings, as inside systemd-nspawn or LXC. Its containers cannot either. */
+  readonly withoutKeyring?: boolean;
 }
 
 export interface StartedRecord {

@@ -47,9 +47,8 @@ export async function findOciRuntime(search: OciSearch): Promise<OciSearchResult
       try {
         const runtime = await describe(path);
         cgroups = name === undefined ? undefined : openCgroupHome(name, { fromRoot: runtime.name === 'crun' });
-        const found = { runtime: { ...runtime, usesCgroups: cgroups !== undefined }, host: readHost(cgroups, true) };
-        await runTrial(found.runtime, found.host);
-        return { found, failures };
+        const host = readHost(cgroups, true);
+        return { found: { runtime: await verified({ ...runtime, usesCgroups: cgroups !== undefined }, host), host }, failures };
       } catch (error) {
         removeCgroupHome(cgroups);
         failures.push(`${path}: ${errorMessage(error)}`);
@@ -72,6 +71,17 @@ async function describe(path: string): Promise<Omit<OciRuntime, 'usesCgroups'>> 
   const [, name, version = ''] = /^(\w+) version v?(\S+)/.exec(banner) ?? [];
   if (name !== 'runc' && name !== 'crun') throw new RuntimeError('it is neither runc nor crun');
   return { path, name, version, canKeep: help.includes('--keep') };
+}
+
+/** @returns the runtime with the options that it needs here @throws RuntimeError if it fails the trial */
+async function verified(runtime: OciRuntime, host: Host): Promise<OciRuntime> {
+  try {
+    await runTrial(runtime, host);
+    return runtime;
+  } catch (error) {
+    if (runtime.withoutKeyring || !/keyring.*not permitted/.test(errorMessage(error))) throw error;
+    return verified({ ...runtime, withoutKeyring: true }, host);
+  }
 }
 
 /** Runs the node's own shell in a container with the default spec. */

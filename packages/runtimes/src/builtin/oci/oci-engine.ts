@@ -30,7 +30,18 @@ export class OciEngine implements Engine {
   }
 
   runCommand(id: string, dir: string, flags: readonly string[]): readonly string[] {
-    return [...this.#program(dir, runtimeLogFile), 'run', ...flags, '--bundle', dir, '--pid-file', join(dir, pidFile), id];
+    const keyring = this.#runtime.withoutKeyring ? ['--no-new-keyring'] : [];
+    return [
+      ...this.#program(dir, runtimeLogFile),
+      'run',
+      ...flags,
+      ...keyring,
+      '--bundle',
+      dir,
+      '--pid-file',
+      join(dir, pidFile),
+      id,
+    ];
   }
 
   deleteCommand(id: string, dir: string): readonly string[] {
