@@ -17,6 +17,7 @@ import { realPath } from './real-path.js';
 export interface KubeletFlags {
   readonly config?: string;
   readonly kubeconfig?: string;
+  readonly master?: string;
   readonly hostnameOverride?: string;
   readonly nodeIp?: string;
   readonly cloudProvider?: string;

@@ -12,6 +12,7 @@ export const daemon = defineDaemon<KubeletFlags>({
   options(command) {
     command
       .option('--kubeconfig <file>', 'how to reach the API servers, and as whom')
+      .option('--master <url>', "the API server's URL; overrides the one in the kubeconfig")
       .option('--hostname-override <name>', "the node's name (default: the host's name)")
       .option('--node-ip <address>', "the node's address (default: the first that is not loopback)")
       .option(
@@ -92,7 +93,7 @@ export const daemon = defineDaemon<KubeletFlags>({
     const tracer = await tracerOf(config, { clock, random, log });
     const credentials = await openNodeCredentials(config, clock, log);
     const runtime = await openRuntime(config, { clock, log, tracer, credentials });
-    const connection = await loadKubeconfig(config.kubeconfig);
+    const connection = await loadKubeconfig(config.kubeconfig, flags.master === undefined ? {} : { servers: [flags.master] });
     const client = new ApiClient({
       connection,
       clock,

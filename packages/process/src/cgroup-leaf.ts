@@ -3,6 +3,8 @@ import { join } from 'node:path';
 
 /** The leaf that a supervisor, or a daemon without one, moves into. Children are born there. */
 const leaf = 'control';
+/** The top-level cgroup of the pods that flotilla.service runs. */
+export const unitPodsCgroup = 'flotilla';
 
 /**
  * In cgroup v2 a group with members may have no groups below it that share out memory. So this process leaves its group for a leaf of it,
@@ -16,6 +18,12 @@ export function leaveRoomForGroups(root = '/'): string | undefined {
   if (!existsSync(join(mounted, 'cgroup.controllers'))) return undefined;
   const own = /^0::(.*)$/m.exec(readFileSync(join(root, 'proc/self/cgroup'), 'utf8'))?.[1] ?? '/';
   if (own.endsWith(`/${leaf}`)) return join(mounted, own.slice(0, -leaf.length - 1));
+  if (own.endsWith('/system.slice/flotilla.service')) {
+    // The unit's processes stay in its cgroup, by which journald attributes their output. Pods go beside it: systemd cannot start a process
+    // in a cgroup that delegates controllers, so pods below it would block every restart.
+    mkdirSync(join(mounted, unitPodsCgroup), { recursive: true });
+    return join(mounted, unitPodsCgroup);
+  }
   const base = join(mounted, own);
   if (own === '/') return base; // the root group may have both
   mkdirSync(join(base, leaf), { recursive: true });

@@ -1,6 +1,6 @@
 export { ConfigError } from '@flotilla/base';
 export { writeFileAtomic } from './atomic-write.js';
-export { leaveRoomForGroups } from './cgroup-leaf.js';
+export { leaveRoomForGroups, unitPodsCgroup } from './cgroup-leaf.js';
 export { type Daemon, type DaemonContext, defineDaemon, runDaemon } from './daemon.js';
 export { type DoorAnswer, type DoorProtocol, type DoorRequest, doorKey } from './door-protocol.js';
 export { parseDuration } from './duration.js';

@@ -6,6 +6,7 @@ import { firstAddress, ipFamily, isLoopback } from './plan/ip-address.js';
 /** The flags as commander hands them over. */
 export interface Options {
   readonly kubeconfig?: string;
+  readonly master?: string;
   readonly hostnameOverride?: string;
   readonly bindAddress: string;
   readonly healthzPort: number;

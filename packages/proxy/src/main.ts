@@ -45,6 +45,7 @@ export const daemon = defineDaemon<Options>({
   description: 'Service routing and pod routes on every host',
   options(command) {
     command.option('--kubeconfig <file>', 'how to reach the API servers');
+    command.option('--master <url>', "the API server's URL; overrides the one in the kubeconfig");
     command.option('--hostname-override <name>', "the node's name (default: the host's)");
     command.option('--bind-address <ip>', 'address of the health and metrics server', '127.0.0.1');
     integerFlag(command, 'healthz-port', 'port of the health and metrics server', 10_256, { min: 0, max: 65_535 });
@@ -192,7 +193,10 @@ async function run(options: Options, context: DaemonContext): Promise<void> {
 }
 
 async function connect(options: Options, { clock, random, log, metrics }: DaemonContext): Promise<ApiClient> {
-  const connection = await loadKubeconfig(requiredFlag('kubeconfig', options.kubeconfig));
+  const connection = await loadKubeconfig(
+    requiredFlag('kubeconfig', options.kubeconfig),
+    options.master === undefined ? {} : { servers: [options.master] },
+  );
   return new ApiClient({ connection, clock, random, log, userAgent: 'kube-proxy', onAttempt: restClientMetrics(metrics) });
 }
 

@@ -3,18 +3,20 @@ import type { ApiClient } from '@flotilla/client';
 import { ConfigError } from '@flotilla/process';
 import type { StateDir } from '../state-dir.js';
 import { ControlClient } from '../supervisor/control-client.js';
+import type { ProcessStatus } from '../supervisor/supervisor.js';
 import { lastWords } from '../verbs/up/wait.js';
 import { controlPlaneWaitMs, nodeWaitMs } from './limits.js';
-import { waitFor } from './waiting.js';
+import { type Reached, waitFor } from './waiting.js';
 
 /** A process that died this often will not mend itself. */
 const hopelessRestarts = 6;
+const loadingStepBytes = 8 * 1_048_576;
 
 /** Waits until the API server of this machine is ready. @throws ConfigError with the last words of what keeps failing */
 export async function controlPlaneReady(state: StateDir, client: ApiClient): Promise<void> {
   await withReasons(state, () =>
-    waitFor('the API server of this machine', controlPlaneWaitMs, async () => {
-      await failOnHopeless(state);
+    waitFor('the API server of this machine', controlPlaneWaitMs, async (reached) => {
+      await observe(state, reached);
       await client.requestText({ method: 'GET', path: '/readyz' });
       return true;
     }),
@@ -24,12 +26,12 @@ export async function controlPlaneReady(state: StateDir, client: ApiClient): Pro
 /** Waits until the node of this machine is Ready and its proxy is healthy. @throws ConfigError */
 export async function nodeReady(state: StateDir, client: ApiClient, name: string): Promise<void> {
   await withReasons(state, () =>
-    waitFor(`the node ${name} to be Ready`, nodeWaitMs, async () => {
-      await failOnHopeless(state);
+    waitFor(`the node ${name} to be Ready`, nodeWaitMs, async (reached) => {
+      const processes = await observe(state, reached);
       const { status } = await client.resource<Node>(resourceTypes.nodes).get(name);
       const ready = status?.conditions?.find(({ type }) => type === 'Ready');
+      reached(`node ${ready?.status} ${ready?.message}`);
       if (ready?.status !== 'True') throw new Error(ready?.message ?? 'the kubelet has not reported yet');
-      const processes = await new ControlClient(state).processes();
       return processes?.find(({ component, healthy }) => component === 'proxy' && healthy);
     }),
   );
@@ -38,18 +40,22 @@ export async function nodeReady(state: StateDir, client: ApiClient, name: string
 /** Waits until each process of this machine says that it is well. @throws ConfigError */
 export async function allHealthy(state: StateDir): Promise<void> {
   await withReasons(state, () =>
-    waitFor('the processes of this machine', controlPlaneWaitMs, async () => {
-      await failOnHopeless(state);
-      const processes = await new ControlClient(state).processes();
+    waitFor('the processes of this machine', controlPlaneWaitMs, async (reached) => {
+      const processes = await observe(state, reached);
       return processes?.every(({ healthy }) => healthy) === true ? true : undefined;
     }),
   );
 }
 
-async function failOnHopeless(state: StateDir): Promise<void> {
+/** Reports the progress of this machine's processes. @throws ConfigError if one keeps failing */
+async function observe(state: StateDir, reached: Reached): Promise<readonly ProcessStatus[] | undefined> {
   const processes = await new ControlClient(state).processes();
   const hopeless = processes?.find(({ restarts, healthy }) => restarts >= hopelessRestarts && !healthy);
   if (hopeless !== undefined) throw new ConfigError(`${hopeless.name} keeps failing: ${lastWords(state, hopeless.name)}`);
+  // Until a process responds, its growing memory is the only sign that it is loading.
+  for (const { name, healthy, rssBytes } of processes ?? [])
+    reached(`${name} ${healthy ? 'healthy' : Math.floor(rssBytes / loadingStepBytes)}`);
+  return processes;
 }
 
 /** What did not come up in time is told with what it said last, and that nothing is lost. */

@@ -31,7 +31,10 @@ export async function joinAsControlPlane(
   const written = await ensureStatePki(state, cluster, systemClock.wallMs());
   say(`[certs] ${written} certificates, keys and kubeconfig files written to "${pki}"`);
 
-  const others = await withClient(connect(await loadKubeconfig(state.kubeconfig)), apiServerAddresses);
+  const others = await withClient(
+    connect(await loadKubeconfig(state.kubeconfig, { servers: [bootstrap.transport.server] })),
+    apiServerAddresses,
+  );
   const members = new StoreMembers(
     others.filter((address) => address !== host.address),
     pki,

@@ -4,9 +4,10 @@ import { type ApiClient, loadKubeconfig } from '@flotilla/client';
 import type { ClusterInfo } from '../joining/cluster-info.js';
 import { kubeconfigNames } from '../pki/cluster-pki.js';
 import type { StateDir } from '../state-dir.js';
-import { clusterOf, type Machine, machineProcesses } from '../topology/machine.js';
+import { clusterOf, hasNodeBalancer, type Machine, machineProcesses } from '../topology/machine.js';
 import { connect, withClient } from './api.js';
 import { nodeReady } from './come-up.js';
+import { recordApiServers } from './known-api-servers.js';
 import { becomeNode } from './node-credentials.js';
 import { startService } from './service.js';
 
@@ -27,7 +28,11 @@ export async function joinAsNode(
     await becomeNode(pki, host, info, bootstrap, begunBefore);
     say('[kubelet-start] The cluster has signed the certificates of this node');
   }
+  const { server } = bootstrap.transport;
+  if (hasNodeBalancer(machine)) recordApiServers(state, machine.settings.controlPlaneEndpoint, [server.slice('https://'.length)]);
   say(`[kubelet-start] ${specs.map(({ name }) => name).join(', ')} run by ${await startService(state)}`);
-  await withClient(connect(await loadKubeconfig(identity)), (client) => nodeReady(state, client, host.name));
+  await withClient(connect(await loadKubeconfig(identity, { servers: [server] })), (client) =>
+    nodeReady(state, client, host.name),
+  );
   say(`\nThis machine is the node ${host.name} now. "kubectl get nodes" on a control plane shows it.`);
 }

@@ -11,6 +11,9 @@ export const nodeWaitMs = 120_000;
 export const clockDifferenceMsMax = 60_000;
 /** Between two looks at what is waited for. */
 export const pollMs = 250;
+export const pollMsMax = 5_000;
+/** Bounds a wait however much progress there is. */
+export const waitMsMax = 30 * 60_000;
 
 /** kubeadm's: a day to join machines with one token, two hours for control planes. */
 export const tokenTtlMs = 24 * 3_600_000;

@@ -40,7 +40,7 @@ export async function becomeNode(
   begunBefore: boolean,
 ): Promise<void> {
   const pair = await requestCertificate(bootstrap, nodeClient(host.name));
-  const own = connect({ servers: [info.server], ca: info.ca, cert: pair.cert, key: pair.key });
+  const own = connect({ servers: [bootstrap.transport.server], ca: info.ca, cert: pair.cert, key: pair.key });
   const serving = await withClient(own, async (client) => {
     await createNode(client, host, begunBefore);
     return requestCertificate(client, nodeServer(host.name, host.address));

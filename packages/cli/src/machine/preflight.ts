@@ -84,7 +84,7 @@ export function machineChecks(state: StateDir, machine: Machine, specs: readonly
     },
     ...portChecks(
       state,
-      specs.filter(({ address }) => address.startsWith(`${host.address}:`)),
+      specs.filter(({ address }) => [host.address, '127.0.0.1'].some((own) => address.startsWith(`${own}:`))),
     ), // a virtual one may be elsewhere
   ];
 }

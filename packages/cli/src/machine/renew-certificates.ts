@@ -7,6 +7,7 @@ import { isDue, readCertificates } from '../pki/expiry.js';
 import type { StateDir } from '../state-dir.js';
 import type { Machine } from '../topology/machine.js';
 import { connect, connectAsAdmin, withClient } from './api.js';
+import { knownApiServers } from './known-api-servers.js';
 import { servesForOldAddress } from './new-address.js';
 import { writeNodeClient, writePair } from './node-credentials.js';
 import { openForMachines, readClusterInfo } from './publish.js';
@@ -35,7 +36,8 @@ export async function renewCertificates(state: StateDir, nowMs: number, all: boo
 async function renewNode(state: StateDir, machine: Machine, nowMs: number, all: boolean): Promise<number> {
   const { pki } = state;
   const { host } = machine;
-  const connection = await loadKubeconfig(join(pki, kubeconfigNames.kubelet(host.name)));
+  const servers = knownApiServers(state).map((server) => `https://${server}`);
+  const connection = await loadKubeconfig(join(pki, kubeconfigNames.kubelet(host.name)), servers.length > 0 ? { servers } : {});
   return withClient(connect(connection), async (client) => {
     const info = await readClusterInfo(client);
     const due = readCertificates(pki).filter((certificate) => all || isDue(certificate, nowMs));

@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { ConfigError, writeFileAtomic } from '@flotilla/process';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { ConfigError, unitPodsCgroup, writeFileAtomic } from '@flotilla/process';
 import { flotillaCommand } from '../checkout.js';
 import { ensureOciRuntime } from '../hosts/oci-runtime.js';
 import type { StateDir } from '../state-dir.js';
@@ -15,18 +16,21 @@ export function unitText(command: readonly string[], stateDir: string): string {
   return `[Unit]
 Description=Flotilla: the Kubernetes processes of this machine
 Wants=network-online.target
-After=network-online.target containerd.service
+# At shutdown these outlive the unit, which needs them to terminate pods.
+After=network-online.target remote-fs.target dbus.service containerd.service
 # However often it has failed, for want of room on the disk, say.
 StartLimitIntervalSec=0
 
 [Service]
 ExecStart=${words.map(quote).join(' ')}
+SyslogIdentifier=flotilla
 Restart=always
 RestartSec=1
 KillMode=process
 # Keeps the controllers on that limit pods.
 Delegate=yes
-TimeoutStopSec=90
+# The most that pods' grace periods can delay a shutdown.
+TimeoutStopSec=10min
 LimitNOFILE=1048576
 TasksMax=infinity
 OOMScoreAdjust=-999
@@ -42,15 +46,17 @@ function quote(word: string): string {
   return /^[\w@%+=:,./-]+$/.test(escaped) ? escaped : `"${escaped.replaceAll(/["\\]/g, '\\$&')}"`;
 }
 
-/**
- * For who is that service: leaves its control group for one beside systemd's, where pods will lie, too. In its own group they would keep systemd from
- * starting it again: a group with groups that have limits takes in no process.
- */
-export function leaveServiceGroup(): void {
-  const all = '/sys/fs/cgroup';
-  if (process.env['INVOCATION_ID'] === undefined || !existsSync(`${all}/cgroup.controllers`)) return;
-  mkdirSync(`${all}/flotilla/control`, { recursive: true });
-  writeFileSync(`${all}/flotilla/control/cgroup.procs`, String(process.pid));
+/** Whether systemd is stopping this machine, as opposed to only this unit. */
+export function isShuttingDown(): boolean {
+  return hasSystemd() && spawnSync('systemctl', ['is-system-running'], { encoding: 'utf8' }).stdout?.trim() === 'stopping';
+}
+
+/** Removes the cgroups of the unit's pods, which must have exited. */
+export function removePodCgroups(): void {
+  const top = join('/sys/fs/cgroup', unitPodsCgroup);
+  if (!hasSystemd() || !existsSync(top)) return;
+  const { status, stderr } = spawnSync('find', [top, '-depth', '-type', 'd', '-delete'], { encoding: 'utf8' });
+  if (status !== 0) console.error(`Warning: failed to remove ${top}; it disappears at the next boot. ${stderr}`);
 }
 
 /** Whether systemd runs this machine, as sd_booted(3) finds out. */

@@ -36,6 +36,8 @@ for (const [from, to, message] of [
   ['master: [cp1]', 'master: []', /control-plane: name at least one host/],
   ['etcd: [cp1]', 'etcd: [n3]', /each control plane has a store member/],
   ['[2:3]', '[2:4]', /there is no host "n4"/],
+  ['kube-vip', 'nginx', /want haproxy or kube-vip/],
+  ['address: 10.0.0.10', "address: ''", /kube-vip needs a free IP/],
   ['worker:', 'workers:', /unknown group "workers"/],
   ['internalAddress: 10.0.0.11, ', '', /"host.example.com" is not an IPv4 address; give internalAddress/],
   ['metadata: {', 'metadata: {{', /^f: /],

@@ -69,7 +69,7 @@ export function parseClusterFile(text: string, path: string): ClusterFile {
     nodes: workers.filter((host) => !controlPlanes.includes(host)),
     both: workers.filter((host) => controlPlanes.includes(host)),
     initFlags: [
-      ...endpointFlags(isRecord(spec['controlPlaneEndpoint']) ? spec['controlPlaneEndpoint'] : {}),
+      ...endpointFlags(isRecord(spec['controlPlaneEndpoint']) ? spec['controlPlaneEndpoint'] : {}, wrong),
       ...rangeFlags(spec),
     ],
   };
@@ -109,9 +109,17 @@ function hostsOf(
   });
 }
 
-function endpointFlags({ address, port, domain, internalLoadbalancer }: Fields): readonly string[] {
+function endpointFlags(
+  { address, port, domain, internalLoadbalancer }: Fields,
+  wrong: (what: string) => ConfigError,
+): readonly string[] {
   const [at, name] = [String(address ?? ''), String(domain ?? '')];
   const names = name === '' ? [] : [`--apiserver-cert-extra-sans=${name}`];
+  // `haproxy` is KubeKey's name for a balancer on each node, which nodes run whenever there is no virtual IP.
+  if (!['', 'haproxy', 'kube-vip'].includes(String(internalLoadbalancer ?? '')))
+    throw wrong(`spec.controlPlaneEndpoint.internalLoadbalancer: want haproxy or kube-vip, not "${internalLoadbalancer}"`);
+  if (at === '' && internalLoadbalancer === 'kube-vip')
+    throw wrong('spec.controlPlaneEndpoint.address: kube-vip needs a free IP address');
   if (at === '') return names;
   // kube-vip is KubeKey's word for an address that the control planes share.
   const isShared = internalLoadbalancer === 'kube-vip';

@@ -5,12 +5,15 @@ export interface ProcessIdentity {
   readonly pid: number;
   /** Clock ticks after boot at which it started (proc(5), field 22 of /proc/pid/stat). */
   readonly startTicks: number;
+  /** Machines boot alike, so PID and start time can recur after a power cut. Absent in older pid files. */
+  readonly bootId?: string;
 }
 
 /** @returns undefined when no such process runs; a zombie counts as gone */
 export function identify(pid: number): ProcessIdentity | undefined {
   try {
-    return parseIdentity(readFileSync(`/proc/${pid}/stat`, 'utf8'));
+    const identity = parseIdentity(readFileSync(`/proc/${pid}/stat`, 'utf8'));
+    return identity && { ...identity, bootId: readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim() };
   } catch {
     return undefined;
   }
@@ -35,7 +38,8 @@ export function readIdentity(file: string): ProcessIdentity | undefined {
 }
 
 export function isAlive(identity: ProcessIdentity): boolean {
-  return identify(identity.pid)?.startTicks === identity.startTicks;
+  const now = identify(identity.pid);
+  return now?.startTicks === identity.startTicks && (identity.bootId === undefined || identity.bootId === now.bootId);
 }
 
 /** The one child of a process that only waits for it, such as `nsenter`. @returns undefined while there is none */

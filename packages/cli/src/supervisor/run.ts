@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, rmSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Cancel, Logger } from '@flotilla/base';
 import { collectWhenQuiet, createLogger, leaveRoomForGroups, systemClock, systemRandom } from '@flotilla/process';
@@ -11,12 +11,13 @@ import { startChecks } from '../checks/index.js';
 import { LaptopHosts } from '../hosts/laptop-hosts.js';
 import { servesForOldAddress } from '../machine/new-address.js';
 import { allowForwarding } from '../machine/preflight.js';
-import { leaveServiceGroup } from '../machine/service.js';
+import { isShuttingDown } from '../machine/service.js';
 import { isDue, readCertificates } from '../pki/expiry.js';
 import type { SavedCluster, StateDir } from '../state-dir.js';
-import type { Machine } from '../topology/machine.js';
+import { hasNodeBalancer, type Machine } from '../topology/machine.js';
 import { serveControl } from './control-server.js';
 import { closeInheritedDescriptors } from './inherited-descriptors.js';
+import { forwardToJournal } from './journal.js';
 import { renewalLookMs } from './limits.js';
 import { keepLogsRotated } from './log-rotation.js';
 import { keepCertificatesValid } from './renewal.js';
@@ -25,7 +26,7 @@ import { Supervisor } from './supervisor.js';
 /**
  * Runs a supervisor in this process until SIGTERM or SIGINT.
  * @param output where the processes' logs go: to files, or to this process's own output
- * @param keepPods whether pods run on when it ends
+ * @param keepPods whether pods keep running when it stops, unless the machine is shutting down
  * @throws ConfigError when another supervisor of the same state folder runs
  */
 export async function runSupervisor(
@@ -37,7 +38,7 @@ export async function runSupervisor(
   const { cluster, specs, machine } = saved;
   closeInheritedDescriptors();
   const log = await createLogger({ name: 'supervisor', level: 'info', format: 'json' });
-  makeRoomForPods(machine !== undefined);
+  makeRoomForPods();
   if (machine !== undefined) allowForwarding();
   const ending = new AbortController();
   const shutdown = () => ending.abort(new Error('the cluster is going down'));
@@ -66,7 +67,20 @@ export async function runSupervisor(
   const endCollector = collectWhenQuiet(systemClock);
   const endRenewal = renewalOf(state, machine, log);
   const endRotation = keepLogsRotated(state.logs, systemClock, log);
+  const endJournal =
+    output === 'files'
+      ? forwardToJournal(
+          specs.map(({ name }) => join(state.logs, `${name}.log`)),
+          log,
+        )
+      : () => {};
   const ended = once(ending.signal, 'abort');
+  if (machine !== undefined && hasNodeBalancer(machine)) {
+    const { followApiServers } = await import('../machine/follow-api-servers.js'); // the API client is large
+    followApiServers(state, machine, log, ending.signal).catch((err: unknown) =>
+      log.error({ err }, 'failed to watch the API servers; the list stays as it is'),
+    );
+  }
   await supervisor.start(ending.signal).catch((error: unknown) => {
     if (!ending.signal.aborted) throw error;
   });
@@ -74,7 +88,8 @@ export async function runSupervisor(
   endRenewal();
   endRotation();
   endCollector();
-  await supervisor.stop({ keepPods });
+  await supervisor.stop({ keepPods: keepPods && !isShuttingDown() });
+  endJournal();
   await hosts?.end();
   control.close();
   rmSync(state.sockets, { recursive: true, force: true });
@@ -95,9 +110,8 @@ function renewalOf(state: StateDir, machine: Machine | undefined, log: Logger): 
 }
 
 /** Where control groups are this user's, those of pods will lie beside the one of all processes that start here. */
-function makeRoomForPods(ofMachine: boolean): void {
+function makeRoomForPods(): void {
   try {
-    if (ofMachine) leaveServiceGroup();
     leaveRoomForGroups();
   } catch {
     // not this user's: kubelets say that there are no limits

@@ -14,6 +14,7 @@ import {
   store,
   storePeerUrl,
 } from './components.js';
+import { nodeBalancer, nodeBalancerUrl } from './node-balancer.js';
 import type { ExtraArgs, Plan, ProcessSpec, StatePaths, StoreMember } from './process-spec.js';
 
 /** What all machines of a cluster agree on. The first one decides it; those that join read it from the cluster. */
@@ -103,7 +104,13 @@ export function machineProcesses(machine: Machine, paths: StatePaths): ProcessSp
   const { virtualIp } = settings;
   const balancer = virtualIp === undefined ? [] : [() => balancerOf(plan, host, virtualIp)];
   const controlPlane = [store, apiserver, ...balancer, controllerManager, scheduler, dns, metrics, gateway];
-  const parts = [...(machine.controlPlane ? controlPlane : []), kubelet, proxy];
+  const parts = [
+    ...(machine.controlPlane ? controlPlane : []),
+    ...(hasNodeBalancer(machine) ? [nodeBalancer] : []),
+    kubelet,
+    proxy,
+  ];
+  const viaBalancer = hasNodeBalancer(machine) ? [`--master=${nodeBalancerUrl}`] : [];
   const own: ExtraArgs = {
     store: [`--snapshot-schedule-interval=${snapshotEvery}`, `--snapshot-schedule-dir=${join(paths.data, 'snapshots')}`],
     // The virtual address has the same port.
@@ -113,7 +120,8 @@ export function machineProcesses(machine: Machine, paths: StatePaths): ProcessSp
       '--enable-bootstrap-token-auth=true',
     ],
     'controller-manager': ['--controllers=*,bootstrapsigner,tokencleaner'],
-    kubelet: [...(taints.length === 0 ? [] : [`--register-with-taints=${taints.join(',')}`]), ...kubeletArgs],
+    proxy: viaBalancer,
+    kubelet: [...viaBalancer, ...(taints.length === 0 ? [] : [`--register-with-taints=${taints.join(',')}`]), ...kubeletArgs],
   };
   return parts
     .map((part) => part(plan, host))
@@ -121,6 +129,11 @@ export function machineProcesses(machine: Machine, paths: StatePaths): ProcessSp
       ...spec,
       args: [...spec.args, ...(own[spec.component] ?? []), ...(settings.extraArgs[spec.component] ?? [])],
     }));
+}
+
+/** Without a virtual IP, a node reaches the API through a balancer of its own, so that it depends on no single control plane. */
+export function hasNodeBalancer({ controlPlane, settings }: Machine): boolean {
+  return !controlPlane && settings.virtualIp === undefined;
 }
 
 /** All others wait for the address while an API server that is not well has it. */

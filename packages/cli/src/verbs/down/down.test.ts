@@ -9,6 +9,7 @@ import { flotillaCommand } from '../../checkout.js';
 import { ensureClusterPki } from '../../pki/cluster-pki.js';
 import { StateDir } from '../../state-dir.js';
 import { ControlClient } from '../../supervisor/control-client.js';
+import { identify } from '../../supervisor/process-identity.js';
 import { localCluster } from '../../topology/cluster.js';
 import { stopCluster } from './stop-cluster.js';
 
@@ -60,6 +61,7 @@ test('where nothing runs, stale pid files are no obstacle and nobody else is har
   writeFileSync(join(state.root, 'supervisor.pid'), JSON.stringify({ pid: process.pid, startTicks: 1 }));
   writeFileSync(join(state.pids, 'store-1.pid'), '{"pid":');
   writeFileSync(join(state.pids, 'store-2.pid'), JSON.stringify({ pid: process.pid, startTicks: 1 }));
+  writeFileSync(join(state.pids, 'store-3.pid'), JSON.stringify({ ...identify(process.pid), bootId: 'an earlier boot' }));
   state.saveSupervisor(2 ** 30);
   assert.equal(await stopCluster(state), false);
 });

@@ -63,7 +63,9 @@ export const join: Verb = {
     const { info, clusterMs } = await discoverCluster(plan.endpoint, plan.token, plan.pins);
     await runChecks([clockCheck(systemClock.wallMs(), clusterMs)], options.ignored, say);
     const { id, secret } = plan.token;
-    return withClient(connect({ servers: [info.server], ca: info.ca, token: `${id}.${secret}` }), async (client) => {
+    // The machine can join through any control plane while the cluster's endpoint is down.
+    const servers = [...new Set([info.server, `https://${plan.endpoint}`])];
+    return withClient(connect({ servers, ca: info.ca, token: `${id}.${secret}` }), async (client) => {
       const settings = await readCluster(client, id);
       const controlPlane = plan.certificateKey !== undefined;
       const taints = options.taints ?? (controlPlane ? [controlPlaneTaint] : []);

@@ -3,16 +3,17 @@ import { existsSync } from 'node:fs';
 import { createInterface } from 'node:readline/promises';
 import { type Node, resourceTypes } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
-import { loadKubeconfig } from '@flotilla/client';
+import { type ConnectionConfig, loadKubeconfig } from '@flotilla/client';
 import { ConfigError } from '@flotilla/process';
 import { addonsEverywhere, applyAddons } from '../../addons/addons.js';
 import { flotillaCommand } from '../../checkout.js';
 import { connect, withClient } from '../../machine/api.js';
 import { apiServerAddresses } from '../../machine/join-as-control-plane.js';
-import { removeService } from '../../machine/service.js';
+import { removePodCgroups, removeService } from '../../machine/service.js';
 import { StoreMembers } from '../../machine/store-members.js';
 import { StateDir } from '../../state-dir.js';
 import { ControlClient } from '../../supervisor/control-client.js';
+import { apiserverPort } from '../../topology/components.js';
 import { clusterOf, type Machine } from '../../topology/machine.js';
 import { wipe } from '../down/index.js';
 import { stopCluster } from '../down/stop-cluster.js';
@@ -37,6 +38,7 @@ export const reset: Verb = {
     if (saved?.machine !== undefined) await leave(state, saved.machine);
     removeService();
     await stopCluster(state, { force: true, remove: true });
+    removePodCgroups();
     say('[reset] Stopped all processes and pods');
     const { status } = spawnSync(flotillaCommand[0], [...flotillaCommand.slice(1), 'proxy', '--cleanup'], { stdio: 'ignore' });
     if (status === 0) say('[reset] Removed rules and routes of Services and pods');
@@ -61,6 +63,12 @@ async function stopAllButStore(state: StateDir): Promise<void> {
   await Promise.all(others.map(({ name }) => control.act(name, 'stop')));
 }
 
+/** The endpoint, and this machine's API server in case the endpoint is down. */
+async function withOwnServer(state: StateDir, { address }: Machine['host']): Promise<ConnectionConfig> {
+  const connection = await loadKubeconfig(state.kubeconfig);
+  return { ...connection, servers: [...connection.servers, `https://${address}:${apiserverPort}`] };
+}
+
 /** Tells the others. A cluster that cannot be reached keeps nobody here. */
 async function leave(state: StateDir, { host, controlPlane, ...rest }: Machine): Promise<void> {
   if (!controlPlane) {
@@ -68,7 +76,7 @@ async function leave(state: StateDir, { host, controlPlane, ...rest }: Machine):
     return;
   }
   try {
-    await withClient(connect(await loadKubeconfig(state.kubeconfig)), async (client) => {
+    await withClient(connect(await withOwnServer(state, host)), async (client) => {
       const members = new StoreMembers(await apiServerAddresses(client), state.pki);
       try {
         const left = (await members.hosts()).filter(({ address }) => address !== host.address);

@@ -1,0 +1,15 @@
+import { spawn } from 'node:child_process';
+import { appendFileSync, fstatSync } from 'node:fs';
+import type { Cancel, Logger } from '@flotilla/base';
+
+/** If this process logs to the journal, copies new lines of the daemons' log files there too. */
+export function forwardToJournal(files: readonly string[], log: Logger): Cancel {
+  const { dev, ino } = fstatSync(1);
+  if (process.env['JOURNAL_STREAM'] !== `${dev}:${ino}`) return () => {}; // as systemd.exec(5) describes
+  for (const file of files) appendFileSync(file, '', { mode: 0o600 });
+  const tail = spawn('tail', ['--quiet', '--lines=0', '--follow=name', '--retry', `--pid=${process.pid}`, '--', ...files], {
+    stdio: ['ignore', 'inherit', 'inherit'],
+  });
+  tail.once('error', (err) => log.warn({ err }, "failed to copy daemons' logs to the journal; read their files instead"));
+  return () => void tail.kill();
+}
