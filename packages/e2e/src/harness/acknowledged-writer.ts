@@ -11,17 +11,19 @@ export interface Acknowledged {
   readonly atMs: number;
 }
 
-/** Writes ConfigMaps one after another, without pause, and remembers every acknowledged one. */
+/** Writes ConfigMaps one after another, and remembers every acknowledged one. */
 export class AcknowledgedWriter {
   readonly acknowledged: Acknowledged[] = [];
   /** Messages of the writes that failed or whose outcome nobody knows. */
   readonly failures: string[] = [];
   readonly namespace: string;
   readonly #client: ApiClient;
+  readonly #pauseMs: number;
   readonly #stop = new AbortController();
   #running: Promise<void> | undefined;
 
-  constructor(client: ApiClient, namespace: string) {
+  constructor(client: ApiClient, namespace: string, pauseMs = 0) {
+    this.#pauseMs = pauseMs;
     this.#client = client;
     this.namespace = namespace;
   }
@@ -66,6 +68,7 @@ export class AcknowledgedWriter {
     const resource = this.#client.resource<ConfigMap>(kinds.configMaps);
     const { signal } = this.#stop;
     for (let i = 0; !signal.aborted; i++) {
+      if (this.#pauseMs > 0) await new Promise((resolve) => setTimeout(resolve, this.#pauseMs));
       const name = `w-${i}`;
       try {
         const object: ConfigMap = {

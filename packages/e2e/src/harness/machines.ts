@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { mkdtemp } from 'node:fs/promises';
@@ -31,7 +32,7 @@ export class TestMachines {
   readonly #folder: string;
   readonly #bridge: Holder;
   readonly #machines: Map<string, Machine>;
-  readonly #cgroup = `flotilla-e2e-${process.pid}`;
+  readonly #cgroup = `flotilla-e2e-${randomUUID().slice(0, 8)}`;
   /** Mounted from outside, so that they outlive their machines. */
   readonly #disks: string[] = [];
 
@@ -118,15 +119,18 @@ export class TestMachines {
   async startContainerd(name: string): Promise<readonly string[]> {
     const socket = '/run/containerd/containerd.sock';
     const nodeRegistration = { kubeletExtraArgs: { 'cgroup-root': `/${this.#cgroup}` } };
-    const configuration = { apiVersion: 'kubeadm.k8s.io/v1beta3', kind: 'InitConfiguration', nodeRegistration };
+    const configuration = { apiVersion: 'kubeadm.k8s.io/v1beta3', nodeRegistration };
     const run = join(this.#folder, name, 'run');
     writeFileSync(join(run, 'containerd.toml'), containerdConfiguration('/var/lib/containerd', socket));
-    writeFileSync(join(run, 'init.yaml'), JSON.stringify(configuration));
+    writeFileSync(
+      join(run, 'init.yaml'),
+      ['InitConfiguration', 'JoinConfiguration'].map((kind) => JSON.stringify({ ...configuration, kind })).join('\n---\n'),
+    );
     await this.output(
       name,
       'sh',
       '-ec',
-      'setsid containerd --config /run/containerd.toml </dev/null >/run/containerd.log 2>&1 &',
+      'setsid containerd --config /run/containerd.toml </dev/null >/run/containerd.log 2>&1 & echo $! >/run/containerd.pid',
     );
     await eventually('containerd answers', () => this.output(name, 'ctr', 'version'));
     return ['--config=/run/init.yaml'];
@@ -145,6 +149,13 @@ export class TestMachines {
     const { code, stdout, stderr } = await this.run(name, command);
     if (code !== 0) throw new Error(`${command.join(' ')} on ${name} exited with ${code}\n${stdout}${stderr}`);
     return stdout;
+  }
+
+  /** Lets this process reach the machines. It must be in a network namespace of its own. */
+  async connectThisNetwork(): Promise<void> {
+    const link = `ip link add machines type veth peer name client netns ${this.#bridge.pid}`;
+    await shell(['env'], `${link}; ip addr add 10.77.0.2/24 dev machines; ip link set machines up`);
+    await shell(this.#inBridge, 'ip link set client master br0 up');
   }
 
   /** Pulls the network cable, or plugs it in again. */

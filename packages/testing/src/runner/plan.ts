@@ -1,11 +1,12 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 
-export const usage = `Usage: scripts/test [--verbose] [all | unit | e2e | PATH...]
+export const usage = `Usage: scripts/test [--verbose] [all | unit | e2e | machines | PATH...]
 
   (nothing)   lint, types, unit tests and the main end-to-end tests; skips slow tests
   unit        lint, types and all unit tests
   e2e         all end-to-end tests that do not change the system
+  machines    as root: hosts that boot systemd, in systemd-nspawn and QEMU
   all         everything, as root: installs system packages; an unexpected skip is a failure
   PATH...     the given *.test.ts files, or those in the given directories
   --verbose   print each test and its output`;
@@ -26,7 +27,7 @@ const versionSensitive =
   /^packages\/(apiserver|cli|client|dashboard|dns|gateway|grpc|images|loadbalancer|metrics|process|store|testing)\/(?!src\/simulation\/)/;
 
 /** These start first, because at the end they would run alone. */
-const longest = /\/(simulation|compose|up|containers|machine-faults|images|faults|machines)\.test\.ts$/;
+const longest = /\/(simulation|systemd|soak|compose|up|containers|machine-faults|images|faults|machines)\.test\.ts$/;
 
 const buildOutput = ['node_modules', 'dist', 'bundle', 'generated'];
 
@@ -48,6 +49,7 @@ export function compiledPath(source: string): string {
  * @throws UsageError for an argument that selects no test
  */
 export function planRun(args: readonly string[], checkout: string, cwd: string): Plan {
+  if (args.length === 1 && args[0] === 'machines') return planRun(['packages/e2e/src/systemd'], checkout, checkout);
   const named = (['unit', 'e2e', 'all'] as const).find((name) => args.length === 1 && args[0] === name);
   const mode = named ?? (args.length === 0 ? 'default' : 'paths');
   const found = (mode === 'paths' ? args : [join(checkout, 'packages')]).flatMap((arg) => {

@@ -34,6 +34,8 @@ export const systemTools: Packages = {
   newuidmap: 'uidmap',
   nginx: 'nginx',
   prometheus: 'prometheus',
+  'qemu-system-x86_64': 'qemu-system-x86',
+  'systemd-nspawn': 'systemd-container',
   slirp4netns: 'slirp4netns',
   ssh: 'openssh-client',
   sshd: 'openssh-server',

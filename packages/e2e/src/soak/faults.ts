@@ -1,0 +1,108 @@
+import { defined, type Random, randomInt } from '@flotilla/base';
+import { controlPlanes, type HostName, hosts, nodes, type SoakCluster } from './soak-cluster.js';
+
+export interface Fault {
+  readonly description: string;
+  readonly seconds: number;
+  inject(cluster: SoakCluster): Promise<unknown>;
+  /** Absent where the cluster must recover unaided. */
+  undo?(cluster: SoakCluster): Promise<unknown>;
+}
+
+function pick<T>(random: Random, choices: readonly T[]): T {
+  return defined(choices[randomInt(random, 0, choices.length)], 'there is a choice');
+}
+
+/** Nodes, which run the pods, as often as control planes. */
+function pickHost(random: Random): HostName {
+  return pick<HostName>(random, random.next() < 0.5 ? nodes : controlPlanes);
+}
+
+function pickProcess(random: Random): readonly [HostName, string] {
+  const host = pickHost(random);
+  const isNode = nodes.some((node) => node === host);
+  return [
+    host,
+    pick(
+      random,
+      isNode ? ['kubelet', 'proxy', 'loadbalancer'] : ['store', 'apiserver', 'controller-manager', 'scheduler', 'gateway'],
+    ),
+  ];
+}
+
+/** Mostly brief; sometimes longer than the 50 s after which a node counts as unreachable. */
+function pickSeconds(random: Random): number {
+  return random.next() < 0.25 ? randomInt(random, 60, 80) : randomInt(random, 5, 20);
+}
+
+const faultKinds: readonly ((random: Random) => Fault)[] = [
+  (random) => {
+    const [host, name] = pickProcess(random);
+    return {
+      description: `kill ${name} on ${host}`,
+      seconds: 0,
+      inject: (cluster) => cluster.shell(host, `flotilla lab kill ${name}`),
+    };
+  },
+  (random) => {
+    const [host, name] = pickProcess(random);
+    return {
+      description: `pause ${name} on ${host}`,
+      seconds: pickSeconds(random),
+      inject: (cluster) => cluster.shell(host, `flotilla lab pause ${name}`),
+      undo: (cluster) => cluster.shell(host, 'flotilla lab undo'),
+    };
+  },
+  (random) => {
+    const side = [...new Set([pickHost(random), pick(random, hosts)])];
+    return {
+      description: `partition ${side.join(' and ')} from the rest`,
+      seconds: pickSeconds(random),
+      inject: ({ machines }) => machines.split(...side),
+      undo: ({ machines }) => machines.split(),
+    };
+  },
+  (random) => {
+    const host = pickHost(random);
+    return {
+      description: `fill the disk of ${host}`,
+      seconds: randomInt(random, 5, 25),
+      inject: (cluster) => cluster.shell(host, '! head -c 2G /dev/zero >/var/lib/filler'),
+      undo: (cluster) => cluster.shell(host, 'rm /var/lib/filler'),
+    };
+  },
+  (random) => {
+    const withKubelet = random.next() < 0.5;
+    return {
+      description: `kill containerd${withKubelet ? ' and its kubelet' : ''}`,
+      seconds: randomInt(random, 1, 15),
+      inject: (cluster) =>
+        cluster.shell(
+          'containerd',
+          `kill -KILL "$(cat /run/containerd.pid)"${withKubelet ? ' && flotilla lab kill kubelet' : ''}`,
+        ),
+      undo: ({ machines }) => machines.startContainerd('containerd'),
+    };
+  },
+  (random) => {
+    const host = pickHost(random);
+    return {
+      description: `reboot ${host}`,
+      seconds: pickSeconds(random),
+      inject: ({ machines }) => machines.reboot(host),
+      async undo(cluster) {
+        if (host === 'containerd') await cluster.machines.startContainerd(host);
+        await cluster.shell(host, 'flotilla start && until flotilla lab undo; do sleep 1; done'); // until the supervisor responds
+      },
+    };
+  },
+];
+
+/** An endless sequence that depends only on the seed. Each round has every kind of fault once. */
+export function* faultSequence(random: Random): Generator<Fault> {
+  for (;;) {
+    const remaining = [...faultKinds];
+    while (remaining.length > 0)
+      for (const kind of remaining.splice(randomInt(random, 0, remaining.length), 1)) yield kind(random);
+  }
+}

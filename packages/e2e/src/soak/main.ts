@@ -1,0 +1,70 @@
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { program, requires } from '@flotilla/testing';
+import { machineHosts } from '../harness/requirements.js';
+import { cleanUp, soak } from './soak.js';
+import { hosts, SoakCluster } from './soak-cluster.js';
+import { Workload } from './workload.js';
+
+const usage = 'Usage: pnpm soak [--seed N] [--minutes M]    N: an integer, default 1; M: up to 1440, default 15';
+const problemsShownMax = 30;
+
+function fail(message: string): never {
+  console.error(message);
+  process.exit(2);
+}
+
+function readFlags(): { readonly seed: number; readonly minutes: number; readonly isolated: boolean } {
+  try {
+    const { values } = parseArgs({
+      options: { seed: { type: 'string' }, minutes: { type: 'string' }, isolated: { type: 'boolean' } },
+    });
+    const [seed, minutes] = [Number(values.seed ?? 1), Number(values.minutes ?? 15)];
+    return Number.isInteger(seed) && minutes > 0 && minutes <= 1_440
+      ? { seed, minutes, isolated: values.isolated === true }
+      : fail(usage);
+  } catch {
+    return fail(usage);
+  }
+}
+
+function log(line: string): void {
+  console.log(`${new Date().toISOString()} ${line}`);
+}
+
+async function saveLogs(cluster: SoakCluster): Promise<void> {
+  const directory = mkdtempSync(join(tmpdir(), 'flotilla-soak-logs-'));
+  for (const host of hosts) await cluster.machines.run(host, ['cp', '-r', '/var/lib/flotilla/logs', join(directory, host)]);
+  writeFileSync(
+    join(directory, 'objects'),
+    await cluster.kubectl(['get', 'nodes,pods,jobs,pv,events', '-A', '-o', 'wide']).catch(String),
+  );
+  log(`logs are in ${directory}`);
+}
+
+const { seed, minutes, isolated } = readFlags();
+if (!isolated) {
+  const { skip } = requires(machineHosts, program('containerd'));
+  if (skip !== false) fail(`The soak test ${skip}; "scripts/test all" installs its tools.`);
+  // No route leads out of these namespaces, and every process and mount in them ends with this one.
+  const namespaces = ['--net', '--pid', '--kill-child', '--mount-proc', 'sh', '-c', 'ip link set lo up && "$@"; exit $?', 'sh'];
+  process.exit(spawnSync('unshare', [...namespaces, ...process.argv, '--isolated'], { stdio: 'inherit' }).status ?? 1);
+}
+log(`seed ${seed}: creating the cluster`);
+const cluster = await SoakCluster.start();
+const workload = new Workload(cluster, await cluster.client());
+try {
+  const found = await soak(workload, seed, minutes, log).catch((error: unknown) => [String(error)]);
+  const problems = found.length > 0 ? found : await cleanUp(workload);
+  const writes = [workload.apiWriter, ...workload.ledgers].reduce((sum, { acknowledged }) => sum + acknowledged.length, 0);
+  for (const problem of problems.slice(0, problemsShownMax)) log(problem);
+  log(`seed ${seed}: ${workload.version} faults, ${writes} acknowledged writes, ${problems.length} violations`);
+  if (problems.length > 0) await saveLogs(cluster);
+  process.exitCode = problems.length > 0 ? 1 : 0;
+} finally {
+  await workload.client.close();
+  await cluster.end();
+}

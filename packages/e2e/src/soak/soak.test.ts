@@ -1,0 +1,68 @@
+import assert from 'node:assert/strict';
+import { feature, fileRequires, longRun, program } from '@flotilla/testing';
+import { eventually } from '../harness/eventually.js';
+import { machineHosts } from '../harness/requirements.js';
+import { type Check, deniedPackets, duplicateIdentities, leaks, lostWrites, notConverged } from './checks.js';
+import { namespace } from './objects.js';
+import { cleanUp, soak } from './soak.js';
+import { SoakCluster } from './soak-cluster.js';
+import { Workload } from './workload.js';
+
+const isolated = feature("the test runner's network namespace", process.env['FLOTILLA_TEST_HOST_NETWORK'] !== undefined);
+const { after, before, describe, test } = fileRequires(longRun, machineHosts, isolated, program('containerd'));
+
+describe('a short soak, then a planted fault for each check', () => {
+  let cluster: SoakCluster;
+  let workload: Workload;
+  before(async () => {
+    cluster = await SoakCluster.start();
+    workload = new Workload(cluster, await cluster.client());
+  });
+  after(async () => {
+    await workload?.client.close();
+    await cluster?.end();
+  });
+  const kubectl = (...args: string[]) => cluster.kubectl(['-n', namespace, ...args]);
+  const reports = (check: Check, violation: RegExp) =>
+    eventually(`${check.name} reports it`, async () => assert.match((await check(workload)).join('\n'), violation), 60_000, 500);
+
+  test('one fault of each kind violates nothing', async (t) => {
+    assert.deepEqual(await soak(workload, 512, 1.25, (line) => t.diagnostic(line)), []);
+  });
+
+  test('a lost write is caught, in the API and in a volume', async () => {
+    await cluster.kubectl(['delete', 'configmap', '--ignore-not-found', workload.apiWriter.acknowledged[0]!.name]);
+    await kubectl('exec', 'ledger-0', '--', 'sh', '-c', ': >/data/ledger');
+    await reports(lostWrites, /the API lost ConfigMap w-\d+\nledger-0 lost /);
+  });
+
+  test('a second copy of a pod is caught', async () => {
+    await kubectl(
+      'exec',
+      'ledger-1',
+      '--',
+      'node',
+      '-e',
+      'import("/agent/soak-agent.mjs").then(() => setTimeout(process.exit, 3000))',
+    );
+    await reports(duplicateIdentities, /^ledger-1 ran twice/);
+  });
+
+  test('a denied packet that passes is caught', async () => {
+    await kubectl('delete', 'networkpolicy', 'vault', '--ignore-not-found');
+    await reports(deniedPackets, /a denied packet passed/);
+  });
+
+  test('a rollout that is stuck is caught', async () => {
+    await kubectl('patch', 'deployment/web', '-p', '{"spec":{"paused":true}}');
+    await workload.change();
+    await reports(notConverged, /the Ingress on cp1 serves "\d+", not version/);
+  });
+
+  test('what pods hold is caught as a leak, and is gone after their deletion', async () => {
+    const held = (await leaks(workload)).join('\n');
+    for (const kind of ['process', 'directory', 'mount', 'link', 'rule', 'container'])
+      assert.match(held, new RegExp(`a ${kind} is left`));
+    assert.deepEqual(await cleanUp(workload), []);
+  });
+});

@@ -1,0 +1,56 @@
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { onHostNetwork, probe, type Requirement } from '@flotilla/testing';
+import { checkout } from '../harness/cluster.js';
+import { output } from '../harness/command.js';
+
+const cache = join(checkout, '.tools/test/machines');
+const timeoutMs = 15 * 60_000;
+const release = '916e5b5';
+
+/** A shallow clone lacks it. */
+export const releaseInHistory: Requirement = probe(`commit ${release}`, 'git', '-C', checkout, 'cat-file', '-e', release);
+
+/** @param create fills a new directory, which enters the cache only when it is complete */
+async function cached(name: string, create: (directory: string) => Promise<unknown>): Promise<string> {
+  const [path, partial] = [join(cache, name), join(cache, `${name}.partial`)];
+  if (existsSync(path)) return path;
+  rmSync(partial, { recursive: true, force: true });
+  mkdirSync(partial, { recursive: true });
+  await create(partial);
+  renameSync(partial, path);
+  return path;
+}
+
+/** The root file system that every host starts from. */
+export function machineRoot(): Promise<string> {
+  const script = join(checkout, 'packages/e2e/scripts/machine-root');
+  const version = createHash('sha256').update(readFileSync(script)).digest('hex').slice(0, 8);
+  return cached(`root-${version}`, (directory) => output(...onHostNetwork(script, [directory]), { timeoutMs }));
+}
+
+/** Packs a built checkout, as users do. @returns the tarball */
+export async function pack(source: string, directory: string): Promise<string> {
+  const name = await output('npm', ['pack', '--ignore-scripts', '--silent', `--pack-destination=${directory}`], {
+    cwd: source,
+    timeoutMs,
+  });
+  const tarball = join(directory, 'flotilla.tgz');
+  renameSync(join(directory, name.trim()), tarball);
+  return tarball;
+}
+
+/** The package of the last release, built from the git history. */
+export async function releasedPackage(): Promise<string> {
+  const built = await cached(release, async (directory) => {
+    const source = join(directory, 'source');
+    // The user's real home directory has the npm settings.
+    const script =
+      'git clone --quiet --no-checkout "$0" "$1" && cd "$1" && git checkout --quiet "$2" && HOME=~root scripts/build';
+    await output(...onHostNetwork('sh', ['-c', script, checkout, source, release]), { timeoutMs });
+    await pack(source, directory);
+    rmSync(source, { recursive: true });
+  });
+  return join(built, 'flotilla.tgz');
+}

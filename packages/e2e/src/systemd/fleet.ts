@@ -1,0 +1,87 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { feature, privileged, probe, program, type Requirement } from '@flotilla/testing';
+import { checkout } from '../harness/cluster.js';
+import { output } from '../harness/command.js';
+import { recentKubectl } from '../harness/requirements.js';
+import { machineRoot, pack } from './artifacts.js';
+import { bridge, type HostKind, SystemdHost, slowMs } from './host.js';
+
+export const systemdHosts: readonly Requirement[] = [
+  privileged,
+  feature('x86-64', process.arch === 'x64'),
+  feature("the test runner's network namespace", process.env['FLOTILLA_TEST_HOST_NETWORK'] !== undefined),
+  program('debootstrap', 'systemd-nspawn', 'ssh'),
+  probe('cgroup v2', 'findmnt', '--types=cgroup2'),
+  recentKubectl,
+];
+
+/** Hosts on one bridge in the test's network namespace, which has no route out. */
+export class Fleet {
+  readonly #directory = mkdtempSync(join(tmpdir(), 'fleet-'));
+  readonly #sshKey = join(this.#directory, 'key');
+  readonly #hosts: SystemdHost[] = [];
+  readonly kubeconfig = join(this.#directory, 'kubeconfig');
+  /** The package of this checkout. */
+  readonly package = join(this.#directory, 'flotilla.tgz');
+
+  async start(): Promise<void> {
+    await machineRoot();
+    await pack(checkout, this.#directory);
+    await output('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', this.#sshKey]);
+    const { name, address } = bridge;
+    // Without a MAC address of its own, a bridge changes it when hosts come and go.
+    await output('ip', ['-batch', '-'], {
+      stdin: `link add ${name} address 52:54:00:00:00:01 up type bridge\naddress add ${address}/24 dev ${name}\n`,
+    });
+  }
+
+  async add(kind: HostKind, name: string, tarball = this.package): Promise<SystemdHost> {
+    const baseRoot = await machineRoot();
+    const host = new SystemdHost({
+      kind,
+      name,
+      baseRoot,
+      number: 11 + this.#hosts.length,
+      directory: join(this.#directory, name),
+      sshKey: this.#sshKey,
+    });
+    this.#hosts.push(host);
+    await host.create(tarball);
+    await host.boot();
+    return host;
+  }
+
+  /** Points `kubectl` at the API server of one control plane. */
+  async administerThrough(controlPlane: SystemdHost): Promise<void> {
+    writeFileSync(this.kubeconfig, await controlPlane.output('cat /var/lib/flotilla/pki/admin.conf'));
+  }
+
+  kubectl(...args: readonly string[]): Promise<string> {
+    return output('kubectl', args, { env: { KUBECONFIG: this.kubeconfig }, timeoutMs: slowMs });
+  }
+
+  /** Runs a pod on a node and waits until it is Ready. */
+  async runPod(name: string, node: SystemdHost, container: object, spec: object = {}): Promise<void> {
+    const containers = [{ name, image: 'flotilla/pause', ...container }];
+    await this.kubectl(
+      'run',
+      name,
+      '--image=flotilla/pause',
+      `--overrides=${JSON.stringify({ spec: { nodeName: node.name, containers, ...spec } })}`,
+    );
+    await this.kubectl('wait', `pod/${name}`, '--for=condition=Ready', '--timeout=300s').catch(async () => {
+      throw new Error(`the pod is not Ready:\n${await this.kubectl('describe', 'pod', name)}`);
+    });
+  }
+
+  async removeHosts(): Promise<void> {
+    for (const host of this.#hosts) await host.cutPower();
+  }
+
+  async end(): Promise<void> {
+    await this.removeHosts();
+    rmSync(this.#directory, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,176 @@
+import assert from 'node:assert/strict';
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { closeSync, existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type CommandResult, output, run } from '../harness/command.js';
+import { eventually } from '../harness/eventually.js';
+
+/** `container`: systemd-nspawn, at native speed on this kernel. `vm`: QEMU emulation, with a kernel, page cache and cgroup v2 of its own. */
+export type HostKind = 'container' | 'vm';
+
+export interface HostSettings {
+  readonly kind: HostKind;
+  readonly name: string;
+  /** The last byte of its IP address, from 10 to 99. */
+  readonly number: number;
+  readonly directory: string;
+  /** The shared root file system; never written. */
+  readonly baseRoot: string;
+  readonly sshKey: string;
+}
+
+export const bridge = { name: 'machines0', network: '10.78.0', address: '10.78.0.1' } as const;
+/** Emulation is some 20 times slower than the machine, which may be busy too. */
+export const slowMs = 10 * 60_000;
+
+/** A machine that boots systemd and is reached by SSH. */
+export class SystemdHost {
+  readonly name: string;
+  readonly address: string;
+  readonly #settings: HostSettings;
+  readonly #root: string;
+  #machine: ChildProcess | undefined;
+  #cgroup: string | undefined;
+
+  constructor(settings: HostSettings) {
+    this.name = settings.name;
+    this.address = `${bridge.network}.${settings.number}`;
+    this.#settings = settings;
+    this.#root = join(settings.directory, 'root');
+  }
+
+  /** Creates the disk, with this machine's Node.js and the given Flotilla package. */
+  async create(tarball: string): Promise<void> {
+    const { kind, directory, baseRoot, sshKey } = this.#settings;
+    mkdirSync(this.#root, { recursive: true });
+    // Nothing writes to the files in /usr, so they can be hard links where the file system is the same.
+    const copy = 'cd "$0" && for f in *; do { [ "$f" = usr ] && cp -al usr "$1" 2>/dev/null; } || cp -a "$f" "$1" || exit; done';
+    await output('sh', ['-c', `${copy}; cp "$2" "$1/usr/local/bin/node"`, baseRoot, this.#root, process.execPath], {
+      timeoutMs: slowMs,
+    });
+    const network = `[Match]\nName=eth0 host0\n[Network]\nAddress=${this.address}/24\nGateway=${bridge.address}\nDNS=${bridge.address}\nLinkLocalAddressing=no\n`;
+    const files = {
+      'etc/hostname': this.name,
+      'etc/systemd/network/10-test.network': network,
+      'root/.ssh/authorized_keys': readFileSync(`${sshKey}.pub`),
+    };
+    for (const [path, content] of Object.entries(files)) {
+      mkdirSync(dirname(join(this.#root, path)), { recursive: true });
+      writeFileSync(join(this.#root, path), content);
+    }
+    await this.install(tarball);
+    if (kind === 'container') return;
+    await output('mkfs.ext4', ['-q', '-d', this.#root, join(directory, 'disk'), '12G'], { timeoutMs: slowMs });
+    await output('ip', ['-batch', '-'], {
+      stdin: `tuntap add ${this.name} mode tap\nlink set ${this.name} master ${bridge.name} up\n`,
+    });
+  }
+
+  /** Installs a package into the root directory, which a container sees at once. A VM's disk is a copy of it. */
+  async install(tarball: string): Promise<void> {
+    const flags = ['--global', `--prefix=${this.#root}/usr/local`, '--offline', '--no-audit', '--no-fund'];
+    await output('npm', ['install', ...flags, tarball], { timeoutMs: slowMs });
+  }
+
+  /** Switches the host on and waits for SSH. */
+  async boot(): Promise<void> {
+    const [program = '', ...args] = this.#settings.kind === 'vm' ? this.#qemu() : await this.#nspawn();
+    const consoleFile = join(this.#settings.directory, 'console');
+    const log = openSync(consoleFile, 'w');
+    this.#machine = spawn(program, args, { stdio: ['ignore', log, log] });
+    closeSync(log);
+    const deadlineMs = performance.now() + slowMs;
+    while ((await this.run('true')).code !== 0) {
+      assert.ok(
+        this.#isOn && performance.now() < deadlineMs,
+        `${this.name} did not boot:\n${readFileSync(consoleFile, 'utf8').slice(-2_000)}`,
+      );
+      await sleep(1_000);
+    }
+  }
+
+  /** Runs a shell command as root. */
+  run(script: string): Promise<CommandResult> {
+    const settings = [
+      'BatchMode=yes',
+      'StrictHostKeyChecking=no',
+      'UserKnownHostsFile=/dev/null',
+      'LogLevel=error',
+      'ServerAliveInterval=30',
+    ];
+    const flags = ['-F', 'none', '-i', this.#settings.sshKey, ...settings.map((setting) => `-o${setting}`)];
+    return run('ssh', [...flags, `root@${this.address}`, script], { timeoutMs: slowMs });
+  }
+
+  /** Runs a shell command that must succeed. @returns its standard output, trimmed */
+  async output(script: string): Promise<string> {
+    const { code, stdout, stderr } = await this.run(script);
+    assert.equal(code, 0, `${script} failed on ${this.name}:\n${stdout}${stderr}`);
+    return stdout.trim();
+  }
+
+  async shutDown(): Promise<void> {
+    await this.run('systemctl poweroff'); // the connection may break first
+    await eventually(`${this.name} is off`, () => assert.ok(!this.#isOn), slowMs);
+    await this.cutPower();
+  }
+
+  /** A VM loses whatever its kernel has not written to the disk. */
+  async cutPower(): Promise<void> {
+    if (this.#machine !== undefined && this.#isOn) {
+      this.#machine.kill('SIGKILL');
+      await once(this.#machine, 'exit');
+    }
+    const cgroup = this.#cgroup;
+    if (cgroup === undefined || !existsSync(cgroup)) return;
+    await eventually('its processes are gone', () => output('find', [cgroup, '-depth', '-type', 'd', '-delete']));
+    await run('ip', ['link', 'delete', `vb-${this.name}`]); // the kernel may not have removed it yet
+  }
+
+  get #isOn(): boolean {
+    return this.#machine?.exitCode === null && this.#machine.signalCode === null;
+  }
+
+  /** With a private /run and a cgroup that it sees as the root, nspawn needs no systemd on this machine. */
+  async #nspawn(): Promise<readonly string[]> {
+    const unified = (await output('findmnt', ['--noheadings', '--first-only', '--output=TARGET', '--types=cgroup2'])).trim();
+    const own = /^0::(.*)$/m.exec(readFileSync('/proc/self/cgroup', 'utf8'))?.[1] ?? '/';
+    this.#cgroup = join(unified, own, `flotilla-e2e-${process.pid}-${this.name}`);
+    mkdirSync(this.#cgroup, { recursive: true });
+    const mounts = 'mount -t sysfs sysfs /sys; mount -t cgroup2 cgroup2 /sys/fs/cgroup; mount -t tmpfs tmpfs /run; exec "$@"';
+    return [
+      ...['sh', '-ec', 'echo 0 >"$0/cgroup.procs"; exec "$@"', this.#cgroup],
+      ...['unshare', '--cgroup', '--pid', '--mount-proc', '--kill-child', 'sh', '-ec', mounts, 'sh'],
+      ...['env', 'SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1', 'SYSTEMD_NSPAWN_API_VFS_WRITABLE=network', 'SYSTEMD_NSPAWN_LOCK=0'],
+      ...['systemd-nspawn', '--boot', `--directory=${this.#root}`, `--machine=${this.name}`, `--network-bridge=${bridge.name}`],
+      ...['--register=no', '--keep-unit', '--resolv-conf=off', '--link-journal=no', '--console=read-only'],
+    ];
+  }
+
+  #qemu(): readonly string[] {
+    const { directory, number } = this.#settings;
+    return [
+      ...[
+        'qemu-system-x86_64',
+        '-accel',
+        'tcg',
+        '-cpu',
+        'Nehalem',
+        '-m',
+        '2048',
+        '-nodefaults',
+        '-display',
+        'none',
+        '-serial',
+        'stdio',
+      ],
+      ...['-kernel', join(this.#root, 'vmlinuz'), '-initrd', join(this.#root, 'initrd.img')],
+      ...['-append', 'root=/dev/vda rw console=ttyS0 quiet net.ifnames=0 mitigations=off tsc=reliable no_timer_check'],
+      ...['-drive', `file=${join(directory, 'disk')},format=raw,if=virtio,cache=unsafe`, '-device', 'virtio-rng-pci'],
+      ...['-netdev', `tap,id=net,ifname=${this.name},script=no,downscript=no`],
+      ...['-device', `virtio-net-pci,netdev=net,romfile=,mac=52:54:00:00:00:${number}`],
+    ];
+  }
+}

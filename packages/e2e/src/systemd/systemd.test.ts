@@ -1,0 +1,159 @@
+import assert from 'node:assert/strict';
+import { silentLogger } from '@flotilla/base';
+import { ApiClient, loadKubeconfig } from '@flotilla/client';
+import { systemClock, systemRandom } from '@flotilla/process';
+import { fileRequires, longRun, program, requires } from '@flotilla/testing';
+import { AcknowledgedWriter } from '../harness/acknowledged-writer.js';
+import { eventually } from '../harness/eventually.js';
+import { releasedPackage, releaseInHistory } from './artifacts.js';
+import { Fleet, systemdHosts } from './fleet.js';
+import { bridge, type SystemdHost, slowMs } from './host.js';
+
+const { after, before, describe, test } = fileRequires(longRun, ...systemdHosts);
+
+const joinCommand = 'flotilla token create --print-join-command';
+const settleMs = 180_000;
+const pollMs = 1_000;
+
+describe('machines with systemd', () => {
+  let fleet: Fleet;
+  before(async () => {
+    fleet = new Fleet();
+    await fleet.start();
+  });
+  after(() => fleet?.end());
+
+  describe('three control planes and a node, without a virtual IP', requires(releaseInHistory), () => {
+    let cp1: SystemdHost, cp2: SystemdHost, cp3: SystemdHost, node: SystemdHost;
+    const history = async () => (await node.output('cat /srv/log')).replaceAll('\n', ' ');
+    const copies = async () => Number((await node.run("pgrep -cfx 'sleep 99999'")).stdout);
+    before(async () => {
+      const released = await releasedPackage();
+      const add = (name: string) => fleet.add('container', name, released);
+      [cp1, cp2, cp3, node] = await Promise.all([add('cp1'), add('cp2'), add('cp3'), add('node')]);
+      await cp1.output('flotilla init');
+      const joinControlPlane = await cp1.output('flotilla certs upload');
+      for (const host of [cp2, cp3]) await host.output(joinControlPlane);
+      await node.output(await cp1.output(joinCommand));
+      await fleet.administerThrough(cp2);
+      const script = 'trap "sleep 4; echo flushed >>/srv/log; exit" TERM; echo start >>/srv/log; sleep 99999 & wait';
+      const lifecycle = { preStop: { exec: { command: ['sh', '-c', 'echo preStop >>/srv/log'] } } };
+      const container = { command: ['sh', '-c', script], lifecycle, volumeMounts: [{ name: 'srv', mountPath: '/srv' }] };
+      await fleet.runPod('db', node, container, { volumes: [{ name: 'srv', hostPath: { path: '/srv' } }] });
+    });
+    after(() => fleet.removeHosts());
+
+    test('a rolling upgrade from the last release keeps the API responding and loses nothing', async (t) => {
+      const servers = [cp1, cp2, cp3].map(({ address }) => `https://${address}:6443`);
+      const connection = await loadKubeconfig(fleet.kubeconfig, { servers });
+      const client = new ApiClient({ connection, clock: systemClock, random: systemRandom, log: silentLogger });
+      const writer = new AcknowledgedWriter(client, 'default', 100).start();
+      t.after(() => writer.stop().then(() => client.close()));
+      for (const host of [cp1, cp2, cp3, node]) {
+        await host.install(fleet.package);
+        const startMs = performance.now();
+        await host.output('flotilla upgrade apply');
+        assert.ok(writer.countSince(startMs) > 5, `writes were acknowledged while ${host.name} restarted`);
+      }
+      await writer.stop();
+      t.diagnostic(
+        `${writer.acknowledged.length} writes, ${writer.failures.length} failed, longest gap ${Math.round(writer.longestGapMs(0))} ms`,
+      );
+      assert.deepEqual(await writer.lost(), []);
+      await eventually('the pod runs', () => fleet.kubectl('exec', 'db', '--', 'sh', '-c', ':'), settleMs, pollMs);
+      assert.match(await history(), /^start( preStop flushed start)?$/, 'the pod was adopted, or restarted once and gracefully');
+      assert.equal(await copies(), 1);
+    });
+
+    test("pods outlive a restart of the unit, whose journal has the supervisor's and the daemons' logs", async () => {
+      const before = await history();
+      await node.output('journalctl --rotate --vacuum-time=1us --quiet; systemctl restart flotilla');
+      await eventually(
+        'the kubelet logs',
+        async () => assert.match(await node.output('journalctl -u flotilla'), /kubelet starting/),
+        settleMs,
+        pollMs,
+      );
+      assert.match(await node.output('journalctl -u flotilla'), /"supervisor".*"started"/);
+      assert.deepEqual([await history(), await copies()], [before, 1]);
+    });
+
+    test("dnsPolicy Default gives systemd-resolved's upstream server, not its stub", async () => {
+      const script = 'while read -r line; do echo "$line"; done </etc/resolv.conf';
+      await fleet.runPod('resolver', node, {}, { dnsPolicy: 'Default' });
+      const text = await fleet.kubectl('exec', 'resolver', '--', 'sh', '-c', script);
+      assert.deepEqual(text.match(/^nameserver .*/gm), [`nameserver ${bridge.address}`]);
+    });
+
+    test('the node works without the first control plane', async () => {
+      await cp1.cutPower();
+      await eventually('the store has a leader', () => fleet.kubectl('get', '--raw=/readyz'), settleMs, pollMs);
+      await fleet.runPod('later', node, {});
+    });
+
+    test('shutdown terminates pods gracefully, and they start again after the boot', async () => {
+      const before = await history();
+      await node.shutDown();
+      await node.boot();
+      await eventually(
+        'the pod runs again',
+        async () => assert.equal(await history(), `${before} preStop flushed start`),
+        settleMs,
+        pollMs,
+      );
+    });
+
+    test('reset leaves no process, mount, cgroup, rule or file', async () => {
+      await node.output('flotilla reset --force');
+      const traces = 'ps -eo args; findmnt -l; nft list tables; ip -o link; find /sys/fs/cgroup /etc /run /var/lib /var/log';
+      const lines = (await node.run(traces)).stdout.split('\n');
+      assert.deepEqual(
+        lines.filter((line) => /flotilla|kubepods|sleep 99999|_default_|: pod/.test(line)),
+        [],
+      );
+    });
+
+    test('a node joins through another control plane while the first is down, and reports its degraded modes', async () => {
+      await fleet.kubectl('delete', 'node', node.name);
+      await node.output('rm /usr/sbin/conntrack');
+      const printed = await node.output((await cp2.output(joinCommand)).replace(cp1.address, cp2.address));
+      assert.match(printed, /Cause: conntrack is not installed\n +Fix: +apt install conntrack/);
+    });
+  });
+
+  test(
+    'a VM joins, enforces limits with cgroup v2, and recovers from a power cut',
+    requires(program('qemu-system-x86_64')),
+    async () => {
+      const [controlPlane, vm] = await Promise.all([fleet.add('container', 'cp'), fleet.add('vm', 'vm')]);
+      await controlPlane.output('flotilla init');
+      await fleet.administerThrough(controlPlane);
+      // Nothing reaches the disk from here on unless Flotilla syncs it.
+      await vm.output('sync; sysctl vm.dirty_writeback_centisecs=0; mount -o remount,noauto_da_alloc /');
+      await vm.output(await controlPlane.output(joinCommand));
+      await fleet.kubectl('create', 'configmap', 'settings', '--from-literal=key=value');
+      const files =
+        '/settings/key /sys/fs/cgroup/memory.max /var/run/secrets/kubernetes.io/serviceaccount/ca.crt /proc/sys/kernel/random/boot_id';
+      const container = {
+        command: ['sh', '-c', `for file in ${files}; do read -r line <$file; echo "$line"; done; exec sleep 9999`],
+        resources: { limits: { memory: '64Mi' } },
+        volumeMounts: [{ name: 'settings', mountPath: '/settings' }],
+      };
+      await fleet.runPod('app', vm, container, { volumes: [{ name: 'settings', configMap: { name: 'settings' } }] });
+      const seesItsFiles = async () => {
+        const expected = `value\n67108864\n-----BEGIN CERTIFICATE-----\n${await vm.output('cat /proc/sys/kernel/random/boot_id')}\n`;
+        await eventually(
+          'the pod sees its files',
+          async () => assert.equal(await fleet.kubectl('logs', 'app'), expected),
+          slowMs,
+          3 * pollMs,
+        );
+      };
+      await seesItsFiles();
+      await vm.output('touch /committed && sync /committed'); // commits the journal: files keep their names, and lose unsynced content
+      await vm.cutPower();
+      await vm.boot();
+      await seesItsFiles();
+    },
+  );
+});
