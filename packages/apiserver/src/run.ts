@@ -12,6 +12,7 @@ import { openAudit } from './audit/audit.js';
 import { readAuthentication, tokenIssuer } from './auth/authentication.js';
 import { authorization } from './auth/authorization.js';
 import { tokenRequestHandler } from './auth/token-request.js';
+import { advertisedAddress } from './bootstrap/advertised-address.js';
 import { keepAuthenticationInfo } from './bootstrap/authentication-info.js';
 import { compactPeriodically } from './bootstrap/compaction.js';
 import { ensureDefaults } from './bootstrap/ensure.js';
@@ -148,7 +149,7 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
       log.info({}, 'ready');
       const service = {
         ...background,
-        leases: new MasterLeases(store, flags.etcdPrefix, flags.advertiseAddress ?? server.address),
+        leases: new MasterLeases(store, flags.etcdPrefix, advertisedAddress(flags.advertiseAddress, server.address)),
         clusterIp: firstServiceIp(flags.serviceClusterIpRange),
         port: server.port,
         signal,

@@ -18,6 +18,7 @@ export { createLogger, type LogOptions } from './logging.js';
 export { machineCode } from './machine-code.js';
 export { createMetrics, leaderGauge, type Metrics } from './metrics.js';
 export { metricsText } from './metrics-text.js';
+export { type NetworkFacts, ownAddress, readNetworkFacts } from './own-address.js';
 export { collectWhenQuiet } from './quiet-collector.js';
 export { Buckets, type Labels, readHistogram } from './read-histogram.js';
 export { type ReloadingFile, reloadingFile } from './reloading-file.js';

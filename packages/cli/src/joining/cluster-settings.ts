@@ -25,7 +25,7 @@ export interface SettingsFlags {
  * @param ownEndpoint what the endpoint is when nobody names one
  * @throws ConfigError naming the flag or field
  */
-export function readSettings(flags: SettingsFlags, { cluster }: KubeadmConfig, ownEndpoint: string): ClusterSettings {
+export function readSettings(flags: SettingsFlags, { cluster, kubelet }: KubeadmConfig, ownEndpoint: string): ClusterSettings {
   const podSubnet = flags.podNetworkCidr ?? textAt(cluster, 'networking.podSubnet') ?? defaults.podSubnet;
   const serviceSubnet = flags.serviceCidr ?? textAt(cluster, 'networking.serviceSubnet') ?? defaults.serviceSubnet;
   checkRange('--pod-network-cidr', podSubnet);
@@ -42,6 +42,7 @@ export function readSettings(flags: SettingsFlags, { cluster }: KubeadmConfig, o
     throw new ConfigError(`--virtual-ip: "${virtualIp}" is not an IPv4 address`);
   return {
     ...(virtualIp !== undefined && { virtualIp }),
+    ...(kubelet !== undefined && { kubeletConfiguration: JSON.stringify(kubelet) }),
     controlPlaneEndpoint: checkEndpoint(
       flags.controlPlaneEndpoint ?? textAt(cluster, 'controlPlaneEndpoint') ?? virtualIp ?? ownEndpoint,
       '--control-plane-endpoint',

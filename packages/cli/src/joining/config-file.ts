@@ -3,6 +3,7 @@ import { isRecord } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
 import { parseAllDocuments } from 'yaml';
+import { type ConfigPart, checkFields } from './config-fields.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -11,38 +12,16 @@ export interface KubeadmConfig {
   readonly cluster: Fields;
   readonly init: Fields;
   readonly join: Fields;
+  /** An appended KubeletConfiguration, which the kubelet validates. */
+  readonly kubelet?: Fields;
 }
 
 const group = 'kubeadm.k8s.io';
 const versions = ['v1beta3', 'v1beta4'];
-const parts: Readonly<Record<string, keyof KubeadmConfig>> = {
+const parts: Readonly<Record<string, ConfigPart>> = {
   ClusterConfiguration: 'cluster',
   InitConfiguration: 'init',
   JoinConfiguration: 'join',
-};
-
-/** What is understood of each, one level deep with its members. What is not said here is refused: it would be left out without a word. */
-const known: Readonly<Record<keyof KubeadmConfig, Readonly<Record<string, readonly string[]>>>> = {
-  cluster: {
-    controlPlaneEndpoint: [],
-    networking: ['podSubnet', 'serviceSubnet', 'dnsDomain'],
-    apiServer: ['certSANs', 'extraArgs'],
-    controllerManager: ['extraArgs'],
-    scheduler: ['extraArgs'],
-    kubernetesVersion: [],
-    clusterName: [],
-  },
-  init: {
-    bootstrapTokens: [],
-    localAPIEndpoint: ['advertiseAddress', 'bindPort'],
-    nodeRegistration: ['name', 'criSocket', 'taints', 'kubeletExtraArgs', 'ignorePreflightErrors'],
-    certificateKey: [],
-  },
-  join: {
-    discovery: ['bootstrapToken', 'tlsBootstrapToken'],
-    controlPlane: ['localAPIEndpoint', 'certificateKey'],
-    nodeRegistration: ['name', 'criSocket', 'taints', 'kubeletExtraArgs', 'ignorePreflightErrors'],
-  },
 };
 
 /** @throws ConfigError naming the file and what is wrong in it */
@@ -53,12 +32,12 @@ export function readConfigFile(path: string): KubeadmConfig {
   } catch (error) {
     throw new ConfigError(`--config: ${errorMessage(error)}`);
   }
-  return parseConfig(text, path);
+  return parseConfig(text, path, (warning) => console.error(`Warning: ${warning}`));
 }
 
 /** @param path for messages @throws ConfigError */
-export function parseConfig(text: string, path: string): KubeadmConfig {
-  const config: Record<keyof KubeadmConfig, Fields> = { cluster: {}, init: {}, join: {} };
+export function parseConfig(text: string, path: string, warn?: (warning: string) => void): KubeadmConfig {
+  const config: Record<ConfigPart, Fields> & { kubelet?: Fields } = { cluster: {}, init: {}, join: {} };
   for (const document of parseAllDocuments(text)) {
     const [problem] = document.errors;
     if (problem !== undefined) throw new ConfigError(`${path}: ${problem.message}`);
@@ -66,15 +45,14 @@ export function parseConfig(text: string, path: string): KubeadmConfig {
     if (value === null) continue;
     if (!isRecord(value)) throw new ConfigError(`${path}: want documents with apiVersion and kind`);
     const part = partOf(value, path);
-    if (part === undefined) continue;
-    checkFields(value, part, path);
+    if (part !== 'kubelet') for (const warning of checkFields(value, part, path)) warn?.(warning);
     config[part] = value;
   }
   return config;
 }
 
-/** @returns undefined for what belongs to somebody else, such as a KubeletConfiguration */
-function partOf({ apiVersion, kind }: Fields, path: string): keyof KubeadmConfig | undefined {
+function partOf({ apiVersion, kind }: Fields, path: string): keyof KubeadmConfig {
+  if (kind === 'KubeletConfiguration' && apiVersion === 'kubelet.config.k8s.io/v1beta1') return 'kubelet';
   const [found = '', version = ''] = String(apiVersion).split('/');
   if (found !== group)
     throw new ConfigError(`${path}: ${String(kind)} of ${String(apiVersion)} is not understood here, only ${group}`);
@@ -85,17 +63,6 @@ function partOf({ apiVersion, kind }: Fields, path: string): keyof KubeadmConfig
   const part = parts[String(kind)];
   if (part === undefined) throw new ConfigError(`${path}: unknown kind "${String(kind)}", want ${Object.keys(parts).join(', ')}`);
   return part;
-}
-
-function checkFields(value: Fields, part: keyof KubeadmConfig, path: string): void {
-  for (const [field, inner] of Object.entries(value)) {
-    if (field === 'apiVersion' || field === 'kind') continue;
-    const members = known[part][field];
-    if (members === undefined) throw new ConfigError(`${path}: unknown field "${field}" of ${String(value['kind'])}`);
-    if (members.length === 0 || !isRecord(inner)) continue;
-    const unknown = Object.keys(inner).find((member) => !members.includes(member));
-    if (unknown !== undefined) throw new ConfigError(`${path}: unknown field "${field}.${unknown}" of ${String(value['kind'])}`);
-  }
 }
 
 /** The value at a path such as `networking.podSubnet`, if it is a text or a number. */

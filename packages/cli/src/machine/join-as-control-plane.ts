@@ -8,9 +8,10 @@ import { addonsEverywhere, applyAddons } from '../addons/addons.js';
 import { certificateNames } from '../pki/cluster-pki.js';
 import type { StateDir } from '../state-dir.js';
 import type { Cluster, Host } from '../topology/cluster.js';
-import { clusterOf, type Machine, machineProcesses } from '../topology/machine.js';
+import { clusterOf, type Machine } from '../topology/machine.js';
 import { connect, connectAsAdmin, withClient } from './api.js';
 import { controlPlaneReady, nodeReady } from './come-up.js';
+import { configureMachine } from './configure-machine.js';
 import { downloadCertificates, markControlPlane } from './publish.js';
 import { startService } from './service.js';
 import { StoreMembers } from './store-members.js';
@@ -22,7 +23,7 @@ export async function joinAsControlPlane(
   { bootstrap, key }: { readonly bootstrap: ApiClient; readonly key: Buffer },
   say: (line: string) => void,
 ): Promise<void> {
-  const { pki, data } = state;
+  const { pki } = state;
   const { host, taints } = machine;
   if (!existsSync(join(pki, `${certificateNames.storeCa}.key`))) await downloadCertificates(bootstrap, pki, key);
   say(`[download-certs] The cluster's authorities are in "${pki}"`);
@@ -41,8 +42,7 @@ export async function joinAsControlPlane(
   );
   try {
     const member = { name: host.name, initialCluster: await members.expect(host), state: 'existing' } as const;
-    const specs = machineProcesses({ ...machine, member }, { pki, data });
-    state.save({ cluster, specs, machine: { ...machine, member } });
+    const specs = await configureMachine(state, { ...machine, member });
     say(`[control-plane] ${specs.map(({ name }) => name).join(', ')} run by ${await startService(state)}`);
     say('[etcd] Waiting for the new store member to catch up');
     await members.promote(host);

@@ -4,9 +4,10 @@ import { type ApiClient, loadKubeconfig } from '@flotilla/client';
 import type { ClusterInfo } from '../joining/cluster-info.js';
 import { kubeconfigNames } from '../pki/cluster-pki.js';
 import type { StateDir } from '../state-dir.js';
-import { clusterOf, hasNodeBalancer, type Machine, machineProcesses } from '../topology/machine.js';
+import { hasNodeBalancer, type Machine } from '../topology/machine.js';
 import { connect, withClient } from './api.js';
 import { nodeReady } from './come-up.js';
+import { configureMachine } from './configure-machine.js';
 import { recordApiServers } from './known-api-servers.js';
 import { becomeNode } from './node-credentials.js';
 import { startService } from './service.js';
@@ -18,11 +19,10 @@ export async function joinAsNode(
   { info, bootstrap }: { readonly info: ClusterInfo; readonly bootstrap: ApiClient },
   say: (line: string) => void,
 ): Promise<void> {
-  const { pki, data } = state;
+  const { pki } = state;
   const { host } = machine;
   const begunBefore = state.load() !== undefined;
-  const specs = machineProcesses(machine, { pki, data });
-  state.save({ cluster: clusterOf(machine), specs, machine });
+  const specs = await configureMachine(state, machine);
   const identity = join(pki, kubeconfigNames.kubelet(host.name));
   if (!existsSync(identity)) {
     await becomeNode(pki, host, info, bootstrap, begunBefore);

@@ -1,12 +1,11 @@
 import { isIP } from 'node:net';
 import { hostname } from 'node:os';
 import { isRecord } from '@flotilla/api';
-import { ConfigError, listFlag } from '@flotilla/process';
+import { ConfigError, listFlag, ownAddress, readNetworkFacts } from '@flotilla/process';
 import type { Command } from 'commander';
 import { argsAt, listAt, textAt, valueAt } from '../joining/config-file.js';
 import type { Host } from '../topology/cluster.js';
 import type { Plan } from '../topology/process-spec.js';
-import { ownAddress, readNetworkFacts } from './own-address.js';
 
 /** Flags that `init` and `join` share, with kubeadm's names. */
 export interface MachineFlags {
@@ -21,6 +20,7 @@ export interface MachineFlags {
 
 export interface MachineOptions {
   readonly host: Host;
+  readonly bindPort: number | undefined;
   readonly runtime: Plan['runtime'];
   /** Undefined: nobody said. */
   readonly taints: readonly string[] | undefined;
@@ -56,11 +56,23 @@ export function readMachineOptions(flags: MachineFlags, config: Readonly<Record<
   const name = (flags.nodeName ?? textAt(config, 'nodeRegistration.name') ?? hostname()).toLowerCase();
   return {
     host: { name, address },
+    bindPort: readBindPort(config),
     runtime: readRuntime(flags.criSocket ?? textAt(config, 'nodeRegistration.criSocket')),
-    taints: flags.schedulable ? [] : valueAt(config, 'nodeRegistration.taints') === undefined ? undefined : readTaints(config),
+    taints: flags.schedulable
+      ? []
+      : (valueAt(config, 'nodeRegistration.taints') ?? undefined) === undefined
+        ? undefined
+        : readTaints(config),
     kubeletArgs: argsAt(config, 'nodeRegistration.kubeletExtraArgs'),
     ignored: [...flags.ignorePreflightErrors, ...listAt(config, 'nodeRegistration.ignorePreflightErrors').map(String)],
   };
+}
+
+function readBindPort(config: Readonly<Record<string, unknown>>): number | undefined {
+  const text = textAt(config, 'localAPIEndpoint.bindPort') ?? textAt(config, 'controlPlane.localAPIEndpoint.bindPort') ?? '0';
+  if (!/^\d+$/.test(text) || Number(text) > 65_535)
+    throw new ConfigError(`localAPIEndpoint.bindPort: want a port, not "${text}"`);
+  return Number(text) || undefined;
 }
 
 function readRuntime(text: string | undefined): Plan['runtime'] {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { createServer } from 'node:net';
 import { describe, test } from 'node:test';
+import { ownAddress } from '@flotilla/process';
 import type { Machine } from '../topology/machine.js';
 import { movedTo } from './new-address.js';
-import { ownAddress } from './own-address.js';
 import { portHolder } from './port-holder.js';
 import { runChecks } from './preflight.js';
 import { unitText } from './service.js';

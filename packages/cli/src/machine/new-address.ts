@@ -1,10 +1,10 @@
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { type NetworkFacts, ownAddress, readNetworkFacts } from '@flotilla/process';
 import { certificateNames } from '../pki/cluster-pki.js';
 import type { SavedCluster, StateDir } from '../state-dir.js';
 import { clusterOf, type Machine, machineProcesses } from '../topology/machine.js';
-import { type NetworkFacts, ownAddress, readNetworkFacts } from './own-address.js';
 
 /**
  * A node whose address has changed while it was off goes on with the new one. A control plane cannot: the others know its store member by the old one.

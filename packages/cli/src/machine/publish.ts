@@ -44,8 +44,12 @@ const sharedFiles = [
 
 /** Leaves word of what machines that join have to know. */
 export async function uploadSettings(client: ApiClient, settings: ClusterSettings): Promise<void> {
-  const { virtualIp } = settings;
-  const data = { ClusterConfiguration: writeSettings(settings), ...(virtualIp !== undefined && { VirtualIP: virtualIp }) };
+  const { virtualIp, kubeletConfiguration = '' } = settings;
+  const data = {
+    ClusterConfiguration: writeSettings(settings),
+    KubeletConfiguration: kubeletConfiguration,
+    ...(virtualIp !== undefined && { VirtualIP: virtualIp }),
+  };
   await applyObject(client, { apiVersion: 'v1', kind: 'ConfigMap', metadata: configMap, data } as ConfigMap);
 }
 
@@ -53,7 +57,8 @@ export async function uploadSettings(client: ApiClient, settings: ClusterSetting
 export async function downloadSettings(client: ApiClient): Promise<ClusterSettings> {
   const { name, namespace } = configMap;
   const map = await client.resource<ConfigMap>(resourceTypes.configMaps).get(name, { namespace });
-  return parseSettings(map.data?.['ClusterConfiguration'] ?? '', map.data?.['VirtualIP']);
+  const { ClusterConfiguration = '', KubeletConfiguration = '', VirtualIP } = map.data ?? {};
+  return parseSettings(`${ClusterConfiguration}\n---\n${KubeletConfiguration}`, VirtualIP);
 }
 
 /** Tells anybody where the cluster is and who its authority is, and lets those in who hold a token. */

@@ -115,12 +115,12 @@ function storeArgs({ endpoints, caFile, certFile, keyFile }: ExternalStore): str
   return Object.entries(flags).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}=${value}`]));
 }
 
-export function apiserver({ cluster, paths, quiet }: Plan, host: Host, index?: number): ProcessSpec {
+export function apiserver({ cluster, paths, quiet, bindPort = apiserverPort }: Plan, host: Host, index?: number): ProcessSpec {
   const certName = certificateNames.apiserver(host.name);
   const args = [
     `--bind-address=${host.address}`,
     `--advertise-address=${host.address}`,
-    `--secure-port=${apiserverPort}`,
+    `--secure-port=${bindPort}`,
     ...storeArgs(storeOf(cluster, paths, certificateNames.apiserverStoreClient)),
     `--client-ca-file=${cert(paths, certificateNames.ca)}`,
     `--tls-cert-file=${cert(paths, certName)}`,
@@ -136,7 +136,7 @@ export function apiserver({ cluster, paths, quiet }: Plan, host: Host, index?: n
     ...(quiet ? [`--etcd-compaction-interval=${historyKept}`, `--default-watch-cache-size=${eventsRemembered}`] : []),
     ...tracingArgs(paths),
   ];
-  const address = `${host.address}:${apiserverPort}`;
+  const address = `${host.address}:${bindPort}`;
   return {
     name: numbered('apiserver', index),
     component: 'apiserver',
@@ -161,11 +161,11 @@ function frontProxyArgs(paths: StatePaths): string[] {
   ];
 }
 
-export function loadbalancer({ cluster, paths, statsAddress }: Plan): ProcessSpec {
+export function loadbalancer({ cluster, paths, statsAddress, bindPort = apiserverPort }: Plan): ProcessSpec {
   const args = [
     `--bind-address=${cluster.apiHost}`,
     `--port=${cluster.apiPort}`,
-    `--backends=${cluster.controlPlanes.map((host) => `${host.address}:${apiserverPort}`).join(',')}`,
+    `--backends=${cluster.controlPlanes.map((host) => `${host.address}:${bindPort}`).join(',')}`,
     `--health-check-ca=${cert(paths, certificateNames.ca)}`,
     `--stats-address=${statsAddress}`,
   ];

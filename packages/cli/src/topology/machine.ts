@@ -29,12 +29,16 @@ export interface ClusterSettings {
   readonly extraArgs: ExtraArgs;
   /** An address that one of the control planes has, whichever is well: there the API is reached. */
   readonly virtualIp?: string;
+  /** The KubeletConfiguration of every kubelet, as JSON. */
+  readonly kubeletConfiguration?: string;
 }
 
 /** One machine of a cluster whose machines come and go. It knows itself and the endpoint; the cluster knows the rest. */
 export interface Machine {
   readonly host: Host;
   readonly controlPlane: boolean;
+  /** The API server's port. Default: 6443. */
+  readonly bindPort?: number | undefined;
   readonly settings: ClusterSettings;
   readonly runtime: Plan['runtime'];
   /** `key=value:Effect`, for the first registration. */
@@ -67,14 +71,14 @@ export function dnsAddressOf({ serviceSubnet }: Pick<ClusterSettings, 'serviceSu
  * The cluster as one machine sees it. Processes of a control plane talk to the API server beside them, as the administrator does not: they
  * have work to do when the way to the endpoint is broken.
  */
-export function clusterOf({ host, controlPlane, settings }: Machine): Cluster {
+export function clusterOf({ host, controlPlane, settings, bindPort = apiserverPort }: Machine): Cluster {
   const endpoint = splitEndpoint(settings.controlPlaneEndpoint);
   return {
     name: 'flotilla',
     controlPlanes: controlPlane ? [host] : [],
     nodes: [host],
     apiHost: controlPlane ? host.address : endpoint.host,
-    apiPort: controlPlane ? apiserverPort : endpoint.port,
+    apiPort: controlPlane ? bindPort : endpoint.port,
     adminUrl: `https://${endpoint.host}:${endpoint.port}`,
     apiHosts: [
       ...new Set([endpoint.host, ...(settings.virtualIp === undefined ? [] : [settings.virtualIp]), ...settings.certSANs]),
@@ -99,6 +103,7 @@ export function machineProcesses(machine: Machine, paths: StatePaths): ProcessSp
     podNetwork: 'host-routes',
     runtime: machine.runtime,
     quiet: false,
+    bindPort: machine.bindPort,
     member,
   };
   const { virtualIp } = settings;
@@ -121,7 +126,12 @@ export function machineProcesses(machine: Machine, paths: StatePaths): ProcessSp
     ],
     'controller-manager': ['--controllers=*,bootstrapsigner,tokencleaner'],
     proxy: viaBalancer,
-    kubelet: [...viaBalancer, ...(taints.length === 0 ? [] : [`--register-with-taints=${taints.join(',')}`]), ...kubeletArgs],
+    kubelet: [
+      ...viaBalancer,
+      ...(settings.kubeletConfiguration === undefined ? [] : [`--config=${kubeletConfigFile(paths)}`]),
+      ...(taints.length === 0 ? [] : [`--register-with-taints=${taints.join(',')}`]),
+      ...kubeletArgs,
+    ],
   };
   return parts
     .map((part) => part(plan, host))
@@ -129,6 +139,10 @@ export function machineProcesses(machine: Machine, paths: StatePaths): ProcessSp
       ...spec,
       args: [...spec.args, ...(own[spec.component] ?? []), ...(settings.extraArgs[spec.component] ?? [])],
     }));
+}
+
+export function kubeletConfigFile({ data }: Pick<StatePaths, 'data'>): string {
+  return join(data, 'kubelet-config.json');
 }
 
 /** Without a virtual IP, a node reaches the API through a balancer of its own, so that it depends on no single control plane. */

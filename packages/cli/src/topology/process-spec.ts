@@ -67,6 +67,8 @@ export type ExtraArgs = Readonly<Record<string, readonly string[]>>;
 export interface Plan {
   readonly cluster: Cluster;
   readonly paths: StatePaths;
+  /** The API servers' port. Default: 6443. */
+  readonly bindPort?: number | undefined;
   readonly statsAddress: string;
   /** Where browsers are served; empty: nowhere. */
   readonly dashboardAddress: string;

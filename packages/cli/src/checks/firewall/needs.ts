@@ -17,10 +17,10 @@ export interface Needs {
   readonly serviceCidr: string;
 }
 
-export function needsOf({ host, controlPlane, settings }: Machine): Needs {
+export function needsOf({ host, controlPlane, settings, bindPort = 6443 }: Machine): Needs {
   const hasVip = controlPlane && settings.virtualIp !== undefined;
   const tcp = [
-    ...(controlPlane ? [53, 2379, 2380, 4443, 6443, 10_080, 10_443] : []),
+    ...(controlPlane ? [53, 2379, 2380, 4443, bindPort, 10_080, 10_443] : []),
     10_250,
     ...(hasVip ? [splitEndpoint(settings.controlPlaneEndpoint).port] : []),
   ];

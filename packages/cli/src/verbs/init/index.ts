@@ -8,9 +8,11 @@ import { printWarnings } from '../../checks/report.js';
 import { parseToken, readTtl } from '../../joining/bootstrap-token.js';
 import { parseCertificateKey } from '../../joining/certificate-key.js';
 import { readSettings, type SettingsFlags } from '../../joining/cluster-settings.js';
+import { noImages } from '../../joining/config-fields.js';
 import { type KubeadmConfig, listAt, readConfigFile, textAt } from '../../joining/config-file.js';
 import { connectAsAdmin, withClient } from '../../machine/api.js';
 import { controlPlaneReady, nodeReady } from '../../machine/come-up.js';
+import { configureMachine } from '../../machine/configure-machine.js';
 import { joinCommand } from '../../machine/join-command.js';
 import { tokenTtlMs } from '../../machine/limits.js';
 import { addMachineFlags, type MachineFlags, readMachineOptions } from '../../machine/machine-options.js';
@@ -58,6 +60,7 @@ export const init: Verb = {
       )
       .option('--pod-network-cidr <range>', 'addresses of pods (default: 10.244.0.0/16)')
       .option('--service-cidr <range>', 'addresses of Services (default: 10.96.0.0/16)')
+      .option('--image-repository <registry>', `accepted for kubeadm compatibility: ${noImages}`)
       .option('--token-ttl <duration>', 'how long it is good for; 0: for ever (default: 24h)')
       .option('--token <token>', 'the token that machines join with (default: a new one)')
       .option('--certificate-key <key>', 'what encrypts the certificates for further control planes (default: a new one)')
@@ -69,6 +72,7 @@ export const init: Verb = {
     const flags = given as unknown as Flags; // those above
     const state = new StateDir(flags.stateDir);
     const config = flags.config === undefined ? nothing : readConfigFile(flags.config);
+    if (given['imageRepository'] !== undefined) console.error(`Warning: --image-repository is ignored: ${noImages}`);
     const machine = firstMachine(flags, config);
     const token = flags.token ?? configured(config, 'token');
     if (token !== undefined) parseToken(token);
@@ -84,7 +88,7 @@ export const init: Verb = {
     const { ensureStatePki } = await import('../../pki/ensure-state-pki.js');
     const written = await ensureStatePki(state, cluster, systemClock.wallMs());
     say(`[certs] ${written} certificates, keys and kubeconfig files written to "${pki}"; what was there and good stays`);
-    state.save({ cluster, specs, machine });
+    await configureMachine(state, machine);
     say(`[control-plane] ${specs.map(({ name }) => name).join(', ')} run by ${await startService(state)}`);
 
     return withClient(connectAsAdmin(pki), async (client) => {
@@ -127,9 +131,9 @@ async function controlPlanes(host: Host, pki: string): Promise<readonly Host[]> 
 }
 
 function firstMachine(flags: Flags, config: KubeadmConfig): Machine {
-  const { host, runtime, taints = [controlPlaneTaint], kubeletArgs } = readMachineOptions(flags, config.init);
-  const settings = readSettings(flags, config, host.address);
-  return { host, controlPlane: true, settings, runtime, taints, kubeletArgs };
+  const { host, bindPort, runtime, taints = [controlPlaneTaint], kubeletArgs } = readMachineOptions(flags, config.init);
+  const settings = readSettings(flags, config, bindPort === undefined ? host.address : `${host.address}:${bindPort}`);
+  return { host, bindPort, controlPlane: true, settings, runtime, taints, kubeletArgs };
 }
 
 /** A field of the first token that the file has. */

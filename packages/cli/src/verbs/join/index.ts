@@ -5,7 +5,7 @@ import { printWarnings } from '../../checks/report.js';
 import { type BootstrapToken, parseToken } from '../../joining/bootstrap-token.js';
 import { parseCertificateKey } from '../../joining/certificate-key.js';
 import { checkEndpoint } from '../../joining/cluster-settings.js';
-import { type KubeadmConfig, listAt, readConfigFile, textAt } from '../../joining/config-file.js';
+import { type KubeadmConfig, listAt, readConfigFile, textAt, valueAt } from '../../joining/config-file.js';
 import { connect, withClient } from '../../machine/api.js';
 import { clockCheck } from '../../machine/clock-check.js';
 import { discoverCluster } from '../../machine/discover.js';
@@ -56,6 +56,8 @@ export const join: Verb = {
     const flags = given as unknown as Flags; // those above
     const state = new StateDir(flags.stateDir);
     const config = flags.config === undefined ? nothing : readConfigFile(flags.config);
+    if (config.kubelet !== undefined)
+      console.error('Warning: the KubeletConfiguration is ignored: nodes use the one that was given to "flotilla init"');
     const plan = readPlan(endpoint, flags, config);
     const options = readMachineOptions(flags, config.join);
 
@@ -69,8 +71,8 @@ export const join: Verb = {
       const settings = await readCluster(client, id);
       const controlPlane = plan.certificateKey !== undefined;
       const taints = options.taints ?? (controlPlane ? [controlPlaneTaint] : []);
-      const { host, runtime, kubeletArgs } = options;
-      const machine: Machine = { host, controlPlane, settings, runtime, taints, kubeletArgs };
+      const { host, bindPort, runtime, kubeletArgs } = options;
+      const machine: Machine = { host, bindPort, controlPlane, settings, runtime, taints, kubeletArgs };
       const { pki, data } = state;
       refuseOtherCluster(state, machine);
       if (state.load() === undefined) await refuseTakenName(client, host);
@@ -96,7 +98,9 @@ function readPlan(argument: string | undefined, flags: Flags, { join: fields }: 
   const wrong = pins.find((hash) => !/^sha256:[0-9a-f]{64}$/.test(hash));
   if (wrong !== undefined)
     throw new ConfigError(`--discovery-token-ca-cert-hash: want sha256: and 64 hexadecimal digits, not "${wrong}"`);
-  if (pins.length === 0 && !flags.discoveryTokenUnsafeSkipCaVerification)
+  const unverified =
+    flags.discoveryTokenUnsafeSkipCaVerification || valueAt(fields, 'discovery.bootstrapToken.unsafeSkipCAVerification') === true;
+  if (pins.length === 0 && !unverified)
     throw new ConfigError(
       '--discovery-token-ca-cert-hash is required, so that nobody can pretend to be the cluster; --discovery-token-unsafe-skip-ca-verification does without',
     );

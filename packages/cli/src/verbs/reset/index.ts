@@ -13,7 +13,7 @@ import { removePodCgroups, removeService } from '../../machine/service.js';
 import { StoreMembers } from '../../machine/store-members.js';
 import { StateDir } from '../../state-dir.js';
 import { ControlClient } from '../../supervisor/control-client.js';
-import { apiserverPort } from '../../topology/components.js';
+import { apiUrl } from '../../topology/cluster.js';
 import { clusterOf, type Machine } from '../../topology/machine.js';
 import { wipe } from '../down/index.js';
 import { stopCluster } from '../down/stop-cluster.js';
@@ -64,25 +64,26 @@ async function stopAllButStore(state: StateDir): Promise<void> {
 }
 
 /** The endpoint, and this machine's API server in case the endpoint is down. */
-async function withOwnServer(state: StateDir, { address }: Machine['host']): Promise<ConnectionConfig> {
+async function withOwnServer(state: StateDir, machine: Machine): Promise<ConnectionConfig> {
   const connection = await loadKubeconfig(state.kubeconfig);
-  return { ...connection, servers: [...connection.servers, `https://${address}:${apiserverPort}`] };
+  return { ...connection, servers: [...connection.servers, apiUrl(clusterOf(machine))] };
 }
 
 /** Tells the others. A cluster that cannot be reached keeps nobody here. */
-async function leave(state: StateDir, { host, controlPlane, ...rest }: Machine): Promise<void> {
+async function leave(state: StateDir, machine: Machine): Promise<void> {
+  const { host, controlPlane } = machine;
   if (!controlPlane) {
     say(`[reset] The cluster keeps the node ${host.name} until somebody deletes it: kubectl delete node ${host.name}`);
     return;
   }
   try {
-    await withClient(connect(await withOwnServer(state, host)), async (client) => {
+    await withClient(connect(await withOwnServer(state, machine)), async (client) => {
       const members = new StoreMembers(await apiServerAddresses(client), state.pki);
       try {
         const left = (await members.hosts()).filter(({ address }) => address !== host.address);
         if (left.length === 0) return;
         await client.resource<Node>(resourceTypes.nodes).delete(host.name);
-        await applyAddons(client, clusterOf({ host, controlPlane, ...rest }), state.pki, addonsEverywhere(left));
+        await applyAddons(client, clusterOf(machine), state.pki, addonsEverywhere(left));
         await stopAllButStore(state); // while there is one: an API server that has lost its store waits for it
         await members.remove(host);
         say(`[reset] Removed the node ${host.name} and its store member from the cluster`);

@@ -1,0 +1,12 @@
+import { type NetworkFacts, ownAddress, readNetworkFacts } from '@flotilla/process';
+
+/** As in kube-apiserver: the first address that is specified, or else that of the default route. Loopback on a host without a network. */
+export function advertisedAddress(
+  advertise: string | undefined,
+  bound: string,
+  facts: () => NetworkFacts = readNetworkFacts,
+): string {
+  return (
+    [advertise ?? '', bound].find((address) => !['', '0.0.0.0', '::'].includes(address)) ?? ownAddress(facts()) ?? '127.0.0.1'
+  );
+}

@@ -1,0 +1,40 @@
+import assert from 'node:assert/strict';
+import { fileRequires, longRun } from '@flotilla/testing';
+import { TestMachines } from './harness/machines.js';
+import { machineHosts } from './harness/requirements.js';
+
+const { test } = fileRequires(longRun, machineHosts);
+
+const configuration = (apiServer: string) => `apiVersion: kubeadm.k8s.io/v1beta4
+kind: InitConfiguration
+localAPIEndpoint: { bindPort: 7443 }
+nodeRegistration: { taints: null }
+---
+apiVersion: kubeadm.k8s.io/v1beta4
+kind: ClusterConfiguration
+apiServer: ${apiServer}
+dns: {}
+etcd: { local: { dataDir: /var/lib/etcd } }
+---
+apiVersion: kubelet.config.k8s.io/v1beta1
+kind: KubeletConfiguration
+maxPods: 42
+`;
+
+test('init applies a corrected kubeadm file, and nodes that join get its KubeletConfiguration', async (t) => {
+  const machines = await TestMachines.start('cp1', 'n1');
+  t.after(() => machines.end());
+  const script = 'echo "$0" >/run/config && flotilla init --config /run/config --image-repository registry.example.com';
+  const init = (apiServer: string) => machines.run('cp1', ['sh', '-c', script, configuration(apiServer)]);
+  assert.match((await init('{ extraArgs: [{ name: misspelt, value: a }] }')).stderr, /apiserver keeps failing: .*misspelt/);
+  const { code, stdout, stderr } = await init('{}');
+  assert.equal(code, 0, stderr);
+  assert.match(stderr, /"etcd.local.dataDir" of ClusterConfiguration is ignored: .*\nWarning: --image-repository is ignored/);
+  const join = stdout.trim().split('\n').at(-1)!;
+  assert.match(join, /flotilla join 10\.77\.0\.11:7443 /);
+  await machines.output('n1', 'sh', '-c', join);
+  const get = (path: string) =>
+    machines.output('cp1', 'kubectl', '--kubeconfig=/var/lib/flotilla/kubeconfig', 'get', 'nodes', '-o', `jsonpath={${path}}`);
+  assert.equal(await get('..capacity.pods'), '42 42');
+  assert.match(await get('.items[0].spec.taints'), /control-plane/);
+});
