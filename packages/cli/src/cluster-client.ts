@@ -3,6 +3,7 @@ import { ApiClient, loadKubeconfig } from '@flotilla/client';
 import { systemClock, systemRandom } from '@flotilla/process';
 import type { Command } from 'commander';
 import { StateDir } from './state-dir.js';
+import { apiUrl } from './topology/cluster.js';
 import type { VerbOptions } from './verbs/verb.js';
 
 /** The flag of every verb that talks to the API. */
@@ -14,9 +15,13 @@ export function addKubeconfigFlag(command: Command): void {
 export async function openCluster(options: VerbOptions): Promise<ApiClient> {
   const state = new StateDir(String(options['stateDir']));
   const environment = process.env['KUBECONFIG'];
-  const fallback = state.load() === undefined && environment !== undefined ? environment : state.kubeconfig;
+  const saved = state.load();
+  const fallback = saved === undefined && environment !== undefined ? environment : state.kubeconfig;
+  const connection = await loadKubeconfig(String(options['kubeconfig'] ?? fallback));
+  // On a control plane, commands work while the cluster's endpoint is down.
+  const own = options['kubeconfig'] === undefined && saved?.machine?.controlPlane === true ? [apiUrl(saved.cluster)] : [];
   return new ApiClient({
-    connection: await loadKubeconfig(String(options['kubeconfig'] ?? fallback)),
+    connection: { ...connection, servers: [...new Set([...connection.servers, ...own])] },
     clock: systemClock,
     random: systemRandom,
     log: silentLogger,

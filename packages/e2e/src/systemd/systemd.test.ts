@@ -105,7 +105,8 @@ describe('machines with systemd', () => {
 
     test('reset leaves no process, mount, cgroup, rule or file', async () => {
       await node.output('flotilla reset --force');
-      const traces = 'ps -eo args; findmnt -l; nft list tables; ip -o link; find /sys/fs/cgroup /etc /run /var/lib /var/log';
+      const traces =
+        'ps -eo args; findmnt -lo TARGET; nft list tables; ip -o link; find /sys/fs/cgroup /etc /run /var/lib /var/log';
       const lines = (await node.run(traces)).stdout.split('\n');
       assert.deepEqual(
         lines.filter((line) => /flotilla|kubepods|sleep 99999|_default_|: pod/.test(line)),

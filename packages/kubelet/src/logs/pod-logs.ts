@@ -56,7 +56,8 @@ export class PodLogs {
   }
 
   async removeByUid(uids: readonly string[]): Promise<void> {
-    for (const entry of await readdir(this.#podsDir).catch(() => [])) {
+    const dirs = [this.#podsDir, this.#ownDir, join(this.#ownDir, 'pods')];
+    for (const entry of (await Promise.all(dirs.map((dir) => readdir(dir).catch(() => [])))).flat()) {
       const [namespace = '', name = '', uid = ''] = entry.split('_');
       if (uids.includes(uid)) await this.remove({ metadata: { namespace, name, uid } });
     }

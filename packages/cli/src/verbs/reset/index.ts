@@ -3,17 +3,16 @@ import { existsSync } from 'node:fs';
 import { createInterface } from 'node:readline/promises';
 import { type Node, resourceTypes } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
-import { type ConnectionConfig, loadKubeconfig } from '@flotilla/client';
 import { ConfigError } from '@flotilla/process';
 import { addonsEverywhere, applyAddons } from '../../addons/addons.js';
 import { flotillaCommand } from '../../checkout.js';
-import { connect, withClient } from '../../machine/api.js';
+import { openCluster } from '../../cluster-client.js';
+import { withClient } from '../../machine/api.js';
 import { apiServerAddresses } from '../../machine/join-as-control-plane.js';
 import { removePodCgroups, removeService } from '../../machine/service.js';
 import { StoreMembers } from '../../machine/store-members.js';
 import { StateDir } from '../../state-dir.js';
 import { ControlClient } from '../../supervisor/control-client.js';
-import { apiUrl } from '../../topology/cluster.js';
 import { clusterOf, type Machine } from '../../topology/machine.js';
 import { wipe } from '../down/index.js';
 import { stopCluster } from '../down/stop-cluster.js';
@@ -63,12 +62,6 @@ async function stopAllButStore(state: StateDir): Promise<void> {
   await Promise.all(others.map(({ name }) => control.act(name, 'stop')));
 }
 
-/** The endpoint, and this machine's API server in case the endpoint is down. */
-async function withOwnServer(state: StateDir, machine: Machine): Promise<ConnectionConfig> {
-  const connection = await loadKubeconfig(state.kubeconfig);
-  return { ...connection, servers: [...connection.servers, apiUrl(clusterOf(machine))] };
-}
-
 /** Tells the others. A cluster that cannot be reached keeps nobody here. */
 async function leave(state: StateDir, machine: Machine): Promise<void> {
   const { host, controlPlane } = machine;
@@ -77,7 +70,7 @@ async function leave(state: StateDir, machine: Machine): Promise<void> {
     return;
   }
   try {
-    await withClient(connect(await withOwnServer(state, machine)), async (client) => {
+    await withClient(openCluster({ stateDir: state.root }), async (client) => {
       const members = new StoreMembers(await apiServerAddresses(client), state.pki);
       try {
         const left = (await members.hosts()).filter(({ address }) => address !== host.address);

@@ -1,11 +1,10 @@
 import { join } from 'node:path';
 import { type Node, resourceTypes } from '@flotilla/api';
-import { loadKubeconfig } from '@flotilla/client';
 import { ConfigError } from '@flotilla/process';
 import { addonsEverywhere, applyAddons } from '../../addons/addons.js';
 import { buildFacts } from '../../build-facts.js';
 import { openCluster } from '../../cluster-client.js';
-import { connect, withClient } from '../../machine/api.js';
+import { withClient } from '../../machine/api.js';
 import { allHealthy } from '../../machine/come-up.js';
 import { startService, stopService } from '../../machine/service.js';
 import { StoreMembers } from '../../machine/store-members.js';
@@ -22,7 +21,7 @@ const plan: Verb = {
     const { state } = openMachine(options['stateDir']);
     const { version, gitCommit, buildDate } = buildFacts();
     console.log(`Installed here   ${version}, built ${buildDate || 'from a checkout'}`);
-    await withClient(connect(await loadKubeconfig(state.kubeconfig)), async (client) => {
+    await withClient(openCluster({ stateDir: state.root }), async (client) => {
       const running = await client.request<{ readonly gitCommit: string; readonly buildDate: string }>({
         method: 'GET',
         path: '/version',
