@@ -32,7 +32,7 @@ export const claimPort = 10_249;
 export const routeProtocol = 70;
 
 assert(syncIntervalMinMs < syncStuckMs, 'a sync may start before it counts as stuck');
-/** Pods of a host that has just started wait this long for their policies, when no API server tells them. */
+/** While pods wait for their policies, the proxy checks this often whether it may list them at all. */
 export const policiesWaitMs = 10_000;
 /** How often a table of ours is looked for at most. */
 export const tableCheckMs = 50_000;

@@ -23,7 +23,8 @@ function nftablesFix(cause: string): string {
   if (cause.includes('not installed')) return installCommand(['nftables']);
   if (cause.includes('does not understand')) return 'upgrade nftables to 1.0.6 or newer';
   if (cause.includes('br_netfilter')) return asRoot('modprobe br_netfilter');
-  if (cause.includes('timed out')) return 'flotilla status   # the proxy needs a healthy API server';
+  if (cause.includes('forbidden'))
+    return 'kubectl create clusterrolebinding proxy-policies --clusterrole=flotilla:network-policies --user=system:kube-proxy --group=system:nodes';
   return asRoot('modprobe -a nf_tables nft_chain_nat nft_nat nft_masq nft_ct nft_numgen nft_fib_ipv4 nft_reject_ipv4');
 }
 

@@ -82,16 +82,23 @@ test('a pod with two addresses is guarded at both', async (t) => {
   });
 });
 
-test('on a host that has just started, pods wait for their policies, but not for ever', async (t) => {
+test('on a host that has just started, pods wait for their policies, unless the proxy is forbidden to list them', async (t) => {
   const clock = new ManualClock();
   const { cluster, begin, written } = await setUp(t, { clock });
-  cluster.fault = () => ({ code: 403, reason: 'Forbidden' });
+  cluster.fault = () => ({ code: 500, reason: 'InternalError' });
   begin();
   clock.advance(0);
   await eventually('all is closed', () => /egress-unknown drop/.test(written.join('')));
-  clock.advance(policiesWaitMs);
-  clock.advance(policiesWaitMs);
-  await eventually('all is open', () => written.length === 2 && !/drop/.test(written.at(-1) ?? 'drop'));
+  await eventually('the API has been failing for a long time', () => {
+    clock.advance(policiesWaitMs);
+    return cluster.requests.filter((request) => /limit=1\b/.test(request)).length > 2;
+  });
+  assert.equal(written.length, 1, 'all stays closed');
+  cluster.fault = () => ({ code: 403, reason: 'Forbidden' });
+  await eventually('all is open', () => {
+    clock.advance(policiesWaitMs);
+    return written.length === 2 && !/drop/.test(written.at(-1) ?? 'drop');
+  });
 });
 
 for (const [title, setting, problem] of [

@@ -1,5 +1,5 @@
-import { type Namespace, type NetworkPolicy, type Node, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
-import { errorMessage } from '@flotilla/base';
+import { hasReason, type Namespace, type NetworkPolicy, type Node, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
+import { errorMessage, sleep } from '@flotilla/base';
 import { type Informer, InformerFactory, type ObjectReader } from '@flotilla/client';
 import type { KernelTableDeps } from '../kernel-table/kernel-table.js';
 import { policiesWaitMs } from '../limits.js';
@@ -64,7 +64,7 @@ export class PodFirewall {
   };
 
   get problem(): string | undefined {
-    return this.#wait === 'over' && !this.#isTold() ? 'timed out listing NetworkPolicies' : this.#warning?.problem;
+    return this.#wait === 'over' && !this.#isTold() ? 'the proxy is forbidden to list NetworkPolicies' : this.#warning?.problem;
   }
 
   allows(flow: Flow): boolean {
@@ -81,11 +81,10 @@ export class PodFirewall {
   /** Until the signal aborts. What is in the kernel stays. */
   async run(signal: AbortSignal): Promise<void> {
     this.#signal = signal;
-    const cancel = this.#deps.clock.after(policiesWaitMs, () => this.#giveUp());
+    this.#openIfForbidden(signal).catch(() => {}); // rejects only when the signal aborts
     this.changed();
     this.#changedWhenSynced(this.#policies);
     await this.#factory.run(signal);
-    cancel();
     await this.#loop.close();
     this.#warning?.stop.abort();
   }
@@ -141,13 +140,27 @@ export class PodFirewall {
     );
   }
 
-  #giveUp(): void {
-    if (this.#wait !== 'on' || this.#isTold()) return;
-    this.#deps.log.error(
-      { waitedMs: policiesWaitMs },
-      'timed out listing NetworkPolicies; pod traffic is allowed until they sync',
+  /**
+   * While the API is unreachable, pod traffic stays blocked. Only a proxy whose role does not cover NetworkPolicies, like kube-proxy's in a
+   * stock cluster, gives up enforcing them.
+   */
+  async #openIfForbidden(signal: AbortSignal): Promise<void> {
+    const { client, clock, log } = this.#deps;
+    while (this.#wait !== 'over') {
+      await sleep(clock, policiesWaitMs, signal);
+      if (this.#isTold()) return;
+      const response = await client
+        .resource(resourceTypes.networkPolicies)
+        .list({ limit: 1, signal })
+        .catch((error: unknown) => error);
+      if (this.#wait !== 'on') continue;
+      if (hasReason(response, 'Forbidden')) this.#wait = 'over';
+      else log.warn({}, 'pod traffic is blocked until NetworkPolicies and the pods and namespaces they select are listed');
+    }
+    log.error(
+      {},
+      'forbidden to list NetworkPolicies, so pod traffic is allowed; bind the ClusterRole flotilla:network-policies to the proxy',
     );
-    this.#wait = 'over';
     this.changed();
   }
 
