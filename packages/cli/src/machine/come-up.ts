@@ -3,6 +3,7 @@ import type { ApiClient } from '@flotilla/client';
 import { ConfigError } from '@flotilla/process';
 import type { StateDir } from '../state-dir.js';
 import { ControlClient } from '../supervisor/control-client.js';
+import { cpuSeconds } from '../supervisor/process-identity.js';
 import type { ProcessStatus } from '../supervisor/supervisor.js';
 import { lastWords } from '../verbs/up/wait.js';
 import { controlPlaneWaitMs, nodeWaitMs } from './limits.js';
@@ -10,7 +11,8 @@ import { type Reached, waitFor } from './waiting.js';
 
 /** A process that died this often will not mend itself. */
 const hopelessRestarts = 6;
-const loadingStepBytes = 8 * 1_048_576;
+/** More than a process that only retries uses within a timeout. */
+const workingCpuSeconds = 5;
 
 /** Waits until the API server of this machine is ready. @throws ConfigError with the last words of what keeps failing */
 export async function controlPlaneReady(state: StateDir, client: ApiClient): Promise<void> {
@@ -52,9 +54,9 @@ async function observe(state: StateDir, reached: Reached): Promise<readonly Proc
   const processes = await new ControlClient(state).processes();
   const hopeless = processes?.find(({ restarts, healthy }) => restarts >= hopelessRestarts && !healthy);
   if (hopeless !== undefined) throw new ConfigError(`${hopeless.name} keeps failing: ${lastWords(state, hopeless.name)}`);
-  // Until a process responds, its growing memory is the only sign that it is loading.
-  for (const { name, healthy, rssBytes } of processes ?? [])
-    reached(`${name} ${healthy ? 'healthy' : Math.floor(rssBytes / loadingStepBytes)}`);
+  // Until a process responds, the CPU time that it uses is the only sign that it is still starting.
+  for (const { name, healthy, pid } of processes ?? [])
+    reached(`${name} ${healthy ? 'healthy' : Math.floor(cpuSeconds(pid) / workingCpuSeconds)}`);
   return processes;
 }
 

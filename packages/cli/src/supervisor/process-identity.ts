@@ -22,8 +22,7 @@ export function identify(pid: number): ProcessIdentity | undefined {
 /** @param stat what /proc/pid/stat says @returns undefined for a zombie, or a text that is none */
 export function parseIdentity(stat: string): ProcessIdentity | undefined {
   const pid = Number.parseInt(stat, 10);
-  // The command name may hold anything, brackets too; what follows the last one is numbers.
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  const fields = statFields(stat);
   if (Number.isNaN(pid) || fields[0] === 'Z') return undefined;
   return { pid, startTicks: Number(fields[19]) };
 }
@@ -60,6 +59,21 @@ export function residentBytes(pid: number): number {
   } catch {
     return 0;
   }
+}
+
+/** User and system time of a process and of the children that it waited for; 0 when the process is gone. */
+export function cpuSeconds(pid: number): number {
+  try {
+    const ticks = statFields(readFileSync(`/proc/${pid}/stat`, 'utf8')).slice(11, 15);
+    return ticks.reduce((sum, field) => sum + Number(field), 0) / 100;
+  } catch {
+    return 0;
+  }
+}
+
+/** The fields after the command name, which may itself contain parentheses. */
+function statFields(stat: string): readonly string[] {
+  return stat.slice(stat.lastIndexOf(')') + 2).split(' ');
 }
 
 /** Sends a signal to that very process. @returns false when it is gone */

@@ -60,7 +60,7 @@ test('a node runs pods', () => {
   const specs = machineProcesses(node, { pki: '/p', data: '/d' });
   assert.deepEqual(
     specs.map(({ name }) => name),
-    ['kubelet', 'proxy'],
+    ['loadbalancer', 'kubelet', 'proxy'],
   );
   assert.ok(!argsOf(node, 'kubelet').some((flag) => flag.startsWith('--register-with-taints')));
 });
