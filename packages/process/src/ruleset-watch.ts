@@ -26,14 +26,18 @@ export function watchRuleDeletions(relevant: RegExp, deleted: () => void, log: L
   let timer: NodeJS.Timeout | undefined;
   let restartMs = 250;
   const start = () => {
-    const monitor = spawn('setpriv', ['--pdeathsig', 'KILL', 'nft', 'monitor', 'destroy', 'rules'], {
+    // Not `monitor destroy rules`: nft 1.1 parses `destroy` as a keyword and rejects that.
+    const monitor = spawn('setpriv', ['--pdeathsig', 'KILL', 'nft', 'monitor', 'rules'], {
       stdio: ['ignore', 'pipe', 'ignore'],
     });
     const startedMs = performance.now();
     child = monitor;
     monitor.unref();
     (monitor.stdout as Socket).unref(); // a pipe is a socket
-    createInterface(monitor.stdout).on('line', (line) => (relevant.test(line) || line.includes('ERROR')) && deleted());
+    createInterface(monitor.stdout).on(
+      'line',
+      (line) => ((line.startsWith('delete ') && relevant.test(line)) || line.includes('ERROR')) && deleted(),
+    );
     timer = setTimeout(deleted, subscribeMs).unref();
     monitor.on('error', () => {}); // 'close' follows
     monitor.once('close', (code, signal) => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { feature, fileRequires, longRun, program } from '@flotilla/testing';
+import { fileRequires, isolatedNetwork, longRun, program } from '@flotilla/testing';
 import { eventually } from '../harness/eventually.js';
 import { machineHosts } from '../harness/requirements.js';
 import { type Check, deniedPackets, duplicateIdentities, leaks, lostWrites, notConverged } from './checks.js';
@@ -8,8 +8,7 @@ import { cleanUp, soak } from './soak.js';
 import { SoakCluster } from './soak-cluster.js';
 import { Workload } from './workload.js';
 
-const isolated = feature("the test runner's network namespace", process.env['FLOTILLA_TEST_HOST_NETWORK'] !== undefined);
-const { after, before, describe, test } = fileRequires(longRun, machineHosts, isolated, program('containerd'));
+const { after, before, describe, test } = fileRequires(longRun, machineHosts, isolatedNetwork, program('containerd'));
 
 describe('a short soak, then a planted fault for each check', () => {
   let cluster: SoakCluster;

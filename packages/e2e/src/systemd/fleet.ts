@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { feature, privileged, probe, program, type Requirement } from '@flotilla/testing';
+import { feature, isolatedNetwork, privileged, probe, program, type Requirement } from '@flotilla/testing';
 import { checkout } from '../harness/cluster.js';
 import { output } from '../harness/command.js';
 import { recentKubectl } from '../harness/requirements.js';
@@ -11,7 +11,7 @@ import { bridge, type HostKind, SystemdHost, slowMs } from './host.js';
 export const systemdHosts: readonly Requirement[] = [
   privileged,
   feature('x86-64', process.arch === 'x64'),
-  feature("the test runner's network namespace", process.env['FLOTILLA_TEST_HOST_NETWORK'] !== undefined),
+  isolatedNetwork,
   program('debootstrap', 'systemd-nspawn', 'ssh'),
   probe('cgroup v2', 'findmnt', '--types=cgroup2'),
   recentKubectl,

@@ -85,6 +85,12 @@ describe('machines with systemd', () => {
       assert.deepEqual(text.match(/^nameserver .*/gm), [`nameserver ${bridge.address}`]);
     });
 
+    test("the proxy watches for flushed rules with Debian 13's nft, and restores them", async () => {
+      await eventually('it watches', () => node.output("pgrep --older 3 -f '^nft monitor'"), settleMs, pollMs);
+      await node.output('nft flush ruleset');
+      await eventually('the table is back', () => node.output('nft list table ip flotilla-services'), settleMs, pollMs);
+    });
+
     test('the node works without the first control plane', async () => {
       await cp1.cutPower();
       await eventually('the store has a leader', () => fleet.kubectl('get', '--raw=/readyz'), settleMs, pollMs);
