@@ -32,7 +32,7 @@ export async function runFile(file: string, options: RunOptions): Promise<FileRu
   const directory = mkdtempSync(join(options.scratch, '/'));
   const [home, report, log] = [join(directory, 'home'), join(directory, 'report'), join(directory, 'log')];
   try {
-    chmodSync(directory, 0o755); // some tests switch to another user
+    chmodSync(directory, 0o1777); // like /tmp: some tests switch to another user
     mkdirSync(home);
     const reporters = [
       ...['--test-reporter=spec', '--test-reporter-destination=stdout'],
