@@ -1,9 +1,8 @@
-import { execFile } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
 import { chmod, mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { lockFile, withLock } from './file-lock.js';
+import { syncTree } from './sync-tree.js';
 import { readWhole, writeWhole } from './whole-files.js';
 
 /** What is known of an unpacked layer beside its files. */
@@ -62,8 +61,8 @@ export class LayerFolders {
       await rm(this.#record(name), { force: true });
       await rm(place, { recursive: true, force: true });
       await rename(folder, place);
-      // The record says that the layer is complete, so the files must reach the disk first. One syncfs is far faster than an fsync per file.
-      await promisify(execFile)('sync', ['-f', '--', place]);
+      // The record says that the layer is complete, so the files must reach the disk first.
+      await syncTree(place);
       await writeWhole(this.#record(name), { sizeBytes, implicitDirectories } satisfies LayerRecord);
     });
   }
