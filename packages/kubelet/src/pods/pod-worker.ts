@@ -227,6 +227,7 @@ export class PodWorker {
 
   /** Containers that take other resources only with a new start are stopped for it. */
   async #withResizes(next: Plan, runtime: RuntimePod): Promise<Plan> {
+    if (this.#halted) return next;
     const pod = this.#deps.statuses.withNewestStatus(this.#pod);
     const resizes = await this.#resizer.resize(pod, runtime);
     const restarts = resizes.flatMap(({ container: { name }, containerId }) => {

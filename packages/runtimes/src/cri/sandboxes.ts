@@ -71,7 +71,7 @@ export class Sandboxes {
   async stop(id: string): Promise<void> {
     const { metadata, linux } = (await this.#know(id))?.config ?? {};
     await this.#options.client.find(runtimeService.stopPodSandbox, { podSandboxId: id });
-    if (metadata?.uid && linux?.cgroupParent) await this.#releaseCgroup(metadata.uid, linux.cgroupParent);
+    if (metadata?.uid && linux?.cgroupParent) await this.#releaseCgroup(metadata.uid, linux.cgroupParent, id);
   }
 
   async remove(id: string): Promise<void> {
@@ -80,9 +80,10 @@ export class Sandboxes {
     this.#known.delete(id);
   }
 
-  /** All sandboxes of a pod share its cgroup. */
-  async #releaseCgroup(podUid: string, parent: string): Promise<void> {
-    if ((await this.#items(podUid)).every(({ state }) => state !== 'SANDBOX_READY')) await releaseCgroup(parent);
+  /** All sandboxes of a pod share its cgroup. containerd 2 may still list one that it has just stopped as ready. */
+  async #releaseCgroup(podUid: string, parent: string, stoppedId?: string): Promise<void> {
+    if ((await this.#items(podUid)).every(({ id, state }) => id === stoppedId || state !== 'SANDBOX_READY'))
+      await releaseCgroup(parent);
   }
 
   /** Newest first. @param podUid of all pods if there is none */
