@@ -3,7 +3,7 @@ import { firstAddress, isLoopback } from '../plan/ip-address.js';
 import type { Flow } from '../plan/rule.js';
 import { PodFirewall, type PodFirewallDeps } from './pod-firewall.js';
 import { warnOfPolicies } from './policy-warnings.js';
-import { policiesProblem } from './support.js';
+import { policiesProblem, ttlProblem } from './support.js';
 
 /** What guards the pods of this node, or complains that nobody does. */
 export interface PodGuard {
@@ -32,5 +32,11 @@ export async function openPodFirewall(
   const problem = await policiesProblem(deps.run);
   if (problem !== undefined) return warn(problem);
   const podRanges = { ...(podRange && { IPv4: podRange.text }), ...(podRange6 && { IPv6: podRange6 }) };
-  return new PodFirewall({ ...deps, podRanges });
+  const cause = await ttlProblem(deps.run);
+  if (cause !== undefined)
+    deps.log.warn(
+      { cause },
+      "cannot set the TTL, so selectors on other nodes do not match this node's gateway; allow it by ipBlock",
+    );
+  return new PodFirewall({ ...deps, podRanges, setsTtl: cause === undefined });
 }

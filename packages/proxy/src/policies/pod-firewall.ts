@@ -18,6 +18,8 @@ export interface PodFirewallDeps extends PolicyWarningsDeps, KernelTableDeps {
   readonly nodes: Pick<ObjectReader<Node>, 'get'>;
   /** The addresses of all pods. */
   readonly podRanges: Readonly<Partial<Record<IpFamily, string>>>;
+  /** False where the kernel forbids setting the TTL. */
+  readonly setsTtl?: boolean;
   /** Returns undefined until they are known. */
   readonly systemPeers?: () => readonly SystemPeer[] | undefined;
 }
@@ -51,7 +53,9 @@ export class PodFirewall {
     this.#deps = deps;
     this.#factory = new InformerFactory(deps.client);
     this.#policies = this.#factory.informer(resourceTypes.networkPolicies);
-    this.#tables = new Map(families.map((family) => [family, new PolicyTable(family, deps.podRanges[family], deps)]));
+    this.#tables = new Map(
+      families.map((family) => [family, new PolicyTable(family, deps.podRanges[family], deps, deps.setsTtl)]),
+    );
     this.#bridged = new BridgedPods(Object.values(deps.podRanges), deps.run);
     this.#loop = new SyncLoop('applying network policies', () => this.#sync(), deps);
     listen(this.#policies, this.changed, ({ spec }) => spec);

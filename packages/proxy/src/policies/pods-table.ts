@@ -18,8 +18,9 @@ export function openedByNode(family: IpFamily): string {
  * both ends have a say: the policies of the pod that calls, then those of the pod that is called. What the host itself says to its pods
  * (probes) is not forwarded, and so is always allowed.
  * @param podRange the addresses of all pods; without it, pods leave the cluster under their own
+ * @param setsTtl whether this node marks its own connections for `openedByNode`
  */
-export function renderPodsTable(family: IpFamily, podRange: string | undefined): string {
+export function renderPodsTable(family: IpFamily, podRange: string | undefined, setsTtl: boolean): string {
   const { table: ip, address, multicast } = familyWords[family];
   const leaving =
     podRange === undefined
@@ -30,7 +31,7 @@ ${ip} saddr ${podRange} ${ip} daddr != { ${podRange}, ${multicast} } masquerade 
 }
 chain from-host {
 type filter hook output priority -105;
-${ip} daddr ${podRange} tcp flags & (syn | ack) == syn ${ttl[family]} set 255
+${setsTtl ? `${ip} daddr ${podRange} tcp flags & (syn | ack) == syn ${ttl[family]} set 255` : ''}
 }
 `;
   return `table ${ip} ${podsTable} {

@@ -16,11 +16,11 @@ export class PolicyTable {
   /** Whether the kernel has the table, or is to have it; undefined until that was looked up. */
   #isUsed: boolean | undefined;
 
-  constructor(family: IpFamily, podRange: string | undefined, deps: KernelTableDeps) {
+  constructor(family: IpFamily, podRange: string | undefined, deps: KernelTableDeps, setsTtl = true) {
     this.#family = family;
     this.#podRange = podRange;
     this.#planner = new PolicyPlanner(family);
-    const empty = renderPodsTable(family, podRange);
+    const empty = renderPodsTable(family, podRange, setsTtl);
     this.#table = new KernelTable({ ...deps, name: `${familyWords[family].table} ${podsTable}`, empty });
   }
 

@@ -33,7 +33,13 @@ export function policiesProblem(run: RunCommand): Promise<string | undefined> {
   const inputs = { policies: [policy], pods: [pod], namespaces: [], nodeName: 'sample', nodeRanges: [podCidr] };
   const contents = [...new PolicyPlanner('IPv4').plan(inputs).values()];
   return checkTable(
-    { subject: 'NetworkPolicies', name: `ip ${podsTable}`, empty: renderPodsTable('IPv4', podCidr), contents },
+    { subject: 'NetworkPolicies', name: `ip ${podsTable}`, empty: renderPodsTable('IPv4', podCidr, false), contents },
     run,
   );
+}
+
+/** Current kernels reject rules that modify packet headers in a user namespace. @returns why this host cannot set the TTL; undefined if it can */
+export function ttlProblem(run: RunCommand): Promise<string | undefined> {
+  const empty = renderPodsTable('IPv4', podCidr, true);
+  return checkTable({ subject: 'NetworkPolicies', name: `ip ${podsTable}`, empty, contents: [] }, run);
 }
