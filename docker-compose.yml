@@ -27,9 +27,10 @@ x-flotilla: &flotilla
   healthcheck:
     test: [CMD, flotilla, status]
     interval: 10s
-    timeout: 10s
+    timeout: 30s
     retries: 3
-    start_period: 60s
+    # `up` fails if a host is not healthy by then. It continues as soon as a check passes.
+    start_period: 5m
 
 x-control-plane: &control-plane
   <<: *flotilla
