@@ -8,6 +8,7 @@ import { silentLogger, sleep } from '@flotilla/base';
 import { imageArchive } from '@flotilla/images';
 import { pushImage, startRegistry } from '@flotilla/images/testing';
 import { systemClock } from '@flotilla/process';
+import { longRun, requires } from '@flotilla/testing';
 import type { ContainerConfig, ContainerSecurity } from '../runtime.js';
 import { pod, type RuntimeUnderTest, run, runtimeContract, shell, untilLog, untilState } from '../runtime-contract.js';
 import { whyNoContainerd } from '../testing/containerd.js';
@@ -17,7 +18,7 @@ import { rememberPods } from './left-pods.js';
 import { LogRotation } from './log-rotation.js';
 import { CriNodeImages } from './node-images.js';
 
-const missing = whyNoContainerd();
+const missing = requires(longRun).skip || whyNoContainerd();
 const options = { skip: missing ?? false, timeout: 60_000 };
 let host: ContainerdHost;
 

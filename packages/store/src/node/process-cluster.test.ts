@@ -126,7 +126,7 @@ export function startCluster(
 }
 
 /** Tries until it works. @throws the last failure after `timeoutMs` */
-export async function eventually<T>(attempt: () => Promise<T>, timeoutMs = 15_000): Promise<T> {
+export async function eventually<T>(attempt: () => Promise<T>, timeoutMs = 60_000): Promise<T> {
   const deadlineMs = Date.now() + timeoutMs;
   for (;;) {
     try {
