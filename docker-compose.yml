@@ -6,8 +6,8 @@
 #   curl http://127.0.0.1:30080/
 #   docker compose exec control-plane-1 flotilla sign-in --kubeconfig /pki/admin.conf      # prints a link to the dashboard
 x-flotilla: &flotilla
-  # Built once, by the certificates service.
   image: flotilla:0.1.0
+  # Built once, by the certificates service.
   pull_policy: never
   restart: unless-stopped
   # Reaps pods that outlive the kubelet that started them.
