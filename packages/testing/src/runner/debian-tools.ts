@@ -33,7 +33,7 @@ function available(packages: readonly string[], aptFlags: readonly string[] = []
 export function installSystemTools(tools: Packages): void {
   const packages = missing(tools).map(([, name]) => name);
   if (packages.length === 0) return;
-  console.log(`Installing ${packages.join(' ')}`);
+  console.log(`Installing ${[...new Set(packages)].join(' ')}`);
   run('apt-get', 'update', '-qq');
   // Tests start their own servers. This policy keeps packages from starting theirs.
   const policy = '/usr/sbin/policy-rc.d';
@@ -60,7 +60,7 @@ export function unpackTools(tools: Packages, root: string, scratch: string): voi
   if (packages.length === 0) return;
   if (findProgram('apt-get') === undefined)
     throw new Error(`apt-get is not available; install the equivalent of ${packages.join(', ')}`);
-  console.log(`Downloading ${packages.join(' ')} into ${root}`);
+  console.log(`Downloading ${[...new Set(packages)].join(' ')} into ${root}`);
   const state = mkdtempSync(join(scratch, 'apt-'));
   const [lists, archives, config] = [join(state, 'lists'), join(state, 'archives'), join(state, 'apt.conf')];
   for (const directory of [lists, archives]) mkdirSync(join(directory, 'partial'), { recursive: true });

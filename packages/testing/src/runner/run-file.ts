@@ -41,7 +41,7 @@ export async function runFile(file: string, options: RunOptions): Promise<FileRu
     const env = { ...options.env, HOME: home, TMPDIR: directory };
     const problem = await execute([...options.sandbox, options.node, ...reporters, file], log, { ...options, env });
     const output = readFileSync(log, 'utf8');
-    const { tests, complete } = readReport(report);
+    const { tests, complete } = existsSync(report) ? readReport(report) : { tests: [], complete: isHelper(file) };
     if (complete && (problem === undefined || count(tests, 'failed') > 0)) return { tests, output };
     const name = problem ?? 'exited before its tests finished';
     return { tests: [...tests, { name, outcome: 'failed', detail: output.slice(-outputCharsMax) }], output };
@@ -76,9 +76,12 @@ async function execute(
   return problem ?? (child.exitCode === 0 ? undefined : `exited with ${child.exitCode ?? child.signalCode}`);
 }
 
-/** A file that only exports helpers to other test files writes no report. */
+/** A file that only exports helpers to other test files writes no report. Any other file must. */
+function isHelper(file: string): boolean {
+  return existsSync(file) && /^export /m.test(readFileSync(file, 'utf8'));
+}
+
 function readReport(file: string): { readonly tests: TestResult[]; readonly complete: boolean } {
-  if (!existsSync(file)) return { tests: [], complete: true };
   const lines = readFileSync(file, 'utf8')
     .split('\n')
     .slice(0, -1)

@@ -3,6 +3,7 @@ export type Packages = Readonly<Record<string, string>>;
 
 /** Programs that work when their package is only unpacked. Every run obtains those that are missing. */
 export const portableTools: Packages = {
+  bridge: 'iproute2',
   busybox: 'busybox-static',
   conntrack: 'conntrack',
   curl: 'curl',
@@ -17,6 +18,7 @@ export const portableTools: Packages = {
   pgrep: 'procps',
   runc: 'runc',
   skopeo: 'skopeo',
+  tc: 'iproute2',
 };
 
 /** What `scripts/test all` installs. */
