@@ -13,6 +13,8 @@ export interface DecodedObject {
   readonly object: Draft<KubernetesObject>;
   /** For the response's Warning headers. */
   readonly warnings: readonly string[];
+  /** Warnings about valid fields that will be dropped. Strict validation accepts them. */
+  readonly disabledFields?: readonly string[];
 }
 
 export interface DecodeOptions {
@@ -48,7 +50,11 @@ export function decodeObject(definition: Decodable, input: unknown, options: Dec
     if (fieldValidation === 'Strict' && problems.length > 0)
       throw new DecodeError(`strict decoding error: ${problems.join(', ')}`);
     const disabled = definition.schema === undefined ? warnOfDisabledFields(definition.model, value) : [];
-    return { object: complete(definition, value), warnings: fieldValidation === 'Warn' ? [...problems, ...disabled] : disabled };
+    return {
+      object: complete(definition, value),
+      warnings: fieldValidation === 'Warn' ? problems : [],
+      ...(disabled.length > 0 && { disabledFields: disabled }),
+    };
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
     throw refuse(error.message);

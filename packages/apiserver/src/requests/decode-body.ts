@@ -33,6 +33,7 @@ export function decodeBody(
     fieldValidation: fieldValidation === 'Ignore' ? 'Ignore' : 'Warn',
     ...(refuse === undefined ? {} : { refuse }),
   });
+  for (const warning of decoded.disabledFields ?? []) notes?.warn(warning);
   if (fieldValidation === 'Ignore') return decoded.object;
   const found = [...bodyProblems, ...decoded.warnings];
   if (fieldValidation === 'Strict' && found.length > 0) {

@@ -91,8 +91,8 @@ test('a field that the node does not apply is named in a warning', () => {
 
 test('the API server warns of the fields that it drops, in templates too', () => {
   for (const { pod, path } of fieldsOf('dropped')) {
-    const named = ({ warnings }: { readonly warnings: readonly string[] }) =>
-      warnings.map((text) => text.replace(/\[0\]|: ignored.*/g, ''));
+    const named = ({ disabledFields = [] }: ReturnType<typeof decodeObject>) =>
+      disabledFields.map((text) => text.replace(/\[0\]|: ignored.*/g, ''));
     assert.deepEqual(named(decodeObject(kinds.pods, pod, { fieldValidation: 'Strict' })), [path]);
     assert.deepEqual(named(decodeObject(kinds.deployments, { spec: { template: { spec: pod.spec } } })), [
       `spec.template.${path}`,

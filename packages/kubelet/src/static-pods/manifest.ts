@@ -32,7 +32,12 @@ export interface Manifest {
  * @param text YAML or JSON @throws Error saying what is wrong with it
  */
 export function readManifest(text: string, { file, nodeName, seenAt }: ManifestOrigin): Manifest {
-  const { object, warnings } = decodeObject(kinds.pods, parse(text, reviveWhole, { maxAliasCount: 100, intAsBigInt: true }));
+  const {
+    object,
+    warnings: unknown,
+    disabledFields = [],
+  } = decodeObject(kinds.pods, parse(text, reviveWhole, { maxAliasCount: 100, intAsBigInt: true }));
+  const warnings = [...unknown, ...disabledFields];
   const pod = object as Draft<Pod>; // the definition says so
   const { metadata = {}, spec = {} } = pod;
   if ((metadata.name ?? '') === '') throw new Error('invalid pod: name is needed for the pod');
