@@ -8,7 +8,7 @@ import { logBytesMax, logCheckMs } from './limits.js';
 export function keepLogsRotated(directory: string, clock: Clock, log: Logger): Cancel {
   let cancelled = false;
   const check = async () => {
-    await rotateLogs(directory, logBytesMax).catch((err: unknown) => log.warn({ err }, 'failed to rotate logs'));
+    await rotateLogs(directory).catch((err: unknown) => log.warn({ err }, 'failed to rotate logs'));
     if (!cancelled) cancel = clock.after(logCheckMs, check);
   };
   let cancel = clock.after(0, check);
@@ -22,14 +22,14 @@ export function keepLogsRotated(directory: string, clock: Clock, log: Logger): C
  * Copies each oversized log to `.1` and truncates it, like logrotate's `copytruncate`. Daemons append to their files directly, so that they
  * survive their supervisor, and Node.js cannot reopen its standard output. A line written between the last read and the truncation is lost.
  */
-export async function rotateLogs(directory: string, bytesMax: number): Promise<void> {
+async function rotateLogs(directory: string): Promise<void> {
   for (const name of await readdir(directory)) {
     const path = join(directory, name);
-    if (!name.endsWith('.log') || statSync(path).size <= bytesMax) continue;
+    if (!name.endsWith('.log') || statSync(path).size <= logBytesMax) continue;
     await copyFile(path, `${path}.1`);
     const fd = openSync(path, 'r+');
     try {
-      const tail = Buffer.allocUnsafe(bytesMax); // for what was logged during the copy
+      const tail = Buffer.allocUnsafe(logBytesMax); // for what was logged during the copy
       const length = readSync(fd, tail, 0, tail.length, statSync(`${path}.1`).size);
       ftruncateSync(fd);
       appendFileSync(`${path}.1`, tail.subarray(0, length));

@@ -236,8 +236,8 @@ async function boot(folder: string, bridge: Holder, name: string, address: strin
   const inBridge = ['nsenter', `--target=${bridge.pid}`, '--net', '--'];
   const mounts = `mount --bind ${folder}/${name}/lib /var/lib; mount --bind ${folder}/${name}/run /run`;
   const namespaces = ['--net', '--mount', '--uts', '--ipc', '--pid', '--fork', '--kill-child', '--mount-proc'];
-  const logs = 'mkdir -p /var/lib/log; mount --bind /var/lib/log /var/log'; // kubelets write /var/log/pods
-  const script = `hostname ${name}; ${mounts}; ${logs}; exec sleep infinity`;
+  const logs = `mkdir -p ${folder}/${name}/log; mount --bind ${folder}/${name}/log /var/log`; // kubelets write /var/log/pods
+  const script = `hostname ${name}; ${mounts}; ${logs}; exec env --ignore-signal=CHLD sleep infinity`; // reaps orphans
   const holder = await hold([...inBridge, 'unshare', ...namespaces, 'sh', '-c', script]);
   // The kernel takes its time to clear away the network of a machine that was switched off.
   const link = `link add ${name} type veth peer name eth0 netns ${holder.pid}`;

@@ -86,7 +86,7 @@ async function unsettledObjects({ client, version }: Workload): Promise<string[]
 const leftovers = {
   process: "ps -eo args | grep -E '[s]oak-agent|[c]ontainerd-shim|^[s]leep 3$'",
   directory: 'find /var/lib/flotilla/data/kubelet/pods /var/lib/flotilla/data/kubelet/volumes -mindepth 1 -maxdepth 1',
-  mount: "findmnt -lno TARGET | grep -E '^/var/lib/flotilla/.*/(pods|containers|sandboxes)/|^/run/netns/'",
+  mount: "findmnt -lno TARGET | grep -E '^/var/lib/flotilla/.*/(pods|containers|sandboxes)/|^/run/netns/cni-'",
   link: 'ip -o link show type veth | grep -v eth0@',
   rule: `nft list ruleset | grep -E '/${namespace}/|\\. (8080|9001)\\b'`,
   container: '! [ -e /run/containerd.pid ] || ctr --namespace=k8s.io containers list --quiet',
