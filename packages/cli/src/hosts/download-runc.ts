@@ -1,7 +1,8 @@
 import { execFile } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
+import { writeFileAtomic } from '@flotilla/process';
 import { isInstalled } from './unshare-flags.js';
 
 const stepTimeoutMs = 120_000;
@@ -17,9 +18,7 @@ export async function downloadRunc(target: string): Promise<void> {
     await run(dir, 'dpkg-deb', '--extract', readdirSync(dir).find((name) => name.endsWith('.deb')) ?? '', 'files');
     const program = ['usr/sbin/runc', 'usr/bin/runc'].map((path) => join(dir, 'files', path)).find(existsSync);
     if (program === undefined) throw new Error('the package contains no runc');
-    mkdirSync(dirname(target), { recursive: true });
-    writeFileSync(`${target}.new`, readFileSync(program), { mode: 0o755, flush: true });
-    renameSync(`${target}.new`, target);
+    writeFileAtomic(target, readFileSync(program), { mode: 0o755, directoryMode: 0o755 });
   } finally {
     rmSync(dir, { recursive: true, force: true });
   }

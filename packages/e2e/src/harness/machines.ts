@@ -1,10 +1,9 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { containerdConfiguration } from '@flotilla/kubelet/testing';
 import { checkout, flotilla } from './cluster.js';
 import { type CommandResult, output, run } from './command.js';
@@ -24,6 +23,20 @@ interface Holder {
 
 const gateway = '10.77.0.1';
 
+/** Runs "$@" in the cgroup $0 of every v1 hierarchy. All machines have the same paths, so their kubelets would otherwise share cgroups. */
+const inOwnCgroup = `
+while IFS=: read -r _ controllers own; do
+  controllers=\${controllers#name=}
+  parent=/sys/fs/cgroup/\${controllers:-unified}$own
+  [ -w "$parent" ] || continue
+  [ -d "$parent/$0" ] || mkdir -p "$parent/$0"
+  [ "$controllers" != cpuset ] || cp "$parent/cpuset.cpus" "$parent/cpuset.mems" "$parent/$0"
+  echo $$ >"$parent/$0/cgroup.procs"
+done <<END
+$(cat /proc/self/cgroup)
+END
+exec "$@"`;
+
 /**
  * Machines made of namespaces: each has a network, a process table, a host name, `/var/lib` and `/run` of its own, one bridge joins them, and
  * the package is installed. As root.
@@ -32,12 +45,13 @@ export class TestMachines {
   readonly #folder: string;
   readonly #bridge: Holder;
   readonly #machines: Map<string, Machine>;
-  readonly #cgroup = `flotilla-e2e-${randomUUID().slice(0, 8)}`;
+  readonly #cgroup: string;
   /** Mounted from outside, so that they outlive their machines. */
   readonly #disks: string[] = [];
 
   private constructor(folder: string, bridge: Holder, machines: Map<string, Machine>) {
     this.#folder = folder;
+    this.#cgroup = basename(folder);
     this.#bridge = bridge;
     this.#machines = machines;
   }
@@ -141,7 +155,7 @@ export class TestMachines {
     const { holder } = this.#find(name);
     const environment = [`PATH=${this.#folder}/installed/bin:${process.env['PATH']}`, 'HOME=/root', 'TMPDIR=/run'];
     const inside = [`--target=${holder.pid}`, '--mount', '--net', '--uts', '--ipc', '--pid', '--', 'env', '-i', ...environment];
-    return run('nsenter', [...inside, ...command], { timeoutMs });
+    return run('sh', ['-ec', inOwnCgroup, `${this.#cgroup}-${name}`, 'nsenter', ...inside, ...command], { timeoutMs });
   }
 
   /** One that must succeed. @returns its standard output */
