@@ -11,7 +11,7 @@ export interface PodSide {
 }
 
 /** Starts a request and waits until it reaches the pod. With `firstChunk`, the request body stays open. */
-export type Open = (method: string, firstChunk?: string, headers?: OutgoingHttpHeaders) => Promise<readonly [Call, PodSide]>;
+type Open = (method: string, firstChunk?: string, headers?: OutgoingHttpHeaders) => Promise<readonly [Call, PodSide]>;
 
 export interface Scenario {
   readonly name: string;
