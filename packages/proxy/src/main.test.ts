@@ -76,6 +76,7 @@ test('connections outlive the proxy, and --cleanup takes away all that is ours a
   t.after(() => api.process.disconnect());
   const options = optionsFor(api.kubeconfig);
   const first = startProxy(hostPid, options);
+  t.after(() => first.kill('SIGKILL'));
   const ours = ['flotilla-services', 'flotilla-pods', '10.244.3.0/24', '10.244.4.0/24', 'flotilla.vxlan'];
   const isThere = async (names: readonly string[]) => {
     const text = Object.values(await state()).join('');
