@@ -27,13 +27,18 @@ const options: Options = {
 };
 
 /** A node whose kernel only writes down what it is told. */
-async function setUp(t: TestContext, { clock = testClock, clusterCidr = options.clusterCidr ?? '', nft = true } = {}) {
+async function setUp(
+  t: TestContext,
+  { clock = testClock, clusterCidr = options.clusterCidr ?? '', nft = true, rootless = false } = {},
+) {
   const cluster = await FakeCluster.start();
   const stop = new AbortController();
   const written: string[] = [];
   const run = async (_program: string, args: readonly string[], input = '') => {
     if (!nft) throw new CommandError('nft is not installed', true);
     if (input.includes('flotilla-services')) throw new CommandError('policies must not need the Services table');
+    if (rootless && input.includes('ttl set')) throw new CommandError('Operation not permitted');
+    if (args[0] === '-c') written.push(args.join(' '));
     if (args[0] === '-f') written.push(input);
     return args[0] === 'list' && written.length > 0 ? 'table ip flotilla-pods\n' : '';
   };
@@ -64,6 +69,13 @@ test('pods and namespaces are watched from the first policy on, and what it says
   const status: Pod['status'] = { phase: 'Running', podIP: '10.244.1.2', podIPs: [{ ip: '10.244.1.2' }] };
   await client.resource(kinds.pods).updateStatus({ ...made, status });
   await eventually('the pod is guarded', () => /ingress { 10.244.1.2 : goto ingress\/10.244.1.2 }/.test(written.join('')));
+});
+
+test('where no rule may set the TTL, policies are enforced and the default TTL marks the node', async (t) => {
+  const { begin, written } = await setUp(t, { rootless: true });
+  begin();
+  await eventually('the table is there', () => written.join('').includes('table ip flotilla-pods'));
+  assert.match(written[0]!, /255 >.*ip_default_ttl/);
 });
 
 test('a pod with two addresses is guarded at both', async (t) => {

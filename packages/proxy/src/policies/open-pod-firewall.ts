@@ -33,10 +33,15 @@ export async function openPodFirewall(
   if (problem !== undefined) return warn(problem);
   const podRanges = { ...(podRange && { IPv4: podRange.text }), ...(podRange6 && { IPv6: podRange6 }) };
   const cause = await ttlProblem(deps.run);
+  // A rootless node has a network namespace of its own, so the TTL of all its packets can be raised instead.
   if (cause !== undefined)
-    deps.log.warn(
-      { cause },
-      "cannot set the TTL, so selectors on other nodes do not match this node's gateway; allow it by ipBlock",
-    );
+    await deps
+      .run('sh', ['-c', 'echo 255 >/proc/sys/net/ipv4/ip_default_ttl'])
+      .catch((err: unknown) =>
+        deps.log.warn(
+          { cause, err },
+          "cannot set the TTL, so selectors on other nodes do not match this node's gateway; allow it by ipBlock",
+        ),
+      );
   return new PodFirewall({ ...deps, podRanges, setsTtl: cause === undefined });
 }
