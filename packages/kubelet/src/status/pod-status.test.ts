@@ -1,17 +1,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Pod, PodStatus } from '@flotilla/api';
+import type { PodSandbox } from '@flotilla/runtimes';
 import type { Finish } from '../pods/plan.js';
 import { podStatus } from './pod-status.js';
 
 /** What a kubelet says of a pod of which its runtime knows nothing. */
-function statusOf(status: PodStatus, finished?: Finish): PodStatus {
+function statusOf(status: PodStatus, finished?: Finish, sandbox?: PodSandbox): PodStatus {
   const pod: Pod = {
     ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'web', generation: 3 }, status },
     spec: { containers: [{ name: 'main', image: 'a' }], restartPolicy: 'Never' },
   };
   return podStatus({
-    ...{ pod, finished, runtime: { sandbox: undefined, containers: [] }, runtimeName: 'test', waiting: new Map() },
+    ...{ pod, finished, runtime: { sandbox, containers: [] }, runtimeName: 'test', waiting: new Map() },
     ...{ hostIp: '192.0.2.1', startTimeMs: 0, nowMs: 0, terminated: false, resize: undefined },
     resourcesOf: () => ({}),
     isReady: () => false,
@@ -39,4 +40,19 @@ test('every condition of the kubelet says which generation it is about', () => {
   const scheduled = conditions.find(({ type }) => type === 'PodScheduled');
   assert.deepEqual([scheduled?.status, scheduled?.reason], ['True', undefined]);
   for (const { type, observedGeneration } of conditions) assert.equal(observedGeneration, 3, type);
+});
+
+test('a stopped sandbox without an IP leaves the last known one, because the API rejects an empty IP', () => {
+  const sandbox: PodSandbox = {
+    id: '1',
+    podUid: '',
+    namespace: '',
+    name: 'web',
+    ip: '',
+    ips: [],
+    createdAtMs: 0,
+    state: 'SANDBOX_NOTREADY',
+  };
+  assert.deepEqual(statusOf({ podIP: '10.244.1.2' }, undefined, sandbox).podIPs, [{ ip: '10.244.1.2' }]);
+  assert.equal(statusOf({}, undefined, sandbox).podIPs, undefined);
 });

@@ -48,7 +48,7 @@ export function podStatus(input: PodStatusInput): PodStatus {
     return status; // they have no probes
   });
   const phase = phaseOf(input, initialized, containerStatuses, initContainerStatuses);
-  const podIp = runtime.sandbox?.ip ?? old.podIP;
+  const podIp = runtime.sandbox?.ip || old.podIP; // containerd reports no IP for a stopped sandbox
   const conditions = podConditions({
     pod,
     runtime,
