@@ -103,7 +103,7 @@ test('policies for pods of other nodes, or for the other direction, leave a pod 
   assert.ok(lines.includes('egress/10.244.1.2 drop') && !lines.some((line) => line.startsWith('ingress')));
 });
 
-test('an address that nobody knows yet may do what all pods that are about to start may', () => {
+test('an address that nobody knows yet may do what all pods of the node may', () => {
   const unknown = (policies: readonly NetworkPolicy[], pods: readonly Pod[]) => {
     const contents = new PolicyPlanner('IPv4').plan({
       policies,
@@ -126,6 +126,8 @@ test('an address that nobody knows yet may do what all pods that are about to st
   assert.deepEqual(unknown(policies, [a!]), ['jump egress/shop/dns; jump egress/shop/a; drop', '']);
   assert.deepEqual(unknown(policies, [a!, b!, c!]), ['jump egress/shop/dns; drop', '']);
   assert.deepEqual(unknown(policies, [c!]), ['', '']);
+  const restarted = pod('shop/b', '10.244.1.9', { app: 'b' });
+  assert.deepEqual(unknown(policies, [c!, restarted]), ['jump egress/shop/dns; drop', ''], 'its status may show its previous IP');
 });
 
 test('what did not change is the same object in the next plan', () => {

@@ -69,7 +69,8 @@ function planPolicies(
   }
   const policiesOf = (pod: NetworkPod, direction: Direction) => chainsOf.get(direction)?.get(pod);
   for (const pod of local) if (pod.ip !== undefined) plan.set(`pod ${pod.ip}`, podContents(pod.ip, pod, family, policiesOf));
-  const coming = local.filter(({ isStarting }) => isStarting);
+  // Any pod may have a new sandbox, as after a reboot, and with it an IP that its status does not show yet.
+  const coming = local.some(({ isStarting }) => isStarting) ? local : [];
   return plan.set(
     'unknown',
     unknownContents(family, nodeRanges, (direction) => coming.map((pod) => policiesOf(pod, direction))),
@@ -83,7 +84,7 @@ export function everythingClosed(family: IpFamily, podRange: string): ReadonlyMa
   return new Map([['unknown', unknownContents(family, [podRange], () => [])]]);
 }
 
-/** @param coming the policies of each pod without an address, undefined for those without a policy */
+/** @param coming the policies of each pod that may have an unknown IP, undefined for those without a policy */
 function unknownContents(
   family: IpFamily,
   ranges: readonly string[],
@@ -117,8 +118,8 @@ function podContents(
 }
 
 /**
- * A pod sends its first packet before the API server knows its address. An address of this node that belongs to no known pod is one of those
- * that are about to start: it may do what the policies of all of them allow. When none is about to start, we are behind, and nothing passes.
+ * A pod sends its first packet before the API server knows its address. While a pod is starting, an unknown IP of this node may do what
+ * the policies of all the node's pods allow. At any other time it may do nothing.
  */
 function unknownRules(
   direction: Direction,
