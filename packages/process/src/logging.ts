@@ -1,3 +1,4 @@
+import { fstatSync, writeSync } from 'node:fs';
 import type { Logger } from '@flotilla/base';
 import { type LoggerOptions, pino, stdTimeFunctions } from 'pino';
 
@@ -9,7 +10,7 @@ export interface LogOptions {
 }
 
 /**
- * One JSON record a line on standard output, written synchronously: the last line before a crash is there.
+ * One JSON record per line on standard output. The last line before a crash is not lost.
  * `pretty` loads its formatter only when asked.
  */
 export async function createLogger(options: LogOptions): Promise<Logger> {
@@ -20,7 +21,16 @@ export async function createLogger(options: LogOptions): Promise<Logger> {
     timestamp: stdTimeFunctions.isoTime,
     formatters: { level: (label) => ({ level: label }) },
   };
-  if (options.format === 'json') return pino(settings);
+  if (options.format === 'json') return fstatSync(1).isFile() ? pino(settings, { write: writeToFile }) : pino(settings);
   const { default: pretty } = await import('pino-pretty');
   return pino(settings, pretty({ colorize: process.stdout.isTTY, sync: true, ignore: 'pid,name,hostname' }));
+}
+
+/** pino's own destination throws on a full disk, which would crash the kubelet just when it has to evict pods. */
+function writeToFile(line: string): void {
+  try {
+    writeSync(1, line);
+  } catch {
+    // The record is dropped: there is nowhere to report it.
+  }
 }
