@@ -5,6 +5,10 @@ import type { Target } from '../plan/rule.js';
 
 const answerMsMax = 1_500;
 
+function giveUp(socket: Socket): void {
+  socket.destroy(Object.assign(new Error('silence'), { code: 'silence' }));
+}
+
 /** Servers and clients of a test; their arguments and results are plain values, so that they may live in another process. */
 export class Sockets {
   readonly #servers = new Set<Server | UdpSocket>();
@@ -37,6 +41,7 @@ export class Sockets {
   /** What the server says until it ends. Rejects with the code of the system, or `silence`. @param from one of the client's addresses */
   async ask(host: string, port: number, from?: string): Promise<string> {
     const socket = this.#sockets.get(await this.open(host, port, from));
+    socket?.setTimeout(3 * answerMsMax, () => giveUp(socket)); // a rule may arrive between the handshake and the response
     const chunks: Buffer[] = [];
     for await (const chunk of socket ?? []) chunks.push(chunk as Buffer);
     return Buffer.concat(chunks).toString();
@@ -62,7 +67,7 @@ export class Sockets {
   async open(host: string, port: number, from?: string): Promise<number> {
     const socket = connect({ host, port, ...(from !== undefined && { localAddress: from }) });
     const id = this.#keep(socket);
-    const timer = setTimeout(() => socket.destroy(Object.assign(new Error('silence'), { code: 'silence' })), answerMsMax);
+    const timer = setTimeout(() => giveUp(socket), answerMsMax);
     try {
       await once(socket, 'connect');
     } finally {
