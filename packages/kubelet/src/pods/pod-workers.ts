@@ -69,7 +69,9 @@ export class PodWorkers {
 
   /** Takes down what runs here though the API has never heard of it, or has forgotten it while the kubelet was away. */
   async removeOrphans(): Promise<void> {
-    for (const sandbox of await this.#deps.runtime.listPodSandboxes()) {
+    // A pod's directory exists before its sandbox and after it.
+    const directories = (await this.#deps.volumes.podUids()).map((uid) => ({ podUid: uid, namespace: '', name: '' }));
+    for (const sandbox of [...(await this.#deps.runtime.listPodSandboxes()), ...directories]) {
       if (this.#workers.has(sandbox.podUid) || this.#deps.expects(sandbox.podUid)) continue;
       this.#removeOrphan(sandbox, 'removing a pod that the API does not know');
     }
@@ -86,7 +88,7 @@ export class PodWorkers {
     await Promise.all(ends);
   }
 
-  #removeOrphan(sandbox: PodSandbox, why: string): void {
+  #removeOrphan(sandbox: Orphan, why: string): void {
     if (this.#halted || this.#workers.has(sandbox.podUid)) return;
     this.#deps.log.info({ pod: `${sandbox.namespace}/${sandbox.name}`, uid: sandbox.podUid }, why);
     const worker = new PodWorker(this.#workerDeps(), orphanPod(sandbox));
@@ -176,8 +178,10 @@ export async function runtimePodOf(runtime: ContainerRuntime, uid: string): Prom
   return { sandbox: sandboxes.find(({ state }) => state === 'SANDBOX_READY') ?? sandboxes[0], containers };
 }
 
+type Orphan = Pick<PodSandbox, 'podUid' | 'namespace' | 'name'>;
+
 /** All that is known of an orphan is its name; that is enough to end it. */
-function orphanPod({ podUid: uid, namespace, name }: PodSandbox): Pod {
+function orphanPod({ podUid: uid, namespace, name }: Orphan): Pod {
   return {
     apiVersion: 'v1',
     kind: 'Pod',

@@ -1,4 +1,5 @@
-import { mkdir, rm } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Container, Pod } from '@flotilla/api';
 import { type Clock, errorMessage } from '@flotilla/base';
@@ -98,6 +99,12 @@ export class VolumeManager {
   }
 
   /** The pod's own folder, for files that are no volumes. */
+  /** The UIDs of all pods that have a directory. */
+  async podUids(): Promise<readonly string[]> {
+    const { podsDir } = this.#options;
+    return existsSync(podsDir) ? readdir(podsDir) : [];
+  }
+
   podDir(pod: Pod): string {
     return join(this.#options.podsDir, podUid(pod));
   }
