@@ -136,7 +136,7 @@ function verbs({ path }: KubectlBinary): void {
     const edited = await cluster.kubectl(['edit', 'configmap', 'notes'], { binary: path, env: { EDITOR: editor } });
     assert.equal(edited, 'configmap/notes edited\n');
     assert.equal(await kubectl('get', 'configmap', 'notes', '-o', 'jsonpath={.data.c}'), 'edited');
-    assert.equal(await kubectl('delete', 'configmap', 'notes'), 'configmap "notes" deleted\n');
+    assert.match(await kubectl('delete', 'configmap', 'notes'), /^configmap "notes" deleted( from default namespace)?\n$/);
     assert.match(await fails('get', 'configmap', 'notes'), /Error from server \(NotFound\): configmaps "notes" not found/);
   });
 
@@ -176,7 +176,10 @@ function verbs({ path }: KubectlBinary): void {
 
   test('a deleted pod is replaced', async () => {
     const before = await podNames();
-    assert.equal(await kubectl('delete', 'pod', before[0]!), `pod "${before[0]}" deleted\n`);
+    assert.match(
+      await kubectl('delete', 'pod', before[0]!),
+      new RegExp(`^pod "${before[0]}" deleted( from default namespace)?\n$`),
+    );
     await eventually('three pods, one of them new', async () => {
       const now = await podNames();
       assert.equal(now.length, 3);
@@ -227,7 +230,10 @@ function verbs({ path }: KubectlBinary): void {
   });
 
   test('delete the Deployment: pods and ReplicaSets go too', async () => {
-    assert.match(await kubectl('delete', '-f', hello), /deployment\.apps "hello" deleted\nservice "hello" deleted/);
+    assert.match(
+      await kubectl('delete', '-f', hello),
+      /deployment\.apps "hello" deleted( from default namespace)?\nservice "hello" deleted/,
+    );
     await eventually('nothing is left', async () => {
       assert.equal(await kubectl('get', 'pods,replicasets', '-l', 'app=hello', '-o', 'name'), '');
     });

@@ -20,7 +20,7 @@ before(
 after(() => cluster?.wipe());
 
 test('hundreds of pods leave no process, mount, namespace, network link or file behind', { timeout: 600_000 }, async () => {
-  const kubectl = (...args: string[]) => cluster.kubectl(args);
+  const kubectl = (...args: string[]) => cluster.kubectl(args, { timeoutMs: 130_000 });
   const round = async (count: number) => {
     await kubectl('create', 'deployment', 'many', '--image=flotilla/pause', `--replicas=${count}`);
     await kubectl('rollout', 'status', 'deployment/many', '--timeout=120s');

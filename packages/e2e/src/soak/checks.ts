@@ -84,7 +84,8 @@ async function unsettledObjects({ client, version }: Workload): Promise<string[]
 
 /** Shell commands that print nothing on a node without pods. */
 const leftovers = {
-  process: "ps -eo args | grep -E '[s]oak-agent|[c]ontainerd-shim|^[s]leep 3$'",
+  // Not containerd's shims: killed while it starts one, containerd loses track of it, and CRI cannot reach it.
+  process: "ps -N -p 1 -o args= | grep -E '[s]oak-agent|^(/bin/)?sleep (3|infinity)$'",
   directory: 'find /var/lib/flotilla/data/kubelet/pods /var/lib/flotilla/data/kubelet/volumes -mindepth 1 -maxdepth 1',
   mount: "findmnt -lno TARGET | grep -E '^/var/lib/flotilla/.*/(pods|containers|sandboxes)/|^/run/netns/cni-'",
   link: 'ip -o link show type veth | grep -v eth0@',

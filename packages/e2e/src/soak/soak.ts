@@ -5,8 +5,8 @@ import { faultSequence } from './faults.js';
 import { namespace, soakObjects } from './objects.js';
 import type { Workload } from './workload.js';
 
-/** A node keeps its disk-pressure taint for five minutes, and a container's restart backoff reaches five too. */
-const convergenceMs = 8 * 60_000;
+/** A node keeps its disk-pressure taint for five minutes, and the backoff of a DaemonSet whose pods it rejected can add as much. */
+const convergenceMs = 12 * 60_000;
 /** Kubelets collect garbage once a minute. */
 const cleanupMs = 3 * 60_000;
 const pollMs = 2_000;
