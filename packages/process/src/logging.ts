@@ -21,7 +21,9 @@ export async function createLogger(options: LogOptions): Promise<Logger> {
     timestamp: stdTimeFunctions.isoTime,
     formatters: { level: (label) => ({ level: label }) },
   };
-  if (options.format === 'json') return fstatSync(1).isFile() ? pino(settings, { write: writeToFile }) : pino(settings);
+  // After a stat of a pipe or socket without `bigint`, Node.js' realpath stops resolving symlinks, which breaks later imports.
+  const toFile = fstatSync(1, { bigint: true }).isFile();
+  if (options.format === 'json') return toFile ? pino(settings, { write: writeToFile }) : pino(settings);
   const { default: pretty } = await import('pino-pretty');
   return pino(settings, pretty({ colorize: process.stdout.isTTY, sync: true, ignore: 'pid,name,hostname' }));
 }

@@ -4,7 +4,7 @@ import type { Cancel, Logger } from '@flotilla/base';
 
 /** If this process logs to the journal, copies new lines of the daemons' log files there too. */
 export function forwardToJournal(files: readonly string[], log: Logger): Cancel {
-  const { dev, ino } = fstatSync(1);
+  const { dev, ino } = fstatSync(1, { bigint: true }); // see createLogger
   if (process.env['JOURNAL_STREAM'] !== `${dev}:${ino}`) return () => {}; // as systemd.exec(5) describes
   for (const file of files) appendFileSync(file, '', { mode: 0o600 });
   const tail = spawn('tail', ['--quiet', '--lines=0', '--follow=name', '--retry', `--pid=${process.pid}`, '--', ...files], {
