@@ -6,7 +6,7 @@ const allowed = {
   cel: ['base', 'api'],
   raft: ['base'],
   mvcc: ['base'],
-  process: ['base'],
+  process: ['base', 'pki'],
   pki: ['base'],
   images: ['base'],
   grpc: ['base'],

@@ -693,6 +693,9 @@ importers:
       '@flotilla/base':
         specifier: workspace:*
         version: link:../base
+      '@flotilla/pki':
+        specifier: workspace:*
+        version: link:../pki
       commander:
         specifier: 14.0.3
         version: 14.0.3

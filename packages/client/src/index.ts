@@ -1,6 +1,6 @@
 export type { ResourceNames, ResourceType } from '@flotilla/api';
 export { type AccessTtls, DelegatedAccess } from './access/delegated-access.js';
-export { pageAccess } from './access/page-access.js';
+export { openPageAccess, pageAccess } from './access/page-access.js';
 export { ApiClient, type ApiClientOptions } from './api-client.js';
 export { ConnectionError } from './connection-error.js';
 export { type Discovery, discover, type ServedResource } from './discovery.js';

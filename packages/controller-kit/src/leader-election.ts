@@ -10,6 +10,9 @@ export interface LeaderElectionOptions extends Omit<LeaderElectorOptions, 'lock'
   readonly leases: ResourceClient<Lease>;
   /** Of the Lease in kube-system that the candidates share. */
   readonly leaseName: string;
+  /** Override `leaseName` and kube-system, as `--leader-elect-resource-name` and `-namespace` do. */
+  readonly resourceName?: string;
+  readonly resourceNamespace?: string;
   /** First part of the identity; a random second part tells the processes of a host apart. */
   readonly hostName: string;
 }
@@ -22,11 +25,11 @@ export const leaseNamespace = 'kube-system';
  * @throws LeadershipLostError, which must end the process; whatever `lead` throws
  */
 export async function runElected(
-  { enabled, leases, leaseName, hostName, ...options }: LeaderElectionOptions,
+  { enabled, leases, leaseName, resourceName, resourceNamespace, hostName, ...options }: LeaderElectionOptions,
   lead: (signal: AbortSignal) => Promise<void>,
   signal: AbortSignal,
 ): Promise<void> {
   if (!enabled) return lead(signal);
-  const lock = leaseLock(leases, leaseNamespace, leaseName);
+  const lock = leaseLock(leases, resourceNamespace ?? leaseNamespace, resourceName ?? leaseName);
   await new LeaderElector({ ...options, lock, identity: `${hostName}_${randomUUID()}` }).run(lead, signal);
 }

@@ -1,23 +1,51 @@
 import { readFileSync } from 'node:fs';
 import { ConfigError, errorMessage } from '@flotilla/base';
 import type { Command, Option } from 'commander';
+import { type ComponentConfig, flagsOfConfig } from './component-config.js';
+import type { IgnoredSetting } from './flag-table.js';
+
+/** What a configuration file contributed besides flag values. */
+export interface AppliedConfig {
+  readonly ignored: readonly IgnoredSetting[];
+  /** By flag name, the field that set it. */
+  readonly origins: ReadonlyMap<string, string>;
+}
 
 /**
- * Fills in, from a YAML file of `flag-name: value` lines (camelCase works too), every option that the
- * command line left at its default. The command line wins.
- * @param ownKind a file with this `kind` holds no flags: the daemon reads it
- * @throws ConfigError for a file that cannot be read, an unknown name or a value that the flag refuses
+ * Fills in every option that the command line left at its default. The file holds `flag-name: value` lines (camelCase works too), or
+ * the component's Kubernetes configuration.
+ * @param ownKind the `kind` of that configuration
+ * @param component its fields; without them the daemon reads such a file itself
+ * @throws ConfigError for an unreadable file, an unknown field or an invalid value
  */
-export async function applyConfigFile(command: Command, path: string, ownKind?: string): Promise<void> {
+export async function applyConfigFile(
+  command: Command,
+  path: string,
+  ownKind?: string,
+  component?: ComponentConfig,
+): Promise<AppliedConfig> {
   const mapping = await readMapping(path);
-  if (ownKind !== undefined && mapping['kind'] === ownKind) return;
-  for (const [key, value] of Object.entries(mapping)) {
-    const option = command.options.find((candidate) => candidate.long === `--${key}` || candidate.attributeName() === key);
-    if (option === undefined) throw new ConfigError(`${path}: unknown field "${key}"`);
-    const source = command.getOptionValueSource(option.attributeName());
-    if (source === 'cli') continue;
-    command.setOptionValueWithSource(option.attributeName(), parseValue(option, value, path), 'config');
+  const origins = new Map<string, string>();
+  const set = (flag: string, field: string, value: unknown) => {
+    const option = command.options.find((candidate) => candidate.long === `--${flag}` || candidate.attributeName() === flag);
+    if (option === undefined) throw new ConfigError(`${path}: unknown field "${field}"`);
+    if (command.getOptionValueSource(option.attributeName()) === 'cli') return;
+    command.setOptionValueWithSource(option.attributeName(), parseValue(option, value, `${path}: ${field}`), 'config');
+    origins.set(option.name(), `${path}: ${field}`);
+  };
+  if (ownKind === undefined || mapping['kind'] !== ownKind) {
+    for (const [key, value] of Object.entries(mapping)) set(key, key, value);
+    return { ignored: [], origins };
   }
+  if (component === undefined) return { ignored: [], origins };
+  let translated: ReturnType<typeof flagsOfConfig>;
+  try {
+    translated = flagsOfConfig(mapping, component);
+  } catch (error) {
+    throw new ConfigError(`${path}: ${errorMessage(error)}`);
+  }
+  for (const { flag, path: field, value } of translated.flags) set(flag, field, value);
+  return { ignored: translated.ignored.map(({ setting, reason }) => ({ setting: `${path}: ${setting}`, reason })), origins };
 }
 
 async function readMapping(path: string): Promise<Record<string, unknown>> {
@@ -37,12 +65,12 @@ async function readMapping(path: string): Promise<Record<string, unknown>> {
   return document as Record<string, unknown>; // a YAML mapping with string keys
 }
 
-function parseValue(option: Option, value: unknown, path: string): unknown {
+function parseValue(option: Option, value: unknown, where: string): unknown {
   const text = Array.isArray(value) ? value.join(',') : String(value);
   if (option.parseArg === undefined) return text;
   try {
     return option.parseArg(text, undefined);
   } catch (error) {
-    throw new ConfigError(`${path}: ${option.attributeName()}: ${errorMessage(error)}`);
+    throw new ConfigError(`${where}: ${errorMessage(error)}`);
   }
 }

@@ -27,7 +27,7 @@ const pair = ['--tls-cert-file', '/crt', '--tls-private-key-file', '/key'];
 for (const [argv, options] of [
   [[], { address: '127.0.0.1', port: 10_259 }],
   [['--bind-address=::', '--secure-port=0'], { address: '::', port: 0 }],
-  [['--client-ca-file', '/ca'], { address: '127.0.0.1', port: 10_259 }],
+  [['--client-ca-file', '/ca'], { address: '127.0.0.1', port: 10_259, tls: { clientCa: '/ca' } }],
   [pair, { address: '127.0.0.1', port: 10_259, tls: { cert: '/crt', key: '/key' } }],
   [
     [...pair, '--client-ca-file', '/ca'],

@@ -1,11 +1,17 @@
 import { type Clock, ConfigError, type Logger, type Random } from '@flotilla/base';
 import { Command, CommanderError } from 'commander';
+import type { ComponentConfig } from './component-config.js';
 import { applyConfigFile } from './config-file.js';
-import { applyEnvironment } from './environment.js';
+import { applyEnvironment, type EnvironmentNotice } from './environment.js';
+import { checkFeatureGates, type FeatureGates, parseFeatureGates } from './feature-gates.js';
+import { addFlagTable, checkFlagTable, type FlagTable, type IgnoredSetting } from './flag-table.js';
+import { listFlag } from './flags.js';
+import { addLogFlags, logOptions } from './log-flags.js';
 import { createLogger } from './logging.js';
 import { createMetrics, type Metrics } from './metrics.js';
 import { collectWhenQuiet } from './quiet-collector.js';
 import { systemClock, systemRandom } from './system-clock.js';
+import { addVersionFlag } from './version.js';
 
 /** What the composition root of a daemon is given. */
 export interface DaemonContext {
@@ -16,6 +22,8 @@ export interface DaemonContext {
   readonly metrics: Metrics;
   /** Aborts on SIGTERM and SIGINT: close everything, then return from `run`. */
   readonly signal: AbortSignal;
+  /** What `--feature-gates` set. */
+  readonly featureGates?: FeatureGates;
 }
 
 type IsGiven = (option: string) => boolean;
@@ -26,8 +34,16 @@ export interface Daemon {
   readonly description: string;
   /** Flags may also come from variables that begin so: `ETCD` for `ETCD_NAME`. They lose to flags, and win over `--config`. */
   readonly environmentPrefix?: string;
-  /** The `kind` of Kubernetes' configuration files that `--config` may name as well, and that the daemon reads itself. */
+  /** The `kind` of Kubernetes' configuration files that `--config` may name as well. */
   readonly configKind?: string;
+  /** Which flags the fields of such a file set. Without it, the daemon reads the file itself. */
+  readonly componentConfig?: ComponentConfig;
+  /** The flags of the upstream component that `options` does not declare. */
+  readonly flagTable?: FlagTable;
+  /** Adds Kubernetes' `--feature-gates`. Lists the gates that the daemon acts on; often none. */
+  readonly featureGates?: readonly string[];
+  /** What `--version` prints, if it is not the Kubernetes version. */
+  readonly version?: string;
   /** Adds the flags, and subcommands where there are any. */
   options(command: Command): void;
   /**
@@ -43,15 +59,56 @@ export interface Daemon {
 const shutdownGraceMs = 15_000;
 
 /** Types a daemon's options; `options(command)` is the one that makes the claim true. */
-export function defineDaemon<Options>(daemon: {
-  readonly name: string;
-  readonly description: string;
-  readonly environmentPrefix?: string;
-  readonly configKind?: string;
-  options(command: Command): void;
-  run(options: Options, context: DaemonContext, isGiven?: IsGiven): Promise<void>;
-}): Daemon {
+export function defineDaemon<Options>(
+  daemon: Omit<Daemon, 'run'> & { run(options: Options, context: DaemonContext, isGiven?: IsGiven): Promise<void> },
+): Daemon {
   return daemon;
+}
+
+/** The daemon's command line, with the flags that all daemons share. */
+export function daemonCommand(daemon: Daemon): Command {
+  const command = new Command(`flotilla ${daemon.name}`)
+    .description(daemon.description)
+    .exitOverride()
+    .option(
+      '--config <file>',
+      `YAML file of flag values${daemon.configKind === undefined ? '' : `, or a ${daemon.configKind}`}; flags on the command line win`,
+    );
+  addLogFlags(command);
+  addVersionFlag(command, daemon.version);
+  if (daemon.featureGates !== undefined)
+    listFlag(command, 'feature-gates', 'Name=true or Name=false for gates of Kubernetes 1.34');
+  daemon.options(command);
+  addFlagTable(command, daemon.flagTable ?? []);
+  return command;
+}
+
+/** The result of reading a daemon's command line, file and environment. */
+export interface DaemonSettings {
+  readonly featureGates: FeatureGates;
+  readonly ignored: readonly IgnoredSetting[];
+  readonly notices: readonly EnvironmentNotice[];
+}
+
+/** Completes a parsed command from `--config` and the environment, and applies the flag table. @throws ConfigError */
+export async function resolveSettings(daemon: Daemon, command: Command): Promise<DaemonSettings> {
+  const { config } = command.opts<{ config?: string }>();
+  const file =
+    config === undefined ? undefined : await applyConfigFile(command, config, daemon.configKind, daemon.componentConfig);
+  const { environmentPrefix: prefix, featureGates: switchable } = daemon;
+  const notices = prefix === undefined ? [] : applyEnvironment(command, prefix, process.env);
+  const featureGates = parseFeatureGates(switchable === undefined ? [] : command.getOptionValue('featureGates'));
+  const ignored = [
+    ...(file?.ignored ?? []),
+    ...checkFlagTable(command, file?.origins),
+    ...checkFeatureGates(featureGates, switchable),
+  ];
+  return { featureGates, ignored, notices };
+}
+
+/** Logs one warning per setting. */
+export function warnIgnored(log: Logger, ignored: readonly IgnoredSetting[]): void {
+  for (const { setting, reason } of ignored) log.warn({}, `${setting} is ignored: ${reason}`);
 }
 
 /**
@@ -60,16 +117,11 @@ export function defineDaemon<Options>(daemon: {
  * @param argv the arguments after the daemon's name
  */
 export async function runDaemon(daemon: Daemon, argv: readonly string[]): Promise<never> {
-  const command = new Command(`flotilla ${daemon.name}`)
-    .description(daemon.description)
-    .exitOverride()
-    .option(
-      '--config <file>',
-      `YAML file of flag values${daemon.configKind === undefined ? '' : `, or a ${daemon.configKind}`}; flags on the command line win`,
-    )
-    .option('--log-level <level>', 'trace, debug, info, warn or error', 'info')
-    .option('--log-format <format>', 'json or pretty (default: pretty on a terminal, else json)');
-  daemon.options(command);
+  const command = daemonCommand(daemon);
+  command.hook('preSubcommand', () => {
+    for (const { setting, reason } of checkFlagTable(command))
+      process.stderr.write(`Warning: ${setting} is ignored: ${reason}\n`);
+  });
   command.action(() => start(daemon, command));
   try {
     await command.parseAsync(argv, { from: 'user' });
@@ -83,12 +135,10 @@ export async function runDaemon(daemon: Daemon, argv: readonly string[]): Promis
 }
 
 async function start(daemon: Daemon, command: Command): Promise<void> {
-  const configPath = command.opts<{ config?: string }>().config;
-  if (configPath !== undefined) await applyConfigFile(command, configPath, daemon.configKind);
-  const { environmentPrefix: prefix } = daemon;
-  const notices = prefix === undefined ? [] : applyEnvironment(command, prefix, process.env);
+  const { featureGates, ignored, notices } = await resolveSettings(daemon, command);
   const log = await createLogger(logOptions(daemon.name, command));
   for (const { level, message, variable } of notices) log[level]({ variable }, message);
+  warnIgnored(log, ignored);
   const stop = new AbortController();
   installSignals(stop, log);
   process.on('uncaughtException', (error) => {
@@ -103,6 +153,7 @@ async function start(daemon: Daemon, command: Command): Promise<void> {
       log,
       metrics: createMetrics(),
       signal: stop.signal,
+      featureGates,
     };
     collectWhenQuiet(systemClock);
     const isGiven: IsGiven = (option) => ![undefined, 'default'].includes(command.getOptionValueSource(option));
@@ -116,15 +167,6 @@ async function start(daemon: Daemon, command: Command): Promise<void> {
     log.error({ err: error }, 'exiting');
     process.exit(2);
   }
-}
-
-function logOptions(name: string, command: Command): { name: string; level: string; format: 'json' | 'pretty' } {
-  const { logLevel, logFormat } = command.opts<{ logLevel: string; logFormat?: string }>();
-  if (!['trace', 'debug', 'info', 'warn', 'error'].includes(logLevel))
-    throw new ConfigError(`--log-level: unknown level "${logLevel}"`);
-  const format = logFormat ?? (process.stdout.isTTY ? 'pretty' : 'json');
-  if (format !== 'json' && format !== 'pretty') throw new ConfigError(`--log-format: want json or pretty, not "${format}"`);
-  return { name, level: logLevel, format };
 }
 
 function installSignals(stop: AbortController, log: Logger): void {

@@ -7,7 +7,9 @@ import { listen } from './listen.js';
 import type { Metrics } from './metrics.js';
 import { metricsText } from './metrics-text.js';
 import { requestUrl } from './request-url.js';
-import { reloadingTls } from './tls.js';
+import { selfSignedTls } from './self-signed-tls.js';
+import { type ReloadingTls, reloadingTls } from './tls.js';
+import type { TlsPolicy } from './tls-policy.js';
 
 /** Throws, or rejects, with the reason why the process is unhealthy. */
 export type HealthCheck = () => Promise<void> | void;
@@ -16,8 +18,11 @@ export interface HealthOptions {
   readonly address: string;
   /** 0: any free one. */
   readonly port: number;
-  /** File paths; with `clientCa`, `/metrics` wants a certificate signed by it. */
-  readonly tls?: { readonly cert: string; readonly key: string; readonly clientCa?: string };
+  /** File paths. Without `cert` and `key` the certificate is self-signed. With `clientCa`, `/metrics` requires credentials. */
+  readonly tls?: { readonly cert?: string; readonly key?: string; readonly clientCa?: string };
+  readonly tlsPolicy?: TlsPolicy;
+  /** Every path but `openPaths` requires credentials. With `authorizeCertificates`, a valid client certificate must pass `access` too. */
+  readonly delegation?: { readonly openPaths: readonly string[]; readonly authorizeCertificates: boolean };
   readonly checks: Readonly<Record<string, HealthCheck>>;
   /** Paths that a component has besides, such as CoreDNS' `/ready`, and what they answer. */
   readonly pages?: Readonly<Record<string, () => HealthPage>>;
@@ -52,12 +57,21 @@ export async function serveHealth(options: HealthOptions): Promise<HealthServer>
       response.destroy();
     });
   };
-  const material = options.tls === undefined ? undefined : tlsMaterial(options.tls, options.log);
+  const material = options.tls === undefined ? undefined : await tlsMaterial(options.tls, options.log);
   const server =
     material === undefined
       ? createServer(handle)
-      : createTlsServer({ ...material.current(), requestCert: true, rejectUnauthorized: false }, handle);
-  if (material !== undefined && 'setSecureContext' in server) material.onChange((next) => server.setSecureContext(next));
+      : createTlsServer(
+          {
+            ...material.current(),
+            ...options.tlsPolicy,
+            requestCert: options.tls?.clientCa !== undefined,
+            rejectUnauthorized: false,
+          },
+          handle,
+        );
+  if (material !== undefined && 'setSecureContext' in server)
+    material.onChange((next) => server.setSecureContext({ ...next, ...options.tlsPolicy }));
   await listen(server, options.port, options.address);
   const bound = server.address() as AddressInfo; // a TCP server has no other kind
   return {
@@ -71,16 +85,17 @@ export async function serveHealth(options: HealthOptions): Promise<HealthServer>
   };
 }
 
-function tlsMaterial(tls: NonNullable<HealthOptions['tls']>, log: Logger) {
-  return reloadingTls({ cert: tls.cert, key: tls.key, ...(tls.clientCa === undefined ? {} : { ca: tls.clientCa }) }, log);
+async function tlsMaterial({ cert, key, clientCa: ca }: NonNullable<HealthOptions['tls']>, log: Logger): Promise<ReloadingTls> {
+  if (cert === undefined || key === undefined) return selfSignedTls(ca, log);
+  return reloadingTls({ cert, key, ...(ca !== undefined && { ca }) }, log);
 }
 
 async function answer(options: HealthOptions, request: IncomingMessage, response: ServerResponse): Promise<void> {
   const url = requestUrl(request);
   if (request.method !== 'GET' && request.method !== 'HEAD') return reply(response, 405, 'method not allowed\n');
+  const refusal = await refusalOf(options, request, url.pathname);
+  if (refusal !== undefined) return reply(response, refusal.code, refusal.text);
   if (url.pathname === '/metrics') {
-    const refusal = await refusalOf(options, request, url.pathname);
-    if (refusal !== undefined) return reply(response, refusal.code, refusal.text);
     response.setHeader('content-type', options.metrics.registry.contentType);
     return reply(response, 200, await metricsText(options.metrics));
   }
@@ -94,11 +109,14 @@ async function answer(options: HealthOptions, request: IncomingMessage, response
 
 /** Who is vouched for by certificate may read: that works without an API server, too. */
 async function refusalOf(
-  { tls, access }: HealthOptions,
+  { tls, delegation, access }: HealthOptions,
   request: IncomingMessage,
   path: string,
 ): Promise<HealthPage | undefined> {
-  if (tls?.clientCa === undefined || (request.socket as TLSSocket).authorized) return undefined;
+  const matches = (open: string) => (open.endsWith('*') ? path.startsWith(open.slice(0, -1)) : path === open);
+  const isOpen = delegation?.openPaths.some(matches) ?? (tls?.clientCa === undefined || path !== '/metrics');
+  const verified = tls?.clientCa !== undefined && (request.socket as TLSSocket).authorized;
+  if (isOpen || (verified && delegation?.authorizeCertificates !== true)) return undefined;
   return access === undefined
     ? { code: 401, text: 'Unauthorized: /metrics wants a client certificate\n' }
     : access(request, path);

@@ -1,9 +1,21 @@
 export { ConfigError } from '@flotilla/base';
 export { writeFileAtomic } from './atomic-write.js';
 export { leaveRoomForGroups, unitPodsCgroup } from './cgroup-leaf.js';
-export { type Daemon, type DaemonContext, defineDaemon, runDaemon } from './daemon.js';
+export { componentFlagRules, controlPlaneFlagRules } from './common-flag-rules.js';
+export { type ComponentConfig, clientConnectionFields, leaderElectionFields } from './component-config.js';
+export {
+  type Daemon,
+  type DaemonContext,
+  daemonCommand,
+  defineDaemon,
+  resolveSettings,
+  runDaemon,
+  warnIgnored,
+} from './daemon.js';
 export { type DoorAnswer, type DoorProtocol, type DoorRequest, doorKey } from './door-protocol.js';
 export { parseDuration } from './duration.js';
+export { checkFeatureGates, type FeatureGates, isFeatureGate, parseFeatureGates } from './feature-gates.js';
+export { addFlagTable, checkFlagTable, type FlagTable, type IgnoredSetting, ignoredFlags, rejectedFlags } from './flag-table.js';
 export { booleanFlag, durationFlag, hasCloudController, integerFlag, listFlag, requiredFlag } from './flags.js';
 export { type HealthCheck, type HealthOptions, type HealthServer, runChecks, serveHealth } from './health.js';
 export {
@@ -18,6 +30,7 @@ export { createLogger, type LogOptions } from './logging.js';
 export { machineCode } from './machine-code.js';
 export { createMetrics, leaderGauge, type Metrics } from './metrics.js';
 export { metricsText } from './metrics-text.js';
+export { notifyReady } from './notify-ready.js';
 export { type NetworkFacts, ownAddress, readNetworkFacts } from './own-address.js';
 export { collectWhenQuiet } from './quiet-collector.js';
 export { Buckets, type Labels, readHistogram } from './read-histogram.js';
@@ -25,9 +38,11 @@ export { type ReloadingFile, reloadingFile } from './reloading-file.js';
 export { requestUrl } from './request-url.js';
 export { restClientMetrics } from './rest-client-metrics.js';
 export { canaryChain, hasCanary, watchRuleDeletions } from './ruleset-watch.js';
-export { addServingFlags, type ServingFlags, servingOptions } from './serving-flags.js';
+export { addDelegatedAccessFlags, addServingFlags, type ServingFlags, servingOptions } from './serving-flags.js';
 export { Slabs } from './slabs.js';
 export { abortSocket, connectTcp, type Relayed, relaySockets } from './socket-relay.js';
 export { systemClock, systemRandom } from './system-clock.js';
 export { type ReloadingTls, reloadingTls, type TlsMaterial, type TlsPaths } from './tls.js';
+export { addTlsPolicyFlags, type TlsPolicy, type TlsPolicyFlags, tlsPolicy } from './tls-policy.js';
+export { kubernetesVersion } from './version.js';
 export { workQueueMetrics } from './work-queue-metrics.js';

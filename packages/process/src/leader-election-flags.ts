@@ -8,6 +8,8 @@ export interface LeaderElectionFlags {
   readonly leaderElectLeaseDuration: number;
   readonly leaderElectRenewDeadline: number;
   readonly leaderElectRetryPeriod: number;
+  readonly leaderElectResourceName?: string;
+  readonly leaderElectResourceNamespace?: string;
   readonly hostnameOverride?: string;
 }
 
@@ -20,6 +22,8 @@ export function addLeaderElectionFlags(command: Command, lease: string): void {
   durationFlag(command, 'leader-elect-lease-duration', 'how long a silent leader keeps the lease', '15s');
   durationFlag(command, 'leader-elect-renew-deadline', 'a leader that cannot renew for this long gives up', '10s');
   durationFlag(command, 'leader-elect-retry-period', 'time between attempts to acquire or renew', '2s');
+  command.option('--leader-elect-resource-name <name>', 'use a Lease with this name instead');
+  command.option('--leader-elect-resource-namespace <namespace>', 'use a Lease in this namespace instead');
   command.option('--hostname-override <name>', "first part of the leader's identity (default: the host's name)");
 }
 
@@ -31,5 +35,7 @@ export function electionOf(flags: LeaderElectionFlags) {
     leaseDurationMs: flags.leaderElectLeaseDuration,
     renewDeadlineMs: flags.leaderElectRenewDeadline,
     retryPeriodMs: flags.leaderElectRetryPeriod,
+    ...(flags.leaderElectResourceName ? { resourceName: flags.leaderElectResourceName } : {}),
+    ...(flags.leaderElectResourceNamespace ? { resourceNamespace: flags.leaderElectResourceNamespace } : {}),
   };
 }

@@ -1,9 +1,10 @@
 import { hostname } from 'node:os';
 import { setImmediate } from 'node:timers/promises';
 import { resourceTypes } from '@flotilla/api';
-import { ApiClient, InformerFactory, loadKubeconfig, pageAccess } from '@flotilla/client';
+import { ApiClient, InformerFactory, loadKubeconfig, openPageAccess } from '@flotilla/client';
 import { leaseNamespace, runElected } from '@flotilla/controller-kit';
 import {
+  addDelegatedAccessFlags,
   addLeaderElectionFlags,
   addServingFlags,
   type DaemonContext,
@@ -23,6 +24,7 @@ import { checkProfiles, profilesOf } from './config/profiles.js';
 import { configKind, readSchedulerConfig, type SchedulerConfig } from './config/read-config.js';
 import { defaultSelector } from './default-selector.js';
 import { apiEvict } from './evict.js';
+import { componentConfig, flagTable } from './flag-table.js';
 import { feed, openInformers } from './informers.js';
 import { SchedulerMetrics } from './metrics.js';
 import { PodEvents } from './pod-events.js';
@@ -36,6 +38,7 @@ const component = 'kube-scheduler';
 
 interface Flags extends ServingFlags, LeaderElectionFlags {
   readonly kubeconfig?: string;
+  readonly master?: string;
   readonly config?: string;
   readonly tracingConfigFile?: string;
 }
@@ -44,18 +47,26 @@ export const daemon = defineDaemon<Flags>({
   name: 'scheduler',
   description: 'Binds pending pods to nodes',
   configKind,
+  componentConfig,
+  flagTable,
+  featureGates: [],
   options(command) {
     command
       .option('--kubeconfig <file>', 'how to reach the API servers')
+      .option('--master <url>', "the API server's URL; overrides the one in the kubeconfig")
       .option('--tracing-config-file <file>', 'TracingConfiguration, as API servers take it: where spans of decisions are sent');
     addServingFlags(command, 10_259);
+    addDelegatedAccessFlags(command);
     addLeaderElectionFlags(command, `${leaseNamespace}/${component}`);
   },
   async run(flags, context) {
     const { clock, random, log, signal } = context;
     const config = await readSchedulerConfig(flags.config);
     checkProfiles(config);
-    const connection = await loadKubeconfig(requiredFlag('kubeconfig', flags.kubeconfig));
+    const connection = await loadKubeconfig(
+      requiredFlag('kubeconfig', flags.kubeconfig),
+      flags.master ? { servers: [flags.master] } : {},
+    );
     const tracer = await tracerOf(flags, context);
     const client = new ApiClient({
       connection,
@@ -70,7 +81,7 @@ export const daemon = defineDaemon<Flags>({
     const onLeading = leaderGauge(context.metrics, component);
     const health = await serveHealth({
       ...servingOptions(flags),
-      access: pageAccess(client, clock),
+      access: await openPageAccess(flags, client),
       checks: {},
       metrics: context.metrics,
       log,

@@ -1,8 +1,9 @@
 import type { IncomingMessage } from 'node:http';
 import { type Clock, errorMessage } from '@flotilla/base';
-import type { ApiClient } from '../api-client.js';
+import { ApiClient } from '../api-client.js';
+import { loadKubeconfig } from '../kubeconfig.js';
 import { pageAccessTtls } from '../limits.js';
-import { DelegatedAccess } from './delegated-access.js';
+import { type AccessTtls, DelegatedAccess } from './delegated-access.js';
 
 /** Why somebody may not see a page. */
 export interface Refusal {
@@ -10,14 +11,13 @@ export interface Refusal {
   readonly text: string;
 }
 
+type PageAccess = (request: IncomingMessage, path: string) => Promise<Refusal | undefined>;
+
 /**
  * Who may read pages such as `/metrics` of a component's own server: whom the API server allows to `get` that path.
  */
-export function pageAccess(
-  client: Pick<ApiClient, 'request'>,
-  clock: Clock,
-): (request: IncomingMessage, path: string) => Promise<Refusal | undefined> {
-  const access = new DelegatedAccess(client, clock, pageAccessTtls);
+export function pageAccess(client: Pick<ApiClient, 'request'>, clock: Clock, ttls: AccessTtls = pageAccessTtls): PageAccess {
+  const access = new DelegatedAccess(client, clock, ttls);
   const check = async (request: IncomingMessage, path: string): Promise<Refusal | undefined> => {
     const user = await access.userOf(request);
     if (user === undefined) return { code: 401, text: 'Unauthorized\n' };
@@ -28,4 +28,32 @@ export function pageAccess(
     };
   };
   return (request, path) => check(request, path).catch((error: unknown) => ({ code: 500, text: `${errorMessage(error)}\n` }));
+}
+
+/** The flags of `addDelegatedAccessFlags` in @flotilla/process. Durations are milliseconds. */
+interface DelegationFlags {
+  readonly authenticationKubeconfig?: string;
+  readonly authorizationKubeconfig?: string;
+  readonly authenticationTokenWebhookCacheTtl?: number;
+  readonly authorizationWebhookCacheAuthorizedTtl?: number;
+  readonly authorizationWebhookCacheUnauthorizedTtl?: number;
+}
+
+/**
+ * `pageAccess` as the flags configure it.
+ * @param own sends the reviews for which no kubeconfig is set
+ * @throws KubeconfigError
+ */
+export async function openPageAccess(flags: DelegationFlags, own: ApiClient): Promise<PageAccess> {
+  const { clock, random, log } = own;
+  const open = async (path: string | undefined) =>
+    path ? new ApiClient({ connection: await loadKubeconfig(path), clock, random, log }) : own;
+  const [authentication, authorization] = [await open(flags.authenticationKubeconfig), await open(flags.authorizationKubeconfig)];
+  const request: ApiClient['request'] = (review) =>
+    (review.path.endsWith('/tokenreviews') ? authentication : authorization).request(review);
+  return pageAccess({ request }, clock, {
+    tokenMs: flags.authenticationTokenWebhookCacheTtl ?? pageAccessTtls.tokenMs,
+    allowedMs: flags.authorizationWebhookCacheAuthorizedTtl ?? pageAccessTtls.allowedMs,
+    deniedMs: flags.authorizationWebhookCacheUnauthorizedTtl ?? pageAccessTtls.deniedMs,
+  });
 }

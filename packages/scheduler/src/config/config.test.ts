@@ -83,7 +83,7 @@ test('a shape of scores is followed between its points', async (context) => {
 
 for (const [text, problem] of [
   ['kind: Pod', /want a KubeSchedulerConfiguration of kubescheduler\.config\.k8s\.io\/v1, not Pod of nothing/],
-  [`${head}extenders: []`, /extenders is not supported/],
+  [`${head}extenders: [{urlPrefix: "http://127.0.0.1:1"}]`, /extenders is not supported/],
   [`${head}profiles: [{}, {}]`, /two profiles have the schedulerName "default-scheduler"/],
   [`${head}profiles: [{plugins: {filter: {disabled: [{name: Nope}]}}}]`, /there is no plugin "Nope"/],
   [`${head}profiles: [{plugins: {sort: {}}}]`, /there is no extension point "sort"/],

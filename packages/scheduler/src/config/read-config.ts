@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { errorMessage } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
 
-/** The parts of a `KubeSchedulerConfiguration` that mean something here. */
+/** The profiles of a `KubeSchedulerConfiguration`. Its other fields set flags: see `flag-table.ts`. */
 export interface SchedulerConfig {
   readonly profiles: readonly ProfileConfig[];
 }
@@ -30,13 +30,12 @@ interface GivenConfig {
   readonly apiVersion?: string;
   readonly kind?: string;
   readonly profiles?: readonly GivenProfile[];
+  readonly extenders?: readonly unknown[] | null;
 }
 
 export const defaultSchedulerName = 'default-scheduler';
 export const configKind = 'KubeSchedulerConfiguration';
-const apiVersion = 'kubescheduler.config.k8s.io/v1';
-/** Others are for flags here, or for what there is not. */
-const known = ['apiVersion', 'kind', 'profiles'];
+export const apiVersion = 'kubescheduler.config.k8s.io/v1';
 
 /** The default profile alone. */
 export const defaultConfig: SchedulerConfig = {
@@ -60,8 +59,8 @@ export async function readSchedulerConfig(file: string | undefined): Promise<Sch
   if (given.apiVersion !== apiVersion || given.kind !== configKind) {
     throw fail(`want a ${configKind} of ${apiVersion}, not ${given.kind} of ${given.apiVersion ?? 'nothing'}`);
   }
-  const other = Object.keys(given).find((key) => !known.includes(key));
-  if (other !== undefined) throw fail(`${other} is not supported: of this file, only profiles are; for all else there are flags`);
+  if (given.extenders?.length)
+    throw fail('extenders is not supported: pods would be bound without their filters; remove the field');
   const profiles = (given.profiles ?? [{}]).map(({ schedulerName = defaultSchedulerName, plugins = {}, pluginConfig = [] }) => ({
     ...{ schedulerName, plugins },
     args: new Map(pluginConfig.map(({ name = '', args = {} }) => [name, args])),

@@ -1,0 +1,29 @@
+import { hostname } from 'node:os';
+import type { Logger } from '@flotilla/base';
+import { reloading } from './reloading.js';
+import type { ReloadingTls } from './tls.js';
+import { lookEveryMs, readConfigBytes } from './watch-files.js';
+
+/** The certificate lives only as long as the process. */
+const validDays = 3_650;
+
+/**
+ * Generates a serving certificate in memory, as Kubernetes' components do when they are given none.
+ * @param clientCa file that is reloaded when it changes
+ * @throws ConfigError when that file cannot be read
+ */
+export async function selfSignedTls(clientCa: string | undefined, log: Logger): Promise<ReloadingTls> {
+  const { Authority } = await import('@flotilla/pki');
+  const { authority } = await Authority.create('localhost-ca', validDays, Date.now());
+  const hosts = ['localhost', '127.0.0.1', hostname()];
+  const { cert, key } = await authority.issue({ commonName: 'localhost', hosts, usages: ['server'], validDays }, Date.now());
+  log.info({}, 'generated a self-signed serving certificate');
+  const pair = { cert: Buffer.from(cert), key: Buffer.from(key) };
+  if (clientCa === undefined) return { current: () => pair, onChange() {}, close() {} };
+  const read = () => ({ ...pair, ca: readConfigBytes(clientCa) });
+  return reloading(
+    { paths: [clientCa], read, same: (a, b) => a.ca.equals(b.ca), what: 'client CA', where: { clientCa } },
+    log,
+    lookEveryMs,
+  );
+}
