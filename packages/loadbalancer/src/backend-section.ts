@@ -1,19 +1,26 @@
 import { ConfigError } from '@flotilla/process';
 import { type Address, parseAddress } from './address.js';
 import { type Balance, readBalance } from './balance.js';
+import type { HealthCheck } from './health-checker.js';
 import { parseServerOptions, readTime, type ServerOptions } from './server-options.js';
 
 export interface ServerSpec {
   readonly address: Address;
   readonly options: ServerOptions;
+  /** Default: the check that the `--health-check-*` flags describe. */
+  readonly check?: HealthCheck;
+}
+
+export interface Timeouts {
+  /** How long a connection waits for a server that has room. */
+  readonly queueTimeoutMs: number;
+  readonly connectTimeoutMs?: number;
 }
 
 /** Who serves, and how connections are shared out: all that may change while the balancer runs. */
-export interface BackendSection {
+export interface BackendSection extends Timeouts {
   readonly servers: readonly ServerSpec[];
   readonly balance: Balance;
-  /** How long a connection waits for a server that has room. */
-  readonly queueTimeoutMs: number;
 }
 
 /** Keywords of HAProxy that say what holds here anyway, or what only it can do with HTTP. */

@@ -32,17 +32,14 @@ async function startBalancer(t: TestContext, ports: readonly number[], balance: 
   const backends = ports.map((port) => new Backend({ host, port }, { fall: 3, rise: 2 }, 0));
   for (const backend of backends) backend.observe({ outcome: 'ok', detail: '200 OK', latencyMs: 1 }, 0);
   const suspected: Backend[] = [];
-  const balancer = new Balancer(
-    { host, port: 0, maxConnections },
-    {
-      pool: new Pool(backends, balance),
-      clock: systemClock,
-      log: silentLogger,
-      queueTimeoutMs: () => 5_000,
-      suspect: (backend) => suspected.push(backend),
-    },
-  );
-  const port = await balancer.listen();
+  const balancer = new Balancer({
+    pool: new Pool(backends, balance),
+    clock: systemClock,
+    log: silentLogger,
+    timeouts: () => ({ queueTimeoutMs: 5_000 }),
+    suspect: (backend) => suspected.push(backend),
+  });
+  const port = await balancer.listen({ host, port: 0, maxConnections });
   t.after(() => balancer.close(0));
   return { balancer, backends, suspected, port };
 }

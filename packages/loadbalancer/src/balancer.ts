@@ -2,11 +2,12 @@ import { type AddressInfo, createServer, type Server, type Socket } from 'node:n
 import { type Clock, errorMessage, type Logger } from '@flotilla/base';
 import { abortSocket, connectTcp, listen, relaySockets } from '@flotilla/process';
 import type { Backend, Transition } from './backend.js';
-import { connectTimeoutMs, keepAliveDelayMs } from './limits.js';
+import type { Timeouts } from './backend-section.js';
+import { connectTimeoutMs as defaultConnectTimeoutMs, keepAliveDelayMs } from './limits.js';
 import type { Pool } from './pool.js';
 import { WaitingRoom } from './waiting-room.js';
 
-export interface BalancerOptions {
+export interface Listener {
   readonly host: string;
   readonly port: number;
   readonly maxConnections: number;
@@ -16,16 +17,14 @@ export interface BalancerDeps {
   readonly pool: Pool;
   readonly clock: Clock;
   readonly log: Logger;
-  /** How long a connection waits for a backend with room. */
-  readonly queueTimeoutMs: () => number;
+  readonly timeouts: () => Timeouts;
   /** Called when a connect told something about a backend's health: a check should follow now. */
   readonly suspect: (backend: Backend) => void;
 }
 
 /** Accepts connections and relays each to one backend, chosen when it arrives and kept until it closes. */
 export class Balancer {
-  readonly #server: Server;
-  readonly #options: BalancerOptions;
+  readonly #servers: Server[] = [];
   readonly #deps: BalancerDeps;
   readonly #clients = new Set<Socket>();
   readonly #waitingRoom: WaitingRoom;
@@ -33,13 +32,9 @@ export class Balancer {
   /** Connections accepted; refused because too many were open; closed because no backend could be reached. */
   readonly totals = { accepted: 0, refused: 0, unserved: 0 };
 
-  constructor(options: BalancerOptions, deps: BalancerDeps) {
-    this.#options = options;
+  constructor(deps: BalancerDeps) {
     this.#deps = deps;
     this.#waitingRoom = new WaitingRoom(deps.clock);
-    this.#server = createServer({ allowHalfOpen: true, pauseOnConnect: true, noDelay: true }, (client) => this.#accept(client));
-    this.#server.maxConnections = options.maxConnections;
-    this.#server.on('drop', () => this.totals.refused++);
   }
 
   get active(): number {
@@ -57,15 +52,19 @@ export class Balancer {
   }
 
   /** @returns the port @throws ConfigError when it cannot be bound */
-  async listen(): Promise<number> {
-    await listen(this.#server, this.#options.port, this.#options.host);
-    this.#server.on('error', (error) => this.#deps.log.error({ err: error }, 'listener failed'));
-    return (this.#server.address() as AddressInfo).port; // a TCP server has no other kind
+  async listen({ host, port, maxConnections }: Listener): Promise<number> {
+    const server = createServer({ allowHalfOpen: true, pauseOnConnect: true, noDelay: true }, (client) => this.#accept(client));
+    server.maxConnections = maxConnections;
+    server.on('drop', () => this.totals.refused++);
+    await listen(server, port, host);
+    this.#servers.push(server);
+    server.on('error', (error) => this.#deps.log.error({ err: error }, 'listener failed'));
+    return (server.address() as AddressInfo).port; // a TCP server has no other kind
   }
 
   /** Stops accepting at once, lets connections finish for up to `drainMs`, then resets what is left. */
   async close(drainMs: number): Promise<void> {
-    const stopped = new Promise<void>((resolve) => this.#server.close(() => resolve()));
+    const stopped = Promise.all(this.#servers.map((server) => new Promise((resolve) => server.close(resolve))));
     if (this.#clients.size > 0) {
       await new Promise<void>((resolve) => {
         const cancel = this.#deps.clock.after(drainMs, resolve);
@@ -137,20 +136,20 @@ export class Balancer {
   }
 
   async #wait(client: Socket, again: boolean): Promise<boolean> {
-    const { pool, queueTimeoutMs } = this.#deps;
+    const { pool, timeouts } = this.#deps;
     const limits = pool.backends.map(({ options }) => options.maxqueue);
     const limit = limits.includes(0) ? Number.POSITIVE_INFINITY : limits.reduce((sum, one) => sum + one, 0);
     if (!again && this.#waitingRoom.size >= limit) return false;
-    return this.#waitingRoom.wait(queueTimeoutMs(), (left) => client.once('close', left), again);
+    return this.#waitingRoom.wait(timeouts().queueTimeoutMs, (left) => client.once('close', left), again);
   }
 
   /** @returns whether the client is served, or gone */
   async #connect(client: Socket, backend: Backend): Promise<boolean> {
-    const { clock, suspect } = this.#deps;
+    const { clock, suspect, timeouts } = this.#deps;
     backend.connecting++;
     let upstream: Socket;
     try {
-      upstream = await connectTcp(backend, connectTimeoutMs, clock);
+      upstream = await connectTcp(backend, timeouts().connectTimeoutMs ?? defaultConnectTimeoutMs, clock);
     } catch (error) {
       this.#failed(backend, error);
       return false;

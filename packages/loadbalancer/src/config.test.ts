@@ -20,7 +20,7 @@ const options: Options = {
 };
 
 test('addresses of both families are understood', () => {
-  const { servers } = readConfig(options).backend;
+  const { servers } = readConfig(options).proxies[0]!.backend;
   assert.deepEqual(
     servers.map(({ address }) => address),
     [
@@ -49,3 +49,12 @@ for (const [change, message] of [
     assert.throws(() => readConfig({ ...options, ...change }), { name: 'ConfigError', message });
   });
 }
+
+test('a flag that a file replaces is rejected beside it', () => {
+  assert.throws(() => readConfig({ ...options, haproxyConfig: 'f' }, (option) => option === 'healthCheckCa'), {
+    message: /^--health-check-ca cannot be combined with --haproxy-config/,
+  });
+  assert.throws(() => readConfig({ ...options, keepalivedConfig: 'f' }, (option) => option === 'preempt'), {
+    message: /^--no-preempt cannot be combined with --keepalived-config/,
+  });
+});

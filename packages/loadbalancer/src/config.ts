@@ -5,10 +5,18 @@ import { ConfigError } from '@flotilla/process';
 import { type Address, parseAddress } from './address.js';
 import { type BackendSection, checkServers, parseBackendSection } from './backend-section.js';
 import { readBalance } from './balance.js';
+import { readText, type Warn } from './config-lines.js';
+import { type HaproxyConfig, parseHaproxyConfig } from './haproxy/haproxy-config.js';
+import { parseKeepalivedConfig } from './keepalived/keepalived-config.js';
 import { parseServerOptions, readTime, type ServerOptions, serverDefaults } from './server-options.js';
+import { type Login, readLogin } from './stats-server.js';
+import type { VirtualIpConfig } from './virtual-address/virtual-ip-config.js';
 
 /** The flags as commander hands them over. */
 export interface Options {
+  readonly haproxyConfig?: string;
+  readonly keepalivedConfig?: string;
+  readonly check?: boolean;
   readonly bindAddress: string;
   readonly port: number;
   readonly backends: readonly string[];
@@ -35,13 +43,8 @@ export interface Options {
   readonly advertInt: number;
 }
 
-export interface Login {
-  readonly user: string;
-  readonly password: string;
-}
-
-export interface Config {
-  readonly backend: BackendSection;
+export interface Config extends HaproxyConfig {
+  readonly virtualIp: VirtualIpConfig | undefined;
   readonly healthCheckCa: string | undefined;
   /** undefined where `--stats-address ""` switched the page off. */
   readonly stats: Address | undefined;
@@ -52,27 +55,71 @@ export interface Config {
 /** As HAProxy does without `timeout queue`: as long as a connect may take. */
 const queueTimeoutMsDefault = 5_000;
 
+/** The flags that each file replaces. */
+const replacedBy = {
+  haproxyConfig: [
+    ...['bindAddress', 'port', 'backends', 'backendFile', 'balance', 'defaultServer', 'timeoutQueue', 'maxConnections'],
+    ...['Path', 'Interval', 'Timeout', 'Fall', 'Rise', 'Ca'].map((name) => `healthCheck${name}`),
+  ],
+  keepalivedConfig: ['virtualIp', 'virtualIpInterface', 'virtualRouterId', 'priority', 'preempt', 'advertInt'],
+} as const;
+
 /**
- * What needs more than commander's own checks.
- * @throws ConfigError naming the flag
+ * Validates the flags and reads the files that they name.
+ * @param isGiven whether an option was set, as opposed to defaulted
+ * @throws ConfigError naming the flag, or the file and line
  */
-export function readConfig(options: Options): Config {
-  const backend = readBackend(options);
+export function readConfig(options: Options, isGiven: (option: string) => boolean = () => false, warn: Warn = () => {}): Config {
+  const flagOf = (option: string) => `--${option === 'preempt' ? 'no-' : ''}${option.replace(/[A-Z]/g, '-$&').toLowerCase()}`;
+  for (const file of ['haproxyConfig', 'keepalivedConfig'] as const) {
+    const clash = options[file] === undefined ? undefined : replacedBy[file].find(isGiven);
+    if (clash !== undefined)
+      throw new ConfigError(`${flagOf(clash)} cannot be combined with ${flagOf(file)}; set it in the file`);
+  }
+  const proxies = readProxies(options, warn);
+  // The files may bind the default address themselves, and two processes may share one host.
+  const hasStats = isGiven('statsAddress') || (options.haproxyConfig === undefined && proxies.proxies.length > 0);
+  if (!hasStats && options.statsAuth !== undefined) throw new ConfigError('--stats-auth requires --stats-address here');
   if (!options.healthCheckPath.startsWith('/')) throw new ConfigError('--health-check-path: must start with /');
   if (options.virtualIp !== undefined && isIP(options.virtualIp) !== 4)
     throw new ConfigError(`--virtual-ip: "${options.virtualIp}" is not an IPv4 address`);
   if (options.healthCheckInterval <= 0) throw new ConfigError('--health-check-interval: must be more than 0');
   if (options.healthCheckTimeout <= 0) throw new ConfigError('--health-check-timeout: must be more than 0');
   return {
-    backend,
+    ...proxies,
+    virtualIp: readVirtualIp(options, warn),
     healthCheckCa: options.healthCheckCa === undefined ? undefined : readCa(options.healthCheckCa),
-    stats: options.statsAddress === '' ? undefined : parseAddress('--stats-address', options.statsAddress),
-    statsLogin: readLogin(options.statsAuth),
+    stats: !hasStats || options.statsAddress === '' ? undefined : parseAddress('--stats-address', options.statsAddress),
+    statsLogin: options.statsAuth === undefined ? undefined : readLogin('--stats-auth', options.statsAuth),
   };
 }
 
-/** The servers: of `--backend-file` if there is one, which may have changed since. @throws ConfigError */
-export function readBackend(options: Options): BackendSection {
+/** Reads the files again on every call. @throws ConfigError */
+export function readProxies(options: Options, warn: Warn): HaproxyConfig {
+  const { haproxyConfig: file, keepalivedConfig, backends, backendFile } = options;
+  if (file !== undefined) return parseHaproxyConfig(readText('--haproxy-config', file), file, warn);
+  if (keepalivedConfig !== undefined && backends.length === 0 && backendFile === undefined)
+    return { proxies: [], statsListeners: [] };
+  const listener = { host: options.bindAddress, port: options.port, maxConnections: options.maxConnections };
+  return { proxies: [{ name: '', listeners: [listener], backend: readBackend(options) }], statsListeners: [] };
+}
+
+function readVirtualIp(options: Options, warn: Warn): VirtualIpConfig | undefined {
+  const { keepalivedConfig: file, virtualIp: address, virtualRouterId: routerId, priority, preempt } = options;
+  const secret = readVirtualIpSecret(options);
+  if (file !== undefined) {
+    const config = parseKeepalivedConfig(readText('--keepalived-config', file), file, warn);
+    return { ...config, secret: secret ?? config.secret };
+  }
+  if (address === undefined) return undefined;
+  return {
+    addresses: [{ address, prefixLength: 32, ipOptions: [] }],
+    ...{ interfaceName: options.virtualIpInterface, where: '--virtual-ip-interface', intervalMs: options.advertInt },
+    ...{ routerId, priority, preempt, secret, sourceAddress: undefined, peers: [], scripts: [] },
+  };
+}
+
+function readBackend(options: Options): BackendSection {
   const base: ServerOptions = {
     ...serverDefaults,
     ...{ interMs: options.healthCheckInterval, fall: options.healthCheckFall, rise: options.healthCheckRise },
@@ -97,21 +144,6 @@ function wordsOf(text: string): string[] {
   return text.split(/\s+/).filter((word) => word !== '');
 }
 
-function readLogin(text: string | undefined): Login | undefined {
-  if (text === undefined) return undefined;
-  const colon = text.indexOf(':');
-  if (colon < 1) throw new ConfigError('--stats-auth: want user:password');
-  return { user: text.slice(0, colon), password: text.slice(colon + 1) };
-}
-
-function readText(flag: string, path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch (error) {
-    throw new ConfigError(`${flag}: ${errorMessage(error)}`);
-  }
-}
-
 function readCa(path: string): string {
   const pem = readText('--health-check-ca', path);
   if (!pem.includes('-----BEGIN CERTIFICATE-----')) throw new ConfigError(`--health-check-ca: ${path} holds no PEM certificate`);
@@ -119,9 +151,10 @@ function readCa(path: string): string {
 }
 
 /** @throws ConfigError */
-export function readVirtualIpSecret({ virtualIp, virtualIpKeyFile: file }: Options): string | undefined {
+function readVirtualIpSecret({ virtualIp, keepalivedConfig, virtualIpKeyFile: file }: Options): string | undefined {
   if (file === undefined) return undefined;
-  if (virtualIp === undefined) throw new ConfigError('--virtual-ip-key-file requires --virtual-ip');
+  if (virtualIp === undefined && keepalivedConfig === undefined)
+    throw new ConfigError('--virtual-ip-key-file requires --virtual-ip');
   try {
     const secret = readFileSync(file, 'latin1').trim();
     if (secret.length < 32) throw new Error(`${file} has fewer than 32 bytes; generate a key with "openssl rand -hex 32"`);

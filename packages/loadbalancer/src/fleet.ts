@@ -1,12 +1,14 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Clock, Logger } from '@flotilla/base';
 import { Backend, type Transition } from './backend.js';
-import type { BackendSection, ServerSpec } from './backend-section.js';
+import type { BackendSection, ServerSpec, Timeouts } from './backend-section.js';
 import { type HealthCheck, HealthChecker } from './health-checker.js';
 import { Pool } from './pool.js';
 
 interface Watched {
   readonly backend: Backend;
   readonly checker: HealthChecker;
+  readonly check: HealthCheck | undefined;
 }
 
 /** The backends with their checks. They may be replaced by others at any time; connections to those that leave go on to their end. */
@@ -34,11 +36,11 @@ export class Fleet {
     this.replace(section);
   }
 
-  get queueTimeoutMs(): number {
-    return this.#section.queueTimeoutMs;
+  get timeouts(): Timeouts {
+    return this.#section;
   }
 
-  /** Who stays keeps his health and his connections. Checks of new ones begin with `run`. @returns those */
+  /** A backend that stays keeps its health and connections. @returns those whose checks are new, to be started with `run` */
   replace(section: BackendSection): readonly Backend[] {
     const before = this.#watched;
     const now = section.servers.map((spec) => this.#watch(spec, before));
@@ -48,8 +50,8 @@ export class Fleet {
       now.map(({ backend }) => backend),
       section.balance,
     );
-    for (const [name, { checker }] of before) if (!this.#watched.has(name)) void checker.close();
-    return now.filter(({ backend }) => !before.has(backend.name)).map(({ backend }) => backend);
+    for (const [name, { checker }] of before) if (this.#watched.get(name)?.checker !== checker) void checker.close();
+    return now.filter(({ backend, checker }) => before.get(backend.name)?.checker !== checker).map(({ backend }) => backend);
   }
 
   run(backends: readonly Backend[] = this.pool.backends): void {
@@ -66,13 +68,16 @@ export class Fleet {
     await Promise.all([...this.#watched.values()].map(({ checker }) => checker.close()));
   }
 
-  #watch({ address, options }: ServerSpec, before: ReadonlyMap<string, Watched>): Watched {
+  #watch({ address, options, check }: ServerSpec, before: ReadonlyMap<string, Watched>): Watched {
     const fresh = new Backend(address, options, this.#deps.clock.wallMs());
     const known = before.get(fresh.name);
-    if (known !== undefined) {
-      known.backend.options = options;
-      return known;
-    }
-    return { backend: fresh, checker: new HealthChecker(fresh, { ...this.#check, ca: this.#ca }, this.#deps, this.#onChecked) };
+    const backend = known?.backend ?? fresh;
+    backend.options = options;
+    if (known !== undefined && isDeepStrictEqual(known.check, check)) return known;
+    return {
+      backend,
+      check,
+      checker: new HealthChecker(backend, check ?? { ...this.#check, ca: this.#ca }, this.#deps, this.#onChecked),
+    };
   }
 }

@@ -6,11 +6,11 @@ import { type TestContext, test } from 'node:test';
 import { ManualClock, silentLogger } from '@flotilla/base';
 import { TestAuthority } from '@flotilla/process/testing';
 import { Backend, type Transition } from './backend.js';
-import { HealthChecker } from './health-checker.js';
+import { type HealthCheck, HealthChecker } from './health-checker.js';
 
 const host = '127.71.0.2';
 
-async function start(t: TestContext, trust: 'nobody' | 'the server' | 'another CA') {
+async function start(t: TestContext, trust: 'nobody' | 'the server' | 'another CA', check: Partial<HealthCheck> = {}) {
   const authority = new TestAuthority();
   const { cert, key } = authority.issue({ commonName: 'test', hosts: [host] });
   const ready = { status: 200 };
@@ -27,7 +27,7 @@ async function start(t: TestContext, trust: 'nobody' | 'the server' | 'another C
   const ca = { nobody: undefined, 'the server': authority.pair.cert, 'another CA': new TestAuthority().pair.cert }[trust];
   const checker = new HealthChecker(
     backend,
-    { path: '/readyz', timeoutMs: 1_000, ca },
+    { path: '/readyz', timeoutMs: 1_000, ca, ...check },
     { clock, log: silentLogger },
     (_backend, transition) => checked.shift()?.(transition),
   );
@@ -89,3 +89,20 @@ test('a certificate of another CA makes a backend unready, not dead', async (t) 
   assert.equal(backend.state, 'down');
   assert.equal(backend.lastCheck?.outcome, 'unready');
 });
+
+for (const [check, state] of [
+  [{ protocol: 'tcp' }, 'up'],
+  [{ protocol: 'tcp', port: 1 }, 'down'],
+  [{ protocol: 'none', port: 1 }, 'up'],
+  [{ protocol: 'tls' }, 'up'],
+  [{ protocol: 'tls', ca: new TestAuthority().pair.cert }, 'down'],
+  [{ protocol: 'http' }, 'down'],
+  [{ protocol: 'https', statuses: [[200, 399]] }, 'down'],
+  [{ protocol: 'https', statuses: [[401, 401]] }, 'up'],
+] as const)
+  test(`a server that responds 401 over HTTPS is ${state} for ${JSON.stringify(check).slice(0, 50)}`, async (t) => {
+    const { backend, checker, next, ready } = await start(t, 'nobody', check);
+    ready.status = 401;
+    await next(() => checker.run());
+    assert.equal(backend.state, state, backend.lastCheck?.detail);
+  });

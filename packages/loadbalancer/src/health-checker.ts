@@ -1,17 +1,26 @@
+import { connect as connectTcp } from 'node:net';
+import { connect as connectTls } from 'node:tls';
 import { type Cancel, type Clock, errorMessage, type Logger } from '@flotilla/base';
 import { Client, requestWith } from '@flotilla/http';
 import type { Backend, CheckResult, Transition } from './backend.js';
 import { checkBodyBytesMax, startupChecks, transitionSpeedup } from './limits.js';
 
 export interface HealthCheck {
-  /** `/readyz`; any 2xx answer counts as ready. */
+  /** `tcp` connects, `tls` also shakes hands, `none` always passes. Default: `https`. */
+  readonly protocol?: 'none' | 'tcp' | 'tls' | 'http' | 'https';
+  /** Default: the backend's. */
+  readonly port?: number | undefined;
+  /** Default: GET. */
+  readonly method?: string;
+  /** The status codes that pass. Default: 2xx. */
+  readonly statuses?: readonly (readonly [min: number, max: number])[];
   readonly path: string;
   readonly timeoutMs: number;
   /** PEM. Without it the backends' certificates are not verified: the check carries no secret, and clients verify for themselves. */
   readonly ca: string | undefined;
 }
 
-/** Asks one backend for its readiness, again and again, over one connection that is kept open between checks. */
+/** Checks one backend repeatedly. HTTP checks share one connection. */
 export class HealthChecker {
   readonly #backend: Backend;
   readonly #check: HealthCheck;
@@ -47,9 +56,9 @@ export class HealthChecker {
   }
 
   #connectTrusting(ca: string | undefined): Client {
-    const { timeoutMs } = this.#check;
+    const { timeoutMs, protocol, port = this.#backend.port } = this.#check;
     const { interMs, downinterMs = interMs } = this.#backend.options;
-    return new Client(`https://${this.#backend.name}`, {
+    return new Client(`${protocol === 'http' ? 'http' : 'https'}://${this.#backend.name.replace(/\d+$/, String(port))}`, {
       connect: { ...(ca === undefined ? { rejectUnauthorized: false } : { ca }), timeout: timeoutMs },
       headersTimeout: timeoutMs,
       bodyTimeout: timeoutMs,
@@ -104,13 +113,36 @@ export class HealthChecker {
       detail,
       latencyMs: this.#clock.monotonicMs() - startMs,
     });
+    const { protocol, method = 'GET', path, statuses = [[200, 299]] } = this.#check;
+    if (protocol === 'none') return result('ok', 'not checked');
     try {
-      const { statusCode, statusText, body } = await requestWith(this.#client, { method: 'GET', path: this.#check.path });
+      if (protocol === 'tcp' || protocol === 'tls') return result('ok', await this.#connect(protocol));
+      const { statusCode, statusText, body } = await requestWith(this.#client, { method, path });
       await body.dump({ limit: checkBodyBytesMax });
-      return result(statusCode >= 200 && statusCode < 300 ? 'ok' : 'unready', `${statusCode} ${statusText}`.trim());
+      const passes = statuses.some(([min, max]) => statusCode >= min && statusCode <= max);
+      return result(passes ? 'ok' : 'unready', `${statusCode} ${statusText}`.trim());
     } catch (error) {
       return result(isCertificateProblem(error) ? 'unready' : 'unreachable', errorMessage(error));
     }
+  }
+
+  /** @returns what succeeded */
+  #connect(protocol: 'tcp' | 'tls'): Promise<string> {
+    const { ca, timeoutMs, port = this.#backend.port } = this.#check;
+    const target = { host: this.#backend.host, port };
+    const socket =
+      protocol === 'tcp'
+        ? connectTcp(target)
+        : connectTls({ ...target, ...(ca === undefined ? { rejectUnauthorized: false } : { ca }) });
+    const cancel = this.#clock.after(timeoutMs, () =>
+      socket.destroy(new Error(`no ${protocol} connection within ${timeoutMs} ms`)),
+    );
+    return new Promise<string>((resolve, reject) => {
+      socket.on('error', reject).once(protocol === 'tcp' ? 'connect' : 'secureConnect', () => resolve(`${protocol} connection`));
+    }).finally(() => {
+      cancel();
+      socket.destroy();
+    });
   }
 }
 

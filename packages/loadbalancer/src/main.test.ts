@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 const host = '127.71.0.4';
 const program =
@@ -67,4 +68,52 @@ test('backends are replaced while connections go on', async (t) => {
   }
   assert.equal(await ask(old), 'a');
   old.destroy();
+});
+
+test('haproxy.cfg: two frontends, a TCP check, statistics behind a login, and a reload', async (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'flotilla-balancer-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  const [a, b] = [await startServer(t, 'a'), await startServer(t, 'b')];
+  const file = join(directory, 'haproxy.cfg');
+  const front = '127.71.0.5';
+  const write = (server: number) =>
+    writeFileSync(
+      file,
+      `frontend api\n bind ${front}:16443\n default_backend api\nbackend api\n server x ${host}:${server} check
+listen other\n bind ${front}:16444\n server b ${host}:${b}
+listen stats\n bind ${front}:16445\n mode http\n stats uri /haproxy?stats\n stats auth admin:a:b\n monitor-uri /healthz`,
+    );
+  write(a);
+  const balancer = spawn(process.execPath, ['--input-type=module', '-e', program, '--', '-f', file, '--log-format=json'], {
+    cwd: new URL('..', import.meta.url),
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  t.after(() => balancer.kill('SIGKILL'));
+  let log = '';
+  balancer.stdout.on('data', (chunk) => {
+    log += String(chunk);
+  });
+  while (!/"port":16444/.test(log) || log.split('backend is up').length < 3) {
+    assert.equal(balancer.exitCode, null, log);
+    await sleep(20);
+  }
+  const askPort = async (port: number) => {
+    const socket = connect({ host: front, port });
+    return ask(socket).finally(() => socket.destroy());
+  };
+  assert.deepEqual([await askPort(16_443), await askPort(16_444)], ['a', 'b']);
+  assert.equal(readFileSync(`/proc/${balancer.pid}/comm`, 'utf8'), 'haproxy\n');
+  const get = (path: string, login = '') =>
+    fetch(`http://${front}:16445${path}`, { headers: { authorization: `Basic ${btoa(login)}` } });
+  const responses = [get('/haproxy?stats'), get('/haproxy?stats', 'admin:a'), get('/metrics', 'admin:a:b'), get('/healthz')];
+  assert.deepEqual(
+    (await Promise.all(responses)).map(({ status }) => status),
+    [401, 401, 503, 200],
+  );
+  assert.match(
+    await (await get('/haproxy?stats', 'admin:a:b')).text(),
+    new RegExp(`api/${host}:${a}</td><td class="up">.*tcp connection`),
+  );
+  write(b);
+  while ((await askPort(16_443)) !== 'b') await sleep(20);
 });

@@ -1,20 +1,30 @@
-import type { Logger } from '@flotilla/base';
-import { type DaemonContext, defineDaemon, durationFlag, integerFlag, listFlag, reloadingFile } from '@flotilla/process';
+import { writeFileSync } from 'node:fs';
+import { errorMessage, type Logger } from '@flotilla/base';
+import {
+  ConfigError,
+  type DaemonContext,
+  defineDaemon,
+  durationFlag,
+  integerFlag,
+  listFlag,
+  reloadingFile,
+} from '@flotilla/process';
 import { balances } from './balance.js';
-import { Balancer } from './balancer.js';
-import { type Options, readBackend, readConfig, readVirtualIpSecret } from './config.js';
-import { Fleet } from './fleet.js';
+import { type Config, type Options, readConfig, readProxies } from './config.js';
 import { connectionsMaxDefault } from './limits.js';
-import { collectStats } from './stats.js';
+import { Proxies } from './proxies.js';
 import { registerStats } from './stats-metrics.js';
-import { serveStats } from './stats-server.js';
+import { type StatsServer, serveStats, serveStatsListener } from './stats-server.js';
 import { FloatingAddress } from './virtual-address/floating-address.js';
-import { allowForeignBind, findInterface } from './virtual-address/network-interface.js';
 
 export const daemon = defineDaemon<Options>({
   name: 'loadbalancer',
   description: 'TCP load balancer in front of the API servers',
   options(command) {
+    command
+      .option('-f, --haproxy-config <file>', 'a haproxy.cfg, instead of the flags for listener, servers and health checks')
+      .option('--keepalived-config <file>', 'a keepalived.conf, instead of the flags for the virtual IP')
+      .option('-c, --check', 'validate the configuration and exit');
     command.option('--bind-address <ip>', 'address to accept connections on', '127.0.0.1');
     integerFlag(command, 'port', 'port to accept connections on', 6443, { min: 0, max: 65_535 });
     listFlag(command, 'backends', "the API servers: 'host:port,host:port weight 2 maxconn 100 backup,…'");
@@ -57,78 +67,74 @@ export const daemon = defineDaemon<Options>({
   run,
 });
 
-async function run(options: Options, context: DaemonContext): Promise<void> {
+async function run(options: Options, context: DaemonContext, isGiven?: (option: string) => boolean): Promise<void> {
   const { clock, log } = context;
-  const config = readConfig(options);
-  const secret = readVirtualIpSecret(options);
+  const config = readConfig(options, isGiven, (message) => log.warn({}, message));
+  if (options.check === true) return log.info({}, 'the configuration is valid');
+  // The guides' keepalived.conf tracks "killall -0 haproxy" or "pidof haproxy".
+  if (options.haproxyConfig !== undefined) process.title = 'haproxy';
   const check = { path: options.healthCheckPath, timeoutMs: options.healthCheckTimeout, ca: config.healthCheckCa };
-  const fleet: Fleet = new Fleet(config.backend, check, context, (backend, transition) => balancer.checked(backend, transition));
-  const { pool } = fleet;
-  const balancer = new Balancer(
-    { host: options.bindAddress, port: options.port, maxConnections: options.maxConnections },
-    { pool, clock, log, queueTimeoutMs: () => fleet.queueTimeoutMs, suspect: (backend) => fleet.run([backend]) },
-  );
-  const read = () => collectStats(balancer, pool.backends);
-  registerStats(context.metrics, read);
-  const backendsCheck = () => {
-    if (!pool.backends.some((backend) => backend.state === 'up')) throw new Error('no backend is up');
-  };
-  const { stats: address, statsLogin: login } = config;
-  const statsDeps = { read, checks: { backends: backendsCheck }, metrics: context.metrics, log, login };
-  const stats = address && (await serveStats(address, statsDeps));
-  if (options.virtualIp !== undefined) allowForeignBind();
-  const port = await balancer.listen();
-  log.info({ address: options.bindAddress, port, backends: pool.backends.map(({ name }) => name) }, 'accepting connections');
-  fleet.run();
-  const follow = followFiles(options, fleet, balancer, log);
-  const floating = await float(options, secret, fleet, context);
+  const proxies = new Proxies(config.proxies, check, context);
+  if (bindsVirtualIp(config)) allowNonlocalBind();
+  const stats = await serveAllStats(config, proxies, context);
+  await proxies.start();
+  const follow = followFiles(options, proxies, log);
+  const { virtualIp } = config;
+  if (virtualIp !== undefined && virtualIp.secret === undefined)
+    log.warn({}, 'any host on this network can claim the virtual IP; set --virtual-ip-key-file');
+  // With keepalived.conf, its tracked scripts alone decide.
+  const isFit = () => options.keepalivedConfig !== undefined || proxies.areReady;
+  const floating = virtualIp && (await FloatingAddress.open(virtualIp, { clock, log, isFit }));
 
   await aborted(context.signal);
   follow.close();
   await floating?.close();
-  await balancer.close(options.drainTimeout);
-  await fleet.close();
-  await stats?.close();
+  await proxies.close(options.drainTimeout);
+  await Promise.all(stats.map((server) => server.close()));
 }
 
-async function float(
-  options: Options,
-  secret: string | undefined,
-  { pool }: Fleet,
-  { clock, log }: DaemonContext,
-): Promise<FloatingAddress | undefined> {
-  const { virtualIp: virtualAddress, virtualRouterId: routerId, priority, preempt, advertInt: intervalMs } = options;
-  if (virtualAddress === undefined) return undefined;
-  if (secret === undefined) log.warn({}, 'any host on this network can claim the virtual IP; set --virtual-ip-key-file');
-  const networkInterface = findInterface(virtualAddress, options.virtualIpInterface);
-  const isFit = () => pool.backends.some(({ state }) => state === 'up');
-  return FloatingAddress.open({
-    virtualAddress,
-    secret,
-    routerId,
-    priority,
-    preempt,
-    intervalMs,
-    networkInterface,
-    clock,
-    log,
-    isFit,
-  });
+function serveAllStats(config: Config, proxies: Proxies, { metrics, log }: DaemonContext): Promise<readonly StatsServer[]> {
+  const read = () => proxies.stats();
+  registerStats(metrics, read);
+  const backends = () => {
+    if (!proxies.areReady) throw new Error('no backend is up');
+  };
+  const { stats: address, statsLogin: login } = config;
+  return Promise.all([
+    ...(address === undefined ? [] : [serveStats(address, { read, checks: { backends }, metrics, log, login })]),
+    ...config.statsListeners.map((listener) => serveStatsListener(listener, { read, log })),
+  ]);
 }
 
-/** What may change while connections go on. */
-function followFiles(options: Options, fleet: Fleet, balancer: Balancer, log: Logger): { close(): void } {
-  const { healthCheckCa, backendFile } = options;
+function bindsVirtualIp({ virtualIp, proxies, statsListeners, stats }: Config): boolean {
+  const bound = [...proxies.flatMap(({ listeners }) => listeners), ...statsListeners.map(({ address }) => address), stats];
+  return virtualIp?.addresses.some(({ address }) => bound.some((one) => one?.host === address)) === true;
+}
+
+/** Lets programs listen on an address that this host does not have yet. */
+function allowNonlocalBind(): void {
+  try {
+    writeFileSync('/proc/sys/net/ipv4/ip_nonlocal_bind', '1');
+  } catch {
+    throw new ConfigError('listening on a virtual IP needs net.ipv4.ip_nonlocal_bind=1, which cannot be set; run as root');
+  }
+}
+
+/** Applies changes to the servers and the CA while connections continue. */
+function followFiles(options: Options, proxies: Proxies, log: Logger): { close(): void } {
+  const { healthCheckCa, backendFile, haproxyConfig } = options;
   const authority = healthCheckCa === undefined ? undefined : reloadingFile(healthCheckCa, log);
-  authority?.onChange((ca) => fleet.trust(ca.toString()));
-  const backends = backendFile === undefined ? undefined : reloadingFile(backendFile, log);
+  authority?.onChange((ca) => proxies.trust(ca.toString()));
+  const file = haproxyConfig ?? backendFile;
+  const backends = file === undefined ? undefined : reloadingFile(file, log);
+  const pages = () => JSON.stringify(readProxies(options, () => {}).statsListeners);
+  const served = pages();
   backends?.onChange(() => {
     try {
-      fleet.run(fleet.replace(readBackend(options)));
-      balancer.changed();
-      log.info({ backends: fleet.pool.backends.map(({ name }) => name) }, 'backends replaced');
+      if (pages() !== served) throw new ConfigError('a stats section has changed; restart the balancer to apply the file');
+      proxies.replace(readProxies(options, (message) => log.warn({}, message)).proxies);
     } catch (error) {
-      log.error({ err: error }, 'backends stay as they were');
+      log.error({ reason: errorMessage(error) }, 'backends stay as they were');
     }
   });
   return {

@@ -1,4 +1,5 @@
 import { ConfigError, parseDuration } from '@flotilla/process';
+import { lookUp } from './config-lines.js';
 
 /** What may be said of one server, by HAProxy's names and with its meanings. */
 export interface ServerOptions {
@@ -61,7 +62,7 @@ export function parseServerOptions(where: string, words: readonly string[], base
       continue;
     }
     const value = words[++i] ?? '';
-    const [count, time] = [counts[word], times[word]];
+    const [count, time] = [lookUp(counts, word), lookUp(times, word)];
     if (count !== undefined) changes[count[0]] = readCount(where, word, value, count[1], count[2]);
     else if (time !== undefined) changes[time[0]] = readTime(where, word, value, time[1]);
     else {
@@ -84,8 +85,9 @@ function readCount(where: string, name: string, text: string, min: number, max: 
 /** HAProxy's times are milliseconds where no unit is given. */
 export function readTime(where: string, name: string, text: string, minMs: number): number {
   try {
-    const ms = /^\d+$/.test(text) ? Number(text) : parseDuration(text);
-    if (ms >= minMs) return ms;
+    const days = /^(\d+)d$/.exec(text)?.[1];
+    const ms = /^\d+$/.test(text) ? Number(text) : parseDuration(days === undefined ? text : `${Number(days) * 24}h`);
+    if (ms >= minMs && ms < 2 ** 31) return ms; // the limit of HAProxy's timers and of Node.js's
   } catch {
     // told below
   }

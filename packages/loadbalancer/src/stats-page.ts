@@ -1,10 +1,12 @@
 import { escapeHtml } from '@flotilla/base';
 import type { BackendStats, Stats } from './stats.js';
 
-/** The page for people: one table, reloaded by the browser every five seconds. */
-export function renderPage(stats: Stats): string {
+const links = '<p><a href="/stats.json">stats.json</a> · <a href="/metrics">metrics</a> · <a href="/healthz">healthz</a></p>';
+
+/** One table, which the browser reloads. @param hasLinks whether the other pages are served beside it */
+export function renderPage(stats: Stats, refreshMs = 5_000, hasLinks = true): string {
   return `<!doctype html>
-<html lang="en"><head><meta charset="utf-8"><meta http-equiv="refresh" content="5"><title>Load balancer</title>
+<html lang="en"><head><meta charset="utf-8"><meta http-equiv="refresh" content="${Math.round(refreshMs / 1_000)}"><title>Load balancer</title>
 <style>
 body { font: 14px system-ui, sans-serif; margin: 2rem; color: #222; background: #fff }
 table { border-collapse: collapse } th, td { padding: .4rem .8rem; border-bottom: 1px solid #ddd; text-align: left }
@@ -16,7 +18,7 @@ td.n { text-align: right; font-variant-numeric: tabular-nums } .up { color: #187
 <th>Connect failures</th><th>Bytes in</th><th>Bytes out</th></tr></thead><tbody>
 ${stats.backends.map(renderRow).join('\n')}
 </tbody></table>
-<p><a href="/stats.json">stats.json</a> · <a href="/metrics">metrics</a> · <a href="/healthz">healthz</a></p>
+${hasLinks ? links : ''}
 </body></html>
 `;
 }

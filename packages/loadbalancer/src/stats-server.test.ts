@@ -17,12 +17,9 @@ test('the stats server tells people, scripts and Prometheus the same', async (t)
   backend.observe({ outcome: 'unready', detail: '500 <etcd failed>', latencyMs: 1.23 }, 1_000);
   const pool = new Pool([backend], 'leastconn');
   const clock = new ManualClock();
-  const balancer = new Balancer(
-    { host: '127.71.0.3', port: 0, maxConnections: 1 },
-    { pool, clock, log: silentLogger, queueTimeoutMs: () => 1, suspect() {} },
-  );
+  const balancer = new Balancer({ pool, clock, log: silentLogger, timeouts: () => ({ queueTimeoutMs: 1 }), suspect() {} });
   const metrics = createMetrics();
-  const read = () => collectStats(balancer, [backend]);
+  const read = () => collectStats([{ name: '', balancer, backends: [backend] }]);
   registerStats(metrics, read);
   const checks = {
     backends: () => {

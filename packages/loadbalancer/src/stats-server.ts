@@ -2,11 +2,32 @@ import { createHash, timingSafeEqual } from 'node:crypto';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Logger } from '@flotilla/base';
-import { type HealthCheck, listen, type Metrics, metricsText, requestUrl, runChecks } from '@flotilla/process';
+import { ConfigError, type HealthCheck, listen, type Metrics, metricsText, requestUrl, runChecks } from '@flotilla/process';
 import type { Address } from './address.js';
-import type { Login } from './config.js';
 import type { Stats } from './stats.js';
 import { renderPage } from './stats-page.js';
+
+export interface Login {
+  readonly user: string;
+  readonly password: string;
+}
+
+/** A section of haproxy.cfg that serves `stats uri` or `monitor-uri`. */
+export interface StatsListener {
+  readonly address: Address;
+  readonly uri: string | undefined;
+  /** With none, the page is public. */
+  readonly logins: readonly Login[];
+  readonly refreshMs: number | undefined;
+  readonly monitorUri: string | undefined;
+}
+
+/** @param text `user:password` @throws ConfigError */
+export function readLogin(where: string, text: string): Login {
+  const colon = text.indexOf(':');
+  if (colon < 1) throw new ConfigError(`${where}: want user:password`);
+  return { user: text.slice(0, colon), password: text.slice(colon + 1) };
+}
 
 export interface StatsServerDeps {
   readonly read: () => Stats;
@@ -26,10 +47,35 @@ export interface StatsServer {
  * Serves `/` (HTML), `/stats.json`, `/metrics`, `/healthz`, `/livez` and `/readyz`.
  * @throws ConfigError when the address cannot be bound
  */
-export async function serveStats(address: Address, deps: StatsServerDeps): Promise<StatsServer> {
+export function serveStats(address: Address, deps: StatsServerDeps): Promise<StatsServer> {
+  return serve(address, deps.log, (request, response) => answer(request, response, deps));
+}
+
+/** Serves only what the section names. As in HAProxy, `stats uri` is a prefix, and any other path gets 503. @throws ConfigError */
+export function serveStatsListener(
+  listener: StatsListener,
+  { read, log }: Pick<StatsServerDeps, 'read' | 'log'>,
+): Promise<StatsServer> {
+  const { address, uri, logins, refreshMs, monitorUri } = listener;
+  return serve(address, log, async (request, response) => {
+    const { url = '' } = request;
+    if (url === monitorUri) return reply(response, 200, 'text/plain', 'ok\n');
+    if (uri === undefined || !url.startsWith(uri)) return reply(response, 503, 'text/plain', 'no server for this path\n');
+    if (!mayRead(request, logins)) return askForLogin(response);
+    if (/;(csv|json|typed)/.test(url))
+      return reply(response, 501, 'text/plain', 'only HTML is served here; --stats-address has JSON\n');
+    return reply(response, 200, 'text/html; charset=utf-8', renderPage(read(), refreshMs, false));
+  });
+}
+
+async function serve(
+  address: Address,
+  log: Logger,
+  respond: (request: IncomingMessage, response: ServerResponse) => Promise<void>,
+): Promise<StatsServer> {
   const server = createServer((request, response) => {
-    answer(request, response, deps).catch((error) => {
-      deps.log.warn({ err: error, url: request.url }, 'stats request failed');
+    respond(request, response).catch((error) => {
+      log.warn({ err: error, url: request.url }, 'stats request failed');
       response.destroy();
     });
   });
@@ -46,10 +92,8 @@ export async function serveStats(address: Address, deps: StatsServerDeps): Promi
 async function answer(request: IncomingMessage, response: ServerResponse, deps: StatsServerDeps): Promise<void> {
   const url = requestUrl(request);
   if (request.method !== 'GET' && request.method !== 'HEAD') return reply(response, 405, 'text/plain', 'method not allowed\n');
-  if (!/^\/(healthz|livez|readyz)$/.test(url.pathname) && !mayRead(request, deps.login)) {
-    response.setHeader('www-authenticate', 'Basic realm="Load balancer"');
-    return reply(response, 401, 'text/plain', 'login required\n');
-  }
+  if (!/^\/(healthz|livez|readyz)$/.test(url.pathname) && !mayRead(request, deps.login === undefined ? [] : [deps.login]))
+    return askForLogin(response);
   switch (url.pathname) {
     case '/':
       return reply(response, 200, 'text/html; charset=utf-8', renderPage(deps.read()));
@@ -70,11 +114,16 @@ async function answer(request: IncomingMessage, response: ServerResponse, deps: 
   }
 }
 
-function mayRead({ headers }: IncomingMessage, login: Login | undefined): boolean {
-  if (login === undefined) return true;
+function mayRead({ headers }: IncomingMessage, logins: readonly Login[]): boolean {
   const hash = (text: string) => createHash('sha256').update(text).digest();
-  const expected = `Basic ${Buffer.from(`${login.user}:${login.password}`).toString('base64')}`;
-  return timingSafeEqual(hash(headers.authorization ?? ''), hash(expected));
+  const matches = ({ user, password }: Login) =>
+    timingSafeEqual(hash(headers.authorization ?? ''), hash(`Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`));
+  return logins.length === 0 || logins.some(matches);
+}
+
+function askForLogin(response: ServerResponse): void {
+  response.setHeader('www-authenticate', 'Basic realm="Load balancer"');
+  reply(response, 401, 'text/plain', 'login required\n');
 }
 
 function reply(response: ServerResponse, code: number, contentType: string, text: string): void {

@@ -26,11 +26,26 @@ export interface Stats {
   readonly backends: readonly BackendStats[];
 }
 
-export function collectStats(balancer: Balancer, backends: readonly Backend[]): Stats {
-  return { active: balancer.active, queued: balancer.queued, ...balancer.totals, backends: backends.map(backendStats) };
+interface Proxy {
+  /** If not empty, it is put before each backend's address. */
+  readonly name: string;
+  readonly balancer: Balancer;
+  readonly backends: readonly Backend[];
 }
 
-function backendStats(backend: Backend): BackendStats {
+export function collectStats(proxies: readonly Proxy[]): Stats {
+  const sum = (read: (balancer: Balancer) => number) => proxies.reduce((total, { balancer }) => total + read(balancer), 0);
+  return {
+    active: sum(({ active }) => active),
+    queued: sum(({ queued }) => queued),
+    accepted: sum(({ totals }) => totals.accepted),
+    refused: sum(({ totals }) => totals.refused),
+    unserved: sum(({ totals }) => totals.unserved),
+    backends: proxies.flatMap(({ name, backends }) => backends.map((backend) => backendStats(backend, name))),
+  };
+}
+
+function backendStats(backend: Backend, proxy: string): BackendStats {
   let bytesFromClients = backend.totals.bytesFromClient;
   let bytesFromBackend = backend.totals.bytesFromBackend;
   for (const connection of backend.connections) {
@@ -38,7 +53,7 @@ function backendStats(backend: Backend): BackendStats {
     bytesFromBackend += connection.bytesFromBackend;
   }
   return {
-    address: backend.name,
+    address: proxy === '' ? backend.name : `${proxy}/${backend.name}`,
     state: backend.state,
     since: new Date(backend.sinceMs).toISOString(),
     lastCheck: backend.lastCheck?.detail ?? '',

@@ -74,7 +74,7 @@ export class Election {
 
   #perform(actions: readonly Action[]): void {
     for (const action of actions) {
-      if (action === 'advertise' || action === 'resign') this.#advertise(action === 'resign' ? 0 : this.#settings.priority);
+      if (action === 'advertise' || action === 'resign') this.#advertise(action === 'resign' ? 0 : this.router.priority);
       else this.#effects.change(action);
     }
   }

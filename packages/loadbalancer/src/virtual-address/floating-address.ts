@@ -1,18 +1,27 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import type { Cancel, Clock, Logger } from '@flotilla/base';
-import { listenError } from '@flotilla/process';
-import { Election, type ElectionSettings } from './election.js';
-import { addAddress, announceAddress, type NetworkInterface, removeAddress } from './network-interface.js';
-import type { Role } from './router.js';
+import {
+  addAddress,
+  announceAddress,
+  ConfigError,
+  findInterface,
+  listenError,
+  type NetworkInterface,
+  removeAddress,
+} from '@flotilla/process';
+import { Election } from './election.js';
+import { effectivePriority, TrackedScript } from './tracked-script.js';
+import type { VirtualIpConfig } from './virtual-ip-config.js';
 
-export interface FloatingOptions extends Omit<ElectionSettings, 'address'> {
-  readonly networkInterface: NetworkInterface;
+export interface FloatingDeps {
   readonly clock: Clock;
   readonly log: Logger;
-  /** Whether this host could serve who comes to the address. */
+  /** Whether this host can serve the address's clients, whatever the tracked scripts say. */
   readonly isFit: () => boolean;
 }
+
+type FloatingOptions = VirtualIpConfig & FloatingDeps & { readonly networkInterface: NetworkInterface; readonly address: string };
 
 /** Of those for private use (RFC 2365); packets do not leave the network. */
 const group = '239.255.86.82';
@@ -26,17 +35,19 @@ export class FloatingAddress {
   readonly #options: FloatingOptions;
   readonly #election: Election;
   readonly #socket: Socket;
+  readonly #scripts: readonly TrackedScript[];
   #warnedMs = Number.NEGATIVE_INFINITY;
   #cancel: Cancel = () => {};
   /** The system does one thing after the other. */
   #work: Promise<void> = Promise.resolve();
   readonly #waiting: ('take' | 'announce' | 'leave')[] = [];
 
-  private constructor(options: FloatingOptions, socket: Socket) {
+  private constructor(options: FloatingOptions, socket: Socket, scripts: readonly TrackedScript[]) {
+    this.#scripts = scripts;
     this.#options = options;
     this.#socket = socket;
     this.#election = new Election(
-      { ...options, address: options.networkInterface.address },
+      { ...options, virtualAddress: options.addresses[0].address },
       {
         send: (packet) => this.#send(packet),
         change: (action) => this.#enqueue(action),
@@ -47,32 +58,43 @@ export class FloatingAddress {
     socket.on('error', (error) => options.log.error({ err: error }, 'the virtual IP socket failed'));
     // A process that was killed may have left it here.
     this.#enqueue('leave');
+    for (const script of scripts) script.run();
     this.#look();
   }
 
-  /** @throws ConfigError when the port is taken */
-  static async open(options: FloatingOptions): Promise<FloatingAddress> {
-    const socket = createSocket({ type: 'udp4', reuseAddr: true });
-    const { address } = options.networkInterface;
-    socket.bind(port, group);
+  /** @throws ConfigError if the interface is missing, the port is taken, or a script cannot be run */
+  static async open(config: VirtualIpConfig, deps: FloatingDeps): Promise<FloatingAddress> {
+    const { interfaceName, where, addresses, peers } = config;
+    const networkInterface = findInterface(addresses[0].address, interfaceName);
+    if (networkInterface === undefined)
+      throw new ConfigError(
+        interfaceName === undefined
+          ? `--virtual-ip: ${addresses[0].address} is in the network of no interface of this host; name one with ${where}`
+          : `${where}: this host has no interface "${interfaceName}" with an IPv4 address`,
+      );
+    const scripts = config.scripts.map((script) => new TrackedScript(script, deps));
+    const address = config.sourceAddress ?? networkInterface.address;
+    const isMulticast = peers.length === 0;
+    const bound = isMulticast ? group : address;
+    const socket = createSocket({ type: 'udp4', reuseAddr: isMulticast });
+    socket.bind(port, bound);
     try {
       await once(socket, 'listening');
+      if (isMulticast) {
+        socket.addMembership(group, address);
+        socket.setMulticastInterface(address);
+        socket.setMulticastLoopback(false);
+      }
     } catch (error) {
-      throw listenError(error, group, port);
+      throw listenError(error, bound, port);
     }
-    socket.addMembership(group, address);
-    socket.setMulticastInterface(address);
-    socket.setMulticastLoopback(false);
-    return new FloatingAddress(options, socket);
-  }
-
-  get role(): Role {
-    return this.#election.router.role;
+    return new FloatingAddress({ ...config, ...deps, networkInterface, address }, socket, scripts);
   }
 
   /** Gives it up at once, so that nobody has to wait for the silence. */
   async close(): Promise<void> {
     this.#cancel();
+    for (const script of this.#scripts) script.close();
     this.#election.tick(false, this.#nowMs);
     await this.#work;
     await new Promise<void>((resolve) => this.#socket.close(() => resolve()));
@@ -84,7 +106,9 @@ export class FloatingAddress {
 
   #look(): void {
     const { clock, isFit } = this.#options;
-    this.#election.tick(isFit(), this.#nowMs);
+    const priority = effectivePriority(this.#options.priority, this.#scripts);
+    if (priority !== undefined) this.#election.router.priority = priority;
+    this.#election.tick(priority !== undefined && isFit(), this.#nowMs);
     this.#cancel = clock.after(Math.max(1, Math.min(fitnessMs, this.#election.router.dueMs - this.#nowMs)), () => this.#look());
   }
 
@@ -102,23 +126,27 @@ export class FloatingAddress {
   }
 
   #send(packet: Buffer): void {
-    this.#socket.send(packet, port, group, (error) => {
-      if (error !== null) this.#options.log.warn({ err: error }, 'failed to send a virtual IP advertisement');
-    });
+    const { peers, log } = this.#options;
+    for (const destination of peers.length === 0 ? [group] : peers)
+      this.#socket.send(packet, port, destination, (error) => {
+        if (error !== null) log.warn({ err: error, destination }, 'failed to send a virtual IP advertisement');
+      });
   }
 
   async #change(action: 'take' | 'announce' | 'leave'): Promise<void> {
-    const { networkInterface, virtualAddress, log } = this.#options;
-    const where = { address: virtualAddress, interface: networkInterface.name };
-    try {
-      if (action === 'announce') await announceAddress(networkInterface, virtualAddress);
-      else if (action === 'leave') await removeAddress(networkInterface, virtualAddress);
-      else {
-        await addAddress(networkInterface, virtualAddress);
-        log.info(where, 'the virtual address is here');
+    const { networkInterface, addresses, log } = this.#options;
+    for (const { address, prefixLength, ipOptions } of addresses) {
+      const where = { address, interface: networkInterface.name };
+      try {
+        if (action === 'announce') await announceAddress(networkInterface, address);
+        else if (action === 'leave') await removeAddress(networkInterface, `${address}/${prefixLength}`);
+        else {
+          await addAddress(networkInterface, `${address}/${prefixLength}`, ipOptions);
+          log.info(where, 'the virtual address is here');
+        }
+      } catch (error) {
+        log.error({ err: error, ...where }, `the virtual address: ${action} failed`);
       }
-    } catch (error) {
-      log.error({ err: error, ...where }, `the virtual address: ${action} failed`);
     }
   }
 }

@@ -31,11 +31,14 @@ const silentIntervals = 3;
  */
 export class VirtualRouter {
   readonly #settings: RouterSettings;
+  /** Starts as configured; tracked scripts change it. */
+  priority: number;
   #role: Role = 'fault';
   #dueMs = Number.POSITIVE_INFINITY;
 
   constructor(settings: RouterSettings) {
     this.#settings = settings;
+    this.priority = settings.priority;
   }
 
   get role(): Role {
@@ -72,9 +75,8 @@ export class VirtualRouter {
       // Who wins tells everybody anew: the neighbours may have believed the other.
       return this.#yieldsTo(other) ? ['leave', ...this.#wait(nowMs, other.intervalMs)] : ['advertise', 'announce'];
     }
-    const { preempt, priority } = this.#settings;
     if (other.priority === 0) this.#dueMs = nowMs + this.#skewMs(other.intervalMs);
-    else if (!preempt || other.priority >= priority) this.#wait(nowMs, other.intervalMs);
+    else if (!this.#settings.preempt || other.priority >= this.priority) this.#wait(nowMs, other.intervalMs);
     return [];
   }
 
@@ -86,11 +88,11 @@ export class VirtualRouter {
 
   /** The higher the priority, the sooner it steps in. */
   #skewMs(intervalMs: number): number {
-    return ((256 - this.#settings.priority) * intervalMs) / 256;
+    return ((256 - this.priority) * intervalMs) / 256;
   }
 
   #yieldsTo({ priority, address }: Advertisement): boolean {
-    if (priority !== this.#settings.priority) return priority > this.#settings.priority;
+    if (priority !== this.priority) return priority > this.priority;
     return numberOf(address) > numberOf(this.#settings.address);
   }
 }

@@ -1,0 +1,53 @@
+import { readFileSync } from 'node:fs';
+import { errorMessage } from '@flotilla/base';
+import { ConfigError } from '@flotilla/process';
+
+/** A line of haproxy.cfg or keepalived.conf that is not empty. */
+export interface Line {
+  /** `path:number` */
+  readonly where: string;
+  readonly words: readonly string[];
+}
+
+/** Receives a message that starts with the file and line. */
+export type Warn = (message: string) => void;
+
+/** @throws ConfigError naming the flag */
+export function readText(flag: string, path: string): string {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch (error) {
+    throw new ConfigError(`${flag}: ${errorMessage(error)}`);
+  }
+}
+
+/**
+ * Splits a file into lines, skipping empty ones. `\s` covers CR and the byte order mark.
+ * @param token a sticky pattern whose group 1 is the next word; it matches a comment without that group
+ * @throws ConfigError for an unbalanced quote
+ */
+export function splitLines(text: string, path: string, token: RegExp, unquote: (word: string, where: string) => string): Line[] {
+  return text.split(/\r\n|\r|\n/).flatMap((raw, index) => {
+    const where = `${path}:${index + 1}`;
+    const line = raw.trim();
+    const words: string[] = [];
+    for (token.lastIndex = 0; token.lastIndex < line.length; ) {
+      const match = token.exec(line);
+      if (match === null) throw new ConfigError(`${where}: unbalanced quote or trailing backslash`);
+      if (match[1] !== undefined) words.push(unquote(match[1], where));
+    }
+    return words.length === 0 ? [] : [{ where, words }];
+  });
+}
+
+/** The entry of a table, which a word such as "constructor" does not find by inheritance. */
+export function lookUp<T>(table: Readonly<Record<string, T>>, word: string): T | undefined {
+  return Object.hasOwn(table, word) ? table[word] : undefined;
+}
+
+/** @throws ConfigError */
+export function readInteger(where: string, name: string, text: string | undefined, min: number, max: number): number {
+  const value = Number(text);
+  if (/^[+-]?\d+$/.test(text ?? '') && value >= min && value <= max) return value;
+  throw new ConfigError(`${where}: ${name}: want an integer from ${min} to ${max}, not "${text ?? ''}"`);
+}

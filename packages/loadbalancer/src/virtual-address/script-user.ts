@@ -1,0 +1,54 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync, realpathSync, statSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { ConfigError } from '@flotilla/process';
+
+export interface ScriptUser {
+  readonly uid: number;
+  readonly gid: number;
+}
+
+interface Script {
+  readonly where: string;
+  readonly command: string;
+  readonly user: readonly string[] | undefined;
+  readonly mustBeSecure: boolean;
+}
+
+/**
+ * Who runs a script, by keepalived's rules: the configured user, else `keepalived_script` if it exists.
+ * @returns undefined for this process's user
+ * @throws ConfigError
+ */
+export function scriptUser({ where, command, user: [name, group] = [], mustBeSecure }: Script): ScriptUser | undefined {
+  const entry = getent('passwd', name ?? 'keepalived_script');
+  if (entry === undefined && name !== undefined) throw new ConfigError(`${where}: there is no user "${name}" to run the script`);
+  const gid = group === undefined ? entry?.[3] : getent('group', group)?.[2];
+  if (gid === undefined && group !== undefined) throw new ConfigError(`${where}: there is no group "${group}" to run the script`);
+  const user = entry && { uid: Number(entry[2]), gid: Number(gid) };
+  const writable = mustBeSecure && (user?.uid ?? process.getuid?.()) === 0 ? writableByOthers(where, command) : undefined;
+  if (writable !== undefined)
+    throw new ConfigError(
+      `${where}: enable_script_security forbids running this script as root: other users can write to ${writable}`,
+    );
+  return user;
+}
+
+function getent(database: string, name: string): readonly string[] | undefined {
+  const { status, stdout } = spawnSync('getent', [database, '--', name], { encoding: 'utf8' });
+  return status === 0 ? stdout.trim().split(':') : undefined;
+}
+
+/** @returns the program, or a directory above it, that a non-root user can modify */
+function writableByOthers(where: string, command: string): string | undefined {
+  const [program = ''] = command.trim().split(/\s+/);
+  const candidates = program.includes('/') ? [program] : (process.env['PATH'] ?? '').split(':').map((one) => join(one, program));
+  const found = candidates.find((path) => existsSync(path));
+  if (found === undefined) throw new ConfigError(`${where}: enable_script_security cannot check "${program}": no such program`);
+  const ancestors = (path: string): readonly string[] => (path === '/' ? [path] : [path, ...ancestors(dirname(path))]);
+  return [resolve(found), realpathSync(found)].flatMap(ancestors).find((path) => {
+    const stats = statSync(path);
+    const isSticky = stats.isDirectory() && (stats.mode & 0o1000) !== 0;
+    return stats.uid !== 0 || (!isSticky && (stats.mode & (stats.gid === 0 ? 0o002 : 0o022)) !== 0);
+  });
+}

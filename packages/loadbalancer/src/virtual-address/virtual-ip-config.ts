@@ -1,0 +1,28 @@
+import type { ScriptConfig } from './tracked-script.js';
+
+export interface VirtualIp {
+  readonly address: string;
+  readonly prefixLength: number;
+  /** More arguments for `ip address`, such as `label eth0:1`. */
+  readonly ipOptions: readonly string[];
+}
+
+/** One virtual router, from the `--virtual-ip` flags or from keepalived.conf. */
+export interface VirtualIpConfig {
+  /** They move together. The first one identifies the group in advertisements. */
+  readonly addresses: readonly [VirtualIp, ...VirtualIp[]];
+  /** Undefined selects the interface whose subnet contains the first address. */
+  readonly interfaceName: string | undefined;
+  /** The flag or line that names the interface. */
+  readonly where: string;
+  readonly routerId: number;
+  readonly priority: number;
+  readonly preempt: boolean;
+  readonly intervalMs: number;
+  readonly secret: string | undefined;
+  /** Default: the interface's address. */
+  readonly sourceAddress: string | undefined;
+  /** Who receives advertisements. With none, they are multicast. */
+  readonly peers: readonly string[];
+  readonly scripts: readonly ScriptConfig[];
+}
