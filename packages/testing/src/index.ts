@@ -1,5 +1,6 @@
 export * from './file-requires.js';
 export * from './find-program.js';
+export * from './free-port.js';
 export * from './host-network.js';
 export * from './record-duration.js';
 export * from './requirements.js';

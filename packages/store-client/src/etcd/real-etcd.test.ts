@@ -1,11 +1,10 @@
-import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
+import { freePort } from '@flotilla/testing';
 
 interface Member {
   readonly name: string;
@@ -24,7 +23,7 @@ export class RealEtcd {
   }
 
   static async start(size = 1): Promise<RealEtcd> {
-    const ports = await freePorts(2 * size);
+    const ports = await Promise.all(Array.from({ length: 2 * size }, freePort));
     const url = (index: number) => `http://127.0.0.1:${ports[index]}`;
     const members = Array.from({ length: size }, (_, i) => ({
       name: `m${i}`,
@@ -86,16 +85,4 @@ async function serving(process: ChildProcess, url: string): Promise<void> {
     if (health) return;
     await setTimeout(20);
   }
-}
-
-/** Free when asked for: all of them are held before the first is given back. */
-async function freePorts(count: number): Promise<number[]> {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
-  await Promise.all(servers.map((server) => once(server, 'listening')));
-  return servers.map((server) => {
-    const address = server.address();
-    server.close();
-    assert(typeof address === 'object' && address !== null);
-    return address.port;
-  });
 }

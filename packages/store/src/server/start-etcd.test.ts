@@ -1,10 +1,9 @@
-import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { freePort } from '@flotilla/testing';
 
 /** A real etcd of one member, alone, on ports of its own. */
 export async function startEtcd(flags: readonly string[] = []) {
@@ -37,13 +36,4 @@ function ready(child: ChildProcess): Promise<void> {
       if (log.includes('ready to serve client requests')) resolve();
     });
   });
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const address = server.address();
-  server.close();
-  assert(typeof address === 'object' && address !== null);
-  return address.port;
 }
