@@ -67,8 +67,8 @@ export function processSuite(test: EngineTest): void {
 
   test('the host keeps its kernel to itself', async (subject) => {
     const script =
-      'echo 1 2>/dev/null >/proc/sys/kernel/panic || echo refused; cat /proc/kcore 2>/dev/null | wc -c; ls /sys/firmware | wc -l; ps | wc -l';
-    assert.deepEqual(await outputOf(subject, script), ['refused', '0', '0', '4']);
+      'echo 1 2>/dev/null >/proc/sys/kernel/panic || echo refused; cat /proc/kcore 2>/dev/null | wc -c; ls /sys/firmware | wc -l; echo /proc/[0-9]*';
+    assert.deepEqual(await outputOf(subject, script), ['refused', '0', '0', '/proc/1']);
   });
 
   test('containers that share their processes see one another, and leave nothing behind', async (subject) => {
