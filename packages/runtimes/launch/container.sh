@@ -43,6 +43,9 @@ done
 count_oom_kills
 [ "$oom_kills" -le "$oom_kills_before" ] || : >oom
 echo "$code" >code
-{ delete && umount -n --lazy rootfs && rmdir rootfs; } >>shim.err 2>&1
+{
+  delete && umount -n --lazy rootfs && rmdir rootfs
+  [ ! -d staged ] || { umount -n --lazy staged && rmdir staged; }
+} >>shim.err 2>&1
 [ -z "$pipes" ] || read -r _ <done # wait until the log keeper has opened the pipes, which may still hold output
 exit "$code"

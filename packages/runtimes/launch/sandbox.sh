@@ -1,14 +1,14 @@
 #!/bin/sh
 # Sets up a pod's namespaces, in which it was started, and holds them until it is killed.
-#   sandbox.sh HOSTNAME own|shared SHM-DIRECTORY|'' [/proc/sys/FILE VALUE]…
+# It is read from standard input, because root of a pod's user namespace may be unable to open it.
+#   sh -s HOSTNAME own|shared [/proc/sys/FILE VALUE]… <sandbox.sh
 set -e
 if [ "$2" = shared ]; then
   # The first child is PID 1 of the unshared PID namespace. Ignoring SIGCHLD reaps orphans.
   env --ignore-signal=CHLD sleep infinity </dev/null >/dev/null 2>&1 &
 fi
 [ -z "$1" ] || hostname -- "$1"
-[ -z "$3" ] || mount -n -t tmpfs -o nosuid,nodev,noexec,mode=1777,size=65536k shm "$3"
-shift 3
+shift 2
 apply='while [ $# -gt 0 ]; do printf "%s\n" "$2" >"$1" || { echo "cannot write \"$2\" to $1" >&2; exit 1; }; shift 2; done'
 if [ $# -eq 0 ] || [ -w "$1" ]; then
   eval "$apply"

@@ -1,5 +1,5 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { errorMessage } from '@flotilla/base';
 import { type PodResources, type PodSandboxConfig, RuntimeError } from './runtime.js';
 
@@ -35,12 +35,20 @@ export function cpuWeight(version: 1 | 2, requestMillis: number | undefined): nu
   return version === 1 ? shares : 1 + Math.floor(((shares - 2) * 9_999) / 262_142);
 }
 
+/** Creates a cgroup and its parents. Whatever the umask, root of a pod's user namespace must be able to reach it. */
+export function createCgroup(dir: string): void {
+  if (existsSync(dir)) return;
+  createCgroup(dirname(dir));
+  mkdirSync(dir, { recursive: true });
+  chmodSync(dir, 0o755);
+}
+
 /** Creates or updates a pod's cgroup, and the weight of its QoS class. Controllers that are missing are skipped. @throws RuntimeError */
 export function applyPodCgroup({ version, folders }: PodsCgroup, pod: CgroupOwner, resources: PodResources | undefined): void {
   try {
     for (const home of folders) {
       const dir = join(home, podCgroupPath(pod));
-      mkdirSync(dir, { recursive: true });
+      createCgroup(dir);
       if (version === 2) for (const level of new Set([home, join(home, pod.cgroupParent), dir])) enableControllers(level);
       for (const [file, value] of Object.entries(cgroupFiles(version, resources ?? {}))) writeIfPresent(join(dir, file), value);
       updateQosWeight(version, home, pod.cgroupParent);

@@ -50,6 +50,7 @@ import { startPauseContainer } from './pause-container.js';
 import { PodDialer } from './pod-dialer.js';
 import { connectPod } from './pod-network.js';
 import {
+  createSandboxFiles,
   isRunning,
   pauseDir,
   pidNamespace,
@@ -57,7 +58,6 @@ import {
   releaseSandbox,
   sandboxDir,
   withSandboxMounts,
-  writeSandboxFiles,
 } from './pod-sandbox.js';
 import { createBundle, sharesPids } from './prepare/create-bundle.js';
 import { stopSignalOf } from './prepare/stop-signal.js';
@@ -125,13 +125,14 @@ export class BuiltinRuntime extends LocalRuntime {
   protected async makeSandbox(config: PodSandboxConfig): Promise<PodSandbox> {
     const { engine, host, features } = this.#node;
     if (config.userNamespace !== undefined && !features.userNamespaces)
-      throw new RuntimeError('this node does not support user namespaces for pods; remove "hostUsers: false"');
+      throw new RuntimeError(
+        'user namespaces for pods require a root node with Linux 6.3, and runc 1.1 or crun 1.9; remove "hostUsers: false"',
+      );
     const record = this.sandboxes.create(config, this.options.clock.wallMs());
     try {
       if (host.cgroups !== undefined) applyPodCgroup(host.cgroups, config, config.resources);
-      const shmDir = writeSandboxFiles(this.#sandboxDir(record.id), record);
+      await createSandboxFiles(this.#sandboxDir(record.id), record);
       const holder = await startHolder(config, {
-        shmDir,
         idCount: host.idCount,
         holdsPids: config.shareProcesses && engine === 'fallback',
       });

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
-import { accessSync, constants, existsSync, mkdirSync, readdirSync, rmdirSync } from 'node:fs';
+import { accessSync, constants, existsSync, readdirSync, rmdirSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { leaveRoomForGroups } from '@flotilla/process';
 import { readText } from '../local/container-files.js';
-import { enableControllers, type PodsCgroup } from '../pod-cgroups.js';
+import { createCgroup, enableControllers, type PodsCgroup } from '../pod-cgroups.js';
 
 /** A node's `kubepods` cgroup. */
 export interface CgroupHome extends PodsCgroup {
@@ -53,7 +53,7 @@ function openV1(mounted: string, membership: string, path: string, fromRoot: boo
   if (hierarchies.length === 0) return undefined;
   for (const { base } of hierarchies) accessSync(base, constants.W_OK);
   const folders = hierarchies.map(({ base }) => join(base, path));
-  for (const folder of folders) mkdirSync(folder, { recursive: true });
+  for (const folder of folders) createCgroup(folder);
   const swap = folders.some((folder) => existsSync(join(folder, 'memory.memsw.limit_in_bytes'))) ? ['swap'] : [];
   return { version: 1, folders, path, controllers: [...hierarchies.flatMap(({ controllers }) => controllers), ...swap] };
 }
@@ -61,7 +61,7 @@ function openV1(mounted: string, membership: string, path: string, fromRoot: boo
 function openV2(mounted: string, base: string, path: string): CgroupHome {
   const folder = join(base, path);
   for (const level of [base, dirname(folder), folder]) {
-    mkdirSync(level, { recursive: true });
+    createCgroup(level);
     enableControllers(level);
   }
   const swap = existsSync(join(folder, 'memory.swap.max')) ? ['swap'] : [];

@@ -7,7 +7,7 @@ import type { Bundle, Engine } from './engine.js';
 import { fallbackEngine } from './fallback/fallback-engine.js';
 import { launchFile } from './launch-folder.js';
 import { OciEngine } from './oci/oci-engine.js';
-import { rootfsName } from './oci/spec.js';
+import { rootfsName, stagedName } from './oci/spec.js';
 import { programEnvironment, runProgram } from './run-program.js';
 import { quote } from './shell-words.js';
 
@@ -64,6 +64,7 @@ export async function releaseBundle(
     await runProgram(engineOf(engine).deleteCommand(id, dir)).catch(() => {}); // the runtime may have been uninstalled
     await detachMounts(rootfs);
   }
+  if (existsSync(join(dir, stagedName))) await detachMounts(join(dir, stagedName));
   // overlayfs leaves a directory of mode 000 there, which a non-root user could not copy.
   rmSync(join(dir, 'work'), { recursive: true, force: true });
   removeGroups(groups);

@@ -7,6 +7,7 @@ import { findOciRuntime, type OciSearch } from './oci/find-runtime.js';
 import { type Host, kernelAtLeast, readHost, versionAtLeast } from './oci/host.js';
 import { enableAppArmor } from './prepare/apparmor.js';
 import { isSeLinuxEnabled } from './prepare/selinux.js';
+import { supportsUserNamespaces } from './user-namespace.js';
 
 /** How this node runs new containers. */
 export interface NodeSetup {
@@ -37,10 +38,11 @@ export async function setUpNode(dir: string, search: OciSearch, log: Logger): Pr
       );
       return false;
     });
+  // Older versions lack "rro", and in a user namespace crun silently omitted a volume's submounts.
+  const isRecent = runtime !== undefined && versionAtLeast(runtime.version, runtime.name === 'runc' ? '1.1' : '1.9');
   const features = {
-    recursiveReadOnlyMounts:
-      runtime !== undefined && kernelAtLeast('5.12') && versionAtLeast(runtime.version, runtime.name === 'runc' ? '1.1' : '1.9'),
-    userNamespaces: false,
+    recursiveReadOnlyMounts: isRecent && kernelAtLeast('5.12'),
+    userNamespaces: isRecent && supportsUserNamespaces(host),
     supplementalGroupsPolicy: true,
     appArmor: runtime !== undefined && !host.rootless && (await tryAppArmor()),
     seLinux: runtime !== undefined && isSeLinuxEnabled(),

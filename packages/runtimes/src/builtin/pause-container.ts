@@ -23,7 +23,7 @@ export async function startPauseContainer(
   const { id, dir } = request;
   const plain = plainContainer(pauseCommand, Math.min(pauseUser, node.host.idCount - 1));
   makeDir(dir);
-  await createBundle(
+  const spec = await createBundle(
     { ...request, config: { ...plain, mounts: [], security: { ...plain.security, readOnlyRootFilesystem: true } } },
     node,
   );
@@ -34,7 +34,7 @@ export async function startPauseContainer(
       '-c',
       'exec "$@" >/dev/null 2>&1',
       'sh',
-      ...new OciEngine(runtime).runCommand(id, dir, ['--detach']),
+      ...new OciEngine(runtime).runCommand({ id, dir, spec }, ['--detach']),
     ]);
   } catch (error) {
     throw new RuntimeError(`failed to start the pod's pause container: ${readFailure(dir) || errorMessage(error)}`, {

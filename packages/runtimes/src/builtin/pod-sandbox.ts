@@ -7,6 +7,7 @@ import { formatResolvConf } from '../resolv-conf.js';
 import { type ContainerConfig, type Mount, RuntimeError } from '../runtime.js';
 import { detachMounts, releaseBundle } from './engines.js';
 import type { Namespace } from './oci/spec.js';
+import { runProgram } from './run-program.js';
 
 /** Holds the files that a pod's containers share. */
 export function sandboxDir(runtimeDir: string, sandboxId: string): string {
@@ -17,8 +18,8 @@ export function pauseDir(dir: string): string {
   return join(dir, 'pause');
 }
 
-/** @returns the directory on which the pod's `/dev/shm` is to be mounted; undefined if it uses the node's */
-export function writeSandboxFiles(dir: string, { hostname, dns, hostIpc }: SandboxRecord): string | undefined {
+/** Creates the pod's `/etc/hostname`, `/etc/resolv.conf` and, unless it uses the node's, `/dev/shm`. */
+export async function createSandboxFiles(dir: string, { hostname, dns, hostIpc }: SandboxRecord): Promise<void> {
   const shm = hostIpc ? undefined : join(dir, 'shm');
   mkdirSync(shm ?? dir, { recursive: true, mode: 0o700 });
   for (const [name, text] of Object.entries({
@@ -28,7 +29,8 @@ export function writeSandboxFiles(dir: string, { hostname, dns, hostIpc }: Sandb
     writeFileSync(join(dir, name), text);
     chmodSync(join(dir, name), 0o644);
   }
-  return shm;
+  if (shm !== undefined)
+    await runProgram(['mount', '-n', '-t', 'tmpfs', '-o', 'nosuid,nodev,noexec,mode=1777,size=65536k', 'shm', shm]);
 }
 
 /** The container's mounts, after those of the pod's shared files that it does not replace. */
@@ -52,12 +54,17 @@ export function isRunning({ state, holder, pause }: SandboxRecord): boolean {
   return state === 'SANDBOX_READY' && holder !== undefined && isAlive(holder) && (pause === undefined || isAlive(pause.process));
 }
 
-/** The UTS, IPC and network namespaces that the pod's containers join. @throws RuntimeError */
+/** The user, UTS, IPC and network namespaces that the pod's containers join. @throws RuntimeError */
 export function podNamespaces(sandbox: SandboxRecord): readonly Namespace[] {
-  const { id, holder, hostIpc, hostAddress } = sandbox;
+  const { id, holder, hostIpc, hostAddress, userNamespace } = sandbox;
   if (!isRunning(sandbox)) throw new RuntimeError(`sandbox ${id} is not running`);
   const held = (type: Namespace['type'], file: string = type) => ({ type, path: `/proc/${holder?.pid}/ns/${file}` });
-  return [held('uts'), ...(hostIpc ? [] : [held('ipc')]), ...(hostAddress === undefined ? [held('network', 'net')] : [])];
+  return [
+    ...(userNamespace === undefined ? [] : [held('user')]),
+    held('uts'),
+    ...(hostIpc ? [] : [held('ipc')]),
+    ...(hostAddress === undefined ? [held('network', 'net')] : []),
+  ];
 }
 
 /** A container's PID namespace; none for the node's. @throws RuntimeError if its target does not run */

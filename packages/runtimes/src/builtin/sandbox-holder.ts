@@ -1,49 +1,36 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { closeSync, readFileSync } from 'node:fs';
 import { identify, type ProcessIdentity } from '../local/proc.js';
 import type { PodSandboxConfig } from '../runtime.js';
 import { RuntimeError } from '../runtime.js';
 import { launchFile } from './launch-folder.js';
 import { programEnvironment } from './run-program.js';
+import { openUserNamespace } from './user-namespace.js';
 
 interface HolderOptions {
-  /** Where to mount the pod's `/dev/shm`. */
-  readonly shmDir: string | undefined;
   readonly holdsPids: boolean;
-  /** How many group IDs exist in the pod's user namespace. */
+  /** How many group IDs exist on the node. */
   readonly idCount: number;
 }
 
 /** Starts the process that holds a pod's namespaces. @throws RuntimeError with what went wrong in it */
-export async function startHolder(
-  config: PodSandboxConfig,
-  { shmDir = '', holdsPids, idCount }: HolderOptions,
-): Promise<ProcessIdentity> {
-  const { hostAddress, hostIpc, hostname } = config;
+export async function startHolder(config: PodSandboxConfig, { holdsPids, idCount }: HolderOptions): Promise<ProcessIdentity> {
+  const { hostAddress, hostIpc, hostname, userNamespace } = config;
   const flags = [
     '--uts',
     ...(hostIpc ? [] : ['--ipc']),
     ...(hostAddress === undefined ? ['--net'] : []),
     ...(holdsPids ? ['--pid'] : []),
   ];
-  const child = spawn(
-    'unshare',
-    [
-      ...flags,
-      '/bin/sh',
-      launchFile('sandbox.sh'),
-      hostname,
-      holdsPids ? 'shared' : 'own',
-      shmDir,
-      ...sysctlFiles(config, idCount),
-    ],
-    {
-      detached: true,
-      stdio: ['ignore', 'pipe', 'pipe'],
-      cwd: '/',
-      env: programEnvironment(),
-    },
-  );
+  const script = ['/bin/sh', '-s', '--', hostname, holdsPids ? 'shared' : 'own'];
+  const unshare = ['unshare', ...flags, ...script, ...sysctlFiles(config, userNamespace?.length ?? idCount)];
+  // The pod's user namespace must own its other namespaces.
+  const user = userNamespace && (await openUserNamespace(userNamespace));
+  const [file = '', ...args] =
+    user === undefined ? unshare : ['nsenter', `--user=/proc/${process.pid}/fd/${user}`, '--', ...unshare];
+  const child = spawn(file, args, { detached: true, cwd: '/', env: programEnvironment() });
+  child.stdin.on('error', () => {}).end(readFileSync(launchFile('sandbox.sh'))); // if it exits early, its output says why
   let problem = '';
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
     problem += text;
@@ -57,6 +44,7 @@ export async function startHolder(
     });
   });
   const started = await Promise.race([ready, ended]);
+  if (user !== undefined) closeSync(user);
   const identity = started && child.pid !== undefined ? identify(child.pid) : undefined;
   if (identity === undefined) throw new RuntimeError(`failed to set up the pod's namespaces: ${problem.trim()}`);
   child.stdout.destroy();

@@ -1,13 +1,13 @@
 import { join, resolve } from 'node:path';
 import type { ImageConfig } from '@flotilla/images';
-import { type ContainerConfig, RuntimeError } from '../../runtime.js';
+import { type ContainerConfig, type IdRange, RuntimeError } from '../../runtime.js';
 import type { ContainerUser } from '../prepare/image-user.js';
 import { capabilitiesOf } from './capabilities.js';
 import { defaultSeccomp } from './default-seccomp.js';
 import type { Host } from './host.js';
 import { type ResolvedMount, rootfsPropagation, specMounts } from './mounts.js';
 import { specResources } from './resources.js';
-import { type Device, type Namespace, rootfsName, type Seccomp, type Spec } from './spec.js';
+import { type Device, type Namespace, rootfsName, type Seccomp, type Spec, stagedPath } from './spec.js';
 
 export type SpecConfig = Pick<ContainerConfig, 'command' | 'args' | 'workingDir' | 'envs' | 'tty' | 'security' | 'resources'>;
 
@@ -18,8 +18,10 @@ export interface SpecInput {
   readonly user: ContainerUser;
   readonly hostname: string;
   readonly mounts: readonly ResolvedMount[];
-  /** PID, network, IPC and UTS. One that is missing is the node's. */
+  /** User, PID, network, IPC and UTS. One that is missing is the node's. */
   readonly namespaces: readonly Namespace[];
+  /** The host IDs of the pod's user namespace, if it has one. */
+  readonly idRange?: IdRange | undefined;
   /** Relative to the cgroup of all pods. */
   readonly cgroup: string;
   /** The node's devices, for a privileged container. */
@@ -49,7 +51,8 @@ const readonlyPaths = ['/proc/bus', '/proc/fs', '/proc/irq', '/proc/sys', '/proc
  * @throws RuntimeError if the container cannot run at all
  */
 export function containerSpec(input: SpecInput, host: Host): { readonly spec: Spec; readonly warnings: readonly string[] } {
-  const { config, image, mark } = input;
+  const { config, image, mark, idRange } = input;
+  const mappings = idRange && [{ containerID: 0, hostID: idRange.hostId, size: idRange.length }];
   const { privileged, unmaskedProc, noNewPrivileges, readOnlyRootFilesystem } = config.security;
   const { user, granted, warnings } = credentials(input, host);
   const mounts = specMounts(input.mounts, privileged, host);
@@ -70,10 +73,11 @@ export function containerSpec(input: SpecInput, host: Host): { readonly spec: Sp
       apparmorProfile: input.appArmorProfile,
       selinuxLabel: input.seLinux?.process,
     },
-    root: { path: rootfsName, readonly: readOnlyRootFilesystem },
+    root: { path: idRange === undefined ? rootfsName : join(stagedPath, rootfsName), readonly: readOnlyRootFilesystem },
     mounts,
     linux: {
       namespaces: [...input.namespaces, { type: 'mount' }, ...cgroupNamespace],
+      ...(mappings && { uidMappings: mappings, gidMappings: mappings }),
       ...cgroup(input, host),
       devices: input.devices ?? [],
       maskedPaths: isMasked ? maskedPaths : [],
@@ -92,10 +96,14 @@ interface Credentials {
   readonly warnings: readonly string[];
 }
 
-function credentials({ config, user: { uid, gid, groups } }: SpecInput, host: Host): Credentials {
+function credentials({ config, user: { uid, gid, groups }, idRange }: SpecInput, host: Host): Credentials {
   const { granted, missing } = capabilitiesOf(config.security, host);
   const warnings = missing.map((name) => `capability ${name} is not granted: it is unknown, or unavailable on this node`);
-  const unmapped = [uid, gid, ...groups].find((id) => id >= host.idCount);
+  const unmapped = [uid, gid, ...groups].find((id) => id >= (idRange?.length ?? host.idCount));
+  if (unmapped !== undefined && idRange !== undefined)
+    throw new RuntimeError(
+      `cannot run with user or group ID ${unmapped}: a pod with "hostUsers: false" has the IDs 0 to ${idRange.length - 1}; use a lower ID`,
+    );
   if (host.idCount > 1) {
     if (unmapped === undefined) return { user: { uid, gid, additionalGids: groups }, granted, warnings };
     throw new RuntimeError(

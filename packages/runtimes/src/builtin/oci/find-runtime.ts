@@ -111,7 +111,7 @@ async function runTrial(runtime: OciRuntime, host: Host): Promise<void> {
       'unshare',
       '--mount',
       ...(isRoot ? [] : ['--map-root-user']),
-      ...new OciEngine(runtime).runCommand(id, dir, []),
+      ...new OciEngine(runtime).runCommand({ id, dir, spec }, []),
     ]);
   } catch (error) {
     throw new RuntimeError(readFailure(dir) || errorMessage(error), { cause: error });

@@ -11,7 +11,7 @@ import type { Bundle, Engine } from '../engine.js';
 import { launchFile } from '../launch-folder.js';
 import { pidFile, readRuntimeError, runtimeLogFile } from '../parent-files.js';
 import { programEnvironment, runProgram } from '../run-program.js';
-import { configFile, type Spec, type SpecResources } from './spec.js';
+import { configFile, type Spec, type SpecResources, stagedName, stagedPath } from './spec.js';
 
 const relayProgram = fileURLToPath(new URL('./terminal-relay.js', import.meta.url));
 
@@ -23,15 +23,17 @@ export class OciEngine implements Engine {
     this.#runtime = runtime;
   }
 
-  async prepare({ id, dir, spec, stdin }: Bundle): Promise<readonly string[]> {
-    if (spec.process.terminal) return onTerminal(dir, pidFile, (flags) => this.runCommand(id, dir, flags));
-    const run = this.runCommand(id, dir, this.#runtime.canKeep ? ['--keep'] : []);
+  async prepare(bundle: Bundle): Promise<readonly string[]> {
+    const { dir, spec, stdin } = bundle;
+    if (spec.process.terminal) return onTerminal(dir, pidFile, (flags) => this.runCommand(bundle, flags));
+    const run = this.runCommand(bundle, this.#runtime.canKeep ? ['--keep'] : []);
     return stdin ? this.#withPipes(run) : run;
   }
 
-  runCommand(id: string, dir: string, flags: readonly string[]): readonly string[] {
+  runCommand({ id, dir, spec }: Pick<Bundle, 'id' | 'dir' | 'spec'>, flags: readonly string[]): readonly string[] {
     const keyring = this.#runtime.withoutKeyring ? ['--no-new-keyring'] : [];
     return [
+      ...(spec.linux.uidMappings === undefined ? [] : withStagedMounts(dir)),
       ...this.#program(dir, runtimeLogFile),
       'run',
       ...flags,
@@ -97,6 +99,12 @@ export class OciEngine implements Engine {
   #withPipes(argv: readonly string[]): readonly string[] {
     return this.#runtime.name === 'crun' ? ['/bin/sh', launchFile('with-pipes.sh'), ...argv] : argv;
   }
+}
+
+/** The words that run a command in a mount namespace which has the bundle's staged mounts at `stagedPath`. */
+function withStagedMounts(dir: string): readonly string[] {
+  const script = 'mount -n --rbind "$1" "$2" && shift 2 && exec "$@"';
+  return ['unshare', '--mount', '--propagation=slave', '/bin/sh', '-c', script, 'sh', join(dir, stagedName), stagedPath];
 }
 
 function onTerminal(dir: string, pid: string, command: (flags: readonly string[]) => readonly string[]): readonly string[] {

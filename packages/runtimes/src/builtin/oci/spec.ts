@@ -2,11 +2,13 @@
 export interface Spec {
   readonly ociVersion: string;
   readonly process: SpecProcess;
-  /** `path` is relative to the bundle. */
+  /** `path` is relative to the bundle, or below `stagedPath`. */
   readonly root: { readonly path: string; readonly readonly: boolean };
   readonly mounts: readonly SpecMount[];
   readonly linux: {
     readonly namespaces: readonly Namespace[];
+    readonly uidMappings?: readonly IdMapping[];
+    readonly gidMappings?: readonly IdMapping[];
     readonly cgroupsPath?: string;
     readonly resources?: SpecResources;
     readonly devices: readonly Device[];
@@ -20,6 +22,9 @@ export interface Spec {
 
 export const configFile = 'config.json';
 export const rootfsName = 'rootfs';
+/** The directory of a bundle with the mounts of a container in a user namespace, and where the OCI runtime sees it. */
+export const stagedName = 'staged';
+export const stagedPath = '/run/oci-staged';
 
 export interface SpecProcess {
   readonly terminal: boolean;
@@ -44,9 +49,15 @@ export interface SpecMount {
 }
 
 export interface Namespace {
-  readonly type: 'pid' | 'network' | 'mount' | 'ipc' | 'uts' | 'cgroup';
+  readonly type: 'pid' | 'network' | 'mount' | 'ipc' | 'uts' | 'cgroup' | 'user';
   /** The namespace to join; without it, a new one is created. */
   readonly path?: string;
+}
+
+interface IdMapping {
+  readonly containerID: number;
+  readonly hostID: number;
+  readonly size: number;
 }
 
 export interface DeviceNumber {

@@ -9,9 +9,11 @@ import type { ContainerConfig } from '../../runtime.js';
 import type { NodeSetup } from '../node-setup.js';
 import { capabilitiesOf } from '../oci/capabilities.js';
 import { containerSpec, type SpecConfig } from '../oci/container-spec.js';
-import { configFile, type Namespace, type Spec } from '../oci/spec.js';
+import type { ResolvedMount } from '../oci/mounts.js';
+import { configFile, type Namespace, rootfsName, type Spec, stagedPath } from '../oci/spec.js';
 import { appArmorProfile } from './apparmor.js';
 import { hostDevices } from './devices.js';
+import { MountStage } from './id-mapped-mounts.js';
 import { findUser } from './image-user.js';
 import { mountRootfs, readAccountFile } from './rootfs.js';
 import { readSeccompProfile } from './seccomp-profile.js';
@@ -32,13 +34,19 @@ export async function createBundle(request: BundleRequest, { host, features }: N
   const { id, dir, sandbox, config, image, namespaces } = request;
   const { security, warn = () => {} } = config;
   const seLinux = features.seLinux ? seLinuxLabels(security, sandbox.podUid) : undefined;
-  const rootfs = await mountRootfs(dir, { dir: request.layersDir, names: image.layers }, host, seLinux?.mount);
+  const [idRange, userNamespace] = [sandbox.userNamespace, namespaces.find(({ type }) => type === 'user')?.path];
+  const stage = userNamespace === undefined ? undefined : await MountStage.create(dir, userNamespace);
+  const layersDir = (await stage?.add('layers', request.layersDir, true)) ?? request.layersDir;
+  const rootfs = await mountRootfs(dir, { dir: layersDir, names: image.layers, rootId: idRange?.hostId }, host, seLinux?.mount);
+  await stage?.add(rootfsName, rootfs, false);
   const imageUser = image.config.User ?? '';
   const accounts = { passwd: readAccountFile(rootfs, '/etc/passwd'), group: readAccountFile(rootfs, '/etc/group') };
   const user = findUser({ ...security, ...accounts, imageUser });
   checkNonRoot(config, imageUser, user.uid);
-  const mounts = await resolveMounts([...(await imageVolumes(dir, image.config, config.mounts)), ...config.mounts], host, warn);
-  if (seLinux !== undefined) await relabel(mounts, seLinux.mount);
+  const copies = await imageVolumes(dir, image.config, config.mounts);
+  const resolved = await resolveMounts([...copies, ...config.mounts], host, warn, stage !== undefined);
+  if (seLinux !== undefined) await relabel(resolved, seLinux.mount);
+  const mounts = stage === undefined ? resolved : await stageMounts(stage, resolved, copies.length);
   const localSeccomp =
     security.seccomp.type === 'Localhost' && !security.privileged
       ? readSeccompProfile(
@@ -49,11 +57,11 @@ export async function createBundle(request: BundleRequest, { host, features }: N
       : undefined;
   const { spec, warnings } = containerSpec(
     {
-      ...{ config, user, mounts, namespaces, seLinux, localSeccomp },
+      ...{ config, user, mounts, namespaces, idRange, seLinux, localSeccomp },
       image: image.config,
       hostname: sandbox.hostname,
       cgroup: join(podCgroupPath(sandbox), id),
-      devices: security.privileged && !host.rootless ? hostDevices() : [],
+      devices: security.privileged && !host.rootless && idRange === undefined ? hostDevices() : [],
       appArmorProfile: appArmorProfile(security, features.appArmor),
       mark: sharesPids(namespaces) ? markOf(id) : undefined,
     },
@@ -62,6 +70,16 @@ export async function createBundle(request: BundleRequest, { host, features }: N
   for (const warning of warnings) warn(warning);
   writeJson(dir, configFile, spec);
   return spec;
+}
+
+/** @param copyCount how many of the first mounts were copied from the root file system, and so already have the pod's host IDs */
+async function stageMounts(stage: MountStage, mounts: readonly ResolvedMount[], copyCount: number): Promise<ResolvedMount[]> {
+  const staged: ResolvedMount[] = [];
+  for (const [index, mount] of mounts.entries()) {
+    await stage.add(String(index), mount.hostPath, index >= copyCount);
+    staged.push({ ...mount, hostPath: join(stagedPath, String(index)) });
+  }
+  return staged;
 }
 
 /** Whether the container's processes can outlive its main process. */

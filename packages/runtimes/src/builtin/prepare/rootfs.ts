@@ -1,4 +1,4 @@
-import { chmodSync, closeSync, lstatSync, mkdirSync, openSync, readFileSync, readlinkSync, type Stats } from 'node:fs';
+import { chmodSync, chownSync, closeSync, lstatSync, mkdirSync, openSync, readFileSync, readlinkSync, type Stats } from 'node:fs';
 import { join } from 'node:path';
 import { RuntimeError } from '../../runtime.js';
 import { type Host, kernelAtLeast } from '../oci/host.js';
@@ -14,6 +14,8 @@ export interface Layers {
   readonly dir: string;
   /** Directories in `dir`, the lowest first. */
   readonly names: readonly string[];
+  /** The host ID of the container's root, if the layers are ID-mapped. */
+  readonly rootId?: number | undefined;
 }
 
 /** Mounts an image with a writable layer in a bundle. @returns the mount point */
@@ -21,6 +23,7 @@ export async function mountRootfs(bundle: string, layers: Layers, host: Host, se
   const [rootfs, upper] = [join(bundle, rootfsName), join(bundle, writableName, 'upper')];
   for (const dir of [rootfs, upper, join(bundle, 'work')]) mkdirSync(dir, { recursive: true });
   chmodSync(upper, 0o755);
+  if (layers.rootId !== undefined) chownSync(upper, layers.rootId, layers.rootId);
   // No option contains a path of the node, which may have commas or colons. Relative names also fit 127 layers into the 4,096 bytes allowed.
   const options = [
     `lowerdir=${[...new Set([...layers.names].reverse())].join(':')}`,

@@ -1,4 +1,4 @@
-import { chmodSync, existsSync, mkdirSync, realpathSync, statSync } from 'node:fs';
+import { chmodSync, chownSync, existsSync, mkdirSync, realpathSync, statSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import type { ImageConfig } from '@flotilla/images';
 import { lockedOptions, readMounts, shareMountOf } from '../../mount-table.js';
@@ -23,19 +23,25 @@ export async function imageVolumes(bundle: string, image: ImageConfig, mounts: r
     if (entryAt(content) === undefined) {
       mkdirSync(hostPath);
       chmodSync(hostPath, 0o755);
+      const root = statSync(inImage('/'));
+      chownSync(hostPath, root.uid, root.gid);
     } else await runProgram(['cp', '-a', content, hostPath]);
     volumes.push({ hostPath, containerPath, readOnly: false, selinuxRelabel: true });
   }
   return volumes;
 }
 
-/** Looks up the sources of mounts. A missing source is created as a directory, as containerd does. */
+/**
+ * Looks up the sources of mounts. A missing source is created as a directory, as containerd does.
+ * @param ownUsers the container has a user namespace of its own
+ */
 export async function resolveMounts(
   mounts: readonly Mount[],
   host: Host,
   warn: (message: string) => void,
+  ownUsers = false,
 ): Promise<readonly ResolvedMount[]> {
-  const table = host.rootless ? await readMounts() : [];
+  const table = host.rootless || ownUsers ? await readMounts() : [];
   const hasNodeDev = mounts.some(({ hostPath, containerPath }) =>
     [hostPath, containerPath].every((path) => resolve('/', path) === '/dev'),
   );

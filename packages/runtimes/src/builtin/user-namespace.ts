@@ -1,0 +1,29 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { openSync, readFileSync, writeFileSync } from 'node:fs';
+import { type IdRange, RuntimeError } from '../runtime.js';
+import { type Host, kernelAtLeast } from './oci/host.js';
+import { programEnvironment } from './run-program.js';
+
+/** Only root can create ID-mapped mounts. tmpfs, which holds every pod's token, supports them from Linux 6.3. */
+export function supportsUserNamespaces(host: Host): boolean {
+  if (host.rootless || !kernelAtLeast('6.3')) return false;
+  try {
+    return Number(readFileSync('/proc/sys/user/max_user_namespaces', 'utf8')) > 0;
+  } catch {
+    return false; // a kernel without user namespaces
+  }
+}
+
+/** Creates a user namespace whose IDs from 0 are the given host IDs. @returns its descriptor, which the caller closes */
+export async function openUserNamespace({ hostId, length }: IdRange): Promise<number> {
+  const child = spawn('unshare', ['--user', '/bin/sh', '-c', 'echo; read -r _'], { cwd: '/', env: programEnvironment() });
+  try {
+    const [first]: unknown[] = await Promise.race([once(child.stdout, 'data'), once(child.stderr, 'data')]);
+    if (String(first) !== '\n') throw new RuntimeError(`failed to create the pod's user namespace: ${String(first).trim()}`);
+    for (const map of ['uid_map', 'gid_map']) writeFileSync(`/proc/${child.pid}/${map}`, `0 ${hostId} ${length}\n`);
+    return openSync(`/proc/${child.pid}/ns/user`, 'r');
+  } finally {
+    child.kill('SIGKILL');
+  }
+}
