@@ -47,6 +47,7 @@ import type { Registry } from './requests/registry.js';
 import { startApiServer } from './server.js';
 import { encryptAtRest } from './storage/encryption/encrypt-at-rest.js';
 import type { StaleValues } from './storage/encryption/encrypted-store.js';
+import { refuseForeignData } from './storage/foreign-data.js';
 import { openStore, waitForStore } from './store-connection.js';
 import { measuredStore } from './store-metrics.js';
 import { tracedStore } from './tracing/traced-store.js';
@@ -133,6 +134,7 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
 
     async function serveUntilStopped(): Promise<void> {
       await waitForStore(store, flags.etcdServers, context);
+      await refuseForeignData(connection.store, flags.etcdPrefix);
       await ensureDefaults(registry, signal);
       await keepAuthenticationInfo({ ...background, authentication, tls, signal });
       await ensureFlowConfig(registry, signal);

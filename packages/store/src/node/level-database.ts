@@ -1,4 +1,4 @@
-import { accessSync, constants, mkdirSync } from 'node:fs';
+import { accessSync, constants, existsSync, mkdirSync } from 'node:fs';
 import { readdir, rename, rm, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { errorMessage, type Logger } from '@flotilla/base';
@@ -24,6 +24,10 @@ interface LevelIterator {
  */
 export async function openDatabase(dataDir: string, log: Logger): Promise<Database> {
   const folder = join(dataDir, 'member', 'db');
+  if (existsSync(join(dataDir, 'member', 'snap')) && !existsSync(folder))
+    throw new ConfigError(
+      `data directory ${dataDir} was written by etcd, whose format Flotilla's store cannot read; nothing was changed. Use an empty directory, and see packages/docs/migration.md`,
+    );
   try {
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     accessSync(folder, constants.R_OK | constants.W_OK | constants.X_OK);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -91,4 +91,14 @@ test('refuses a port that is taken, and a data directory of another cluster or i
   );
   writeFileSync(join(folder, 'file'), '');
   assert.match(await refusal([...listen, '--data-dir', join(folder, 'file')]), /cannot access data directory/);
+});
+
+test("refuses etcd's data directory and leaves it unchanged", async (t) => {
+  const dir = mkdtempSync(join(tmpdir(), 'flotilla-store-'));
+  t.after(() => rmSync(dir, { recursive: true }));
+  for (const name of ['snap', 'wal']) mkdirSync(join(dir, 'member', name), { recursive: true });
+  for (const file of ['snap/db', 'wal/0000000000000000-0000000000000000.wal']) writeFileSync(join(dir, 'member', file), '');
+  const before = readdirSync(dir, { recursive: true });
+  assert.match(await refusal([...listen, '--data-dir', dir]), /was written by etcd.*nothing was changed/);
+  assert.deepEqual(readdirSync(dir, { recursive: true }), before);
 });
