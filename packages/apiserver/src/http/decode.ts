@@ -1,8 +1,9 @@
 import { isRecord, jsonTypeName, parseJson, StatusError, statusErrors } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { bodyBytesMax, bodyDepthMax, bodyObjectsMax } from '../limits.js';
+import type { BodyField } from '../requests/registry.js';
 import type { Exchange } from './exchange.js';
-import { duplicateFields, scanJson } from './json-scan.js';
+import { duplicateFields, fieldsOf, scanJson } from './json-scan.js';
 import { jsonType, protobufType, yamlType } from './negotiation.js';
 import { parseYaml } from './parse-yaml.js';
 
@@ -10,6 +11,8 @@ import { parseYaml } from './parse-yaml.js';
 export interface Body {
   readonly value: unknown;
   readonly problems: readonly string[];
+  /** Only for JSON with duplicate fields, which are reported among the unknown ones in the order of the body. */
+  readonly fields?: readonly BodyField[] | undefined;
 }
 
 const noBody: Body = { value: undefined, problems: [] };
@@ -48,12 +51,13 @@ async function typedBody(exchange: Exchange): Promise<{ readonly type: string; r
 }
 
 async function decodeBytes(exchange: Exchange, type: string, bytes: Buffer, wanted: string, model: string): Promise<Body> {
-  const { value, problems } = type === protobufType ? await parseProtobuf(bytes, wanted, model) : parse(bytes, type, wanted);
+  const { value, problems, fields } =
+    type === protobufType ? await parseProtobuf(bytes, wanted, model) : parse(bytes, type, wanted);
   const object = value ?? {};
   exchange.audit?.requestObject(object);
   if (!isRecord(object))
     throw unrecognized(bytes, wanted, notParsed(`json: cannot unmarshal ${jsonTypeName(object)} ${intoType}`));
-  return { value: object, problems };
+  return { value: object, problems, fields };
 }
 
 /** What Go reads first of a body. */
@@ -176,9 +180,9 @@ function readJson(text: string, bytes: Buffer, wanted: string): Body {
     throw unrecognized(bytes, wanted, notParsed(errorMessage(error)));
   }
   // Counting is cheap, naming the duplicates is not: only a body that has some pays for it.
-  const problems =
-    countMembers(value) === members ? [] : duplicateFields(text).map((path) => `duplicate field ${JSON.stringify(path)}`);
-  return { value, problems };
+  if (countMembers(value) === members) return { value, problems: [] };
+  const fields = fieldsOf(text);
+  return { value, problems: duplicateFields(fields).map((path) => `duplicate field ${JSON.stringify(path)}`), fields };
 }
 
 /** @throws StatusError RequestEntityTooLarge */

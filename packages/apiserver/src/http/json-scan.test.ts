@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { duplicateFields, scanJson } from './json-scan.js';
+import { duplicateFields, fieldsOf, scanJson } from './json-scan.js';
 
 for (const [text, paths] of [
   ['{}', []],
@@ -14,7 +14,7 @@ for (const [text, paths] of [
 ] as const) {
   test(`duplicate fields of ${text}`, () => {
     JSON.parse(text);
-    assert.deepEqual(duplicateFields(text), paths);
+    assert.deepEqual(duplicateFields(fieldsOf(text)), paths);
   });
 }
 

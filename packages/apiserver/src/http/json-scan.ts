@@ -1,3 +1,5 @@
+import type { BodyField } from '../requests/registry.js';
+
 const quote = 0x22;
 const backslash = 0x5c;
 
@@ -62,9 +64,14 @@ interface Level {
   index: number;
 }
 
-/** Paths of the fields that occur twice in one object of a valid JSON text: `spec.replicas`, `spec.containers[0].name`. */
-export function duplicateFields(text: string): readonly string[] {
-  const found = new Set<string>();
+/** Paths of the fields that occur twice in one object: `spec.replicas`, `spec.containers[0].name`. */
+export function duplicateFields(fields: readonly BodyField[]): readonly string[] {
+  return [...new Set(fields.flatMap(({ path, isDuplicate }) => (isDuplicate ? [path] : [])))];
+}
+
+/** Every field of a valid JSON text, in the order of the text. */
+export function fieldsOf(text: string): readonly BodyField[] {
+  const found: BodyField[] = [];
   const levels: Level[] = [];
   for (let i = 0; i < text.length; i++) {
     const level = levels[levels.length - 1];
@@ -88,7 +95,7 @@ export function duplicateFields(text: string): readonly string[] {
         break;
     }
   }
-  return [...found];
+  return found;
 }
 
 function isKey(text: string, closingQuote: number): boolean {
@@ -97,9 +104,9 @@ function isKey(text: string, closingQuote: number): boolean {
   return text[at] === ':';
 }
 
-function enterMember(level: Level, key: string, found: Set<string>): void {
+function enterMember(level: Level, key: string, found: BodyField[]): void {
   level.key = key;
-  if (level.keys.has(key)) found.add(level.path === '' ? key : `${level.path}.${key}`);
+  found.push({ path: pathOf(level), isDuplicate: level.keys.has(key) });
   level.keys.add(key);
 }
 

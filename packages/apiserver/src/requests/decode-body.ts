@@ -7,16 +7,17 @@ import {
   type Refuse,
   statusErrors,
 } from '@flotilla/api';
-import type { FieldValidation, RequestContext } from './registry.js';
+import type { BodyField, FieldValidation, RequestContext } from './registry.js';
 
 /** How a write wants its body to be read. */
 interface Reading extends Pick<RequestContext, 'notes'> {
   readonly options: { readonly fieldValidation: FieldValidation };
   /** What the parser noticed, such as duplicate fields. */
   readonly bodyProblems?: readonly string[] | undefined;
+  readonly bodyFields?: readonly BodyField[] | undefined;
 }
 
-type Decodable = Pick<Definition, 'group' | 'version' | 'kind' | 'model'>;
+type Decodable = Pick<Definition, 'group' | 'version' | 'kind' | 'model' | 'schema'>;
 
 /**
  * The body of a write as an object of its kind. The client is warned of what is not kept, even if the write fails.
@@ -26,7 +27,7 @@ type Decodable = Pick<Definition, 'group' | 'version' | 'kind' | 'model'>;
 export function decodeBody(
   definition: Decodable,
   body: unknown,
-  { options: { fieldValidation }, bodyProblems = [], notes }: Reading,
+  { options: { fieldValidation }, bodyProblems = [], bodyFields, notes }: Reading,
   refuse?: Refuse,
 ): Draft<KubernetesObject> {
   const decoded = decodeObject(definition, body, {
@@ -35,13 +36,23 @@ export function decodeBody(
   });
   for (const warning of decoded.disabledFields ?? []) notes?.warn(warning);
   if (fieldValidation === 'Ignore') return decoded.object;
-  const found = [...bodyProblems, ...decoded.warnings];
+  const all = [...bodyProblems, ...decoded.warnings];
+  // Kubernetes decodes a built-in kind in one pass. A custom resource is pruned afterwards, so its duplicates come first.
+  const found = bodyFields === undefined || definition.schema !== undefined ? all : inBodyOrder(all, bodyFields);
   if (fieldValidation === 'Strict' && found.length > 0) {
     const why = `strict decoding error: ${found.join(', ')}`;
     throw refuse?.(why) ?? cannotBeHandled(definition, why);
   }
   for (const warning of found.flatMap(linesOf)) notes?.warn(warning);
   return decoded.object;
+}
+
+function inBodyOrder(problems: readonly string[], fields: readonly BodyField[]): readonly string[] {
+  const remaining = new Set(problems);
+  const ordered = fields
+    .map(({ path, isDuplicate }) => `${isDuplicate ? 'duplicate' : 'unknown'} field ${JSON.stringify(path)}`)
+    .filter((problem) => remaining.delete(problem));
+  return [...ordered, ...remaining];
 }
 
 /** What a YAML parser notices is one text with a heading. */

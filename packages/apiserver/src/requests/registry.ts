@@ -57,12 +57,19 @@ export interface DeleteOptions {
   readonly preconditions?: { readonly uid?: string | undefined; readonly resourceVersion?: string | undefined } | undefined;
 }
 
+/** One occurrence of a field in a JSON body. */
+export interface BodyField {
+  readonly path: string;
+  readonly isDuplicate: boolean;
+}
+
 export interface CreateRequest extends Target {
   /** Of the URL: of a subresource's object (`pods/web-1/binding`); absent on plain creates. */
   readonly name?: string | undefined;
   readonly body: unknown;
   /** Messages of the parser, such as duplicate fields: refused under Strict, warnings under Warn. */
   readonly bodyProblems?: readonly string[] | undefined;
+  readonly bodyFields?: readonly BodyField[] | undefined;
   readonly options: WriteOptions;
 }
 
@@ -103,6 +110,7 @@ export interface WatchRequest extends ListRequest {
 export interface UpdateRequest extends NamedTarget {
   readonly body: unknown;
   readonly bodyProblems?: readonly string[] | undefined;
+  readonly bodyFields?: readonly BodyField[] | undefined;
   readonly options: WriteOptions;
 }
 

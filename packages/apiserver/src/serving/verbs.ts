@@ -87,9 +87,9 @@ async function runWrite(exchange: Exchange, definition: Definition, registry: Re
   const subresource = exchange.info.subresource || undefined;
   const kind = kindOf(definition, subresource);
   const model = kind === definition.kind ? definition.model : kind;
-  const { value, problems } = await decodeBody(exchange, kind, model);
+  const { value, problems, fields } = await decodeBody(exchange, kind, model);
   const { force: _, ...options } = writeOptions(exchange);
-  const request = { ...target, subresource, body: value, bodyProblems: problems, options };
+  const request = { ...target, subresource, body: value, bodyProblems: problems, bodyFields: fields, options };
   return verb === 'create'
     ? registry.create(definition, { ...request, name: name || undefined })
     : registry.update(definition, { ...request, name });

@@ -121,6 +121,14 @@ const table: readonly (readonly [string, string, Call, number, string, RegExp])[
     /duplicate field "data.a"/,
   ],
   [
+    'unknown and duplicate fields, in the order of the body',
+    `${configMaps}?fieldValidation=Strict`,
+    post('{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"x"},"data":{},"odd":1,"data":{},"even":2}'),
+    400,
+    'BadRequest',
+    /unknown field "odd", duplicate field "data", unknown field "even"$/,
+  ],
+  [
     'duplicate key in YAML, strictly',
     `${configMaps}?fieldValidation=Strict`,
     post('apiVersion: v1\nkind: ConfigMap\nmetadata: {name: x}\ndata:\n  a: b\n  a: c\n', { 'content-type': 'application/yaml' }),
