@@ -14,9 +14,16 @@ test('a volume moves with its pod from one node to another, never on both', asyn
   const running = await startControllers([attachDetachController]);
   t.after(() => running.stop());
   const { client, cluster } = running;
+  await client.resource(kinds.volumeAttachments).create({
+    ...{ apiVersion: 'storage.k8s.io/v1', kind: 'VolumeAttachment', metadata: { name: 'foreign' } },
+    spec: { attacher: 'd', nodeName: 'a', source: { persistentVolumeName: 'absent' } },
+  });
   let lost = 0;
   cluster.fault = (line) => (/^(POST|DELETE) .*volumeattachments/.test(line) && lost++ % 2 === 0 ? 'lose' : undefined);
-  const attachments = () => cluster.storage.list(kinds.volumeAttachments, '') as readonly Persisted<VolumeAttachment>[];
+  const attachments = () =>
+    cluster.storage
+      .list(kinds.volumeAttachments, '')
+      .filter(({ metadata }) => metadata.name !== 'foreign') as readonly Persisted<VolumeAttachment>[];
   const nodesOf = () => attachments().map(({ spec }) => spec.nodeName);
   cluster.storage.listen(() => assert.ok(nodesOf().length < 2, 'on both nodes'));
   const report = (name: string, status: NodeStatus) =>
@@ -58,4 +65,5 @@ test('a volume moves with its pod from one node to another, never on both', asyn
   await report('a', { volumesInUse: [] });
   await eventually('it moves', () => nodesOf().join() === 'b');
   assert.deepEqual(await attached('a'), []);
+  assert.ok(await client.resource(kinds.volumeAttachments).get('foreign'), 'an attachment created by a user stays');
 });

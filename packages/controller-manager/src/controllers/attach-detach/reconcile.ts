@@ -74,10 +74,13 @@ export class AttachDetach {
   #plan(nodeName: string, node: Persisted<Node> | undefined, wanted: readonly WantedVolume[]): NodePlan {
     const { attachments, caches, clock } = this.#deps;
     const nowMs = clock.monotonicMs();
-    const own = attachments.byIndex(attachedNodeIndex, nodeName).map((attachment) => ({
-      attachment,
-      volume: csiOf(volumeOf(attachment) ?? '', caches),
-    }));
+    const own = attachments
+      .byIndex(attachedNodeIndex, nodeName)
+      .filter(isManaged)
+      .map((attachment) => ({
+        attachment,
+        volume: csiOf(volumeOf(attachment) ?? '', caches),
+      }));
     for (const { attachment } of own) {
       const { name } = attachment.metadata;
       if (wanted.some((volume) => volume.name === volumeOf(attachment))) this.#unwantedSinceMs.delete(name);
@@ -179,6 +182,11 @@ export class AttachDetach {
     this.#told.add(what);
     return true;
   }
+}
+
+/** Attachments that others create, under names of their own, are theirs to delete. */
+function isManaged({ metadata }: Persisted<VolumeAttachment>): boolean {
+  return /^csi-[0-9a-f]{64}$/.test(metadata.name);
 }
 
 /** Then some things are told again. */
