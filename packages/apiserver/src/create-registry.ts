@@ -1,4 +1,4 @@
-import type { Definition } from '@flotilla/api';
+import { type Definition, resourceTypes, type ServiceCIDR } from '@flotilla/api';
 import type { Clock, Logger, Random } from '@flotilla/base';
 import type { KeyValueStore } from '@flotilla/store-client';
 import { AdmissionChain, type AdmissionPlugin, type AdmissionReads } from './admission/admission.js';
@@ -135,7 +135,8 @@ function contextOf(options: RegistryOptions): RegistryContext {
     },
     catalogue: options.catalogue,
   };
-  const hooks = new Map([['services/specs', serviceHook({ store, prefix, random, ...services })]]);
+  const serviceCidrs = async () => [...(await reads.cached(resourceTypes.serviceCidrs)).list(undefined)] as ServiceCIDR[]; // of that resource
+  const hooks = new Map([['services/specs', serviceHook({ store, prefix, random, serviceCidrs, ...services })]]);
   const admission = new AdmissionChain(options.plugins, reads, clock, options.admissionMetrics);
   return { catalogue, keys, objects, caches, readers, admission, hooks, clock, random, log };
 }

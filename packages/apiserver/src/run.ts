@@ -152,6 +152,7 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
       const service = {
         ...background,
         leases: new MasterLeases(store, flags.etcdPrefix, advertisedAddress(flags.advertiseAddress, server.address)),
+        serviceCidr: flags.serviceClusterIpRange,
         clusterIp: firstServiceIp(flags.serviceClusterIpRange),
         port: server.port,
         signal,

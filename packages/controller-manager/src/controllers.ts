@@ -29,6 +29,7 @@ import { replicaSetController } from './controllers/replicaset/index.js';
 import { replicationControllerController } from './controllers/replicationcontroller/index.js';
 import { resourceQuotaController } from './controllers/resource-quota/index.js';
 import { rootCaController } from './controllers/root-ca/index.js';
+import { serviceCidrController } from './controllers/service-cidr/index.js';
 import { serviceLbController } from './controllers/service-lb/index.js';
 import { serviceAccountController } from './controllers/serviceaccount/index.js';
 import { serviceAccountTokenController } from './controllers/serviceaccount-token/index.js';
@@ -52,6 +53,7 @@ export const controllers: readonly Controller[] = [
   endpointSliceController,
   endpointSliceMirroringController,
   nodeIpamController,
+  serviceCidrController,
   nodeLifecycleController,
   ttlController,
   taintEvictionController,

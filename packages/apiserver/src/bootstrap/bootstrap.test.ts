@@ -116,6 +116,7 @@ test('the kubernetes Service lists the API servers that live', async (t) => {
     const options = {
       registry: client.registry,
       leases,
+      serviceCidr: '10.96.0.0/24',
       clusterIp: '10.96.0.1',
       port: 6443,
       clock: systemClock,
@@ -137,6 +138,7 @@ test('the kubernetes Service lists the API servers that live', async (t) => {
   const two = serverAt('192.168.7.2');
   await becomes('192.168.7.1 192.168.7.2');
   assert.equal((await client.get(kinds.services, 'kubernetes')).spec.clusterIP, '10.96.0.1');
+  assert.deepEqual((await client.get(kinds.serviceCidrs, 'kubernetes')).spec.cidrs, ['10.96.0.0/24']);
   one.stop.abort(new Error('stop'));
   await one.kept;
   await one.leave();

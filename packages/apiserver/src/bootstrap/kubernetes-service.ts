@@ -8,6 +8,7 @@ import type { MasterLeases } from './master-leases.js';
 export interface KubernetesServiceOptions {
   readonly registry: Registry;
   readonly leases: MasterLeases;
+  readonly serviceCidr: string;
   /** The first address of the service range. */
   readonly clusterIp: string;
   /** On which every API server listens. */
@@ -23,7 +24,7 @@ const writeOptions = { dryRun: false, fieldValidation: 'Strict', fieldManager: '
 
 /**
  * Keeps the Service `default/kubernetes`, through which pods reach the API, and its Endpoints and EndpointSlice as the
- * API servers come and go.
+ * API servers come and go; also the ServiceCIDR `kubernetes`.
  */
 export async function keepKubernetesService(options: KubernetesServiceOptions): Promise<void> {
   const { leases, clock, log, signal } = options;
@@ -47,6 +48,12 @@ export async function leaveKubernetesService(options: KubernetesServiceOptions):
 async function reconcile(options: KubernetesServiceOptions): Promise<void> {
   const { clusterIp, port } = options;
   const addresses = await options.leases.list();
+  await ensure(options, kinds.serviceCidrs, {
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'ServiceCIDR',
+    metadata: { name },
+    spec: { cidrs: [options.serviceCidr] },
+  });
   await ensure(options, kinds.services, {
     apiVersion: 'v1',
     kind: 'Service',
@@ -86,8 +93,9 @@ interface WantedObject {
 async function ensure({ registry, signal }: KubernetesServiceOptions, kind: unknown, wanted: WantedObject): Promise<void> {
   const definition = kind as Definition; // a definition of its own object type, treated as any other
   const cached = await registry.cached(definition);
-  const current = cached.get(namespace, name) as (WantedObject & { readonly metadata: Record<string, unknown> }) | undefined;
-  const context = { user: apiServerUser, signal, namespace, options: writeOptions };
+  const scope = definition.namespaced ? namespace : undefined;
+  const current = cached.get(scope ?? '', name) as (WantedObject & { readonly metadata: Record<string, unknown> }) | undefined;
+  const context = { user: apiServerUser, signal, namespace: scope, options: writeOptions };
   try {
     if (current === undefined) {
       await registry.create(definition, { ...context, body: wanted });

@@ -5,11 +5,12 @@ import type { Allocator } from './allocator.js';
 
 /** Cluster addresses: each belongs to one Service at a time. */
 export class ClusterIps {
-  readonly #range: AddressRange;
+  readonly #ranges: () => Promise<readonly AddressRange[]>;
   readonly #taken: Allocator;
 
-  constructor(range: AddressRange, taken: Allocator) {
-    this.#range = range;
+  /** @param ranges in the order in which they are used up */
+  constructor(ranges: () => Promise<readonly AddressRange[]>, taken: Allocator) {
+    this.#ranges = ranges;
     this.#taken = taken;
   }
 
@@ -32,9 +33,7 @@ export class ClusterIps {
     const wanted = spec.clusterIP ?? '';
     // One that is to replace another is refused by validation, wherever it is from.
     if (wanted !== '' && wanted !== 'None' && before.length === 0) await this.#check(service, wanted);
-    const range = this.#range;
-    const address = wanted || (await this.#taken.choose(range.size, range.reserved, (index) => range.at(index), []));
-    if (address === undefined) throw statusErrors.internalError('failed to allocate a serviceIP: range is full');
+    const address = wanted || (await this.#free());
     spec.clusterIP = address;
     if (wanted === '' || (spec.clusterIPs ?? []).length === 0) spec.clusterIPs = [address];
     // Whoever writes the endpoints of a service without selector may do so for every family.
@@ -44,12 +43,21 @@ export class ClusterIps {
     spec.ipFamilyPolicy ??= open ? 'RequireDualStack' : 'SingleStack';
   }
 
+  async #free(): Promise<string> {
+    for (const range of await this.#ranges()) {
+      const address = await this.#taken.choose(range.size, range.reserved, (index) => range.at(index), []);
+      if (address !== undefined) return address;
+    }
+    throw statusErrors.internalError('failed to allocate a serviceIP: range is full');
+  }
+
   async #check(service: Draft<Service>, wanted: string): Promise<void> {
-    if (!this.#range.contains(wanted)) {
+    const ranges = await this.#ranges();
+    if (!ranges.some((range) => range.contains(wanted))) {
       throw refused(
         service,
         wanted,
-        `the provided IP (${wanted}) is not in the valid range. The range of valid IPs is ${this.#range.cidr}`,
+        `the provided IP (${wanted}) is not in the valid range. The range of valid IPs is ${ranges.map(({ cidr }) => cidr).join(', ')}`,
       );
     }
     if ((await this.#taken.owner(wanted)) !== undefined) throw refused(service, wanted, 'provided IP is already allocated');

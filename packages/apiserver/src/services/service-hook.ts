@@ -1,5 +1,5 @@
-import type { Draft, KubernetesObject, Service } from '@flotilla/api';
-import type { Random } from '@flotilla/base';
+import type { Draft, KubernetesObject, Service, ServiceCIDR } from '@flotilla/api';
+import { ipv4Range, type Random } from '@flotilla/base';
 import type { KeyValueStore } from '@flotilla/store-client';
 import type { Companion } from '../storage/object-store.js';
 import type { WriteHook } from '../storage/write-hook.js';
@@ -13,6 +13,8 @@ export interface ServiceHookOptions {
   readonly prefix: string;
   readonly random: Random;
   readonly clusterIpRange: string;
+  /** Their IPv4 ranges are used once `clusterIpRange` is full, or on request. */
+  serviceCidrs(): Promise<readonly ServiceCIDR[]>;
   /** Both ends belong to the range. */
   readonly nodePorts: { readonly from: number; readonly to: number };
 }
@@ -20,8 +22,9 @@ export interface ServiceHookOptions {
 /** Gives Services their cluster address and node ports when they are written, and takes them back when they no longer need them. */
 export function serviceHook(options: ServiceHookOptions): WriteHook {
   const { store, prefix, random, nodePorts } = options;
+  const primary = new AddressRange(options.clusterIpRange);
   const addresses = new ClusterIps(
-    new AddressRange(options.clusterIpRange),
+    async () => [primary, ...usableRanges(await options.serviceCidrs()).filter(({ cidr }) => cidr !== primary.cidr)],
     new Allocator(store, `${prefix}/ranges/serviceips/`, random),
   );
   const ports = new NodePorts(nodePorts, new Allocator(store, `${prefix}/ranges/servicenodeports/`, random));
@@ -38,6 +41,13 @@ export function serviceHook(options: ServiceHookOptions): WriteHook {
     update: (draft: Draft<KubernetesObject>, old) => complete(draft as Draft<Service>, old as Service),
     delete: (object) => merge(addresses.release(object as Service), ports.release(object as Service)),
   };
+}
+
+function usableRanges(serviceCidrs: readonly ServiceCIDR[]): readonly AddressRange[] {
+  return serviceCidrs
+    .flatMap(({ metadata, spec }) => (metadata.deletionTimestamp === undefined ? (spec.cidrs ?? []) : []))
+    .filter((cidr) => !cidr.includes(':') && ipv4Range(cidr).size >= 4)
+    .map((cidr) => new AddressRange(cidr));
 }
 
 function merge(...companions: readonly Companion[]): Companion {

@@ -48,6 +48,19 @@ describe('service addresses', () => {
     await client.delete(kinds.services, 'dns');
   });
 
+  test('an added ServiceCIDR provides addresses until it is deleted', async () => {
+    const create = () => client.create(kinds.services, service('added', { clusterIP: '10.98.0.9' }));
+    const metadata = { name: 'more', finalizers: ['example.com/keep'] };
+    const spec = { cidrs: ['10.98.0.0/28', 'fd00::/112'] };
+    await client.create(kinds.serviceCidrs, { apiVersion: 'networking.k8s.io/v1', kind: 'ServiceCIDR', metadata, spec });
+    await client.list(kinds.serviceCidrs); // waits for the cache
+    assert.equal((await create()).spec.clusterIP, '10.98.0.9');
+    await client.delete(kinds.services, 'added');
+    await client.delete(kinds.serviceCidrs, 'more');
+    await client.list(kinds.serviceCidrs);
+    assert.match(await failure(create()), /not in the valid range/);
+  });
+
   test('two API servers never give out one address twice, and a failed create takes nothing', async () => {
     const before = (await taken()).length;
     const results = await Promise.all(

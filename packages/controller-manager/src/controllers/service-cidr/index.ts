@@ -1,0 +1,69 @@
+import { equalJson, type Persisted, resourceTypes, type Service, type ServiceCIDR } from '@flotilla/api';
+import { inRange, ipv4Range } from '@flotilla/base';
+import { done, runController, timestamp, withCondition } from '@flotilla/controller-kit';
+import type { Controller } from '../../controller.js';
+import { unlessGone } from '../../shared/absence.js';
+
+const name = 'service-cidr-controller';
+const finalizer = 'networking.k8s.io/service-cidr-finalizer';
+/** Lets every API server see a deletion, and stop allocating from the range, before the range is found unused. */
+const deletionGraceMs = 10_000;
+
+/** Reports ServiceCIDRs as Ready, and keeps a deleted one while a Service has an IP that no other covers. */
+export const serviceCidrController: Controller = {
+  name,
+  start({ informers, workQueue, clock, log }) {
+    const queue = workQueue(name);
+    const cidrs = informers.informer(resourceTypes.serviceCidrs);
+    const services = informers.informer(resourceTypes.services);
+    const enqueueAll = () => {
+      for (const { metadata } of cidrs.list()) queue.add(metadata.name);
+    };
+    cidrs.addHandler({ added: enqueueAll, updated: enqueueAll });
+    services.addHandler({ updated: enqueueAll, deleted: enqueueAll });
+
+    const reconcile = async (key: string, signal: AbortSignal) => {
+      const cidr = cidrs.get(key);
+      if (cidr === undefined) return done;
+      const { deletionTimestamp, finalizers = [] } = cidr.metadata;
+      const setFinalizers = (wanted: readonly string[]) =>
+        unlessGone(cidrs.resource.update({ ...cidr, metadata: { ...cidr.metadata, finalizers: wanted } }, { signal }));
+      if (deletionTimestamp === undefined && !finalizers.includes(finalizer)) await setFinalizers([...finalizers, finalizer]);
+      else if (deletionTimestamp === undefined || isNeeded(cidr, cidrs.list(), services.list())) {
+        const before = cidr.status?.conditions ?? [];
+        const now = timestamp(clock.wallMs());
+        const conditions = withCondition(before, { ...readiness(cidr), lastTransitionTime: now }, now);
+        if (!equalJson(before, conditions))
+          await unlessGone(cidrs.resource.updateStatus({ ...cidr, status: { conditions } }, { signal }));
+      } else if (finalizers.includes(finalizer)) {
+        const waitMs = Date.parse(deletionTimestamp) + deletionGraceMs - clock.wallMs();
+        if (waitMs > 0) return { requeueAfterMs: waitMs };
+        await setFinalizers(finalizers.filter((other) => other !== finalizer));
+      }
+      return done;
+    };
+    return (signal) => runController({ name, queue, workers: 1, reconcile, log }, signal);
+  },
+};
+
+function readiness({ metadata, spec }: ServiceCIDR) {
+  const notReady = (reason: string, message: string) => ({ type: 'Ready', status: 'False', reason, message });
+  if (metadata.deletionTimestamp !== undefined)
+    return notReady(
+      'Terminating',
+      'There are still IPAddresses referencing the ServiceCIDR, please remove them or create a new ServiceCIDR',
+    );
+  if (spec.cidrs?.some((cidr) => cidr.includes(':')))
+    return notReady('Unsupported', 'Flotilla does not allocate IPv6 cluster IPs; use only an IPv4 CIDR');
+  return { type: 'Ready', status: 'True', reason: '', message: 'Kubernetes Service CIDR is ready' };
+}
+
+function isNeeded(deleted: ServiceCIDR, all: readonly ServiceCIDR[], services: readonly Persisted<Service>[]): boolean {
+  const covers = ({ spec }: ServiceCIDR, ip: string) =>
+    spec.cidrs?.some((cidr) => !cidr.includes(':') && inRange(ipv4Range(cidr), ip));
+  const remaining = all.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+  return services.some(({ spec }) => {
+    const ip = spec?.clusterIP ?? '';
+    return covers(deleted, ip) && !remaining.some((other) => covers(other, ip));
+  });
+}
