@@ -67,3 +67,35 @@ test('a volume moves with its pod from one node to another, never on both', asyn
   assert.deepEqual(await attached('a'), []);
   assert.ok(await client.resource(kinds.volumeAttachments).get('foreign'), 'an attachment created by a user stays');
 });
+
+for (const last of ['claim', 'volume'] as const)
+  test(`a volume is attached when its ${last} appears after the pod`, async (t) => {
+    const running = await startControllers([attachDetachController]);
+    t.after(() => running.stop());
+    const { client, cluster } = running;
+    const create = {
+      claim: (name: string) =>
+        client.resource(kinds.persistentVolumeClaims).create({
+          ...{ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name, namespace } },
+          spec: { accessModes, resources: { requests: capacity }, volumeName: name },
+        }),
+      volume: (name: string) =>
+        client.resource(kinds.persistentVolumes).create({
+          ...{ apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name } },
+          spec: { accessModes, capacity, csi: { driver: 'd', volumeHandle: name } },
+        }),
+    };
+    const attachments = () => cluster.storage.list(kinds.volumeAttachments, '').length;
+    await create[last === 'claim' ? 'volume' : 'claim']('late');
+    await Promise.all([create.claim('early'), create.volume('early')]);
+    // Separate nodes, so that the first attachment shows that both pods were seen, and does not requeue the other node.
+    for (const name of ['late', 'early']) {
+      await client.resource(kinds.nodes).create({ apiVersion: 'v1', kind: 'Node', metadata: { name }, spec: {} });
+      const volumes = [{ name: 'v', persistentVolumeClaim: { claimName: name } }];
+      const spec = { nodeName: name, containers: [{ name: 'c', image: 'i' }], volumes };
+      await client.resource(kinds.pods).create({ apiVersion: 'v1', kind: 'Pod', metadata: { name, namespace }, spec });
+    }
+    await eventually('the complete volume is attached', () => attachments() === 1);
+    await create[last]('late');
+    await eventually('the other follows', () => attachments() === 2);
+  });

@@ -46,12 +46,19 @@ export const attachDetachController: Controller = {
       for (const pod of pods.byIndex(namespaceIndex, namespace ?? '')) if (claimNamesOf(pod).includes(claim ?? '')) wake(pod);
     };
     claims.addHandler({
+      added: ({ metadata }) => wakeUsers(metadata.namespace, metadata.name),
       updated(before, { metadata, spec }) {
         if (before.spec.volumeName !== spec.volumeName) wakeUsers(metadata.namespace, metadata.name);
       },
     });
-    // A claim may be seen with its volume before the volume itself.
-    volumes.addHandler({ added: ({ spec }) => wakeUsers(spec?.claimRef?.namespace, spec?.claimRef?.name) });
+    // A pod, its claim and its volume arrive on separate watches, in any order.
+    claims.addIndex(volumeIndex, ({ spec }) => [spec.volumeName ?? '']);
+    volumes.addHandler({
+      added(volume) {
+        for (const { metadata } of claims.byIndex(volumeIndex, volume.metadata.name))
+          wakeUsers(metadata.namespace, metadata.name);
+      },
+    });
     const wakeNodes = (attachment: ReturnType<typeof attachments.list>[number]) => {
       for (const node of attacher.seen(attachment)) queue.add(node);
     };
@@ -61,6 +68,7 @@ export const attachDetachController: Controller = {
     };
     drivers.addHandler({ added: wakeAll });
     nodes.addHandler({
+      added: ({ metadata }) => queue.add(metadata.name),
       updated(before, node) {
         if (!equalJson(attachmentPart(before), attachmentPart(node))) queue.add(node.metadata.name);
       },
