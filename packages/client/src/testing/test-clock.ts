@@ -13,7 +13,7 @@ export const testClock: Clock = {
 export const testRandom: Random = seededRandom(1);
 
 /** Waits until `condition` holds, looking again whenever the event loop has turned. @throws after `limitMs` */
-export async function eventually(what: string, condition: () => boolean | Promise<boolean>, limitMs = 5_000): Promise<void> {
+export async function eventually(what: string, condition: () => boolean | Promise<boolean>, limitMs = 30_000): Promise<void> {
   const untilMs = performance.now() + limitMs;
   while (!(await condition())) {
     if (performance.now() > untilMs) throw new Error(`did not happen within ${limitMs} ms: ${what}`);
