@@ -19,9 +19,13 @@ export async function pushPublicImages(registry: string, folder: string): Promis
   await output(...onHostNetwork(debianRoot, [debian, 'nginx-light,redis-server,python3,curl']), { timeoutMs: buildTimeoutMs });
   const [nginx, redis, busybox] = await Promise.all([nginxLayer(folder), redisLayer(folder), busyboxLayer(folder)]);
   const layers = [join(folder, 'debian.tar.gz')];
-  await output('tar', ['-C', debian, '--numeric-owner', '--one-file-system', '-czf', layers[0]!, '.'], {
-    timeoutMs: buildTimeoutMs,
-  });
+  await output(
+    'tar',
+    ['-C', debian, '--numeric-owner', '--one-file-system', '--use-compress-program=gzip -1', '-cf', layers[0]!, '.'],
+    {
+      timeoutMs: buildTimeoutMs,
+    },
+  );
   await pushImage(registry, 'library/busybox:latest', { layers: [busybox], config: { Cmd: ['sh'], Env: [path] } });
   await pushImage(registry, 'library/python:3', { layers, config: { Cmd: ['python3'], Env: [path] } });
   await pushImage(registry, 'library/nginx:latest', {

@@ -10,6 +10,7 @@ import { searchPath, testEnvironment } from './environment.js';
 import { compiledPath, type Plan, planRun, UsageError, usage } from './plan.js';
 import { count, type FileResult, failUnexpectedSkips, formatCounts, formatSummary, indent } from './results.js';
 import { type RunOptions, removeDirectory, runFile } from './run-file.js';
+import { runTasks, type Task } from './run-tasks.js';
 import { findSandbox } from './sandbox.js';
 import { condaTools, expectedSkips, newerNodeVersion, portableTools, systemTools } from './tool-list.js';
 
@@ -18,13 +19,7 @@ const debianRoot = join(checkout, '.tools/test/debian');
 const condaPrefix = join(checkout, '.tools/test/conda');
 const fileTimeoutMs = 20 * 60_000;
 /** A file may run a cluster, which takes about 1 GiB. */
-const jobsMax = 4;
-
-interface PhaseOptions extends RunOptions {
-  readonly jobs: number;
-  readonly verbose: boolean;
-  readonly labelSuffix: string;
-}
+const clustersMax = 4;
 
 function heading(title: string): void {
   console.log(`\n== ${title} (at ${Math.round(process.uptime())} s)`);
@@ -61,34 +56,22 @@ function lint(): FileResult {
   };
 }
 
-async function runPhase(title: string, files: readonly string[], options: PhaseOptions): Promise<FileResult[]> {
-  if (files.length === 0 || options.signal.aborted) return [];
-  heading(title + options.labelSuffix);
-  const results: FileResult[] = [];
-  const queue = files.values();
-  const worker = async (): Promise<void> => {
-    for (const file of queue) {
-      if (options.signal.aborted) return;
-      const startMs = performance.now();
-      const { tests, output } = await runFile(join(checkout, compiledPath(file)), options);
-      const seconds = ((performance.now() - startMs) / 1_000).toFixed(1);
-      const failed = count(tests, 'failed') > 0;
-      if (tests.length > 0) console.log(`${failed ? 'FAIL' : 'ok  '} ${seconds.padStart(6)} s  ${file}: ${formatCounts(tests)}`);
-      if (failed || options.verbose) console.log(indent(output));
-      results.push({ label: file + options.labelSuffix, tests });
-    }
-  };
-  await Promise.all(Array.from({ length: options.jobs }, worker));
-  return results.sort((a, b) => a.label.localeCompare(b.label));
+async function runAndPrint(file: string, label: string, options: RunOptions, verbose: boolean): Promise<FileResult> {
+  const startMs = performance.now();
+  const { tests, output } = await runFile(join(checkout, compiledPath(file)), options);
+  const seconds = ((performance.now() - startMs) / 1_000).toFixed(1);
+  const failed = count(tests, 'failed') > 0;
+  if (tests.length > 0) console.log(`${failed ? 'FAIL' : 'ok  '} ${seconds.padStart(6)} s  ${label}: ${formatCounts(tests)}`);
+  if (failed || verbose) console.log(indent(output));
+  return { label, tests };
 }
 
-async function runOnNewerNode(files: readonly string[], options: PhaseOptions): Promise<FileResult[]> {
+function onNewerNode(file: string, options: RunOptions, verbose: boolean): Task<FileResult> {
   const name = `Node.js ${newerNodeVersion}`;
   const node = findProgram('node', join(condaPrefix, 'bin'));
-  if (node === undefined)
-    return files.map((label) => ({ label, tests: [{ name, outcome: 'skipped', detail: `requires ${name}` }] }));
+  if (node === undefined) return async () => ({ label: file, tests: [{ name, outcome: 'skipped', detail: `requires ${name}` }] });
   const env = { ...options.env, PATH: searchPath(options.env['PATH'], dirname(node)) };
-  return await runPhase('Unit tests', files, { ...options, node, env, labelSuffix: ` on ${name}` });
+  return () => runAndPrint(file, `${file} on ${name}`, { ...options, node, env }, verbose);
 }
 
 async function runPlan(plan: Plan, scratch: string, verbose: boolean, signal: AbortSignal): Promise<FileResult[]> {
@@ -98,25 +81,17 @@ async function runPlan(plan: Plan, scratch: string, verbose: boolean, signal: Ab
   const isolated = sandbox.length > 0;
   if (!isolated)
     console.error('Warning: cannot create a network namespace, so test clusters run one at a time on loopback addresses.');
-  const jobs = Math.min(availableParallelism(), jobsMax);
-  const options = {
-    node: process.execPath,
-    env,
-    sandbox,
-    scratch,
-    timeoutMs: fileTimeoutMs,
-    signal,
-    jobs,
-    verbose,
-    labelSuffix: '',
-  };
-  const unitOptions = { ...options, jobs: jobs + 1 }; // many unit tests wait for timers
-  const results = [
-    ...(plan.lint ? [lint()] : []),
-    ...(await runPhase('Unit tests', plan.unit, unitOptions)),
-    ...(await runOnNewerNode(plan.unitOnNewerNode, unitOptions)),
-    ...(await runPhase('End-to-end tests', plan.e2e, { ...options, jobs: isolated ? jobs : 1 })),
-  ];
+  const options = { node: process.execPath, env, sandbox, scratch, timeoutMs: fileTimeoutMs, signal };
+  const task = (file: string) => () => runAndPrint(file, file, options, verbose);
+  const e2e = plan.e2e.map(task);
+  const unit = [...plan.unit.map(task), ...plan.unitOnNewerNode.map((file) => onNewerNode(file, options, verbose))];
+  const cores = Math.min(availableParallelism(), clustersMax);
+  const results = plan.lint ? [lint()] : [];
+  heading('Tests');
+  // Both kinds of test often wait, so one more file than there are cores runs at a time.
+  if (isolated) results.push(...(await runTasks({ heavy: e2e, light: unit }, cores, signal)));
+  else results.push(...(await runTasks({ light: unit }, cores, signal)), ...(await runTasks({ heavy: e2e }, 1, signal)));
+  results.sort((a, b) => a.label.localeCompare(b.label));
   return plan.mode === 'all' ? results.map((result) => failUnexpectedSkips(result, expectedSkips)) : results;
 }
 
