@@ -8,7 +8,7 @@ import type { VerbOptions } from './verbs/verb.js';
 
 /** The flag of every verb that talks to the API. */
 export function addKubeconfigFlag(command: Command): void {
-  command.option('--kubeconfig <file>', "the cluster to talk to (default: the state folder's own, then $KUBECONFIG)");
+  command.option('--kubeconfig <file>', "kubeconfig file (default: the state directory's, then $KUBECONFIG)");
 }
 
 /** A client of the cluster that the verb's flags name. */

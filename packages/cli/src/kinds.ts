@@ -13,14 +13,6 @@ export function findKind(text: string): Definition {
   return found;
 }
 
-/** The kinds that a comma-separated word or a category, such as `all`, stands for. */
-export function findKinds(text: string): Definition[] {
-  return text.split(',').flatMap((word) => {
-    const inCategory = definitions.filter(({ categories }) => categories.includes(word));
-    return inCategory.length > 0 ? inCategory : [findKind(word)];
-  });
-}
-
 function splitGroup(text: string): [string, string | undefined] {
   const dot = text.indexOf('.');
   return dot < 0 ? [text, undefined] : [text.slice(0, dot), text.slice(dot + 1)];

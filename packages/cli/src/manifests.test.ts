@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ConfigError } from '@flotilla/process';
-import { checkAppliedName, parseManifests } from './manifests.js';
+import { checkAppliedName, parseManifests, typeOf } from './manifests.js';
 
 const map = 'apiVersion: v1\nkind: ConfigMap\n';
 
@@ -53,7 +53,8 @@ for (const [what, text, message] of refused)
 
 test('what is applied has a name', () => {
   const check = (metadata: string) => () => {
-    for (const object of parseManifests(`${map}metadata: ${metadata}`, 'f')) checkAppliedName(object, 'default', 'f');
+    for (const object of parseManifests(`${map}metadata: ${metadata}`, 'f'))
+      checkAppliedName(object, typeOf(object), 'default', 'f');
   };
   check('{name: a}')();
   assert.throws(check('{generateName: a-}'), { message: 'from a-: cannot use generate name with apply' });

@@ -6,6 +6,7 @@ import {
   hasReason,
   isRecord,
   type KubernetesObject,
+  type ResourceNames,
   reviveWhole,
 } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
@@ -65,11 +66,11 @@ function flatten(value: unknown, path: string): KubernetesObject[] {
 }
 
 /** What has no name cannot be found again. @throws ConfigError in the words of `kubectl apply` */
-export function checkAppliedName(object: KubernetesObject, defaultNamespace: string, path: string): void {
+export function checkAppliedName(object: KubernetesObject, type: ResourceNames, defaultNamespace: string, path: string): void {
   const { name = '', generateName = '', namespace = defaultNamespace } = object.metadata;
   if (name !== '') return;
   if (generateName !== '') throw new ConfigError(`from ${generateName}: cannot use generate name with apply`);
-  const { group, version, plural, kind, namespaced } = typeOf(object);
+  const { group, version, plural, kind, namespaced } = type;
   const place = `Resource: "${group}/${version}, Resource=${plural}", GroupVersionKind: "${group}/${version}, Kind=${kind}"`;
   throw new ConfigError(
     `error when retrieving current configuration of:\n${place}\nName: "", Namespace: "${namespaced ? namespace : ''}"\n` +
@@ -87,8 +88,7 @@ export function typeOf(object: KubernetesObject): Definition {
 }
 
 /**
- * Creates the object, or merges it into the one that is there: the everyday half of `kubectl apply` (fields that a later
- * manifest leaves out stay as they are).
+ * Creates an object of a built-in kind, or merges it into the existing one. Fields that it omits stay.
  */
 export async function applyObject(client: ApiClient, object: KubernetesObject): Promise<'created' | 'configured'> {
   const resource = client.resource(typeOf(object));

@@ -5,6 +5,9 @@ import type { ApiClient } from './api-client.js';
 /** A resource that API servers serve, built in, custom, or of an extension server. */
 export interface ServedResource extends ResourceNames {
   readonly verbs: readonly string[];
+  readonly singular?: string;
+  readonly shortNames?: readonly string[];
+  readonly categories?: readonly string[];
 }
 
 export interface Discovery {
@@ -28,6 +31,9 @@ interface ApiResourceList {
     readonly kind: string;
     readonly namespaced: boolean;
     readonly verbs: readonly string[];
+    readonly singularName?: string;
+    readonly shortNames?: readonly string[];
+    readonly categories?: readonly string[];
   }[];
 }
 
@@ -48,7 +54,7 @@ export async function discover(client: ApiClient, signal: AbortSignal): Promise<
   const lists = await Promise.all(
     groups.flatMap(({ group, versions }) =>
       versions.map((version) =>
-        resourcesOf(client, group, version, signal).catch((error: unknown): readonly ServedResource[] => {
+        discoverVersion(client, group, version, signal).catch((error: unknown): readonly ServedResource[] => {
           signal.throwIfAborted();
           if (!(error instanceof Error)) throw error;
           failed.set(group === '' ? version : `${group}/${version}`, error);
@@ -77,7 +83,8 @@ async function groupsOf(client: ApiClient, signal: AbortSignal): Promise<readonl
   return [{ group: '', versions: core.versions }, ...named];
 }
 
-async function resourcesOf(
+/** The resources of one group version; none if it is not served. */
+export async function discoverVersion(
   client: ApiClient,
   group: string,
   version: string,
@@ -88,7 +95,10 @@ async function resourcesOf(
     const { resources } = await client.request<ApiResourceList>({ method: 'GET', path, signal });
     return resources
       .filter(({ name }) => !name.includes('/'))
-      .map(({ name, kind, namespaced, verbs }) => ({ group, version, plural: name, kind, namespaced, verbs }));
+      .map(({ name, kind, namespaced, verbs, singularName, shortNames = [], categories = [] }) => ({
+        ...{ group, version, plural: name, kind, namespaced, verbs, shortNames, categories },
+        singular: singularName || kind.toLowerCase(),
+      }));
   } catch (error) {
     if (hasReason(error, 'NotFound')) return []; // gone since the list of groups was made
     throw error;

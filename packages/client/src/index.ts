@@ -3,7 +3,7 @@ export { type AccessTtls, DelegatedAccess } from './access/delegated-access.js';
 export { openPageAccess, pageAccess } from './access/page-access.js';
 export { ApiClient, type ApiClientOptions } from './api-client.js';
 export { ConnectionError } from './connection-error.js';
-export { type Discovery, discover, type ServedResource } from './discovery.js';
+export { type Discovery, discover, discoverVersion, type ServedResource } from './discovery.js';
 export { byNamespace, byNodeName, byOwnerUid, namespaceIndex, nodeNameIndex, ownerUidIndex } from './indexes.js';
 export { Informer, type InformerHandler, type InformerOptions } from './informer.js';
 export { InformerFactory } from './informer-factory.js';

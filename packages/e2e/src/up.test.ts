@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { chmod, mkdtemp, rm } from 'node:fs/promises';
+import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -143,6 +143,32 @@ describe('flotilla up, status, env, down', () => {
       (await cluster.flotilla('get', 'nonsense')).stderr,
       'Error: the server doesn\'t have a resource type "nonsense"\n',
     );
+  });
+
+  test('get, apply and delete work on custom resources, and apply removes fields that left the manifest', async () => {
+    const file = join(cluster.stateDir, 'manifest.json');
+    const apply = async (object: object) => {
+      await writeFile(file, JSON.stringify(object));
+      const { stdout, stderr } = await cluster.flotilla('apply', '-f', file);
+      return stdout + stderr;
+    };
+    const widget = (spec: object) => ({ apiVersion: 'example.com/v1', kind: 'Widget', metadata: { name: 'one' }, spec });
+    assert.match(await apply(widget({})), /no matches for kind "Widget" in version "example.com\/v1"/);
+    const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
+    await apply({
+      ...{ apiVersion: 'apiextensions.k8s.io/v1', kind: 'CustomResourceDefinition', metadata: { name: 'widgets.example.com' } },
+      spec: {
+        ...{ group: 'example.com', scope: 'Namespaced', names: { kind: 'Widget', plural: 'widgets', shortNames: ['wd'] } },
+        versions: [{ name: 'v1', served: true, storage: true, schema }],
+      },
+    });
+    await eventually('the kind is served', async () =>
+      assert.equal(await apply(widget({ a: 1, b: 2 })), 'widget.example.com/one created\n'),
+    );
+    assert.equal(await apply(widget({ b: 3 })), 'widget.example.com/one configured\n');
+    assert.deepEqual(JSON.parse((await cluster.flotilla('get', 'wd', 'one', '-o', 'json')).stdout).spec, { b: 3 });
+    assert.match((await cluster.flotilla('get', 'widgets.example.com')).stdout, /^NAME +AGE\none /);
+    assert.equal((await cluster.flotilla('delete', 'widget', 'one')).stdout, 'widget.example.com "one" deleted\n');
   });
 
   test('down stops everything, pods too, and up brings it back', async () => {

@@ -1,11 +1,14 @@
+import { hasReason, type KubernetesObject } from '@flotilla/api';
+import type { ApiClient, ServedResource } from '@flotilla/client';
 import { ConfigError } from '@flotilla/process';
 import { addKubeconfigFlag, openCluster } from '../../cluster-client.js';
-import { applyObject, checkAppliedName, readManifests, typeOf } from '../../manifests.js';
+import { checkAppliedName, readManifests } from '../../manifests.js';
+import { displayName, resourceOf } from '../../served-kinds.js';
 import type { Verb } from '../verb.js';
 
 export const apply: Verb = {
   name: 'apply',
-  description: 'Create or change the objects of a manifest',
+  description: 'Create or update the objects of a manifest; removes fields that an earlier apply set and the manifest omits',
   options(command) {
     addKubeconfigFlag(command);
     command.requiredOption('-f, --filename <file>', 'YAML or JSON; - for standard input');
@@ -17,9 +20,9 @@ export const apply: Verb = {
       const objects = readManifests(path);
       if (objects.length === 0) throw new ConfigError('no objects passed to apply');
       for (const object of objects) {
-        checkAppliedName(object, client.defaultNamespace, path);
-        const { singular, group } = singularOf(object);
-        console.log(`${singular}${group === '' ? '' : `.${group}`}/${object.metadata.name} ${await applyObject(client, object)}`);
+        const type = await resourceOf(client, object);
+        checkAppliedName(object, type, client.defaultNamespace, path);
+        console.log(`${displayName(type)}/${object.metadata.name} ${await applyOnServer(client, type, object)}`);
       }
       return 0;
     } finally {
@@ -28,7 +31,18 @@ export const apply: Verb = {
   },
 };
 
-function singularOf(object: Parameters<typeof typeOf>[0]): { singular: string; group: string } {
-  const { kind, group } = typeOf(object);
-  return { singular: kind.toLowerCase(), group };
+/** Server-side apply. The manifest wins over other field managers, as with `kubectl apply`. */
+async function applyOnServer(
+  client: ApiClient,
+  type: ServedResource,
+  object: KubernetesObject,
+): Promise<'created' | 'configured'> {
+  const resource = client.resource<KubernetesObject>(type);
+  const { managedFields: _, ...metadata } = object.metadata; // present in the output of "get -o yaml"
+  const { name = '', namespace = client.defaultNamespace } = metadata;
+  const existing = await resource.get(name, { namespace }).catch((error: unknown) => {
+    if (!hasReason(error, 'NotFound')) throw error;
+  });
+  await resource.patch(name, { ...object, metadata }, { type: 'apply', namespace, fieldManager: 'flotilla', force: true });
+  return existing === undefined ? 'created' : 'configured';
 }

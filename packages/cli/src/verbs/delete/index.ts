@@ -1,7 +1,7 @@
 import { ConfigError } from '@flotilla/process';
 import { addKubeconfigFlag, openCluster } from '../../cluster-client.js';
-import { findKind } from '../../kinds.js';
-import { readManifests, typeOf } from '../../manifests.js';
+import { readManifests } from '../../manifests.js';
+import { displayName, findResources, resourceOf } from '../../served-kinds.js';
 import type { Verb } from '../verb.js';
 
 export const deleteVerb: Verb = {
@@ -12,7 +12,7 @@ export const deleteVerb: Verb = {
     addKubeconfigFlag(command);
     command
       .option('-f, --filename <file>', 'YAML or JSON; - for standard input')
-      .option('-n, --namespace <name>', 'the namespace they are in');
+      .option('-n, --namespace <name>', "namespace (default: the context's)");
   },
   async run([kind, ...names], options) {
     const client = await openCluster(options);
@@ -25,16 +25,19 @@ export const deleteVerb: Verb = {
         for (const object of objects) {
           const { name = '' } = object.metadata;
           if (name === '') throw new ConfigError(`error when deleting "${path}": resource name may not be empty`);
-          await client.resource(typeOf(object)).delete(name, { namespace: object.metadata.namespace ?? namespace });
+          await client
+            .resource(await resourceOf(client, object))
+            .delete(name, { namespace: object.metadata.namespace ?? namespace });
           console.log(`${object.kind.toLowerCase()} "${name}" deleted`);
         }
         return 0;
       }
-      if (kind === undefined || names.length === 0) throw new ConfigError('want a kind and names, or --filename');
-      const definition = findKind(kind);
+      if (kind === undefined || names.length === 0) throw new ConfigError('specify a kind and names, or --filename');
+      const [type, ...more] = await findResources(client, kind);
+      if (type === undefined || more.length > 0) throw new ConfigError(`"${kind}" names several kinds; give one`);
       for (const name of names) {
-        await client.resource(definition).delete(name, { namespace });
-        console.log(`${definition.singular}${definition.group === '' ? '' : `.${definition.group}`} "${name}" deleted`);
+        await client.resource(type).delete(name, { namespace });
+        console.log(`${displayName(type)} "${name}" deleted`);
       }
       return 0;
     } finally {

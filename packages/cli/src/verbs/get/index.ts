@@ -1,8 +1,9 @@
-import { type Definition, jsonText, type PartialObjectMetadata, type Table } from '@flotilla/api';
-import { type ApiClient, resourcePath } from '@flotilla/client';
+import { jsonText, type PartialObjectMetadata, type Table } from '@flotilla/api';
+import { type ApiClient, resourcePath, type ServedResource } from '@flotilla/client';
+import { Option } from 'commander';
 import { stringify } from 'yaml';
 import { addKubeconfigFlag, openCluster } from '../../cluster-client.js';
-import { findKinds } from '../../kinds.js';
+import { displayName, findResources } from '../../served-kinds.js';
 import { renderColumns } from '../columns.js';
 import type { Verb } from '../verb.js';
 
@@ -23,19 +24,19 @@ export const get: Verb = {
   options(command) {
     addKubeconfigFlag(command);
     command
-      .option('-n, --namespace <name>', 'the namespace to look in (default: default)')
-      .option('-A, --all-namespaces', 'look in all of them', false)
-      .option('-l, --selector <labels>', 'only objects with these labels')
-      .option('-o, --output <format>', 'wide, json or yaml');
+      .option('-n, --namespace <name>', "namespace (default: the context's)")
+      .option('-A, --all-namespaces', 'list objects in all namespaces', false)
+      .option('-l, --selector <labels>', 'label selector')
+      .addOption(new Option('-o, --output <format>', 'output format').choices(['wide', 'json', 'yaml']));
   },
   async run([kinds = '', name], given) {
     const options = given as unknown as Options; // the flags above
     const client = await openCluster(given);
     try {
-      const definitions = findKinds(kinds);
+      const resources = await findResources(client, kinds);
       const texts: string[] = [];
-      for (const definition of definitions) {
-        const text = await show(client, definition, name, options, definitions.length > 1);
+      for (const resource of resources) {
+        const text = await show(client, resource, name, options, resources.length > 1);
         if (text !== '') texts.push(text);
       }
       if (texts.length > 0) console.log(texts.join('\n\n'));
@@ -56,29 +57,29 @@ function namespaceOf(client: ApiClient, options: Options): string {
 
 async function show(
   client: ApiClient,
-  definition: Definition,
+  resource: ServedResource,
   name: string | undefined,
   options: Options,
   several: boolean,
 ): Promise<string> {
-  const path = resourcePath(definition, options.allNamespaces ? undefined : namespaceOf(client, options), name);
+  const path = resourcePath(resource, options.allNamespaces ? undefined : namespaceOf(client, options), name);
   const query = { labelSelector: options.selector };
   if (options.output === 'json' || options.output === 'yaml') {
     const value = await client.request<object>({ method: 'GET', path, query });
     return options.output === 'json' ? jsonText(value, 4) : stringify(value).trimEnd();
   }
   const table = await client.request<Table>({ method: 'GET', path, query, headers: { accept: tableAccept } });
-  return renderTable(table, definition, options, several);
+  return renderTable(table, resource, options, several);
 }
 
-function renderTable(table: Table, definition: Definition, options: Options, several: boolean): string {
+function renderTable(table: Table, resource: ServedResource, options: Options, several: boolean): string {
   const columns = (table.columnDefinitions ?? [])
     .map((column, index) => ({ ...column, index }))
     .filter((column) => column.priority === 0 || options.output === 'wide');
-  const prefix = several ? `${definition.singular}${definition.group === '' ? '' : `.${definition.group}`}/` : '';
+  const prefix = several ? `${displayName(resource)}/` : '';
   const rows = table.rows.map((row) => {
     const cells: Record<string, string> = {};
-    if (options.allNamespaces && definition.namespaced)
+    if (options.allNamespaces && resource.namespaced)
       cells['NAMESPACE'] = (row.object as PartialObjectMetadata).metadata.namespace ?? '';
     for (const column of columns) {
       cells[column.name.toUpperCase()] = `${column.name === 'Name' ? prefix : ''}${String(row.cells[column.index] ?? '<none>')}`;
