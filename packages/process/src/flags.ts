@@ -1,5 +1,5 @@
 import { ConfigError, errorMessage } from '@flotilla/base';
-import { type Command, InvalidArgumentError } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import { parseDuration } from './duration.js';
 
 /**
@@ -12,12 +12,8 @@ export function booleanFlag(command: Command, name: string, description: string,
 
 /** A duration such as `15s`; the option's value is milliseconds. */
 export function durationFlag(command: Command, name: string, description: string, byDefault: string): Command {
-  return command.option(
-    `--${name} <duration>`,
-    `${description} (default ${byDefault})`,
-    parseDurationFlag,
-    parseDuration(byDefault),
-  );
+  const option = new Option(`--${name} <duration>`, description).argParser(parseDurationFlag);
+  return command.addOption(option.default(parseDuration(byDefault), byDefault));
 }
 
 /** A whole number within bounds. */
@@ -38,7 +34,10 @@ export function listFlag(command: Command, name: string, description: string, by
     given = [...(given ?? []), ...text.split(',').filter((item) => item !== '')];
     return given;
   };
-  return command.option(`--${name} <list>`, description, collect, byDefault);
+  if (byDefault.length > 0) return command.option(`--${name} <list>`, description, collect, byDefault);
+  // Not as a default, which the help would print as "[]" after whatever the description says that an empty list means.
+  command.option(`--${name} <list>`, description, collect);
+  return command.setOptionValueWithSource(new Option(`--${name}`).attributeName(), byDefault, 'default');
 }
 
 /**

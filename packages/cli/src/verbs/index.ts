@@ -29,4 +29,6 @@ export const verbs: Readonly<Record<string, () => Promise<Verb | VerbGroup>>> = 
   certificates: async () => (await import('./certificates/index.js')).certificates,
   host: async () => (await import('./host/index.js')).host,
   supervise: async () => (await import('./supervise/index.js')).supervise,
+  version: async () => (await import('./version/index.js')).version,
+  completion: async () => (await import('./completion/index.js')).completion,
 };

@@ -6,6 +6,14 @@ import { daemonNames } from '../daemons.js';
 import { verbs } from './index.js';
 import type { Verb, VerbOptions } from './verb.js';
 
+const helpGroups: Readonly<Record<string, readonly string[]>> = {
+  'Run a local cluster:': ['up', 'down', 'status', 'doctor', 'env', 'sign-in'],
+  'Work with objects and images:': ['get', 'apply', 'delete', 'logs', 'why', 'image'],
+  'Control processes and inject faults:': ['start', 'stop', 'restart', 'lab'],
+  'Run a cluster of machines:': ['init', 'join', 'init-store', 'token', 'certs', 'reset', 'create', 'restore', 'upgrade'],
+  'Used by Docker Compose and systemd:': ['certificates', 'host', 'supervise'],
+};
+
 /** Parses the command line, runs one verb and exits. Exit codes: the verb's own, or 1 with one line on standard error. */
 export async function runVerb(argv: readonly string[]): Promise<never> {
   // Containers' users must be able to read what is created for them, whatever the caller's umask. Secrets get explicit modes.
@@ -17,19 +25,23 @@ export async function runVerb(argv: readonly string[]): Promise<never> {
   let exitCode = 0;
   const add = (parent: Command, verb: Verb) =>
     addVerb(parent, verb, async (positional, options) => {
-      exitCode = await verb.run(positional, options);
+      exitCode = await verb.run(positional, options, program);
     });
-  const [first = ''] = argv;
-  const wanted = Object.hasOwn(verbs, first) ? verbs[first] : undefined; // whoever asks for help, or mistypes, sees all
+  const [given = '', ...rest] = argv;
+  const first = given === '--version' ? 'version' : given;
+  // Help, completion and the suggestion for a mistyped command need all commands.
+  const wanted = Object.hasOwn(verbs, first) && first !== 'completion' ? verbs[first] : undefined;
   for (const verb of await Promise.all((wanted === undefined ? Object.values(verbs) : [wanted]).map((load) => load()))) {
+    program.commandsGroup(Object.entries(helpGroups).find(([, names]) => names.includes(verb.name))?.[0] ?? 'Other:');
     if ('run' in verb) add(program, verb);
     else {
       const group = program.command(verb.name).description(verb.description);
       for (const inner of verb.verbs) add(group, inner);
     }
   }
+  program.commandsGroup('Other:').helpCommand(true);
   try {
-    await program.parseAsync(argv, { from: 'user' });
+    await program.parseAsync(first === given ? argv : [first, ...rest], { from: 'user' });
   } catch (error) {
     if (error instanceof CommanderError) process.exit(error.exitCode);
     process.stderr.write(`${errorLine(error)}\n`);
@@ -45,8 +57,13 @@ function addVerb(
 ): void {
   const command = program
     .command(verb.arguments === undefined ? verb.name : `${verb.name} ${verb.arguments}`)
-    .description(verb.description)
-    .option('--state-dir <directory>', "the cluster's state directory", process.env['FLOTILLA_STATE_DIR'] ?? defaultStateDir);
+    .description(verb.description);
+  if (!verb.stateless)
+    command.option(
+      '--state-dir <directory>',
+      "the cluster's state directory",
+      process.env['FLOTILLA_STATE_DIR'] ?? defaultStateDir,
+    );
   if (verb.named)
     command.option('--name <name>', 'an additional local cluster, with its own state directory, ports and kubeconfig context');
   verb.options?.(command);

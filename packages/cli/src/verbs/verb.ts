@@ -8,13 +8,15 @@ export interface Verb {
   readonly arguments?: string;
   /** Takes `--name` to select one of several local clusters. */
   readonly named?: true;
+  /** Does not take `--state-dir`. */
+  readonly stateless?: true;
   /** Adds the flags. */
   options?(command: Command): void;
   /**
    * @returns the process's exit code
    * @throws ConfigError, StatusError or ConnectionError, which become one line on standard error and exit code 1
    */
-  run(positional: readonly string[], options: VerbOptions): Promise<number>;
+  run(positional: readonly string[], options: VerbOptions, program: Command): Promise<number>;
 }
 
 /** A word that is followed by one of several verbs: `flotilla image list`. */

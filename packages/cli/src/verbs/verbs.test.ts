@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
+import { program, requires } from '@flotilla/testing';
 import { flotillaCommand } from '../checkout.js';
+import { daemonNames } from '../daemons.js';
 import { verbs } from './index.js';
 
 test('every verb is found by its own name', async () => {
@@ -17,4 +19,30 @@ test('a word that is no verb is refused, and the help lists all', () => {
   }
   const { stdout } = say('--help');
   for (const word of Object.keys(verbs)) assert.match(stdout, new RegExp(`^  ${word}\\b`, 'm'));
+});
+
+const flotilla = (...words: readonly string[]) =>
+  spawnSync(flotillaCommand[0], [...flotillaCommand.slice(1), ...words], { encoding: 'utf8' }).stdout;
+
+test('help is grouped by task, and the version is printed', () => {
+  assert.match(
+    flotilla('--help'),
+    /^Run a local cluster:\n {2}up .*^Run a cluster of machines:\n {2}init .*^Other:\n {2}version/ms,
+  );
+  for (const word of ['version', '--version']) assert.match(flotilla(word), /^flotilla \d+\.\d+\.\d+.*, Kubernetes v1\.34\./);
+});
+
+test('bash completes commands, subcommands and flags', requires(program('bash')), () => {
+  const script = `${flotilla('completion', 'bash')}\nCOMP_WORDS=(flotilla "$@"); COMP_CWORD=$#; _flotilla; echo "\${COMPREPLY[*]}"`;
+  const complete = (...words: readonly string[]) =>
+    spawnSync('bash', ['-c', script, 'bash', ...words], { encoding: 'utf8' }).stdout.trim();
+  assert.equal(complete('do'), 'down doctor doors');
+  assert.equal(complete('image', 'l'), 'list load');
+  assert.equal(complete('get', 'pods', '--all'), '--all-namespaces');
+  assert.equal(complete('apply', '-f', ''), '');
+});
+
+test('no flag prints two defaults', () => {
+  for (const name of ['up', ...daemonNames])
+    assert.doesNotMatch(flotilla(name, '--help').replace(/\s+/g, ' '), /\(default[^)]*\) \(default:/, name);
 });

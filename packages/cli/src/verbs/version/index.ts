@@ -1,0 +1,15 @@
+import { kubernetesVersion } from '@flotilla/process';
+import { buildFacts } from '../../build-facts.js';
+import type { Verb } from '../verb.js';
+
+export const version: Verb = {
+  name: 'version',
+  description: 'Print the version, also as --version',
+  stateless: true,
+  async run() {
+    const { version, gitCommit } = buildFacts();
+    const commit = gitCommit === '' ? '' : ` (${gitCommit.slice(0, 7)})`;
+    console.log(`flotilla ${version}${commit}, Kubernetes ${kubernetesVersion}, Node.js ${process.version}`);
+    return 0;
+  },
+};
