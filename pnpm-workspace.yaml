@@ -3,6 +3,9 @@ packages:
 # No dependency may run an install script: classic-level and koffi ship prebuilt binaries.
 onlyBuiltDependencies: []
 ignoredBuiltDependencies: [classic-level, esbuild, koffi, protobufjs]
+# One package serves both architectures, so it needs the native addons of both.
+supportedArchitectures:
+  cpu: [x64, arm64, current]
 # The checker of the layer walls reads TypeScript through the compiler's JavaScript API, which ends with version 6.
 packageExtensions:
   dependency-cruiser:

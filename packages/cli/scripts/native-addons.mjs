@@ -45,7 +45,6 @@ const addons = {
         },
       },
     ],
-    /** Only those of this kind of machine are installed. */
     copyBinaries(root, output) {
       for (const kind of readdirSync(dirname(root)).filter((name) => name.startsWith('node-pty-')))
         cpSync(join(dirname(root), kind), join(output, kind.slice('node-pty-'.length)), { recursive: true, dereference: true });

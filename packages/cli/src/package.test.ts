@@ -27,6 +27,9 @@ test('the package contains what the bundle looks for, and needs nothing else ins
     );
   for (const name of [...scripts, 'native/classic-level/index.cjs', 'native/node-pty/index.cjs'])
     assert.ok(packed.includes(`packages/cli/bundle/${name}`), name);
+  for (const addon of ['classic-level', 'koffi', 'node-pty'])
+    for (const architecture of ['x64', 'arm64'])
+      assert.match(packed.join('\n'), new RegExp(`/native/${addon}/.*linux-${architecture}/.*\\.node$`, 'm'));
   for (const folder of ['dns', 'metrics', 'gateway', 'controller-manager'])
     assert.ok(
       packed.some((path) => path.startsWith(`packages/${folder}/manifests/`)),
