@@ -26,6 +26,8 @@ interface KubeconfigOptions {
   readonly context?: string;
   /** Other servers than the file names. */
   readonly servers?: readonly string[];
+  /** Omits the user's credentials, for a caller that sets the Authorization header itself. */
+  readonly anonymous?: boolean;
 }
 
 interface KubeconfigSource extends KubeconfigOptions {
@@ -64,8 +66,8 @@ export async function loadKubeconfig(path: string, options: KubeconfigOptions = 
     throw new KubeconfigError(`kubeconfig ${path} is not YAML: ${firstLine(error)}`);
   }
   if (!isFields(config)) throw new KubeconfigError(`${path} is not a kubeconfig`);
-  const { context, servers } = options;
-  return { ...(await connectionOf(config, path, context)), ...(servers && { servers }), source: { path, ...options } };
+  const { context, servers, anonymous = false } = options;
+  return { ...(await connectionOf(config, path, context, anonymous)), ...(servers && { servers }), source: { path, ...options } };
 }
 
 /** JSON is YAML as well, and needs no parser that would have to be loaded first. */
@@ -84,13 +86,18 @@ export function sameConnection(a: ConnectionConfig, b: ConnectionConfig): boolea
   return facts(a) === facts(b);
 }
 
-async function connectionOf(config: Fields, path: string, wanted: string | undefined): Promise<ConnectionConfig> {
+async function connectionOf(
+  config: Fields,
+  path: string,
+  wanted: string | undefined,
+  anonymous: boolean,
+): Promise<ConnectionConfig> {
   const contextName = wanted ?? text(config['current-context']);
   if (contextName === undefined || contextName === '') throw new KubeconfigError(`kubeconfig ${path} has no current-context`);
   const context = entry(config, 'contexts', 'context', contextName, path).body;
   const cluster = entry(config, 'clusters', 'cluster', text(context['cluster']) ?? '', path).body;
   const userName = text(context['user']);
-  const user = userName === undefined || userName === '' ? {} : entry(config, 'users', 'user', userName, path).body;
+  const user = anonymous || userName === undefined || userName === '' ? {} : entry(config, 'users', 'user', userName, path).body;
   const server = text(cluster['server']);
   if (server === undefined || server === '')
     throw new KubeconfigError(`kubeconfig ${path}: cluster of context "${contextName}" has no server`);

@@ -27,3 +27,7 @@ export const kubeconfigAgeMsMax = 60_000;
 export const accessCacheEntriesMax = 1_000;
 /** Kubernetes' own, for components other than the kubelet. */
 export const pageAccessTtls = { tokenMs: 10_000, allowedMs: 10_000, deniedMs: 10_000 };
+
+/** The API must be unreachable for this long before it is logged: failing over to another server takes less. */
+export const unreachableWarnMs = 2_000;
+export const unreachableRepeatMs = 30_000;

@@ -57,8 +57,9 @@ export async function reflect<T extends KubernetesObject>(
         resourceVersion = undefined;
         listFrom = '';
       }
-      // A server that is away is nothing to tell of; one that refuses will go on to do so until somebody acts.
-      const level = hasReason(error, 'Forbidden', 'Unauthorized') ? 'warn' : 'debug';
+      // The transport reports an unreachable server. These errors last until an operator acts; a deleted CRD gives a brief NotFound.
+      const level =
+        hasReason(error, 'Forbidden', 'Unauthorized') || (hasReason(error, 'NotFound') && failures === 5) ? 'warn' : 'debug';
       log[level]({ resource: resource.type.plural, error: error.message, failures }, 'list or watch failed, trying again');
     }
     await sleep(clock, backoffMs(failures, informerBackoff, random), signal).catch(() => undefined);

@@ -15,6 +15,7 @@ import {
   responseTimeoutMs,
   retryAfterAttemptsMax,
 } from './limits.js';
+import { Reachability } from './reachability.js';
 import { SharedConnections } from './shared-connections.js';
 
 export type Query = Readonly<Record<string, string | number | boolean | undefined>>;
@@ -84,6 +85,7 @@ function contextOf(connection: ConnectionConfig): SecureContext {
  * when that changes, with no request lost.
  */
 export class Transport {
+  readonly reachability: Reachability;
   readonly #options: TransportOptions;
   #connection: ConnectionConfig;
   #readAtMs: number;
@@ -96,6 +98,7 @@ export class Transport {
   constructor(options: TransportOptions) {
     if (options.connection.servers.length === 0) throw new RangeError('Transport: at least one server is needed');
     this.#options = options;
+    this.reachability = new Reachability(options.clock, options.log);
     this.#connection = options.connection;
     this.#readAtMs = options.clock.monotonicMs();
     [this.#agent, this.#streams] = this.#openAgents();
@@ -204,11 +207,14 @@ export class Transport {
     for (;;) {
       const { server } = this;
       try {
-        return await this.#timed(server, request);
+        const response = await this.#timed(server, request);
+        this.reachability.succeeded(server);
+        return response;
       } catch (error) {
         if (request.signal?.aborted) throw request.signal.reason;
         const failure = new ConnectionError(server, mayHaveBeenSent(error), error);
         this.failed(server);
+        this.reachability.failed(server, failure);
         attemptsLeft--;
         if (attemptsLeft === 0 || (failure.sent && !readOnly)) throw failure;
         this.#options.log.debug({ server, error: failure.message, method: request.method, path: request.path }, 'trying again');

@@ -26,13 +26,16 @@ export function feedWatch({ transport, clock }: ApiClient, pathAndQuery: string,
   const fail = (error: unknown) => {
     if (isClosed) return;
     transport.failed(server);
-    stream.fail(new ConnectionError(server, mayHaveBeenSent(error), error));
+    const failure = new ConnectionError(server, mayHaveBeenSent(error), error);
+    if (feed === undefined) transport.reachability.failed(server, failure);
+    stream.fail(failure);
     close();
   };
   stream.onPause = () => feed?.pause();
   stream.onResume = () => feed?.resume();
   const open = async () => {
     const request = await transport.openStream(server, pathAndQuery);
+    transport.reachability.succeeded(server);
     if (request !== undefined) return feedFromRequest(request, clock, stream, fail);
     const { WatchSocket } = await import('./watch-socket.js'); // memory that most processes need not spend
     return new WatchSocket(transport, clock, server, pathAndQuery, stream, fail);
