@@ -2,6 +2,7 @@ import { isIP } from 'node:net';
 import { urlHost } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
 import { type AutoCompaction, parseAutoCompaction } from './auto-compaction.js';
+import { readFeatureGates } from './feature-gates.js';
 import { snapshotIntervalMsMin } from './limits.js';
 import type { Bootstrap } from './node/identity.js';
 import { clusterId, memberId } from './node/ids.js';
@@ -33,6 +34,11 @@ export interface StoreFlags {
   readonly quotaBackendBytes: number;
   readonly maxRequestBytes: number;
   readonly experimentalWatchProgressNotifyInterval: number;
+  readonly watchProgressNotifyInterval?: number;
+  readonly corruptCheckTime?: number;
+  readonly featureGates?: readonly string[];
+  readonly tlsMinVersion?: string;
+  readonly cipherSuites?: readonly string[];
   readonly forceNewCluster: boolean;
   readonly autoCompactionMode: string;
   readonly autoCompactionRetention: string;
@@ -149,9 +155,12 @@ export function readConfig(flags: StoreFlags): StoreConfig {
     strictReconfigCheck: flags.strictReconfigCheck,
     quotaBytes: flags.quotaBackendBytes === 0 ? defaultQuotaBytes : Math.max(0, flags.quotaBackendBytes),
     maxRequestBytes: flags.maxRequestBytes,
-    watchProgressMs: flags.experimentalWatchProgressNotifyInterval,
+    watchProgressMs: flags.watchProgressNotifyInterval || flags.experimentalWatchProgressNotifyInterval,
     autoCompaction: parseAutoCompaction(flags.autoCompactionMode, flags.autoCompactionRetention),
-    corruptionCheck: { initially: flags.experimentalInitialCorruptCheck, intervalMs: flags.experimentalCorruptCheckTime },
+    corruptionCheck: {
+      initially: readFeatureGates(flags.featureGates).initialCorruptCheck ?? flags.experimentalInitialCorruptCheck,
+      intervalMs: flags.corruptCheckTime || flags.experimentalCorruptCheckTime,
+    },
     snapshotSchedule: snapshotScheduleOf(flags),
     auth: { tokenTtlMs: flags.authTokenTtl * 1_000, passwordCost: flags.bcryptCost },
     tracing: tracingOf(flags),

@@ -1,4 +1,4 @@
-import { booleanFlag, durationFlag, integerFlag } from '@flotilla/process';
+import { booleanFlag, durationFlag, integerFlag, listFlag } from '@flotilla/process';
 import type { Command } from 'commander';
 import { requestBytesCeiling, requestBytesMax } from './limits.js';
 
@@ -44,6 +44,8 @@ function addTlsFlags(command: Command): void {
     .option('--peer-cert-file <file>', 'certificate shown to other members')
     .option('--peer-key-file <file>', 'key of that certificate')
     .option('--peer-trusted-ca-file <file>', 'members need a certificate that this authority signed');
+  command.option('--tls-min-version <version>', 'minimum TLS version for clients and peers: TLS1.2 or TLS1.3', 'TLS1.2');
+  listFlag(command, 'cipher-suites', 'cipher suites for TLS 1.2, by IANA name');
   booleanFlag(command, 'peer-client-cert-auth', 'members need a certificate; --peer-trusted-ca-file alone says so, too', false);
 }
 
@@ -61,6 +63,7 @@ function addTuningFlags(command: Command): void {
     .option('--auto-compaction-mode <mode>', 'periodic or revision', 'periodic')
     .option('--auto-compaction-retention <retention>', 'how much history to keep: 1h, or a number of revisions (0: all)', '0');
   durationFlag(command, 'experimental-watch-progress-notify-interval', 'how often idle watches are told the revision', '10m');
+  durationFlag(command, 'watch-progress-notify-interval', 'the same; 0 leaves it to the experimental flag', '0');
   integerFlag(command, 'max-request-bytes', 'largest client request', requestBytesMax, {
     min: 1,
     max: requestBytesCeiling,
@@ -70,6 +73,8 @@ function addTuningFlags(command: Command): void {
 function addCorruptionFlags(command: Command): void {
   booleanFlag(command, 'experimental-initial-corrupt-check', 'compares data with the other members before serving', false);
   durationFlag(command, 'experimental-corrupt-check-time', 'time between comparisons of the members’ data; 0: none', '0');
+  durationFlag(command, 'corrupt-check-time', 'the same; 0 leaves it to the experimental flag', '0');
+  listFlag(command, 'feature-gates', 'gates of etcd 3.6: InitialCorruptCheck=true compares data before serving');
 }
 
 function addSnapshotFlags(command: Command): void {
