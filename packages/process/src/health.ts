@@ -26,7 +26,8 @@ export interface HealthOptions {
   readonly checks: Readonly<Record<string, HealthCheck>>;
   /** Paths that a component has besides, such as CoreDNS' `/ready`, and what they answer. */
   readonly pages?: Readonly<Record<string, () => HealthPage>>;
-  readonly metrics: Metrics;
+  /** Absent: `/metrics` is not served. */
+  readonly metrics?: Metrics;
   /** Whether somebody without a certificate of `clientCa` may read `/metrics`; nobody may without it. @returns why not */
   readonly access?: (request: IncomingMessage, path: string) => Promise<HealthPage | undefined>;
   readonly log: Logger;
@@ -95,7 +96,7 @@ async function answer(options: HealthOptions, request: IncomingMessage, response
   if (request.method !== 'GET' && request.method !== 'HEAD') return reply(response, 405, 'method not allowed\n');
   const refusal = await refusalOf(options, request, url.pathname);
   if (refusal !== undefined) return reply(response, refusal.code, refusal.text);
-  if (url.pathname === '/metrics') {
+  if (url.pathname === '/metrics' && options.metrics !== undefined) {
     response.setHeader('content-type', options.metrics.registry.contentType);
     return reply(response, 200, await metricsText(options.metrics));
   }

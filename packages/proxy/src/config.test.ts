@@ -37,7 +37,7 @@ test('pods may have a range of each family, or of one', () => {
 });
 
 for (const [change, message] of [
-  [{ proxyMode: 'ipvs' }, '--proxy-mode: want auto, nftables, userspace, not "ipvs"'],
+  [{ proxyMode: 'kernelspace' }, '--proxy-mode: want auto, nftables, userspace, not "kernelspace"'],
   [{ clusterCidr: '10.244.0.0' }, '--cluster-cidr: want a CIDR such as 10.244.0.0/16, or one of each family, not "10.244.0.0"'],
   [
     { clusterCidr: 'fd00::/48,fd01::/48' },

@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
 import { cidrText, type Ipv4Range, networkOf, parseCidr, parseIpv4Range } from '@flotilla/base';
-import { ConfigError } from '@flotilla/process';
+import { ConfigError, type IgnoredSetting } from '@flotilla/process';
 import { firstAddress, ipFamily, isLoopback } from './plan/ip-address.js';
 
 /** The flags as commander hands them over. */
@@ -10,6 +10,9 @@ export interface Options {
   readonly hostnameOverride?: string;
   readonly bindAddress: string;
   readonly healthzPort: number;
+  readonly healthzBindAddress?: string;
+  readonly metricsBindAddress?: string;
+  readonly iptablesLocalhostNodeports?: boolean;
   readonly proxyMode: string;
   readonly clusterCidr?: string;
   readonly serviceClusterIpRange: string;
@@ -32,11 +35,13 @@ export interface Config {
   readonly podRange6: string | undefined;
   /** Pods of other nodes are reached over routes that this process keeps. */
   readonly podRoutes: boolean;
+  readonly ignored: readonly IgnoredSetting[];
 }
 
 /** @throws ConfigError naming the flag */
 export function readConfig(options: Options): Config {
-  const proxyMode = proxyModes.find((mode) => mode === options.proxyMode);
+  const isSubstituted = ['iptables', 'ipvs'].includes(options.proxyMode);
+  const proxyMode = isSubstituted || options.proxyMode === '' ? 'auto' : proxyModes.find((mode) => mode === options.proxyMode);
   if (proxyMode === undefined) throw new ConfigError(`--proxy-mode: want ${proxyModes.join(', ')}, not "${options.proxyMode}"`);
   const serviceRange = parseRange('--service-cluster-ip-range', options.serviceClusterIpRange);
   const { podRange, podRange6 } = parsePodRanges(options.clusterCidr);
@@ -48,6 +53,9 @@ export function readConfig(options: Options): Config {
   return {
     nodeName: (options.hostnameOverride ?? hostname()).trim().toLowerCase(),
     proxyMode,
+    ignored: isSubstituted
+      ? [{ setting: `proxy mode ${options.proxyMode}`, reason: 'nftables is used, or else the userspace proxy' }]
+      : [],
     serviceRange,
     podRange,
     podRange6,
@@ -58,7 +66,7 @@ export function readConfig(options: Options): Config {
 
 /** One range, or one of each family. */
 function parsePodRanges(text: string | undefined): Pick<Config, 'podRange' | 'podRange6'> {
-  const texts = text?.split(',').map((range) => range.trim()) ?? [];
+  const texts = text ? text.split(',').map((range) => range.trim()) : [];
   const ipv6 = texts.flatMap((range) => parseCidr(range) ?? []).filter(({ family }) => family === 6);
   const ipv4 = texts.flatMap((range) => parseIpv4Range(range) ?? []);
   if (ipv4.length + ipv6.length < texts.length || ipv4.length > 1 || ipv6.length > 1) {

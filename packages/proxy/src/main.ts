@@ -11,7 +11,7 @@ import {
   listFlag,
   requiredFlag,
   restClientMetrics,
-  serveHealth,
+  warnIgnored,
   watchRuleDeletions,
 } from '@flotilla/process';
 import { type Config, type Options, readConfig } from './config.js';
@@ -19,6 +19,7 @@ import { servicesTable } from './dataplane/nftables/services-table.js';
 import { nftablesProblem } from './dataplane/nftables/support.js';
 import { openDataPlane } from './dataplane/open-data-plane.js';
 import { shieldTable } from './dataplane/userspace/range-shield.js';
+import { componentConfig, flagTable } from './flag-table.js';
 import { removeAcceptRules } from './host/accept-rules.js';
 import { CommandError, runCommand } from './host/command.js';
 import { hostRules } from './host/host-rules.js';
@@ -37,28 +38,44 @@ import { Proxier } from './proxier.js';
 import { refusePodClash, refuseServiceClash } from './routes/clashing-route.js';
 import { Overlay } from './routes/overlay.js';
 import { RouteTable } from './routes/route-table.js';
+import { serve } from './serve.js';
 import { HealthPorts } from './service-health/health-ports.js';
+import { discoverServiceRange } from './service-range.js';
 import { SyncLoop } from './sync-loop.js';
 
 export const daemon = defineDaemon<Options>({
   name: 'proxy',
   description: 'Service routing and pod routes on every host',
+  configKind: 'KubeProxyConfiguration',
+  componentConfig,
+  flagTable,
+  featureGates: [],
   options(command) {
     command.option('--kubeconfig <file>', 'how to reach the API servers');
     command.option('--master <url>', "the API server's URL; overrides the one in the kubeconfig");
     command.option('--hostname-override <name>', "the node's name (default: the host's)");
     command.option('--bind-address <ip>', 'address of the health and metrics server', '127.0.0.1');
     integerFlag(command, 'healthz-port', 'port of the health and metrics server', 10_256, { min: 0, max: 65_535 });
+    command.option('--healthz-bind-address <ip:port>', 'serve health checks here instead, and metrics at --metrics-bind-address');
+    command.option(
+      '--metrics-bind-address <ip:port>',
+      'serve metrics on a separate port (default with the flag above: 127.0.0.1:10249)',
+    );
     command.option(
       '--proxy-mode <mode>',
-      'how Services are served: nftables, userspace, or auto, the first that works here',
+      'how Services are served: nftables, userspace, or auto, the first that works here; iptables and ipvs mean auto',
       'auto',
     );
     command.option(
       '--cluster-cidr <cidr>',
       'addresses of all pods, one range or one of each family; outside 127.0.0.0/8, routes to other nodes are kept',
     );
-    command.option('--service-cluster-ip-range <cidr>', 'addresses of all Services', '10.96.0.0/16');
+    command.option(
+      '--service-cluster-ip-range <cidr>',
+      "addresses of all Services; if unset, the ServiceCIDR 'kubernetes' overrides the default",
+      '10.96.0.0/16',
+    );
+    booleanFlag(command, 'iptables-localhost-nodeports', 'serve node ports on loopback addresses too', true);
     listFlag(command, 'nodeport-addresses', 'CIDRs of the addresses that answer to node ports (default: the internal ones)');
     booleanFlag(command, 'cleanup', 'remove the rules and routes of this program from the host and exit', false);
     command
@@ -69,7 +86,7 @@ export const daemon = defineDaemon<Options>({
         process.stdout.write(`${JSON.stringify(problems)}\n`);
       });
   },
-  run: (options, context) => operatorsFault(() => run(options, context)),
+  run: (options, context, isGiven) => operatorsFault(() => run(options, context, isGiven?.('serviceClusterIpRange') === false)),
 });
 
 /** Deleted rules that mean a flush of one of our tables, or of the iptables chains that hold our rules. */
@@ -81,7 +98,7 @@ interface Informers {
   readonly nodes: Informer<Node>;
 }
 
-async function run(options: Options, context: DaemonContext): Promise<void> {
+async function run(options: Options, context: DaemonContext, discoversServiceRange: boolean): Promise<void> {
   const { clock, random, log, signal } = context;
   const routes = new RouteTable(runCommand, log);
   const overlay = new Overlay(runCommand);
@@ -91,10 +108,12 @@ async function run(options: Options, context: DaemonContext): Promise<void> {
     await routes.removeAll();
     return overlay.remove();
   }
-  const config = readConfig(options);
+  warnIgnored(log, readConfig(options).ignored);
+  const client = await connect(options, context);
+  const discovered = discoversServiceRange ? await discoverServiceRange(client, signal) : undefined;
+  const config = readConfig({ ...options, serviceClusterIpRange: discovered ?? options.serviceClusterIpRange });
   const { nodeName, podRange, serviceRange } = config;
   if (!config.loopbackServices) await refuseServiceClash(serviceRange, runCommand);
-  const client = await connect(options, context);
   const factory = new InformerFactory(client);
   const informers = openInformers(factory);
   const watching = factory.run(signal); // the first lists are on their way while the host is looked at
@@ -132,6 +151,7 @@ async function run(options: Options, context: DaemonContext): Promise<void> {
     healthPorts,
     nodeName,
     nodePortRanges: options.nodeportAddresses,
+    loopbackNodePorts: options.iptablesLocalhostNodeports ?? true,
     hostAddresses,
     warn: (service, reason, message) => recorder.warning(service, reason, message),
     log,
@@ -147,9 +167,7 @@ async function run(options: Options, context: DaemonContext): Promise<void> {
     context,
   );
   registerMetrics(context.metrics, proxier, dataPlane);
-  const health = await serveHealth({
-    address: options.bindAddress,
-    port: options.healthzPort,
+  const health = await serve(options, {
     checks: {
       informers: () => {
         if (!synced()) throw new Error('the first lists have not arrived');

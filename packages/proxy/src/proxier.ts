@@ -3,6 +3,7 @@ import type { Logger } from '@flotilla/base';
 import type { ObjectReader } from '@flotilla/client';
 import type { DataPlane, RuleFailure } from './dataplane/data-plane.js';
 import { zoneLabel } from './plan/endpoints.js';
+import { isLoopback } from './plan/ip-address.js';
 import { nodePortAddresses } from './plan/node-port-addresses.js';
 import { RulePlanner } from './plan/plan-rules.js';
 import { type Rule, ruleKey } from './plan/rule.js';
@@ -18,6 +19,8 @@ export interface ProxierDeps {
   readonly nodeName: string;
   /** `--nodeport-addresses` */
   readonly nodePortRanges: readonly string[];
+  /** False: node ports are not served on loopback addresses. */
+  readonly loopbackNodePorts?: boolean;
   /** Addresses of this host's interfaces. */
   readonly hostAddresses: () => readonly string[];
   /** Emits a Warning event. */
@@ -43,7 +46,9 @@ export class Proxier {
     const node = nodes.get(nodeName);
     const services = this.#deps.services.list();
     const slices = this.#deps.slices.list();
-    const addresses = nodePortAddresses(node, nodePortRanges, hostAddresses());
+    const addresses = nodePortAddresses(node, nodePortRanges, hostAddresses()).filter(
+      (address) => this.#deps.loopbackNodePorts !== false || !isLoopback(address),
+    );
     const rules = this.#planner.plan({
       services,
       slices,

@@ -39,7 +39,21 @@ export async function refuseServiceClash(range: Ipv4Range, run: RunCommand): Pro
 
 /** As `refuseServiceClash`. @param own see `podClash` */
 export async function refusePodClash(range: Ipv4Range, own: readonly Ipv4Range[], run: RunCommand): Promise<void> {
-  refuse('--cluster-cidr', range, podClash(await listRoutes(run), range, own));
+  const routes = await listRoutes(run);
+  // A node without a pod CIDR gets its pod addresses from a network plugin, whose bridge holds a part of the range.
+  const links = own.length > 0 ? '' : await run('ip', ['-j', 'link', 'show', 'type', 'bridge']);
+  const bridges = (JSON.parse(links || '[]') as readonly { readonly ifname?: string }[]).map(({ ifname }) => ifname); // iproute2's format
+  const isPluginBridge = (route: ListedRoute) =>
+    bridges.includes(route.dev) && (parseIpv4Range(route.dst)?.size ?? range.size) <= range.size;
+  refuse(
+    '--cluster-cidr',
+    range,
+    podClash(
+      routes.filter((route) => !isPluginBridge(route)),
+      range,
+      own,
+    ),
+  );
 }
 
 function refuse(flag: string, range: Ipv4Range, clash: ListedRoute | undefined): void {

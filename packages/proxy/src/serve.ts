@@ -1,0 +1,41 @@
+import { isIP } from 'node:net';
+import { ConfigError, type HealthOptions, type Metrics, serveHealth } from '@flotilla/process';
+import type { Options } from './config.js';
+
+type Endpoint = Pick<HealthOptions, 'address' | 'port'>;
+type AddressFlags = Pick<Options, 'bindAddress' | 'healthzPort' | 'healthzBindAddress' | 'metricsBindAddress'>;
+
+/**
+ * One port serves health and metrics, unless one of kube-proxy's two flags is set. Then metrics have their own port, as they do there.
+ * @throws ConfigError
+ */
+export function endpointsOf(flags: AddressFlags): { readonly health: Endpoint; readonly metrics?: Endpoint } {
+  const { healthzBindAddress, metricsBindAddress } = flags;
+  const health = healthzBindAddress
+    ? parseEndpoint('healthz-bind-address', healthzBindAddress, 10_256)
+    : { address: flags.bindAddress, port: flags.healthzPort };
+  if (!healthzBindAddress && !metricsBindAddress) return { health };
+  return { health, metrics: parseEndpoint('metrics-bind-address', metricsBindAddress || '127.0.0.1', 10_249) };
+}
+
+function parseEndpoint(flag: string, text: string, defaultPort: number): Endpoint {
+  if (isIP(text) !== 0) return { address: text, port: defaultPort };
+  const [, address = '', port] = /^\[?([^\]]*)\]?:(\d{1,5})$/.exec(text) ?? [];
+  if (isIP(address) === 0 || Number(port) > 65_535)
+    throw new ConfigError(`--${flag}: want an IP address and an optional port, not "${text}"`);
+  return { address, port: Number(port) };
+}
+
+/** @throws ConfigError */
+export async function serve(
+  flags: AddressFlags,
+  { metrics, ...options }: Omit<HealthOptions, 'address' | 'port'> & { readonly metrics: Metrics },
+): Promise<{ close(): Promise<unknown> }> {
+  const endpoints = endpointsOf(flags);
+  if (endpoints.metrics === undefined) return serveHealth({ ...options, ...endpoints.health, metrics });
+  const servers = [
+    await serveHealth({ ...options, ...endpoints.health }),
+    await serveHealth({ ...options, ...endpoints.metrics, metrics }),
+  ];
+  return { close: () => Promise.all(servers.map((server) => server.close())) };
+}
