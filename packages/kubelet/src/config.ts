@@ -1,9 +1,10 @@
 import { isIP } from 'node:net';
 import { availableParallelism, hostname } from 'node:os';
 import { join, resolve } from 'node:path';
-import { isRecord, type Taint } from '@flotilla/api';
+import type { Taint } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
-import { ConfigError, hasCloudController, requiredFlag } from '@flotilla/process';
+import { ConfigError, hasCloudController, requiredFlag, tlsPolicy } from '@flotilla/process';
+import { withFieldFlags } from './configuration/field-flags.js';
 import { type KubeletSettings, kubeletConfiguration } from './configuration/kubelet-configuration.js';
 import { membersOfFlags } from './configuration/members-of-flags.js';
 import { resolveConfiguration } from './configuration/resolve.js';
@@ -118,6 +119,8 @@ export function readConfig(flags: KubeletFlags, given: GivenConfiguration = {}):
   }
   const rootDir = realPath(flags.rootDir);
   const nodeIp = flags.nodeIp ?? defaultAddress();
+  if (nodeIp?.includes(',')) throw new ConfigError(`--node-ip: dual-stack is not supported; want one address, not "${nodeIp}"`);
+  tlsPolicy(settings);
   if (nodeIp === undefined || isIP(nodeIp) === 0)
     throw new ConfigError(
       `--node-ip: ${nodeIp === undefined ? 'this machine has no address but loopback; give one' : `"${nodeIp}" is not an IP address`}`,
@@ -167,23 +170,14 @@ export function readConfig(flags: KubeletFlags, given: GivenConfiguration = {}):
 }
 
 function resolveSettings(flags: KubeletFlags, { members = {}, isGiven = () => true, warn }: GivenConfiguration) {
-  const fromFlags = { ...members, ...membersOfFlags(flags, isGiven) };
-  const { clientCaFile } = flags;
+  const fields = withFieldFlags({ ...members, ...membersOfFlags(flags, isGiven) }, flags);
   try {
-    const resolved = resolveConfiguration(
-      kubeletConfiguration,
-      clientCaFile === undefined ? fromFlags : withClientCa(fromFlags, clientCaFile),
-    );
+    const resolved = resolveConfiguration(kubeletConfiguration, fields);
     if (resolved.ineffective.length > 0) warn?.(resolved.ineffective);
     return resolved;
   } catch (error) {
     throw new ConfigError(`--config: ${errorMessage(error)}`);
   }
-}
-
-function withClientCa(members: Readonly<Record<string, unknown>>, clientCAFile: string): Readonly<Record<string, unknown>> {
-  const { authentication } = members;
-  return { ...members, authentication: { ...(isRecord(authentication) && authentication), x509: { clientCAFile } } };
 }
 
 function thresholdsOf(settings: KubeletSettings): readonly Threshold[] {

@@ -3,7 +3,7 @@ import { isMirror, type Node, type Persisted, type Pod, resourceTypes } from '@f
 import { type Clock, type Logger, type Random, sleep } from '@flotilla/base';
 import { type ApiClient, type Informer, InformerFactory } from '@flotilla/client';
 import { EventRecorder } from '@flotilla/controller-kit';
-import { type Metrics, reloadingTls } from '@flotilla/process';
+import { type Metrics, reloadingTls, tlsPolicy } from '@flotilla/process';
 import type { ContainerRuntime } from '@flotilla/runtimes';
 import type { Tracer } from '@flotilla/tracing';
 import type { KubeletConfig } from './config.js';
@@ -359,9 +359,11 @@ export class Kubelet {
     const { address, port, tls, nodeName, rootDir, settings } = this.#config;
     const { client, clock, log, metrics } = this.#deps;
     const pods = () => this.#workers.list().map((pod) => this.#statuses.withNewestStatus(pod));
+    if (!settings.enableServer) return Promise.resolve({ port, close: async () => {} });
     return startServer({
       address,
       port,
+      tlsPolicy: tlsPolicy(settings),
       tls: reloadingTls({ cert: tls.cert, key: tls.key, ...(tls.clientCa !== undefined && { ca: tls.clientCa }) }, log),
       routes: routes({
         runtime: this.#runtime,
@@ -370,6 +372,7 @@ export class Kubelet {
         nodeName,
         rootDir,
         systemLogDir: settings.enableSystemLogHandler ? '/var/log' : undefined,
+        debuggingHandlers: settings.enableDebuggingHandlers,
         endedLogs: this.#endedLogs,
         clock,
         configuration: this.#config.effective,
@@ -377,7 +380,7 @@ export class Kubelet {
         readiness: () => this.#readiness,
         volumeStats: () => this.#volumeStats(),
       }),
-      access: new Access(client, nodeName, clock, accessTtls(settings)),
+      access: new Access(client, nodeName, clock, accessTtls(settings), settings.authentication.webhook.enabled),
       tracer: this.#deps.tracer,
       log,
     });

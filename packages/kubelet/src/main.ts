@@ -1,14 +1,27 @@
 import { setFlagsFromString } from 'node:v8';
-import { defineDaemon, durationFlag, integerFlag, listFlag, restClientMetrics, systemClock } from '@flotilla/process';
+import {
+  defineDaemon,
+  durationFlag,
+  integerFlag,
+  listFlag,
+  restClientMetrics,
+  systemClock,
+  warnIgnored,
+} from '@flotilla/process';
 import { type KubeletFlags, readConfig } from './config.js';
+import { alwaysEnabledGates, checkGatesOfFile } from './configuration/feature-gates.js';
+import { addFieldFlags } from './configuration/field-flags.js';
 import { configKind } from './configuration/kubelet-configuration.js';
 import { readConfigurationFile } from './configuration/read-file.js';
+import { flagTable } from './flag-table.js';
 import { tracerOf } from './tracing/tracer-of.js';
 
 export const daemon = defineDaemon<KubeletFlags>({
   name: 'kubelet',
   description: 'Registers this host as a node and runs its pods',
   configKind,
+  flagTable,
+  featureGates: alwaysEnabledGates,
   options(command) {
     command
       .option('--kubeconfig <file>', 'how to reach the API servers, and as whom')
@@ -23,7 +36,6 @@ export const daemon = defineDaemon<KubeletFlags>({
       .option('--address <address>', "where to serve (default: the node's address)")
       .option('--tls-cert-file <file>', 'certificate to serve with')
       .option('--tls-private-key-file <file>', 'its key')
-      .option('--client-ca-file <file>', 'authorities whose client certificates are accepted')
       .option('--root-dir <dir>', 'where pods, logs and records live', '/var/lib/flotilla/kubelet')
       .option(
         '--container-runtime-endpoint <endpoint>',
@@ -64,6 +76,7 @@ export const daemon = defineDaemon<KubeletFlags>({
     listFlag(command, 'cluster-dns', 'addresses of the cluster DNS, for resolv.conf of pods');
     listFlag(command, 'register-with-taints', 'key=value:Effect taints to register with');
     durationFlag(command, 'node-status-update-frequency', "how often the node's status is computed", '10s');
+    addFieldFlags(command);
     command
       .command('stop-pods')
       .description('stops every container that a kubelet with this --root-dir left running, without asking the API')
@@ -82,8 +95,10 @@ export const daemon = defineDaemon<KubeletFlags>({
     const config = readConfig(flags, {
       members,
       ...(isGiven !== undefined && { isGiven }),
-      warn: (fields) => log.warn({ fields }, 'these members of the configuration change nothing here'),
+      warn: (fields) =>
+        log.warn({ fields }, 'these KubeletConfiguration fields are ignored: the kubelet does not implement them'),
     });
+    warnIgnored(log, checkGatesOfFile(config.settings.featureGates));
     const [{ ApiClient, loadKubeconfig }, { Kubelet }, { openRuntime }, { openNodeCredentials }] = await Promise.all([
       import('@flotilla/client'),
       import('./kubelet.js'),

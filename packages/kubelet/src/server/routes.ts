@@ -7,6 +7,7 @@ import type { Readiness } from '../node/node-object.js';
 import type { VolumeStats } from '../volumes/csi/volume-stats.js';
 import { containerLogs } from './container-logs.js';
 import { endedLogRoute } from './ended-log-route.js';
+import { HttpError } from './http-error.js';
 import { localVolumes } from './local-volumes.js';
 import { resourceMetrics } from './resource-metrics.js';
 import type { Route } from './server.js';
@@ -23,6 +24,8 @@ export interface RouteDeps {
   readonly rootDir: string;
   /** Undefined where the machine's logs are not served. */
   readonly systemLogDir: string | undefined;
+  /** False: logs, exec, attach, port forwarding and `/configz` are refused. */
+  readonly debuggingHandlers?: boolean;
   readonly endedLogs: EndedLogs;
   readonly clock: Pick<Clock, 'wallMs'>;
   /** The `KubeletConfiguration` that is in force. */
@@ -36,9 +39,18 @@ export interface RouteDeps {
 const plainText = { 'content-type': 'text/plain; charset=utf-8' };
 const prometheusText = { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' };
 
+/** Everything but health, `/pods`, metrics, statistics and volume provisioning. It comes first, and so hides the routes below. */
+const debuggingDisabled: Route = {
+  path: /^\/(?!(?:healthz|livez|readyz|pods|metrics|stats|localVolumes)(?:\/|$))/,
+  methods: ['GET', 'HEAD', 'POST'],
+  handle: () => Promise.reject(new HttpError(405, 'Debug endpoints are disabled.')),
+  upgrade: () => Promise.reject(new HttpError(405, 'Debug endpoints are disabled.')),
+};
+
 /** The kubelet's paths. A new one is one more entry here. */
 export function routes(deps: RouteDeps): readonly Route[] {
   return [
+    ...(deps.debuggingHandlers === false ? [debuggingDisabled] : []),
     {
       path: /^\/(?:healthz|livez)(?:\/(?:ping|log|syncloop))?$/,
       anonymous: true,

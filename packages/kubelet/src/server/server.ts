@@ -3,7 +3,7 @@ import { createServer } from 'node:https';
 import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import { errorMessage, type Logger } from '@flotilla/base';
-import { listen, type ReloadingTls, requestUrl } from '@flotilla/process';
+import { listen, type ReloadingTls, requestUrl, type TlsPolicy } from '@flotilla/process';
 import type { Tracer } from '@flotilla/tracing';
 import { requestHeaderBytesMax } from '../limits.js';
 import type { Access } from './access/access.js';
@@ -34,6 +34,7 @@ export interface KubeletServerOptions {
   readonly address: string;
   readonly port: number;
   readonly tls: ReloadingTls;
+  readonly tlsPolicy?: TlsPolicy;
   readonly routes: readonly Route[];
   readonly access: Pick<Access, 'check'>;
   /** Absent: nothing is traced. */
@@ -50,10 +51,16 @@ export interface RunningServer {
 export async function startServer(options: KubeletServerOptions): Promise<RunningServer> {
   const { tls } = options;
   const server = createServer(
-    { ...tlsOptions(tls), requestCert: true, rejectUnauthorized: false, maxHeaderSize: requestHeaderBytesMax },
+    {
+      ...tlsOptions(tls),
+      ...options.tlsPolicy,
+      requestCert: true,
+      rejectUnauthorized: false,
+      maxHeaderSize: requestHeaderBytesMax,
+    },
     (request, response) => void respond(options, request, response),
   );
-  tls.onChange(() => server.setSecureContext(tlsOptions(tls)));
+  tls.onChange(() => server.setSecureContext({ ...tlsOptions(tls), ...options.tlsPolicy }));
   const upgraded = new Set<Duplex>();
   server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
     upgraded.add(socket);

@@ -1,4 +1,5 @@
 import type { IncomingMessage } from 'node:http';
+import type { TLSSocket } from 'node:tls';
 import type { Clock } from '@flotilla/base';
 import { type AccessTtls, type ApiClient, DelegatedAccess } from '@flotilla/client';
 import type { KubeletSettings } from '../../configuration/kubelet-configuration.js';
@@ -9,15 +10,18 @@ import { accessOf } from './attributes.js';
 export class Access {
   readonly #access: DelegatedAccess;
   readonly #nodeName: string;
+  readonly #acceptsTokens: boolean;
 
-  constructor(client: Pick<ApiClient, 'request'>, nodeName: string, clock: Clock, ttls: AccessTtls) {
+  constructor(client: Pick<ApiClient, 'request'>, nodeName: string, clock: Clock, ttls: AccessTtls, acceptsTokens = true) {
+    this.#acceptsTokens = acceptsTokens;
     this.#access = new DelegatedAccess(client, clock, ttls);
     this.#nodeName = nodeName;
   }
 
   /** @throws HttpError 401 or 403; another error when the API server cannot be asked */
   async check(request: IncomingMessage, path: string): Promise<void> {
-    const user = await this.#access.userOf(request);
+    const hasCertificate = (request.socket as TLSSocket).authorized; // an HTTPS server's sockets are TLS sockets
+    const user = hasCertificate || this.#acceptsTokens ? await this.#access.userOf(request) : undefined;
     if (user === undefined) throw new HttpError(401, 'Unauthorized');
     const { verb, subresources } = accessOf(request.method ?? '', path);
     for (const subresource of subresources) {

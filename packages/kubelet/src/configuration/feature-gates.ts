@@ -1,0 +1,14 @@
+import { ConfigError } from '@flotilla/base';
+import { checkFeatureGates, type IgnoredSetting, isFeatureGate } from '@flotilla/process';
+
+/** `crashLoopBackOff` is applied without its gate. */
+export const alwaysEnabledGates: readonly string[] = ['KubeletCrashLoopBackOffMax'];
+
+/** Checks the field `featureGates`. Unlike the flag, it may name gates of other releases, since installers write one file for all. */
+export function checkGatesOfFile(field: Readonly<Record<string, unknown>> = {}): readonly IgnoredSetting[] {
+  return Object.entries(field).flatMap(([name, value]) => {
+    if (typeof value !== 'boolean') throw new ConfigError(`--config: featureGates.${name}: want true or false`);
+    if (!isFeatureGate(name)) return [{ setting: `feature gate ${name}`, reason: 'Kubernetes 1.34 does not have it' }];
+    return checkFeatureGates(new Map([[name, value]]), alwaysEnabledGates);
+  });
+}
