@@ -15,6 +15,8 @@ export interface ControllerContext {
   readonly random: Random;
   readonly log: Logger;
   readonly settings: ManagerSettings;
+  /** The context with another controller's credentials. Absent: all controllers share one identity. */
+  forController?(name: string): ControllerContext;
   /** Events in the name of a component, such as `deployment-controller`. */
   recorder(component: string): EventRecorder;
   /** A queue whose metrics have a controller's name. @param retry how long keys that fail wait; by default, hardly at first */

@@ -1,3 +1,4 @@
+import { whyAbsent } from './absent-controllers.js';
 import type { Controller } from './controller.js';
 import { attachDetachController } from './controllers/attach-detach/index.js';
 import { tokenCleanerController } from './controllers/bootstrap-tokens/cleaner.js';
@@ -10,7 +11,7 @@ import { cronJobController } from './controllers/cronjob/index.js';
 import { daemonSetController } from './controllers/daemonset/index.js';
 import { deploymentController } from './controllers/deployment/index.js';
 import { disruptionController } from './controllers/disruption/index.js';
-import { endpointSliceController } from './controllers/endpointslice/index.js';
+import { endpointSliceController, endpointsController } from './controllers/endpointslice/index.js';
 import { endpointSliceMirroringController } from './controllers/endpointslice-mirroring/index.js';
 import { ephemeralVolumeController } from './controllers/ephemeral-volume/index.js';
 import { garbageCollector } from './controllers/garbage-collector/index.js';
@@ -51,6 +52,7 @@ export const controllers: readonly Controller[] = [
   ttlAfterFinishedController,
   horizontalPodAutoscalerController,
   endpointSliceController,
+  endpointsController,
   endpointSliceMirroringController,
   nodeIpamController,
   serviceCidrController,
@@ -90,7 +92,7 @@ export const controllers: readonly Controller[] = [
 export function selectControllers(patterns: readonly string[], all: readonly Controller[] = controllers): readonly Controller[] {
   for (const pattern of patterns) {
     const name = pattern.replace(/^-/, '');
-    if (pattern !== '*' && !all.some((controller) => isCalled(controller, name))) {
+    if (pattern !== '*' && whyAbsent(name) === undefined && !all.some((controller) => isCalled(controller, name))) {
       throw new RangeError(`"${name}" is not in the list of known controllers`);
     }
   }

@@ -1,5 +1,6 @@
 import { errorMessage, ipv4Range, prefixOf } from '@flotilla/base';
 import {
+  addDelegatedAccessFlags,
   addLeaderElectionFlags,
   addServingFlags,
   booleanFlag,
@@ -18,6 +19,9 @@ type Command = Parameters<typeof booleanFlag>[0];
 /** The flags as they are parsed; durations are milliseconds. */
 export interface Flags extends ServingFlags, LeaderElectionFlags {
   readonly kubeconfig?: string;
+  readonly master?: string;
+  readonly useServiceAccountCredentials: boolean;
+  readonly nodeCidrMaskSizeIpv4?: number;
   readonly controllers: readonly string[];
   readonly clusterCidr: readonly string[];
   readonly nodeCidrMaskSize: number;
@@ -46,15 +50,19 @@ export interface Flags extends ServingFlags, LeaderElectionFlags {
 export function addFlags(command: Command, lease: string): void {
   command
     .option('--kubeconfig <file>', 'how to reach the API servers, and as whom')
+    .option('--master <url>', "the API server's URL; overrides the one in the kubeconfig")
     .option('--root-ca-file <file>', "CA published in every namespace's kube-root-ca.crt")
     .option('--cluster-signing-cert-file <file>', 'CA that signs certificate requests')
     .option('--cluster-signing-key-file <file>', 'its key')
     .option('--service-account-private-key-file <file>', 'key that signs service account tokens');
   addServingFlags(command, 10_257);
+  addDelegatedAccessFlags(command);
+  booleanFlag(command, 'use-service-account-credentials', 'each controller writes as its own service account', false);
   addLeaderElectionFlags(command, lease);
   listFlag(command, 'controllers', "which to run: '*' all, 'name' this one, '-name' not this one", ['*']);
   listFlag(command, 'cluster-cidr', 'network that pod addresses are taken from');
   integerFlag(command, 'node-cidr-mask-size', "prefix length of a node's part of it", 24, { min: 1, max: 32 });
+  integerFlag(command, 'node-cidr-mask-size-ipv4', 'the same, and takes precedence unless 0', 0, { min: 0, max: 32 });
   listFlag(command, 'load-balancer-addresses', 'where Services of type LoadBalancer are served (default: a cloud sees to it)');
   command.option('--cloud-provider <name>', "external: Services of type LoadBalancer are a cloud's matter alone", '');
   booleanFlag(command, 'allocate-node-cidrs', 'give every node a part of --cluster-cidr', false);
@@ -78,17 +86,17 @@ export function settingsOf(
   if (flags.allocateNodeCidrs && flags.clusterCidr.length === 0) {
     throw new ConfigError('--allocate-node-cidrs needs --cluster-cidr');
   }
+  const nodeCidrMaskSize = flags.nodeCidrMaskSizeIpv4 || flags.nodeCidrMaskSize;
   for (const cidr of flags.clusterCidr.filter((text) => !text.includes(':'))) {
     try {
-      if (prefixOf(ipv4Range(cidr)) > flags.nodeCidrMaskSize)
-        throw new RangeError(`"${cidr}" is smaller than --node-cidr-mask-size`);
+      if (prefixOf(ipv4Range(cidr)) > nodeCidrMaskSize) throw new RangeError(`"${cidr}" is smaller than --node-cidr-mask-size`);
     } catch (error) {
       throw new ConfigError(`--cluster-cidr: ${errorMessage(error)}`);
     }
   }
   return {
     clusterCidrs: flags.clusterCidr,
-    nodeCidrMaskSize: flags.nodeCidrMaskSize,
+    nodeCidrMaskSize,
     loadBalancerAddresses: hasCloudController(flags.cloudProvider) ? [] : flags.loadBalancerAddresses,
     allocateNodeCidrs: flags.allocateNodeCidrs,
     nodeMonitorPeriodMs: flags.nodeMonitorPeriod,

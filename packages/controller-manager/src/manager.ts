@@ -10,7 +10,7 @@ export async function runControllers(
   context: ControllerContext,
   signal: AbortSignal,
 ): Promise<void> {
-  const runs = controllers.map((controller) => controller.start(context));
+  const runs = controllers.map((controller) => controller.start(context.forController?.(controller.name) ?? context));
   const caches = context.informers.run(signal);
   caches.catch(() => undefined); // awaited below
   try {

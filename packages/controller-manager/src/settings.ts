@@ -13,6 +13,8 @@ export interface ManagerSettings {
   readonly clusterCidrs: readonly string[];
   readonly nodeCidrMaskSize: number;
   readonly allocateNodeCidrs: boolean;
+  /** Names of the controllers that `--controllers` leaves off. */
+  readonly disabledControllers?: ReadonlySet<string>;
   readonly nodeMonitorPeriodMs: number;
   readonly nodeMonitorGracePeriodMs: number;
   readonly terminatedPodsMax: number;

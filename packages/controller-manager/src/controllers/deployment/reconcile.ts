@@ -1,4 +1,4 @@
-import { type Deployment, hasReason, isRecord, type Persisted, type Pod, type ReplicaSet, resourceTypes } from '@flotilla/api';
+import { type Deployment, hasReason, type Persisted, type Pod, type ReplicaSet, resourceTypes } from '@flotilla/api';
 import { type Clock, errorMessage } from '@flotilla/base';
 import { type ObjectReader, ownerUidIndex, type ResourceClient } from '@flotilla/client';
 import {
@@ -82,22 +82,14 @@ async function tell(
   }
   const revision = newRevision(deployment, family, outcome);
   if (revision !== undefined || !sameStatus(deployment.status, status)) {
-    const { name, namespace, uid, resourceVersion } = deployment.metadata;
-    const annotations = revision === undefined ? {} : { annotations: { [revisionAnnotation]: revision } };
-    // With the resourceVersion: what follows from a state that the cache still shows must not replace what was told since.
-    const patch = {
-      metadata: { uid, resourceVersion, ...annotations },
-      status: { ...zeroes(deployment.status), ...withoutZeroes(status) },
-    };
-    await deps.deploymentClient.patchStatus(name, patch, { namespace, type: 'merge', signal });
+    const { metadata } = deployment;
+    const annotations =
+      revision === undefined ? {} : { annotations: { ...metadata.annotations, [revisionAnnotation]: revision } };
+    const updated = { ...deployment, metadata: { ...metadata, ...annotations }, status: withoutZeroes(status) };
+    await deps.deploymentClient.updateStatus(updated, { signal });
   }
   const requeueAfterMs = msUntilDeadline(deployment, status, nowMs);
   return requeueAfterMs === undefined ? done : { requeueAfterMs };
-}
-
-/** A merge patch keeps what it does not name. */
-function zeroes(old: Deployment['status']): Record<string, null> {
-  return isRecord(old) ? Object.fromEntries(Object.keys(old).map((name) => [name, null])) : {};
 }
 
 async function take(step: Step, deployment: Persisted<Deployment>, deps: DeploymentDeps, signal: AbortSignal): Promise<Outcome> {
@@ -131,10 +123,8 @@ async function create(
 
 /** Another template hashes alike: the next attempt mixes in this number and gets another name. */
 async function countCollision(deployment: Persisted<Deployment>, deps: DeploymentDeps, signal: AbortSignal): Promise<void> {
-  const { name, namespace, resourceVersion } = deployment.metadata;
   const collisionCount = (deployment.status?.collisionCount ?? 0) + 1;
-  const patch = { metadata: { resourceVersion }, status: { collisionCount } };
-  await deps.deploymentClient.patchStatus(name, patch, { namespace, type: 'merge', signal });
+  await deps.deploymentClient.updateStatus({ ...deployment, status: { ...deployment.status, collisionCount } }, { signal });
 }
 
 async function resize(

@@ -27,6 +27,7 @@ export interface EndpointDeps {
   readonly endpoints: ObjectReader<Endpoints>;
   readonly sliceClient: ResourceClient<EndpointSlice>;
   readonly endpointsClient: ResourceClient<Endpoints>;
+  readonly writes: { readonly slices: boolean; readonly endpoints: boolean };
   readonly triggerTimes: TriggerTimes;
   readonly hints: ZoneHints;
 }
@@ -46,8 +47,8 @@ export async function reconcile(key: string, deps: EndpointDeps, signal: AbortSi
   if (service === undefined) {
     deps.triggerTimes.forget(key);
     deps.hints.forget(key);
-    for (const slice of slices) await remove(deps.sliceClient, slice, signal);
-    await removeEndpoints(key, deps, signal);
+    if (deps.writes.slices) for (const slice of slices) await remove(deps.sliceClient, slice, signal);
+    if (deps.writes.endpoints) await removeEndpoints(key, deps, signal);
     return done;
   }
   if (!isManaged(service) || service.metadata.deletionTimestamp !== undefined) return done;
@@ -58,12 +59,14 @@ export async function reconcile(key: string, deps: EndpointDeps, signal: AbortSi
     service,
     pods.filter((pod) => selects(service, pod)),
   );
-  const hinted = deps.hints.apply(service, groups, () => zoneShares(deps.nodes.list()));
-  const plan = planSlices(service, hinted, slices, triggerTime);
-  for (const slice of plan.create) await createIfAbsent(deps.sliceClient, slice, signal);
-  for (const slice of plan.update) await deps.sliceClient.update(slice, { signal });
-  for (const slice of plan.delete) await remove(deps.sliceClient, slice, signal);
-  await writeEndpoints(key, endpointsObject(service, groups, triggerTime), deps, signal);
+  if (deps.writes.slices) {
+    const hinted = deps.hints.apply(service, groups, () => zoneShares(deps.nodes.list()));
+    const plan = planSlices(service, hinted, slices, triggerTime);
+    for (const slice of plan.create) await createIfAbsent(deps.sliceClient, slice, signal);
+    for (const slice of plan.update) await deps.sliceClient.update(slice, { signal });
+    for (const slice of plan.delete) await remove(deps.sliceClient, slice, signal);
+  }
+  if (deps.writes.endpoints) await writeEndpoints(key, endpointsObject(service, groups, triggerTime), deps, signal);
   return done;
 }
 

@@ -108,8 +108,7 @@ export async function ownClaims(
     const existing = claims.get(joinKey(set.metadata.namespace, claim.metadata.name ?? ''));
     const ownerReferences = existing === undefined ? undefined : claimOwners(existing, set, pod);
     if (existing === undefined || ownerReferences === undefined) continue;
-    const { name, namespace, uid, resourceVersion } = existing.metadata;
-    await claimClient.patch(name, { metadata: { uid, resourceVersion, ownerReferences } }, { namespace, type: 'merge', signal });
+    await claimClient.update({ ...existing, metadata: { ...existing.metadata, ownerReferences } }, { signal });
     isChanged = true;
   }
   return isChanged;

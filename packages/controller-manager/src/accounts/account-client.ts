@@ -1,0 +1,80 @@
+import { hasReason, StatusError } from '@flotilla/api';
+import { ApiClient, type ApiClientOptions } from '@flotilla/client';
+
+type RawRequest = Parameters<ApiClient['requestText']>[0];
+
+const accountsPath = '/api/v1/namespaces/kube-system/serviceaccounts';
+const tokenSeconds = 3_600;
+/** Renewed after half of its lifetime. */
+const tokenAgeMsMax = (tokenSeconds * 1_000) / 2;
+
+export interface AccountConnections {
+  /** What `manager` was created with. */
+  readonly options: ApiClientOptions;
+  readonly manager: ApiClient;
+  /** Without credentials: a client certificate would take precedence over the token. */
+  readonly anonymous: ApiClient;
+}
+
+/** Writes as a service account in kube-system, which it creates on first use. Reads use the manager's identity, as the shared informers do. */
+export class AccountClient extends ApiClient {
+  readonly #account: string;
+  readonly #connections: AccountConnections;
+  #token: { readonly value: Promise<string>; readonly requestedAtMs: number } | undefined;
+
+  constructor(account: string, connections: AccountConnections) {
+    super(connections.options);
+    this.#account = account;
+    this.#connections = connections;
+  }
+
+  override async requestText(request: RawRequest): Promise<string> {
+    if (request.method === 'GET') return this.#connections.manager.requestText(request);
+    try {
+      return await this.#write(request);
+    } catch (error) {
+      if (!hasReason(error, 'Unauthorized')) throw error;
+      this.#token = undefined; // the account was deleted, or the signing key replaced
+      return this.#write(request);
+    }
+  }
+
+  async #write(request: RawRequest): Promise<string> {
+    const nowMs = this.clock.monotonicMs();
+    if (this.#token === undefined || nowMs - this.#token.requestedAtMs > tokenAgeMsMax)
+      this.#token = { value: this.#requestToken(), requestedAtMs: nowMs };
+    const token = await this.#token.value.catch((error: unknown) => {
+      this.#token = undefined;
+      throw error;
+    });
+    const userAgent = `${this.#connections.options.userAgent}/system:serviceaccount:kube-system:${this.#account}`;
+    const headers = { ...request.headers, authorization: `Bearer ${token}`, 'user-agent': userAgent };
+    return this.#connections.anonymous.requestText({ ...request, headers });
+  }
+
+  /** @throws ConnectionError or StatusError InternalError: controllers would take a NotFound or Conflict as one of their own object */
+  async #requestToken(): Promise<string> {
+    const { manager } = this.#connections;
+    const name = this.#account;
+    const body = { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenRequest', spec: { expirationSeconds: tokenSeconds } };
+    const issue = () =>
+      manager.request<{ status: { token: string } }>({ method: 'POST', path: `${accountsPath}/${name}/token`, body });
+    const create = () =>
+      manager
+        .request({ method: 'POST', path: accountsPath, body: { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name } } })
+        .catch((error: unknown) => (hasReason(error, 'AlreadyExists') ? undefined : Promise.reject(error)));
+    try {
+      const { status } = await issue().catch((error: unknown) =>
+        hasReason(error, 'NotFound') ? create().then(issue) : Promise.reject(error),
+      );
+      return status.token;
+    } catch (error) {
+      if (!(error instanceof StatusError)) throw error;
+      throw new StatusError(
+        500,
+        'InternalError',
+        `failed to get a token for service account kube-system/${name}: ${error.message}`,
+      );
+    }
+  }
+}

@@ -1,0 +1,55 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { resourceTypes, statusErrors } from '@flotilla/api';
+import { ManualClock, silentLogger } from '@flotilla/base';
+import { ApiClient, type RawRequest } from '@flotilla/client';
+import { testRandom } from '@flotilla/client/testing';
+import { selectControllers } from '../controllers.js';
+import { testContext } from '../testing/context.js';
+import { accountNames } from './account-names.js';
+import { withAccounts } from './accounts.js';
+
+test('every account belongs to a name that --controllers knows', () => {
+  assert.doesNotThrow(() => selectControllers([...accountNames.keys()]));
+});
+
+test('a controller writes with a token of its account, which is created, cached and renewed', async () => {
+  const clock = new ManualClock();
+  const options = { connection: { servers: ['http://127.0.0.1:1'] }, clock, random: testRandom, log: silentLogger };
+  const seen: string[] = [];
+  let [hasAccount, issued, revoked] = [false, 0, ''];
+  class RecordingClient extends ApiClient {
+    override async requestText({ method, path, headers }: RawRequest): Promise<string> {
+      const caller = this === manager ? 'manager' : headers?.['authorization'];
+      seen.push(`${caller} ${method} ${path.replace(/.*namespaces\/[^/]*/, '')}`);
+      if (caller === revoked) throw statusErrors.unauthorized();
+      if (path.endsWith('/serviceaccounts')) hasAccount = true;
+      if (!hasAccount) throw statusErrors.notFoundPath();
+      return JSON.stringify({ metadata: {}, status: { token: path.endsWith('/token') ? ++issued : 0 } });
+    }
+  }
+  const manager = new RecordingClient(options);
+  const shared = testContext(manager);
+  const context = withAccounts(shared, { options, manager, anonymous: new RecordingClient(options) }).forController?.(
+    'job-controller',
+  );
+  const pods = context?.informers.informer(resourceTypes.pods);
+  assert.equal(pods?.list().length, 0);
+  const remove = () => pods?.resource.delete('a', { namespace: 'default' });
+  const token = 'manager POST /serviceaccounts/job-controller/token';
+  await remove();
+  await remove();
+  await pods?.resource.get('a', { namespace: 'default' });
+  assert.deepEqual(seen.splice(0), [
+    token,
+    'manager POST /serviceaccounts',
+    token,
+    'Bearer 1 DELETE /pods/a',
+    'Bearer 1 DELETE /pods/a',
+    'manager GET /pods/a',
+  ]);
+  clock.advance(31 * 60_000);
+  revoked = 'Bearer 2';
+  await remove();
+  assert.deepEqual(seen, [token, 'Bearer 2 DELETE /pods/a', token, 'Bearer 3 DELETE /pods/a']);
+});
