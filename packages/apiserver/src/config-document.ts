@@ -20,6 +20,11 @@ export class ConfigNode {
     this.where = where;
   }
 
+  /** For a mapping with arbitrary keys. */
+  names(): readonly string[] {
+    return Object.keys(this.#value);
+  }
+
   has(name: string): boolean {
     const value = this.#take(name);
     return value !== undefined && value !== null;
@@ -91,12 +96,7 @@ export class ConfigNode {
  * @throws ConfigError when it cannot be read or is of another kind or version
  */
 export function readConfigDocument(path: string, kind: string, apiVersions: readonly string[]): ConfigNode {
-  const document = parseDocument(readConfigText(path), { version: '1.2' });
-  const [error] = document.errors;
-  if (error !== undefined) throw new ConfigError(`${path}: ${error.message}`);
-  const value: unknown = document.toJS({ maxAliasCount: 0 });
-  if (!isRecord(value)) throw new ConfigError(`${path}: want one object of kind ${kind}`);
-  const node = new ConfigNode(value, `${path}:`);
+  const node = readConfigMapping(path, `one object of kind ${kind}`);
   const [found, version] = [node.text('kind') ?? '', node.text('apiVersion') ?? ''];
   if (found !== kind || !apiVersions.includes(version)) {
     throw new ConfigError(
@@ -104,6 +104,16 @@ export function readConfigDocument(path: string, kind: string, apiVersions: read
     );
   }
   return node;
+}
+
+/** Reads a YAML or JSON file that holds a mapping. @throws ConfigError */
+export function readConfigMapping(path: string, wanted = 'a mapping'): ConfigNode {
+  const document = parseDocument(readConfigText(path), { version: '1.2' });
+  const [error] = document.errors;
+  if (error !== undefined) throw new ConfigError(`${path}: ${error.message}`);
+  const value: unknown = document.toJS({ maxAliasCount: 0 });
+  if (!isRecord(value)) throw new ConfigError(`${path}: want ${wanted}`);
+  return new ConfigNode(value, `${path}:`);
 }
 
 /** @throws ConfigError in the words of `open` */

@@ -30,7 +30,11 @@ for (const [argv, message] of [
   [['--watch-cache-sizes', 'nodes#1,pods#many'], /invalid size of watch cache size: pods#many$/],
   [['--watch-cache-sizes', 'pods#-1'], /watch cache size cannot be negative: pods#-1$/],
   [['--authorization-mode', 'Maybe'], /"Maybe" is not a valid mode/],
-  [['--tls-min-version', 'VersionTLS11'], /unknown tls version "VersionTLS11"/],
+  [['--tls-min-version', 'TLS12'], /unknown tls version "TLS12"/],
+  [['--authorization-mode', 'Node,Webhook'], /needs --authorization-webhook-config-file/],
+  [['--authorization-webhook-config-file', 'a'], /needs Webhook in --authorization-mode/],
+  [['--authorization-config', 'a', '--authorization-mode', 'RBAC'], /cannot be combined/],
+  [['--service-cluster-ip-range', '10.0.0.0/24,fd00::/108'], /dual-stack and IPv6 Services are not supported/],
   [['--kubelet-preferred-address-types', 'InternalIP,Nearby'], /"Nearby" is none of InternalIP, /],
   [['--event-ttl', '0s'], /--event-ttl: must be a second at least/],
 ] as const) {

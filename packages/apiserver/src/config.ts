@@ -1,14 +1,23 @@
 import { isIPv4 } from 'node:net';
-import { booleanFlag, ConfigError, durationFlag, integerFlag, listFlag } from '@flotilla/process';
+import {
+  addTlsPolicyFlags,
+  booleanFlag,
+  ConfigError,
+  durationFlag,
+  integerFlag,
+  listFlag,
+  type TlsPolicyFlags,
+  tlsPolicy,
+} from '@flotilla/process';
 import type { Command } from 'commander';
 import { type AuditFlags, addAuditFlags, checkAuditFlags } from './audit/flags.js';
-import type { AuthorizationMode } from './auth/authorization.js';
+import { type AuthorizationFlags, addAuthorizationFlags, checkAuthorizationFlags } from './auth/authorization-flags.js';
 import { type AuthenticationFlags, addAuthenticationFlags, checkAuthenticationFlags } from './auth/flags.js';
 import { addressTypesByDefault } from './http/nodes/kubelet-client.js';
-import { readsInFlightMax, streamsByDefault, watchWindowEventsMax, writesInFlightMax } from './limits.js';
+import { readsInFlightMax, requestTimeoutMs, streamsByDefault, watchWindowEventsMax, writesInFlightMax } from './limits.js';
 
 /** The flags of kube-apiserver that this one has, parsed. Durations are milliseconds. */
-export interface ApiServerFlags extends AuthenticationFlags, AuditFlags {
+export interface ApiServerFlags extends AuthenticationFlags, AuthorizationFlags, AuditFlags, TlsPolicyFlags {
   readonly bindAddress: string;
   readonly securePort: number;
   readonly advertiseAddress?: string;
@@ -25,7 +34,8 @@ export interface ApiServerFlags extends AuthenticationFlags, AuditFlags {
   readonly eventTtl: number;
   readonly tlsCertFile?: string;
   readonly tlsPrivateKeyFile?: string;
-  readonly tlsMinVersion: string;
+  readonly runtimeConfig: readonly string[];
+  readonly requestTimeout: number;
   readonly serviceClusterIpRange: string;
   readonly serviceNodePortRange: string;
   readonly proxyClientCertFile?: string;
@@ -35,7 +45,7 @@ export interface ApiServerFlags extends AuthenticationFlags, AuditFlags {
   readonly kubeletCertificateAuthority?: string;
   readonly kubeletPreferredAddressTypes: readonly string[];
   readonly allowPrivileged: boolean;
-  readonly authorizationMode: readonly AuthorizationMode[];
+  readonly admissionControlConfigFile?: string;
   readonly enableAdmissionPlugins: readonly string[];
   readonly disableAdmissionPlugins: readonly string[];
   readonly defaultNotReadyTolerationSeconds: number;
@@ -49,15 +59,17 @@ export interface ApiServerFlags extends AuthenticationFlags, AuditFlags {
   readonly goawayChance: string;
 }
 
-/** By Go's names. */
-const tlsVersions = { VersionTLS12: 'TLSv1.2', VersionTLS13: 'TLSv1.3' } as const;
-
 export function addFlags(command: Command): void {
   addAuthenticationFlags(command);
+  addAuthorizationFlags(command);
   addAuditFlags(command);
+  addTlsPolicyFlags(command);
   command
     .option('--bind-address <ip>', 'the address to listen on', '127.0.0.1')
-    .option('--advertise-address <ip>', 'the address on which others reach this server (default: --bind-address)')
+    .option(
+      '--advertise-address <ip>',
+      'the address on which others reach this server (default: --bind-address, or if that is 0.0.0.0 the address of the default route)',
+    )
     .option('--etcd-cafile <file>', 'the authority of the store')
     .option('--etcd-certfile <file>', 'the client certificate for the store')
     .option('--etcd-keyfile <file>', 'the key of --etcd-certfile')
@@ -66,11 +78,7 @@ export function addFlags(command: Command): void {
     .option('--tracing-config-file <file>', 'TracingConfiguration: where the spans of requests are sent, and of how many')
     .option('--tls-cert-file <file>', 'the certificate of this server')
     .option('--tls-private-key-file <file>', 'the key of --tls-cert-file')
-    .option(
-      '--tls-min-version <version>',
-      `the oldest TLS that clients may speak: ${Object.keys(tlsVersions).join(' or ')}`,
-      'VersionTLS12',
-    )
+    .option('--admission-control-config-file <file>', 'AdmissionConfiguration for PodSecurity and PodNodeSelector')
     .option('--service-cluster-ip-range <cidr>', 'where Services get their addresses', '10.96.0.0/16')
     .option('--service-node-port-range <from-to>', 'where Services get their node ports', '30000-32767')
     .option('--proxy-client-cert-file <file>', 'the client certificate for extension API servers')
@@ -80,7 +88,17 @@ export function addFlags(command: Command): void {
     .option('--kubelet-certificate-authority <file>', 'the authority of kubelets');
   integerFlag(command, 'secure-port', 'the HTTPS port; 0: any free one', 6443, { min: 0, max: 65_535 });
   listFlag(command, 'etcd-servers', 'the endpoints of the store: https://host:port,…');
-  listFlag(command, 'authorization-mode', 'Node and RBAC, AlwaysAllow or AlwaysDeny', ['Node', 'RBAC']);
+  listFlag(
+    command,
+    'runtime-config',
+    'built-in APIs to enable or disable: group/version[/resource]=true|false, api/all=true|false',
+  );
+  durationFlag(
+    command,
+    'request-timeout',
+    'time limit of requests other than watches and streams',
+    `${requestTimeoutMs / 1_000}s`,
+  );
   const types = "the sorts of a node's addresses by which its kubelet is reached, the best first";
   listFlag(command, 'kubelet-preferred-address-types', types, addressTypesByDefault);
   booleanFlag(
@@ -146,14 +164,11 @@ export function checkFlags(flags: ApiServerFlags): void {
     throw new ConfigError('--proxy-client-cert-file and --proxy-client-key-file go together');
   }
   if (!flags.etcdPrefix.startsWith('/')) throw new ConfigError(`--etcd-prefix: "${flags.etcdPrefix}" must start with /`);
-  for (const mode of flags.authorizationMode) {
-    if (!['Node', 'RBAC', 'AlwaysAllow', 'AlwaysDeny'].includes(mode)) {
-      throw new ConfigError(`--authorization-mode: "${mode}" is not a valid mode: want Node, RBAC, AlwaysAllow or AlwaysDeny`);
-    }
-  }
+  checkAuthorizationFlags(flags);
+  if (flags.requestTimeout <= 0) throw new ConfigError('--request-timeout must be positive');
   parseWatchCacheSizes(flags.watchCacheSizes);
   parseGoawayChance(flags.goawayChance);
-  parseTlsVersion(flags.tlsMinVersion);
+  tlsPolicy(flags);
   if (flags.eventTtl < 1_000) throw new ConfigError('--event-ttl: must be a second at least');
   parseServiceRange(flags.serviceClusterIpRange);
   parsePortRange(flags.serviceNodePortRange);
@@ -165,14 +180,6 @@ function parseGoawayChance(text: string): number {
   if (Number.isNaN(chance)) throw new ConfigError(`--goaway-chance: "${text}" is not a number`);
   if (chance < 0 || chance > 0.02) throw new ConfigError('--goaway-chance can not be less than 0 or greater than 0.02');
   return chance;
-}
-
-/** @throws ConfigError */
-export function parseTlsVersion(name: string): 'TLSv1.2' | 'TLSv1.3' {
-  const [, version] = Object.entries(tlsVersions).find(([known]) => known === name) ?? [];
-  if (version === undefined)
-    throw new ConfigError(`--tls-min-version: unknown tls version "${name}", want ${Object.keys(tlsVersions).join(' or ')}`);
-  return version;
 }
 
 /** How connections of HTTP/2 are bounded. */
@@ -199,6 +206,10 @@ export function parseWatchCacheSizes(texts: readonly string[]): ReadonlyMap<stri
 
 /** @returns the network address and the length of the prefix of `10.96.0.0/16` */
 function parseServiceRange(cidr: string): { readonly address: string; readonly prefixLength: number } {
+  if (/[,:]/.test(cidr))
+    throw new ConfigError(
+      `--service-cluster-ip-range: dual-stack and IPv6 Services are not supported; want one IPv4 CIDR, not "${cidr}"`,
+    );
   const [address = '', length = ''] = cidr.split('/');
   const prefixLength = Number(length);
   if (!isIPv4(address) || !/^\d+$/.test(length) || prefixLength < 8 || prefixLength > 30) {

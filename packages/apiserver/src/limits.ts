@@ -236,3 +236,11 @@ export const kmsRetryMs = 10_000;
 export const kmsKeyUsableMs = 180_000;
 /** Each start of a server makes a seed, and each key of the service one more. */
 export const kmsSeedsMax = 10_000;
+
+/** Of an authentication or authorization webhook, unless configured: Kubernetes' value. */
+export const reviewTimeoutMs = 30_000;
+/** Cached responses per such webhook; the oldest is evicted. */
+export const reviewCacheEntriesMax = 8_192;
+
+/** Nodes whose kubelet connections are kept; the least recently used is closed. */
+export const kubeletClientsMax = 5_000;

@@ -1,9 +1,13 @@
 import { defineDaemon } from '@flotilla/process';
 import { type ApiServerFlags, addFlags } from './config.js';
+import { flagTable } from './flag-table.js';
+import { switchableGates } from './serving/switchable-gates.js';
 
 export const daemon = defineDaemon<ApiServerFlags>({
   name: 'apiserver',
   description: 'Serves the Kubernetes API from the store',
+  flagTable,
+  featureGates: switchableGates,
   options: addFlags,
   async run(flags, context) {
     const { runApiServer } = await import('./run.js');

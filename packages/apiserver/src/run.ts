@@ -1,9 +1,10 @@
 import { setMaxListeners } from 'node:events';
 import { createSecureContext } from 'node:tls';
 import { errorMessage, type Logger } from '@flotilla/base';
-import { ConfigError, type DaemonContext, reloadingTls } from '@flotilla/process';
+import { ConfigError, type DaemonContext, reloadingTls, tlsPolicy, warnIgnored } from '@flotilla/process';
 import type { KeyValueStore } from '@flotilla/store-client';
 import type { AdmissionPlugin } from './admission/admission.js';
+import { readAdmissionConfig, unusedAdmissionConfig } from './admission/admission-config.js';
 import { type AdmissionMetrics, admissionMetrics } from './admission/admission-metrics.js';
 import { admissionPlugins, type PluginOptions } from './admission/plugins/plugins.js';
 import { keepPolicyStatuses } from './admission/policies/policy-status.js';
@@ -11,6 +12,8 @@ import { Aggregation } from './aggregation/aggregation.js';
 import { openAudit } from './audit/audit.js';
 import { readAuthentication, tokenIssuer } from './auth/authentication.js';
 import { authorization } from './auth/authorization.js';
+import { readAuthorizationModes } from './auth/authorization-flags.js';
+import { reviews } from './auth/reviews/reviews.js';
 import { tokenRequestHandler } from './auth/token-request.js';
 import { advertisedAddress } from './bootstrap/advertised-address.js';
 import { keepAuthenticationInfo } from './bootstrap/authentication-info.js';
@@ -21,15 +24,7 @@ import { livingServers, MasterLeases } from './bootstrap/master-leases.js';
 import { type Catalogue, LiveCatalogue } from './catalogue/catalogue.js';
 import { componentStatuses } from './component-statuses/component-statuses.js';
 import { componentProbes } from './component-statuses/probes.js';
-import {
-  type ApiServerFlags,
-  checkFlags,
-  firstServiceIp,
-  http2Limits,
-  parsePortRange,
-  parseTlsVersion,
-  parseWatchCacheSizes,
-} from './config.js';
+import { type ApiServerFlags, checkFlags, firstServiceIp, http2Limits, parsePortRange, parseWatchCacheSizes } from './config.js';
 import { conversionMetrics } from './crd/conversion-metrics.js';
 import { CustomResources } from './crd/custom-resources.js';
 import { servedDefinitions } from './crd/served-definitions.js';
@@ -45,6 +40,7 @@ import { podStreamHandlers } from './http/streams/pod-streams.js';
 import { leaveTimeoutMs } from './limits.js';
 import type { Registry } from './requests/registry.js';
 import { startApiServer } from './server.js';
+import { RuntimeConfig } from './serving/runtime-config.js';
 import { encryptAtRest } from './storage/encryption/encrypt-at-rest.js';
 import type { StaleValues } from './storage/encryption/encrypted-store.js';
 import { refuseForeignData } from './storage/foreign-data.js';
@@ -61,6 +57,9 @@ import { WebhookClient } from './webhooks/webhook-client.js';
 export async function runApiServer(flags: ApiServerFlags, context: DaemonContext): Promise<void> {
   checkFlags(flags);
   const { clock, random, log, signal, metrics } = context;
+  const runtimeConfig = new RuntimeConfig(flags.runtimeConfig, context.featureGates);
+  warnIgnored(log, runtimeConfig.unmatched([...servedDefinitions, ...reviews]));
+  const admissionConfig = readAdmissionConfig(flags.admissionControlConfigFile);
   const tls = servingTls(flags, context);
   const authentication = readAuthentication(flags, context);
   const kubeletTls = {
@@ -75,10 +74,12 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
   const measured = measuredStore(connection.store, metrics, clock);
   const { store, staleValues } = encryptAtRest(tracer === undefined ? measured : tracedStore(measured, tracer), flags, clock);
   const catalogue = new LiveCatalogue(servedDefinitions);
-  const { authorizer, load, complete } = authorization(flags.authorizationMode, clock);
+  const { authorizer, load, complete } = authorization(readAuthorizationModes(flags), clock, log);
+  const served = runtimeConfig.view(catalogue, servedDefinitions);
   const webhooks = new WebhookClient(clock, random, tracer);
   const counted = admissionMetrics(metrics);
-  const plugins = pluginsOf({ ...flags, webhooks, admissionMetrics: counted, authorizer, clock, random, log });
+  const plugins = pluginsOf({ ...flags, admissionConfig, webhooks, admissionMetrics: counted, authorizer, clock, random, log });
+  warnIgnored(log, unusedAdmissionConfig(admissionConfig, plugins));
   const registry = registryOf(flags, context, { store, staleValues, catalogue, plugins, admissionMetrics: counted });
   // Outlives the signal, so that requests under way can finish.
   const work = new AbortController();
@@ -95,7 +96,7 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
   const proxyClient = proxyClientOf(flags, log);
   const aggregation = new Aggregation({
     ...background,
-    catalogue,
+    catalogue: served,
     proxyClient,
     catchUp: (until) => customResources.catchUp(until),
   });
@@ -106,7 +107,9 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
       tls,
       store,
       registry,
-      catalogue,
+      catalogue: served,
+      runtimeConfig,
+      requestTimeoutMs: flags.requestTimeout,
       catchUp: (until) => customResources.catchUp(until),
       aggregation,
       authorizer,
@@ -119,7 +122,7 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
       tracer,
       flowControl,
       storeCheckMs: { health: flags.etcdHealthcheckTimeout, readiness: flags.etcdReadycheckTimeout },
-      tlsMinVersion: parseTlsVersion(flags.tlsMinVersion),
+      tlsPolicy: tlsPolicy(flags),
       http2: http2Limits(flags),
       readsInFlightMax: flags.maxRequestsInflight,
       writesInFlightMax: flags.maxMutatingRequestsInflight,

@@ -33,6 +33,7 @@ import { serveNonResource } from './serving/non-resource.js';
 import { OpenApi } from './serving/openapi.js';
 import { runPipeline } from './serving/pipeline.js';
 import { Router } from './serving/router.js';
+import type { RuntimeConfig } from './serving/runtime-config.js';
 import { servedVersions } from './serving/served-versions.js';
 import { serverMetrics } from './serving/server-metrics.js';
 
@@ -44,7 +45,7 @@ export interface ApiServerOptions {
   /** How long it may take to answer each check. */
   readonly storeCheckMs: { readonly health: number; readonly readiness: number };
   readonly registry: Registry;
-  /** The registry's. */
+  /** What clients see of the registry's. */
   readonly catalogue: Catalogue;
   /** Resolves once the catalogue has every kind that was defined before the call, on whichever API server. */
   catchUp(signal: AbortSignal): Promise<void>;
@@ -64,7 +65,9 @@ export interface ApiServerOptions {
   readonly flowControl: FlowControl | undefined;
   readonly readsInFlightMax: number;
   readonly writesInFlightMax: number;
-  readonly tlsMinVersion: HttpServerOptions['tlsMinVersion'];
+  readonly tlsPolicy: HttpServerOptions['tlsPolicy'];
+  readonly runtimeConfig: RuntimeConfig;
+  readonly requestTimeoutMs: number;
   readonly http2: HttpServerOptions['http2'];
   readonly clock: Clock;
   readonly random: Random;
@@ -100,7 +103,8 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
     wasRequested: recorded.wasRequested,
     extensions: () => aggregation.versions,
   });
-  const asked = askedKinds();
+  const servedReviews = reviews.filter((review) => options.runtimeConfig.serves(review));
+  const asked = askedKinds(servedReviews);
   const nonResource = {
     checks: healthChecks(options, startup),
     discovery: new Discovery(servedVersions(catalogue, asked, aggregation)),
@@ -110,7 +114,8 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
   };
   const router = new Router({
     catalogue,
-    reviews,
+    reviews: servedReviews,
+    watchList: options.runtimeConfig.watchList,
     registry,
     authorizer,
     authenticateToken: (token, audiences) => authenticateToken(tokens, token, audiences),
@@ -125,6 +130,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
     authenticators: authenticatorsOf(options),
     authorizer,
     inFlight,
+    requestTimeoutMs: options.requestTimeoutMs,
     flowControl: options.flowControl,
     metrics: recorded,
     audit: options.audit,
@@ -139,7 +145,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
     port,
     tls,
     moreAuthorities: frontProxy === undefined ? [] : [frontProxy.authority],
-    tlsMinVersion: options.tlsMinVersion,
+    tlsPolicy: options.tlsPolicy,
     http2: options.http2,
     clock,
     random,
@@ -199,8 +205,8 @@ function healthChecks({ store, clock, storeCheckMs }: ApiServerOptions, startup:
 }
 
 /** Kinds that are asked and never stored. */
-function askedKinds(): readonly (Discoverable & Documented)[] {
-  return reviews.map((review) => ({
+function askedKinds(served: typeof reviews): readonly (Discoverable & Documented)[] {
+  return served.map((review) => ({
     ...review,
     singular: review.kind.toLowerCase(),
     shortNames: [],

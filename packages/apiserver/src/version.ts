@@ -1,3 +1,5 @@
+import { kubernetesVersion } from '@flotilla/process';
+
 /** What the bundler knows of the sources, and puts in the place of this name; absent where the compiler's own files run. */
 interface Build {
   readonly gitCommit: string;
@@ -16,7 +18,7 @@ export const versionInfo = {
   emulationMinor: '34',
   minCompatibilityMajor: '1',
   minCompatibilityMinor: '33',
-  gitVersion: 'v1.34.0+flotilla',
+  gitVersion: kubernetesVersion,
   gitCommit: build?.gitCommit ?? '',
   gitTreeState: build?.gitTreeState ?? '',
   buildDate: build?.buildDate ?? '1970-01-01T00:00:00Z',

@@ -40,19 +40,23 @@ export function compareLevels(a: PodSecurityLevel, b: PodSecurityLevel): number 
 /**
  * Reads the labels `pod-security.kubernetes.io/…` of a namespace. What cannot be read is enforced as restricted, and
  * neither audited nor warned of. Who enforces a level and says nothing of warnings is warned of the same level.
+ * @param defaults for the labels that are absent
  */
-export function podSecurityPolicyOf(labels: Readonly<Record<string, string | undefined>> = {}): {
+export function podSecurityPolicyOf(
+  labels: Readonly<Record<string, string | undefined>> = {},
+  defaults: PodSecurityPolicy = defaultPodSecurity,
+): {
   readonly policy: PodSecurityPolicy;
   readonly errors: readonly FieldError[];
 } {
   const modes = ['enforce', 'audit', 'warn'] as const;
   if (!modes.some((mode) => `${prefix}${mode}` in labels || `${prefix}${mode}-version` in labels)) {
-    return { policy: defaultPodSecurity, errors: [] };
+    return { policy: defaults, errors: [] };
   }
   const errors: FieldError[] = [];
   const read = (mode: (typeof modes)[number], unreadable: PodSecurityLevel): LevelVersion => ({
-    level: readLevel(labels, `${prefix}${mode}`, unreadable, errors),
-    version: readVersion(labels, `${prefix}${mode}-version`, errors),
+    level: readLevel(labels, `${prefix}${mode}`, unreadable, errors) ?? defaults[mode].level,
+    version: readVersion(labels, `${prefix}${mode}-version`, errors) ?? defaults[mode].version,
   });
   const enforce = read('enforce', 'restricted');
   const audit = read('audit', 'privileged');
@@ -66,17 +70,22 @@ export function podSecurityPolicyOf(labels: Readonly<Record<string, string | und
 
 type Labels = Readonly<Record<string, string | undefined>>;
 
-function readLevel(labels: Labels, name: string, unreadable: PodSecurityLevel, errors: FieldError[]): PodSecurityLevel {
+function readLevel(
+  labels: Labels,
+  name: string,
+  unreadable: PodSecurityLevel,
+  errors: FieldError[],
+): PodSecurityLevel | undefined {
   const text = labels[name];
-  if (text === undefined) return 'privileged';
+  if (text === undefined) return undefined;
   if (strictness.includes(text)) return text as PodSecurityLevel; // the list has nothing else
   errors.push(invalid(`metadata.labels[${name}]`, text, `must be one of ${strictness.join(', ')}`));
   return unreadable;
 }
 
-function readVersion(labels: Labels, name: string, errors: FieldError[]): LevelVersion['version'] {
+function readVersion(labels: Labels, name: string, errors: FieldError[]): LevelVersion['version'] | undefined {
   const text = labels[name];
-  if (text === undefined || text === 'latest') return 'latest';
+  if (text === undefined || text === 'latest') return text;
   const minor = /^v1\.(0|[1-9]\d{0,5})$/.exec(text)?.[1];
   if (minor !== undefined) return Number(minor);
   errors.push(invalid(`metadata.labels[${name}]`, text, 'must be "latest" or "v1.x"'));

@@ -56,6 +56,7 @@ async function startExtension(): Promise<Server> {
         return; // and goes on for ever
       }
       const path = url.split('?')[0] ?? '';
+      if (path.endsWith('/moved')) return void response.writeHead(307, { location: '/elsewhere' }).end();
       response.setHeader('etag', '"1"');
       response.writeHead(headers['if-none-match'] === '"1"' ? 304 : 200, { 'content-type': 'application/json', 'x-own': 'yes' });
       response.end(JSON.stringify(answers[path] ?? { kind: 'Flunder', path }));
@@ -194,6 +195,11 @@ test('requests are passed on with who sends them, and nothing by which they prov
   assert.equal(last?.headers.authorization, undefined);
   assert.equal((await server.call(path, { headers, as: null })).code, 401);
   assert.equal((await server.call(path, { as: alicePair })).code, 403);
+});
+
+test('a redirect of the extension does not reach the client', async () => {
+  const { code, headers } = await server.call(`${flunders}/namespaces/default/flunders/moved`);
+  assert.deepEqual([code, headers['location']], [502, undefined]);
 });
 
 test('a watch streams through, event by event', async () => {

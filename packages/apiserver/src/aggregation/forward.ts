@@ -26,6 +26,10 @@ export async function forward(exchange: Exchange, client: ExtensionClient, endpo
     return respondText(exchange, 503, `error trying to reach service: ${errorMessage(error)}\n`);
   }
   if (isUpgraded(answer)) return join(exchange, answer);
+  if (answer.headers.location !== undefined && Math.floor((answer.statusCode ?? 0) / 100) === 3) {
+    answer.destroy(); // the client would follow it with its credentials
+    return respondText(exchange, 502, 'the backend attempted to redirect this request, which is not permitted');
+  }
   await passBack(exchange, { statusCode: answer.statusCode, headers: withoutIdentity(answer.headers), body: answer });
 }
 

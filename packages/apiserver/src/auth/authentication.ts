@@ -3,7 +3,10 @@ import type { Clock, Logger } from '@flotilla/base';
 import { ConfigError, type Metrics, type ReloadingFile, reloadingFile } from '@flotilla/process';
 import { Counter } from 'prom-client';
 import { readConfigText } from '../config-document.js';
+import { reviewTimeoutMs } from '../limits.js';
 import type { Registry } from '../requests/registry.js';
+import { readRemoteServer } from '../webhooks/kubeconfig.js';
+import { ReviewClient } from '../webhooks/review-client.js';
 import { readAuthenticationConfig } from './authentication-config.js';
 import { type AnonymousAccess, publicPaths } from './authenticators/anonymous/index.js';
 import { audienceAgnostic } from './authenticators/audience-agnostic.js';
@@ -13,6 +16,7 @@ import type { FrontProxyOptions } from './authenticators/front-proxy/index.js';
 import { type OidcOptions, oidcAuthenticator } from './authenticators/oidc/index.js';
 import { serviceAccountAuthenticator } from './authenticators/service-account/index.js';
 import { staticTokenAuthenticator } from './authenticators/static-token/index.js';
+import { webhookAuthenticator } from './authenticators/webhook/index.js';
 import { boundObject } from './bound-objects.js';
 import type { AuthenticationFlags } from './flags.js';
 import { type IssuerDocuments, issuerDocuments } from './issuer-documents.js';
@@ -58,11 +62,15 @@ export function readAuthentication(flags: AuthenticationFlags, tools: Tools): Au
   const keys = flags.serviceAccountKeyFile.flatMap((path) => readPublicKeys(readConfigText(path), path));
   const proxyAuthority = proxyAuthorityOf(flags, tools.log);
   const frontProxy = proxyAuthority === undefined ? undefined : frontProxyOf(flags, proxyAuthority);
+  const webhook = tokenWebhookOf(flags, tools.clock);
   return {
     anonymous: config?.anonymous ?? anonymousOf(anonymousAuth),
     frontProxy,
     info: (clientCa) => infoOf(clientCa, frontProxy),
-    close: () => proxyAuthority?.close(),
+    close() {
+      proxyAuthority?.close();
+      void webhook?.close();
+    },
     issuerDocuments:
       keys.length === 0 ? undefined : issuerDocuments(flags.serviceAccountIssuer[0] ?? '', flags.serviceAccountJwksUri, keys),
     tokens(registry) {
@@ -72,6 +80,7 @@ export function readAuthentication(flags: AuthenticationFlags, tools: Tools): Au
         ...accounts,
         ...agnostic(ofBootstrap(flags, registry, tools.clock)),
         ...agnostic(ofIssuers(issuers, tools)),
+        ...(webhook === undefined ? [] : [webhookAuthenticator(webhook, apiAudiences(flags), tools.log)]),
       ];
     },
   };
@@ -99,6 +108,18 @@ export function tokenIssuer(flags: AuthenticationFlags, registry: Registry, cloc
 
 function apiAudiences({ apiAudiences: named, serviceAccountIssuer }: AuthenticationFlags): readonly string[] {
   return named.length === 0 ? serviceAccountIssuer : named;
+}
+
+function tokenWebhookOf(flags: AuthenticationFlags, clock: Clock): ReviewClient | undefined {
+  if (!flags.authenticationTokenWebhookConfigFile) return undefined;
+  return new ReviewClient({
+    server: readRemoteServer(flags.authenticationTokenWebhookConfigFile),
+    apiVersion: `authentication.k8s.io/${flags.authenticationTokenWebhookVersion}`,
+    kind: 'TokenReview',
+    timeoutMs: reviewTimeoutMs,
+    ttlMs: () => flags.authenticationTokenWebhookCacheTtl,
+    clock,
+  });
 }
 
 function anonymousOf(flag: boolean | undefined): AnonymousAccess {

@@ -1,5 +1,5 @@
 import { type Definition, type KubernetesObject, kinds, type PersistentVolume, type Pod, statusErrors } from '@flotilla/api';
-import { type Clock, unreachable } from '@flotilla/base';
+import { type Clock, type Logger, silentLogger, unreachable } from '@flotilla/base';
 import { Startup } from '../http/startup.js';
 import { retryAfterSeconds, startupWaitMs } from '../limits.js';
 import type { Attributes, Authorizer, Decision } from './authorizers/authorizer.js';
@@ -10,9 +10,10 @@ import { NodeGraph } from './authorizers/node/node-graph.js';
 import { followPolicy } from './authorizers/rbac/follow-policy.js';
 import { rbacAuthorizer } from './authorizers/rbac/index.js';
 import { PolicyIndex } from './authorizers/rbac/policy-index.js';
+import { type AuthorizationWebhook, webhookAuthorizer } from './authorizers/webhook/index.js';
 import { type FollowOptions, follow, type GoneObject } from './followed-resource.js';
 
-export type AuthorizationMode = 'Node' | 'RBAC' | 'AlwaysAllow' | 'AlwaysDeny';
+export type AuthorizationMode = 'Node' | 'RBAC' | 'AlwaysAllow' | 'AlwaysDeny' | AuthorizationWebhook;
 
 type Followed = Omit<FollowOptions, 'definition' | 'follower'>;
 
@@ -25,9 +26,10 @@ export interface Authorization {
 }
 
 /** The authorizers of `--authorization-mode`, in its order. */
-export function authorization(modes: readonly AuthorizationMode[], clock: Clock): Authorization {
+export function authorization(modes: readonly AuthorizationMode[], clock: Clock, log: Logger = silentLogger): Authorization {
   const loads: ((options: Followed) => Promise<void>)[] = [];
   const authorizers = modes.map((mode) => {
+    if (typeof mode !== 'string') return webhookAuthorizer(mode, clock, log);
     switch (mode) {
       case 'RBAC': {
         const policy = new PolicyIndex();

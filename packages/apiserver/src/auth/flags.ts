@@ -7,6 +7,9 @@ import { tokenExpirationMinMs } from '../limits.js';
 export interface AuthenticationFlags {
   readonly clientCaFile?: string;
   readonly tokenAuthFile?: string;
+  readonly authenticationTokenWebhookConfigFile?: string;
+  readonly authenticationTokenWebhookVersion: string;
+  readonly authenticationTokenWebhookCacheTtl: number;
   /** Undefined: on health endpoints only. */
   readonly anonymousAuth?: boolean;
   readonly authenticationConfig?: string;
@@ -55,7 +58,10 @@ export function addAuthenticationFlags(command: Command): void {
 }
 
 function addTokenFlags(command: Command): void {
+  durationFlag(command, 'authentication-token-webhook-cache-ttl', 'how long responses of the token webhook are cached', '2m');
   command
+    .option('--authentication-token-webhook-config-file <file>', 'kubeconfig of a webhook that receives TokenReviews')
+    .option('--authentication-token-webhook-version <version>', 'version of those TokenReviews: v1 or v1beta1', 'v1beta1')
     .option('--token-auth-file <file>', 'CSV of static tokens: token,user,uid,"group1,group2"')
     .option('--service-account-signing-key-file <file>', 'the key that signs service-account tokens')
     .option('--service-account-jwks-uri <url>', 'where others find the keys of service-account tokens (default: this server)');
@@ -107,6 +113,8 @@ export function checkAuthenticationFlags(flags: AuthenticationFlags): void {
   if (authenticationConfig !== undefined && oidcIssuerUrl !== undefined) {
     throw new ConfigError('authentication-config file and oidc-* flags are mutually exclusive');
   }
+  if (!['v1', 'v1beta1'].includes(flags.authenticationTokenWebhookVersion))
+    throw new ConfigError('--authentication-token-webhook-version: want v1 or v1beta1');
   const lifetimeMs = flags.serviceAccountMaxTokenExpiration;
   if (lifetimeMs !== 0 && (lifetimeMs < tokenExpirationMinMs || lifetimeMs > 2 ** 32 * 1_000)) {
     throw new ConfigError('the service-account-max-token-expiration must be between 1 hour and 2^32 seconds');

@@ -6,7 +6,7 @@ import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import { StatusError, statusErrors } from '@flotilla/api';
 import { type Clock, errorMessage, type Logger, type Random } from '@flotilla/base';
-import { listenBacklog, listenError, type ReloadingFile, type ReloadingTls } from '@flotilla/process';
+import { listenBacklog, listenError, type ReloadingFile, type ReloadingTls, type TlsPolicy } from '@flotilla/process';
 import { type FastifyInstance, fastify } from 'fastify';
 import {
   auditIdCharactersMax,
@@ -31,7 +31,7 @@ export interface HttpServerOptions {
   readonly tls: ReloadingTls;
   /** PEM of authorities beside that of clients, such as the one of front proxies: whose a certificate is, authentication finds out. */
   readonly moreAuthorities: readonly Pick<ReloadingFile, 'current' | 'onChange'>[];
-  readonly tlsMinVersion: 'TLSv1.2' | 'TLSv1.3';
+  readonly tlsPolicy: TlsPolicy;
   readonly http2: Pick<Http2Options, 'maxStreams' | 'goawayChance'>;
   readonly clock: Clock;
   readonly random: Random;
@@ -144,7 +144,7 @@ function divert(server: EventEmitter, protocol: string, take: (socket: TLSSocket
   });
 }
 
-function secureContext({ tls, moreAuthorities, tlsMinVersion }: HttpServerOptions) {
+function secureContext({ tls, moreAuthorities, tlsPolicy }: HttpServerOptions) {
   const { cert, key, ca } = tls.current();
   const authorities = [...(ca === undefined ? [] : [ca]), ...moreAuthorities.map((authority) => authority.current())];
   return {
@@ -153,7 +153,7 @@ function secureContext({ tls, moreAuthorities, tlsMinVersion }: HttpServerOption
     ...(authorities.length === 0 ? {} : { ca: authorities }),
     // A resumed session would not show the client's certificate again.
     secureOptions: constants.SSL_OP_NO_TICKET,
-    minVersion: tlsMinVersion,
+    ...tlsPolicy,
   };
 }
 

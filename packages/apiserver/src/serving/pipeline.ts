@@ -14,7 +14,6 @@ import { goaway } from '../http/http2.js';
 import { type InFlight, isLongRunning } from '../http/in-flight.js';
 import type { RequestMetrics } from '../http/metrics.js';
 import { respondError, respondText } from '../http/respond.js';
-import { requestTimeoutMs } from '../limits.js';
 import { anonymousUser, type UserInfo } from '../requests/user-info.js';
 import { RequestTrace } from '../tracing/request-trace.js';
 
@@ -22,6 +21,7 @@ export interface PipelineOptions {
   readonly authenticators: readonly Authenticator[];
   readonly authorizer: Authorizer;
   readonly inFlight: InFlight;
+  readonly requestTimeoutMs: number;
   /** Undefined: `--enable-priority-and-fairness=false`. */
   readonly flowControl: FlowControl | undefined;
   readonly metrics: RequestMetrics;
@@ -54,7 +54,7 @@ export async function runPipeline(exchange: Exchange, options: PipelineOptions):
     if (options.tracer !== undefined) exchange.trace = RequestTrace.begin(options.tracer, exchange);
     await authorize(exchange, options);
     if (!isLongRunning(info)) {
-      cancelTimeout = options.clock.after(requestTimeoutMs, () => exchange.abort(timedOut()));
+      cancelTimeout = options.clock.after(options.requestTimeoutMs, () => exchange.abort(timedOut()));
       options.inFlight.enter(info);
       entered = true;
     }

@@ -1,4 +1,4 @@
-import { type Definition, statusErrors, type Verb } from '@flotilla/api';
+import { type Definition, forbidden, statusErrors, type Verb } from '@flotilla/api';
 import type { Aggregation } from '../aggregation/aggregation.js';
 import type { Authorizer } from '../auth/authorizers/authorizer.js';
 import { createReview, type Review, type ReviewContext } from '../auth/reviews/review.js';
@@ -25,6 +25,8 @@ export interface RouterOptions {
   readonly authenticateToken: ReviewContext['authenticateToken'];
   /** By `resource/subresource` of the core group. */
   readonly handlers: ReadonlyMap<string, SubresourceHandler>;
+  /** The feature gate WatchList. */
+  readonly watchList: boolean;
   readonly watches: WatchStreams;
   readonly metrics: RequestMetrics;
   /** Extension API servers answer for their groups before anybody looks for a kind. */
@@ -79,6 +81,7 @@ export class Router {
     }
     if (exchange.method === 'HEAD') throw statusErrors.methodNotAllowed();
     checkVerb(info, definition);
+    if (!this.#options.watchList && info.verb === 'watch' && exchange.query.has('sendInitialEvents')) throw watchListDisabled();
     if (definition.deprecation !== undefined) exchange.warn(definition.deprecation);
     refuseUpgrade(exchange);
     return runVerb(exchange, definition, this.#options);
@@ -144,4 +147,12 @@ function checkVerb(info: RequestInfo, definition: Definition): void {
 /** Kinds that were defined at run time have no routes of their own: their object is said not to be there. */
 function noSubresource({ name }: RequestInfo, { group, plural, schema }: Definition): Error {
   return schema === undefined ? statusErrors.notFoundPath() : statusErrors.notFound({ group, resource: plural }, name);
+}
+
+function watchListDisabled(): Error {
+  const problem = forbidden(
+    'sendInitialEvents',
+    'sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled',
+  );
+  return statusErrors.invalid({ group: 'meta.k8s.io', kind: 'ListOptions' }, '', [problem]);
 }

@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import { seededRandom, silentLogger } from '@flotilla/base';
-import { createMetrics, type ReloadingTls, reloadingTls, systemClock } from '@flotilla/process';
+import { createMetrics, type ReloadingTls, reloadingTls, systemClock, tlsPolicy } from '@flotilla/process';
 import { Command } from 'commander';
 import { keepPolicyStatuses } from '../admission/policies/policy-status.js';
 import { Aggregation } from '../aggregation/aggregation.js';
@@ -12,7 +12,7 @@ import { tokenRequestHandler } from '../auth/token-request.js';
 import { keepAuthenticationInfo } from '../bootstrap/authentication-info.js';
 import { ensureDefaults } from '../bootstrap/ensure.js';
 import { LiveCatalogue } from '../catalogue/catalogue.js';
-import { type ApiServerFlags, addFlags, http2Limits, parseTlsVersion } from '../config.js';
+import { type ApiServerFlags, addFlags, http2Limits } from '../config.js';
 import { conversionMetrics } from '../crd/conversion-metrics.js';
 import { CustomResources } from '../crd/custom-resources.js';
 import { ensureFlowConfig } from '../flow-control/ensure-flow-config.js';
@@ -23,6 +23,7 @@ import { podLogHandler } from '../http/nodes/pod-log.js';
 import { proxyHandlers } from '../http/nodes/proxy.js';
 import { podStreamHandlers } from '../http/streams/pod-streams.js';
 import { type ApiServer, startApiServer } from '../server.js';
+import { RuntimeConfig } from '../serving/runtime-config.js';
 import { tracerOf } from '../tracing/tracer-of.js';
 import { WebhookClient } from '../webhooks/webhook-client.js';
 import { adminPair, type KeyPair, proxyPair, serverPair, serviceAccountKey, testCa, testCaFile } from './certificates.js';
@@ -148,7 +149,9 @@ export class TestServer {
       tracer,
       audit: openAudit(flags, { ...tools, metrics }),
       storeCheckMs: { health: flags.etcdHealthcheckTimeout, readiness: flags.etcdReadycheckTimeout },
-      tlsMinVersion: parseTlsVersion(flags.tlsMinVersion),
+      tlsPolicy: tlsPolicy(flags),
+      runtimeConfig: new RuntimeConfig(),
+      requestTimeoutMs: flags.requestTimeout,
       http2: http2Limits(flags),
       readsInFlightMax: flags.maxRequestsInflight,
       writesInFlightMax: flags.maxMutatingRequestsInflight,

@@ -28,6 +28,8 @@ export function readRemoteServer(path: string): RemoteServer {
   const cluster = named(config, 'clusters', context.text('cluster') ?? '')?.node('cluster');
   const user = named(config, 'users', context.text('user') ?? '')?.node('user');
   if (cluster === undefined) throw new ConfigError(`${path}: invalid configuration: the current context names no cluster`);
+  if (!/^https?:/.test(cluster.requiredText('server')) || !URL.canParse(cluster.requiredText('server')))
+    throw new ConfigError(`${path}: server must be an https:// or http:// URL`);
   const folder = dirname(path);
   const members = {
     ca: pemOf(cluster, 'certificate-authority', folder),

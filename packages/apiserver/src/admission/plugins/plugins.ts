@@ -2,11 +2,13 @@ import type { Clock, Logger, Random } from '@flotilla/base';
 import type { Authorizer } from '../../auth/authorizers/authorizer.js';
 import type { WebhookClient } from '../../webhooks/webhook-client.js';
 import type { AdmissionPlugin } from '../admission.js';
+import type { AdmissionConfig } from '../admission-config.js';
 import type { AdmissionMetrics } from '../admission-metrics.js';
 import { checkExpressions } from '../policies/check-expressions.js';
 import { validatingPolicies } from '../policies/validating-policies.js';
 import { mutatingWebhooks } from '../webhooks/mutating.js';
 import { validatingWebhooks } from '../webhooks/validating.js';
+import { alwaysPullImages } from './always-pull-images/index.js';
 import { certificateApproval } from './certificates/approval.js';
 import { certificateConditionTimes } from './certificates/condition-times.js';
 import { issuedCertificate } from './certificates/issued-certificate.js';
@@ -23,6 +25,7 @@ import { limitRanger } from './limit-ranger/index.js';
 import { namespaceLifecycle } from './namespace-lifecycle/index.js';
 import { nodeRestriction } from './node-restriction/index.js';
 import { ownerReferencesPermissionEnforcement } from './owner-references/index.js';
+import { podNodeSelector } from './pod-node-selector/index.js';
 import { podSecurity } from './pod-security/index.js';
 import { priority } from './priority/index.js';
 import { privilegedContainers } from './privileged-containers/index.js';
@@ -32,6 +35,7 @@ import { runtimeClass } from './runtime-class/index.js';
 import { serviceAccount } from './service-account/index.js';
 import { storageObjectInUseProtection } from './storage-object-in-use/index.js';
 import { taintNodesByCondition } from './taint-nodes-by-condition/index.js';
+import { unsupportedFeatures } from './unsupported-features/index.js';
 import { persistentVolumeClaimResize } from './volume-resize/index.js';
 
 export interface PluginOptions {
@@ -42,6 +46,7 @@ export interface PluginOptions {
   /** From --enable-admission-plugins and --disable-admission-plugins. */
   readonly enableAdmissionPlugins: readonly string[];
   readonly disableAdmissionPlugins: readonly string[];
+  readonly admissionConfig?: AdmissionConfig;
   /** From --allow-privileged. */
   readonly allowPrivileged: boolean;
   readonly webhooks: WebhookClient;
@@ -62,7 +67,9 @@ function allPlugins(options: PluginOptions): readonly AdmissionPlugin[] {
     serviceAccount({ clock, random }),
     nodeRestriction(),
     taintNodesByCondition(),
-    podSecurity(),
+    alwaysPullImages(),
+    podSecurity(options.admissionConfig?.PodSecurity),
+    podNodeSelector(options.admissionConfig?.PodNodeSelector),
     priority(),
     defaultTolerationSeconds({
       notReady: options.defaultNotReadyTolerationSeconds,
@@ -108,6 +115,15 @@ const onByDefault: ReadonlySet<string> = new Set([
   'ResourceQuota',
 ]);
 
+/** Plugins of Kubernetes 1.34 that do nothing with its default feature gates. */
+const inactive = ['AlwaysAdmit', 'ClusterTrustBundleAttest', 'MutatingAdmissionPolicy', 'PodTopologyLabels'];
+
+/** Its plugins that are not implemented. They can be disabled, but not enabled. */
+const missing = [
+  ...['AlwaysDeny', 'DenyServiceExternalIPs', 'EventRateLimit', 'ExtendedResourceToleration', 'ImagePolicyWebhook'],
+  ...['LimitPodHardAntiAffinityTopology', 'NamespaceAutoProvision', 'NamespaceExists', 'PodTolerationRestriction'],
+];
+
 /**
  * The plugins that are switched on, in the order in which they see a request.
  * @throws RangeError for names that there are not, or that are in both lists, in kube-apiserver's words
@@ -115,7 +131,7 @@ const onByDefault: ReadonlySet<string> = new Set([
 export function admissionPlugins(options: PluginOptions): readonly AdmissionPlugin[] {
   const { enableAdmissionPlugins: enabled, disableAdmissionPlugins: disabled } = options;
   const all = allPlugins(options);
-  const names = new Set(all.map(({ name }) => name));
+  const names = new Set([...all.map(({ name }) => name), ...inactive, ...missing]);
   const both = enabled.filter((name) => disabled.includes(name));
   if (both.length > 0) {
     throw new RangeError(`[${both.join(' ')}] in enable-admission-plugins and disable-admission-plugins overlapped`);
@@ -126,6 +142,11 @@ export function admissionPlugins(options: PluginOptions): readonly AdmissionPlug
   };
   check('enable-admission-plugins', enabled);
   check('disable-admission-plugins', disabled);
+  const unavailable = enabled.find((name) => missing.includes(name));
+  if (unavailable !== undefined)
+    throw new RangeError(
+      `admission plugin ${unavailable} is not implemented; remove it, and use an admission policy or webhook instead`,
+    );
   const chosen = all.filter(({ name }) => enabled.includes(name) || (onByDefault.has(name) && !disabled.includes(name)));
   // Not plugins to Kubernetes, which has them in its storage of these kinds: no flag turns them off.
   const certificates = [
@@ -136,5 +157,13 @@ export function admissionPlugins(options: PluginOptions): readonly AdmissionPlug
   ];
   const devices = [deviceSelectors(), deviceAdminAccess()];
   const privileged = options.allowPrivileged ? [] : [privilegedContainers()];
-  return [...certificates, ...chosen, rbacEscalation(options.authorizer), checkExpressions(), ...devices, ...privileged];
+  return [
+    ...certificates,
+    ...chosen,
+    rbacEscalation(options.authorizer),
+    checkExpressions(),
+    ...devices,
+    ...privileged,
+    unsupportedFeatures(),
+  ];
 }

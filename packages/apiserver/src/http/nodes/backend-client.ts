@@ -1,6 +1,8 @@
 import { request as httpRequest, type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
 import { request as httpsRequest } from 'node:https';
+import type { Socket } from 'node:net';
 import type { Readable } from 'node:stream';
+import type { TLSSocket } from 'node:tls';
 import { networkErrorText } from '@flotilla/base';
 import { Agent, connectToOrigin, requestWith } from '@flotilla/http';
 import type { Dispatcher } from 'undici';
@@ -13,6 +15,8 @@ export interface BackendTls {
   readonly cert?: Buffer;
   readonly key?: Buffer;
   readonly ca?: Buffer;
+  /** Replaces the verification of Node.js. No request is sent on a connection for which it returns an error. */
+  readonly verify?: (socket: TLSSocket, host: string) => Error | undefined;
 }
 
 export interface BackendRequest {
@@ -26,19 +30,11 @@ export interface BackendRequest {
 export class BackendClient {
   /** Further headers of every request. */
   moreHeaders: () => Readonly<Record<string, string>> = () => ({});
-  #tls: BackendTls;
+  readonly #tls: BackendTls;
   #agent: Agent | undefined;
 
   constructor(tls: BackendTls) {
     this.#tls = tls;
-  }
-
-  /** From the next connection on; what is under way ends as it began. */
-  protected use(tls: BackendTls): void {
-    this.#tls = tls;
-    const before = this.#agent;
-    this.#agent = undefined;
-    void before?.close();
   }
 
   async request(url: string, { method, headers, body, signal }: BackendRequest): Promise<Dispatcher.ResponseData> {
@@ -60,7 +56,14 @@ export class BackendClient {
   upgrade(url: string, { method, headers, signal }: Omit<BackendRequest, 'body'>): Promise<IncomingMessage | Upgraded> {
     const send = url.startsWith('https:') ? httpsRequest : httpRequest;
     const all = { ...headers, ...this.moreHeaders() } as OutgoingHttpHeaders; // node does not change them
-    const outgoing = send(url, { ...this.#tls, method, headers: all, signal, agent: false });
+    const { hostname, protocol, port } = new URL(url);
+    const origin = { hostname: hostname.replace(/^\[|\]$/g, ''), protocol, port };
+    const createConnection = (_: unknown, created: (error: Error | null, socket: Socket) => void) => {
+      this.#connector()(origin, (error, socket) => created(error, socket as Socket)); // without a socket there is an error
+      return undefined;
+    };
+    const connection = this.#tls.verify === undefined ? { ...this.#tls, agent: false } : { createConnection };
+    const outgoing = send(url, { ...connection, method, headers: all, signal });
     outgoing.setTimeout(kubeletHeadersTimeoutMs, () => outgoing.destroy(new Error('the answer does not come')));
     return new Promise((resolve, reject) => {
       outgoing.on('error', (error) => reject(unreachable(error, url)));
@@ -77,11 +80,33 @@ export class BackendClient {
     await this.#agent?.destroy();
   }
 
+  /** Closes the connections once their requests have ended. */
+  retire(): void {
+    void this.#agent?.close();
+    this.#agent = undefined;
+  }
+
+  #connector(): ReturnType<typeof connectToOrigin> {
+    const { verify, ...tls } = this.#tls;
+    if (verify === undefined) return connectToOrigin({ timeout: kubeletHeadersTimeoutMs, ...tls });
+    // A resumed session would not show the certificate.
+    const unchecked = { rejectUnauthorized: false, checkServerIdentity: () => undefined, maxCachedSessions: 0 };
+    const connect = connectToOrigin({ timeout: kubeletHeadersTimeoutMs, ...tls, ...unchecked });
+    return (origin, callback) =>
+      connect(origin, (error, socket) => {
+        if (error !== null) return callback(error, null);
+        const problem = verify(socket as TLSSocket, origin.hostname); // only HTTPS is verified
+        if (problem === undefined) return callback(null, socket);
+        socket.destroy();
+        callback(problem, null);
+      });
+  }
+
   #newAgent(): Agent {
     return new Agent({
       headersTimeout: kubeletHeadersTimeoutMs,
       bodyTimeout: 0, // a followed log may be silent for days
-      connect: connectToOrigin({ timeout: kubeletHeadersTimeoutMs, ...this.#tls }),
+      connect: this.#connector(),
     });
   }
 }

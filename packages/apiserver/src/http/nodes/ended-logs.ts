@@ -26,7 +26,7 @@ export async function endedLogs(exchange: Exchange, registry: Registry, kubelets
       const { name = '' } = (node as Node).metadata; // the definition's own kind
       try {
         const url = `${await kubeletUrl(registry, kubelets, name, { user, signal })}/endedLogs/${info.namespace}?${asked}`;
-        const answer = await kubelets.request(url, { method: 'GET', headers: {}, body: undefined, signal });
+        const answer = await kubelets.of(name).request(url, { method: 'GET', headers: {}, body: undefined, signal });
         return { code: answer.statusCode, text: await answer.body.text() };
       } catch (error) {
         if (signal.aborted) throw signal.reason;

@@ -7,6 +7,7 @@ import type { Exchange } from '../exchange.js';
 import { booleanParameter, numberParameter } from '../query-parameters.js';
 import { pour } from '../streams/pass-back.js';
 import { WebSocketReader } from '../streams/web-socket-reader.js';
+import type { BackendClient } from './backend-client.js';
 import { endedLogs } from './ended-logs.js';
 import type { KubeletClient } from './kubelet-client.js';
 import { kubeletUrl } from './node-location.js';
@@ -33,7 +34,7 @@ export function podLogHandler(registry: Registry, kubelets: KubeletClient): Subr
     const path = [info.namespace, info.name, container].map(encodeURIComponent).join('/');
     const base = await kubeletUrl(registry, kubelets, node, context);
     const query = parameters.size === 0 ? '' : `?${parameters}`;
-    const log = await open(exchange, kubelets, `${base}/containerLogs/${path}${query}`);
+    const log = await open(exchange, kubelets.of(node), `${base}/containerLogs/${path}${query}`);
     if (exchange.upgrade !== undefined) return webSockets.send(exchange, log);
     response.setHeader('content-type', 'text/plain');
     response.setHeader('cache-control', 'no-cache, private');
@@ -43,8 +44,8 @@ export function podLogHandler(registry: Registry, kubelets: KubeletClient): Subr
   };
 }
 
-async function open({ signal }: Exchange, kubelets: KubeletClient, url: string): Promise<Readable> {
-  const answer = await kubelets.request(url, { method: 'GET', headers: {}, body: undefined, signal }).catch((error: unknown) => {
+async function open({ signal }: Exchange, kubelet: BackendClient, url: string): Promise<Readable> {
+  const answer = await kubelet.request(url, { method: 'GET', headers: {}, body: undefined, signal }).catch((error: unknown) => {
     if (signal.aborted) throw signal.reason;
     throw new StatusError(500, '', `Get ${JSON.stringify(url)}: ${errorMessage(error)}`);
   });

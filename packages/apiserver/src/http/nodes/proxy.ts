@@ -73,7 +73,7 @@ async function nodeBackend(
   const kubelet = await kubeletUrl(registry, kubelets, name, context);
   const [, host = '', ownPort] = /^https:\/\/(.*):(\d+)$/.exec(kubelet) ?? [];
   return port === '' || port === ownPort
-    ? { url: kubelet, client: kubelets }
+    ? { url: kubelet, client: kubelets.of(name) }
     : { url: `${scheme}://${host}:${portNumber(port)}`, client: kubelets.strangers };
 }
 

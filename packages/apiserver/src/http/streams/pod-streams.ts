@@ -32,7 +32,7 @@ export function podStreamHandlers(
       if (node === '') throw statusErrors.badRequest(`pod ${info.name} does not have a host assigned`);
       const base = await kubeletUrl(registry, kubelets, node, { user, signal });
       if (upgrade === undefined) throw statusErrors.badRequest('Upgrade request required');
-      await passOnUpgrade(exchange, kubelets, `${base}/${verb}/${path}${query.size === 0 ? '' : `?${query}`}`);
+      await passOnUpgrade(exchange, kubelets.of(node), `${base}/${verb}/${path}${query.size === 0 ? '' : `?${query}`}`);
     };
   return [
     ['pods/exec', handler('exec', containerStreams)],

@@ -62,7 +62,11 @@ function requestOf(told: string): Request | undefined {
 async function answerTo({ method, path, headers, body, shown }: Request, ask: Ask): Promise<string> {
   const asIs = headers['Content-Type'] !== undefined || body === undefined;
   const reply = await ask(path, { method, headers, body: asIs ? body : (parse(body) as Json) });
-  const warnings = [reply.headers['warning'] ?? []].flat().map((warning) => `Warning: ${warning}\n`);
+  // kube-apiserver has no reason to send the warnings about Flotilla's unsupported features.
+  const warnings = [reply.headers['warning'] ?? []]
+    .flat()
+    .filter((warning) => !warning.includes('is not supported by Flotilla'))
+    .map((warning) => `Warning: ${warning}\n`);
   const bodies = bodiesOf(reply).map((answer) => textOf(shown === undefined ? withoutNoise(answer) : memberOf(answer, shown)));
   return `${reply.code}\n${warnings.join('')}${bodies.join('---\n')}`.trimEnd();
 }

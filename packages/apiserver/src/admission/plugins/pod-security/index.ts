@@ -15,6 +15,7 @@ import {
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../../admission.js';
 import { podPartsOf, templateHolders } from '../pod-templates.js';
 import { refused } from '../refusal.js';
+import type { PodSecurityConfig } from './config.js';
 import { isSignificantUpdate } from './pod-update.js';
 import { isStricter } from './stricter.js';
 import { warningsOnPods } from './warnings-on-pods.js';
@@ -30,7 +31,7 @@ const otherSubresources: ReadonlySet<string> = new Set([
 ]);
 
 /** Holds pods to the Pod Security Standards that their namespace's labels name, and tells of templates whose pods would not pass. */
-export function podSecurity(): AdmissionPlugin {
+export function podSecurity(config?: PodSecurityConfig): AdmissionPlugin {
   return {
     name: 'PodSecurity',
     handles({ operation, definition, subresource }) {
@@ -40,32 +41,44 @@ export function podSecurity(): AdmissionPlugin {
     },
 
     async validate(request, reads) {
-      if (request.definition.storagePath === 'namespaces') await checkNamespace(request, reads);
-      else await checkPod(request, reads, request.definition.storagePath === 'pods');
+      if (request.definition.storagePath === 'namespaces') return checkNamespace(request, reads, config);
+      const exemption = config === undefined ? undefined : exemptionOf(request, config);
+      if (exemption !== undefined) request.notes?.annotate(`${annotationPrefix}exempt`, exemption);
+      else await checkPod(request, reads, config?.defaults);
     },
   };
 }
 
-async function checkNamespace(request: AdmissionRequest, reads: AdmissionReads): Promise<void> {
+function exemptionOf({ namespace, user, definition, object }: AdmissionRequest, config: PodSecurityConfig): string | undefined {
+  if (config.exemptNamespaces.includes(namespace)) return 'namespace';
+  if (config.exemptUsernames.includes(user.username)) return 'user';
+  const runtimeClass = podPartsOf(definition.storagePath, object)?.spec?.runtimeClassName;
+  return runtimeClass && config.exemptRuntimeClasses.includes(runtimeClass) ? 'runtimeClass' : undefined;
+}
+
+async function checkNamespace(request: AdmissionRequest, reads: AdmissionReads, config?: PodSecurityConfig): Promise<void> {
   const { object, old, notes } = request;
   const labels = (object as Draft<Namespace>).metadata?.labels ?? {}; // the definition says so
-  const { policy, errors } = podSecurityPolicyOf(labels);
-  const before = podSecurityPolicyOf(old?.metadata.labels);
+  const { policy, errors } = podSecurityPolicyOf(labels, config?.defaults);
+  const before = podSecurityPolicyOf(old?.metadata.labels, config?.defaults);
   const text = (list: typeof errors) => JSON.stringify(list);
   if (errors.length > 0 && text(errors) !== text(before.errors)) {
     throw statusErrors.invalid({ group: '', kind: 'Namespace' }, request.name || object?.metadata?.name || '', errors);
   }
   if (old === undefined || !isStricter(policy.enforce, before.policy.enforce)) return;
   const name = old.metadata.name ?? '';
+  if (config?.exemptNamespaces.includes(name))
+    return notes?.warn(`namespace "${name}" is exempt from Pod Security, and its policy will be ignored`);
   const found = (await reads.cached(pods)).list(name);
   for (const warning of warningsOnPods(name, policy.enforce, found)) notes?.warn(warning);
 }
 
-async function checkPod(request: AdmissionRequest, reads: AdmissionReads, enforces: boolean): Promise<void> {
+async function checkPod(request: AdmissionRequest, reads: AdmissionReads, defaults?: PodSecurityPolicy): Promise<void> {
+  const enforces = request.definition.storagePath === 'pods';
   const namespace = (await reads.cached(namespaces)).get('', request.namespace);
   // One that has just been made through another server; the labels of one that cannot be found are those of one that has none.
   const found = namespace ?? (await reads.live(namespaces, '', request.namespace));
-  const { policy, errors } = podSecurityPolicyOf(found?.metadata.labels);
+  const { policy, errors } = podSecurityPolicyOf(found?.metadata.labels, defaults);
   const modes = enforces ? [policy.enforce, policy.audit, policy.warn] : [policy.audit, policy.warn];
   const { object, old, definition, notes } = request;
   if (errors.length === 0 && modes.every(({ level }) => level === 'privileged')) {

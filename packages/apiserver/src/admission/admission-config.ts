@@ -1,0 +1,54 @@
+import { dirname, resolve } from 'node:path';
+import type { IgnoredSetting } from '@flotilla/process';
+import { type ConfigNode, readConfigDocument, readConfigMapping } from '../config-document.js';
+import { type NodeSelectorConfig, readNodeSelectorConfig } from './plugins/pod-node-selector/config.js';
+import { type PodSecurityConfig, readPodSecurityConfig } from './plugins/pod-security/config.js';
+
+/** The settings of the plugins that have any, by plugin name. */
+export interface AdmissionConfig {
+  readonly PodSecurity?: PodSecurityConfig;
+  readonly PodNodeSelector?: NodeSelectorConfig;
+}
+
+/**
+ * Reads `--admission-control-config-file`. A plugin's settings are inline, or in a file whose path is relative to this one.
+ * @throws ConfigError, also for a plugin whose settings are not implemented: they restrict requests
+ */
+export function readAdmissionConfig(path: string | undefined): AdmissionConfig {
+  if (!path) return {};
+  const document = readConfigDocument(path, 'AdmissionConfiguration', [
+    'apiserver.config.k8s.io/v1',
+    'apiserver.k8s.io/v1alpha1',
+  ]);
+  let config: AdmissionConfig = {};
+  for (const plugin of document.nodes('plugins')) {
+    const name = plugin.requiredText('name');
+    const settings = settingsOf(plugin, dirname(path));
+    if (settings === undefined) continue;
+    if (Object.hasOwn(config, name)) throw plugin.problem(`name: ${name} is configured twice`);
+    if (name === 'PodSecurity') config = { ...config, PodSecurity: readPodSecurityConfig(settings) };
+    else if (name === 'PodNodeSelector') config = { ...config, PodNodeSelector: readNodeSelectorConfig(settings) };
+    else
+      throw plugin.problem(
+        `name: settings for ${name} are not supported; only PodSecurity and PodNodeSelector can be configured`,
+      );
+    settings.end();
+  }
+  document.end();
+  return config;
+}
+
+/** Settings for plugins that are not enabled. */
+export function unusedAdmissionConfig(
+  config: AdmissionConfig,
+  enabled: readonly { readonly name: string }[],
+): readonly IgnoredSetting[] {
+  return Object.keys(config)
+    .filter((plugin) => !enabled.some(({ name }) => name === plugin))
+    .map((plugin) => ({ setting: `the admission configuration of ${plugin}`, reason: 'the plugin is not enabled' }));
+}
+
+function settingsOf(plugin: ConfigNode, directory: string): ConfigNode | undefined {
+  const path = plugin.text('path');
+  return plugin.node('configuration') ?? (path ? readConfigMapping(resolve(directory, path)) : undefined);
+}

@@ -1,0 +1,25 @@
+import type { ConfigNode } from '../../../config-document.js';
+
+export type Labels = ReadonlyMap<string, string>;
+
+/** The labels that pods may select, by namespace. The key `clusterDefaultNodeSelector` holds the default selector. */
+export type NodeSelectorConfig = ReadonlyMap<string, Labels>;
+
+/** `a=b, c=d`. @returns undefined for any other text */
+export function parseLabels(text: string): Labels | undefined {
+  const pairs = text.trim() === '' ? [] : text.split(',').map((pair) => /^\s*([\w./-]+)\s*=\s*([\w.-]*)\s*$/.exec(pair));
+  return pairs.includes(null) ? undefined : new Map(pairs.map((pair) => [pair?.[1] ?? '', pair?.[2] ?? '']));
+}
+
+/** @throws ConfigError */
+export function readNodeSelectorConfig(settings: ConfigNode): NodeSelectorConfig {
+  const selectors = settings.node('podNodeSelectorPluginConfig');
+  if (selectors === undefined) throw settings.problem('podNodeSelectorPluginConfig: Required value');
+  return new Map(
+    selectors.names().map((name) => {
+      const labels = parseLabels(selectors.text(name) ?? '');
+      if (labels === undefined) throw selectors.problem(`${name}: want labels such as a=b,c=d`);
+      return [name, labels];
+    }),
+  );
+}

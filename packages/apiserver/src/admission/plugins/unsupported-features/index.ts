@@ -1,0 +1,44 @@
+import type { Draft, Service } from '@flotilla/api';
+import type { AdmissionPlugin, AdmissionRequest } from '../../admission.js';
+import { podPartsOf, podSpecPath, templateHolders } from '../pod-templates.js';
+
+const noAllocation = 'dynamic resource allocation is not supported by Flotilla';
+
+/** Warns the client that creates an object for a feature which the API accepts and nothing implements. */
+export function unsupportedFeatures(): AdmissionPlugin {
+  return {
+    name: 'UnsupportedFeatures',
+    handles: ({ operation, subresource, definition: { group, storagePath } }) =>
+      operation === 'CREATE' &&
+      subresource === '' &&
+      (group === 'resource.k8s.io' ||
+        storagePath === 'services/specs' ||
+        storagePath === 'pods' ||
+        templateHolders.has(storagePath)),
+
+    validate(request) {
+      for (const warning of warningsOf(request)) request.notes?.warn(warning);
+    },
+  };
+}
+
+function warningsOf({ definition: { group, storagePath }, object }: AdmissionRequest): readonly string[] {
+  if (group === 'resource.k8s.io') return [`${noAllocation}: the object is stored, but its scheduler allocates no devices`];
+  if (storagePath === 'services/specs') {
+    const { spec } = object as Draft<Service>; // the storage path says so
+    return spec?.ipFamilyPolicy === 'PreferDualStack'
+      ? ['spec.ipFamilyPolicy: dual-stack is not supported by Flotilla; the Service is IPv4 only']
+      : [];
+  }
+  const { resourceClaims = [], volumes = [] } = podPartsOf(storagePath, object)?.spec ?? {};
+  const path = podSpecPath(storagePath);
+  const plugin = volumes.findIndex(({ hostPath }) => /\/kubelet\/device-plugins(\/|$)/.test(hostPath?.path ?? ''));
+  return [
+    ...(resourceClaims.length > 0 ? [`${path}.resourceClaims: ${noAllocation}; its kubelet does not start such pods`] : []),
+    ...(plugin >= 0
+      ? [
+          `${path}.volumes[${plugin}].hostPath: device plugins are not supported by Flotilla; they cannot register with its kubelet`,
+        ]
+      : []),
+  ];
+}

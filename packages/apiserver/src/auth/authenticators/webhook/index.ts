@@ -1,0 +1,36 @@
+import { isRecord } from '@flotilla/api';
+import { errorMessage, type Logger } from '@flotilla/base';
+import { authenticatedGroup } from '../../../requests/user-info.js';
+import type { ReviewClient } from '../../../webhooks/review-client.js';
+import { text, texts } from '../../reviews/review.js';
+import type { TokenAuthenticator } from '../authenticator.js';
+
+/** Sends bearer tokens to a webhook as TokenReviews. While the webhook fails, its tokens are invalid. */
+export function webhookAuthenticator(client: ReviewClient, apiAudiences: readonly string[], log: Logger): TokenAuthenticator {
+  return {
+    name: 'webhook',
+    async authenticateToken(token, requested) {
+      const wanted = requested.length === 0 ? apiAudiences : requested;
+      const status = await client.review({ token, audiences: wanted }).catch((error: unknown) => {
+        log.error({ error: errorMessage(error) }, 'the authentication webhook failed');
+        return undefined;
+      });
+      const user = status?.['user'];
+      if (status?.['authenticated'] !== true || !isRecord(user) || text(user['username']) === '') return undefined;
+      // A webhook that knows no audiences vouches for those of the API server.
+      const reported = texts(status['audiences']);
+      const audiences = wanted.filter((audience) => (reported.length === 0 ? apiAudiences : reported).includes(audience));
+      if (audiences.length === 0 && wanted.length > 0) return undefined;
+      const extra = Object.entries(isRecord(user['extra']) ? user['extra'] : {});
+      return {
+        audiences,
+        user: {
+          username: text(user['username']),
+          uid: text(user['uid']),
+          groups: [...new Set([...texts(user['groups']), authenticatedGroup])],
+          extra: Object.fromEntries(extra.map(([key, values]) => [key, texts(values)])),
+        },
+      };
+    },
+  };
+}

@@ -1,0 +1,126 @@
+import { dirname, resolve } from 'node:path';
+import { errorMessage } from '@flotilla/base';
+import { ConfigError, durationFlag, listFlag, parseDuration } from '@flotilla/process';
+import type { Command } from 'commander';
+import { type ConfigNode, readConfigDocument } from '../config-document.js';
+import { reviewTimeoutMs } from '../limits.js';
+import { readRemoteServer } from '../webhooks/kubeconfig.js';
+import type { AuthorizationMode } from './authorization.js';
+import type { AuthorizationWebhook } from './authorizers/webhook/index.js';
+
+/** Durations are milliseconds. */
+export interface AuthorizationFlags {
+  readonly authorizationMode: readonly string[];
+  readonly authorizationConfig?: string;
+  readonly authorizationWebhookConfigFile?: string;
+  readonly authorizationWebhookVersion: string;
+  readonly authorizationWebhookCacheAuthorizedTtl: number;
+  readonly authorizationWebhookCacheUnauthorizedTtl: number;
+}
+
+const builtInModes = ['Node', 'RBAC', 'AlwaysAllow', 'AlwaysDeny'] as const;
+const reviewVersions = ['v1', 'v1beta1'];
+
+export function addAuthorizationFlags(command: Command): void {
+  listFlag(
+    command,
+    'authorization-mode',
+    'authorizers in order: Node, RBAC, Webhook, AlwaysAllow, AlwaysDeny (default Node,RBAC)',
+  );
+  command
+    .option(
+      '--authorization-config <file>',
+      'AuthorizationConfiguration, in place of the other --authorization flags; read at startup',
+    )
+    .option('--authorization-webhook-config-file <file>', 'kubeconfig of the webhook that receives SubjectAccessReviews')
+    .option('--authorization-webhook-version <version>', 'version of those reviews: v1 or v1beta1', 'v1beta1');
+  durationFlag(command, 'authorization-webhook-cache-authorized-ttl', 'how long an allowed review is cached', '5m');
+  durationFlag(command, 'authorization-webhook-cache-unauthorized-ttl', 'how long any other review is cached', '30s');
+}
+
+/** @throws ConfigError */
+export function checkAuthorizationFlags(flags: AuthorizationFlags): void {
+  const { authorizationMode: modes, authorizationWebhookConfigFile: webhook } = flags;
+  if (flags.authorizationConfig && (modes.length > 0 || webhook))
+    throw new ConfigError(
+      '--authorization-config cannot be combined with --authorization-mode or --authorization-webhook-config-file',
+    );
+  for (const mode of modes) if (mode !== 'Webhook') builtInMode(mode, '--authorization-mode');
+  if (modes.includes('Webhook') && !webhook)
+    throw new ConfigError('--authorization-mode=Webhook needs --authorization-webhook-config-file');
+  if (!modes.includes('Webhook') && webhook)
+    throw new ConfigError('--authorization-webhook-config-file needs Webhook in --authorization-mode');
+  if (!reviewVersions.includes(flags.authorizationWebhookVersion))
+    throw new ConfigError('--authorization-webhook-version: want v1 or v1beta1');
+}
+
+/** The authorizers in order, with their files read. @throws ConfigError */
+export function readAuthorizationModes(flags: AuthorizationFlags): readonly AuthorizationMode[] {
+  if (flags.authorizationConfig) return readAuthorizationConfig(flags.authorizationConfig);
+  if (flags.authorizationMode.length === 0) return ['Node', 'RBAC'];
+  return flags.authorizationMode.map((mode) =>
+    mode === 'Webhook'
+      ? {
+          server: readRemoteServer(flags.authorizationWebhookConfigFile ?? ''),
+          version: flags.authorizationWebhookVersion,
+          authorizedTtlMs: flags.authorizationWebhookCacheAuthorizedTtl,
+          unauthorizedTtlMs: flags.authorizationWebhookCacheUnauthorizedTtl,
+          timeoutMs: reviewTimeoutMs,
+          denyOnFailure: false,
+        }
+      : builtInMode(mode, '--authorization-mode'),
+  );
+}
+
+function builtInMode(name: string, where: string): AuthorizationMode {
+  const mode = builtInModes.find((known) => known === name);
+  if (mode === undefined)
+    throw new ConfigError(`${where}: "${name}" is not a valid mode: want Node, RBAC, Webhook, AlwaysAllow or AlwaysDeny`);
+  return mode;
+}
+
+function readAuthorizationConfig(path: string): readonly AuthorizationMode[] {
+  const versions = ['v1', 'v1beta1', 'v1alpha1'].map((version) => `apiserver.config.k8s.io/${version}`);
+  const config = readConfigDocument(path, 'AuthorizationConfiguration', versions);
+  const modes = config.nodes('authorizers').map((authorizer) => {
+    authorizer.requiredText('name');
+    const type = authorizer.requiredText('type');
+    if (type !== 'Webhook') return builtInMode(type, `${authorizer.where}.type`);
+    const webhook = authorizer.node('webhook');
+    if (webhook === undefined) throw authorizer.problem('webhook: Required value');
+    return webhookOf(webhook, dirname(path));
+  });
+  if (modes.length === 0) throw config.problem('authorizers: Required value');
+  config.end();
+  return modes;
+}
+
+function webhookOf(webhook: ConfigNode, directory: string): AuthorizationWebhook {
+  const oneOf = (node: ConfigNode, name: string, values: readonly string[]) => {
+    if (!values.includes(node.requiredText(name))) throw node.problem(`${name}: want ${values.join(' or ')}`);
+    return node.requiredText(name);
+  };
+  const duration = (name: string, byDefaultMs: number) => {
+    const text = webhook.text(name) ?? '0';
+    try {
+      return parseDuration(text) || byDefaultMs;
+    } catch (error) {
+      throw webhook.problem(`${name}: ${errorMessage(error)}`);
+    }
+  };
+  if (webhook.nodes('matchConditions').length > 0)
+    throw webhook.problem('matchConditions is not supported; filter requests in the webhook');
+  webhook.text('matchConditionSubjectAccessReviewVersion');
+  const connection = webhook.node('connectionInfo');
+  if (connection === undefined) throw webhook.problem('connectionInfo: Required value');
+  oneOf(connection, 'type', ['KubeConfigFile']);
+  const [authorizedTtlMs, unauthorizedTtlMs] = [duration('authorizedTTL', 300_000), duration('unauthorizedTTL', 30_000)];
+  return {
+    server: readRemoteServer(resolve(directory, connection.requiredText('kubeConfigFile'))),
+    version: oneOf(webhook, 'subjectAccessReviewVersion', reviewVersions),
+    authorizedTtlMs: webhook.flag('cacheAuthorizedRequests') === false ? 0 : authorizedTtlMs,
+    unauthorizedTtlMs: webhook.flag('cacheUnauthorizedRequests') === false ? 0 : unauthorizedTtlMs,
+    timeoutMs: duration('timeout', reviewTimeoutMs),
+    denyOnFailure: oneOf(webhook, 'failurePolicy', ['NoOpinion', 'Deny']) === 'Deny',
+  };
+}

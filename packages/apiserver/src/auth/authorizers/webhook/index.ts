@@ -1,0 +1,53 @@
+import { type Clock, errorMessage, type Logger } from '@flotilla/base';
+import type { RemoteServer } from '../../../webhooks/kubeconfig.js';
+import { ReviewClient } from '../../../webhooks/review-client.js';
+import { text } from '../../reviews/review.js';
+import type { Attributes, Authorizer } from '../authorizer.js';
+
+export interface AuthorizationWebhook {
+  readonly server: RemoteServer;
+  /** Of the SubjectAccessReviews: `v1` or `v1beta1`. */
+  readonly version: string;
+  readonly authorizedTtlMs: number;
+  readonly unauthorizedTtlMs: number;
+  readonly timeoutMs: number;
+  /** When the webhook fails, deny the request instead of consulting the next authorizer. */
+  readonly denyOnFailure: boolean;
+}
+
+/** Sends every decision to a webhook as a SubjectAccessReview. */
+export function webhookAuthorizer(webhook: AuthorizationWebhook, clock: Clock, log: Logger): Authorizer {
+  const client = new ReviewClient({
+    ...{ server: webhook.server, timeoutMs: webhook.timeoutMs, clock },
+    apiVersion: `authorization.k8s.io/${webhook.version}`,
+    kind: 'SubjectAccessReview',
+    ttlMs: (status) => (status['allowed'] === true ? webhook.authorizedTtlMs : webhook.unauthorizedTtlMs),
+  });
+  return {
+    name: 'Webhook',
+    async authorize(attributes) {
+      try {
+        const { allowed, denied, reason } = await client.review(specOf(attributes, webhook.version));
+        return { verdict: denied === true ? 'deny' : allowed === true ? 'allow' : 'no-opinion', reason: text(reason) };
+      } catch (error) {
+        log.error({ error: errorMessage(error) }, 'the authorization webhook failed');
+        return { verdict: webhook.denyOnFailure ? 'deny' : 'no-opinion', reason: 'the authorization webhook failed' };
+      }
+    },
+    rulesFor: () => ({ rules: [], incomplete: true, error: 'webhook authorizer does not support user rule resolution' }),
+  };
+}
+
+function specOf(attributes: Attributes, version: string): object {
+  const { user, verb, path, namespace, apiGroup: group, apiVersion, resource, subresource, name } = attributes;
+  const set = (fields: Readonly<Record<string, string>>) =>
+    Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== ''));
+  return {
+    ...(attributes.isResourceRequest
+      ? { resourceAttributes: set({ namespace, verb, group, version: apiVersion, resource, subresource, name }) }
+      : { nonResourceAttributes: { path, verb } }),
+    ...set({ user: user.username, uid: user.uid }),
+    [version === 'v1' ? 'groups' : 'group']: user.groups,
+    ...(Object.keys(user.extra).length > 0 && { extra: user.extra }),
+  };
+}

@@ -1,0 +1,106 @@
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+import { ManualClock, silentLogger } from '@flotilla/base';
+import { Command } from 'commander';
+import { testFile } from '../testing/files.js';
+import type { Loose } from '../testing/registries.js';
+import { WebhookServer } from '../testing/webhook-server.js';
+import { readRemoteServer } from '../webhooks/kubeconfig.js';
+import { ReviewClient } from '../webhooks/review-client.js';
+import { webhookAuthenticator } from './authenticators/webhook/index.js';
+import { authorization } from './authorization.js';
+import { type AuthorizationFlags, addAuthorizationFlags, readAuthorizationModes } from './authorization-flags.js';
+
+const hook = await WebhookServer.start();
+after(() => hook.close());
+const { url, caBundle }: Loose = hook.client();
+const kubeconfig = testFile(
+  'webhook.kubeconfig',
+  JSON.stringify({
+    ...{ apiVersion: 'v1', kind: 'Config', 'current-context': 'a' },
+    clusters: [{ name: 'a', cluster: { server: url, 'certificate-authority-data': caBundle } }],
+    users: [{ name: 'a', user: { token: 'of-the-server' } }],
+    contexts: [{ name: 'a', context: { cluster: 'a', user: 'a' } }],
+  }),
+);
+const respond = (status: object) => hook.reset(() => JSON.stringify({ status }));
+
+test('a token webhook names the user, for the right audience only, and its failure is no identity', async () => {
+  const clock = new ManualClock();
+  const options = { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenReview', timeoutMs: 60_000, ttlMs: () => 1_000, clock };
+  const client = new ReviewClient({ ...options, server: readRemoteServer(kubeconfig) });
+  const { authenticateToken } = webhookAuthenticator(client, ['api'], silentLogger);
+  respond({ authenticated: true, user: { username: 'ann', groups: ['dev'], extra: { a: ['b'] } } });
+  const user = { username: 'ann', uid: '', groups: ['dev', 'system:authenticated'], extra: { a: ['b'] } };
+  assert.deepEqual(await authenticateToken('t', []), { user, audiences: ['api'] });
+  assert.deepEqual([hook.reviews[0].spec, hook.authorizations], [{ token: 't', audiences: ['api'] }, ['Bearer of-the-server']]);
+  assert.equal(await authenticateToken('t', ['vault']), undefined);
+  hook.reset(() => '500 broken');
+  assert.equal((await authenticateToken('t', []))?.user.username, 'ann', 'cached');
+  clock.advance(1_001);
+  assert.equal(await authenticateToken('t', []), undefined);
+  respond({ authenticated: true, user: { username: 'ann' }, audiences: ['other'] });
+  assert.equal(await authenticateToken('t', []), undefined);
+  assert.equal(hook.reviews.length, 1, 'the failure was not cached');
+  await client.close();
+});
+
+function authorizerOf(...argv: string[]) {
+  const command = new Command();
+  addAuthorizationFlags(command);
+  const { authorizer, complete } = authorization(
+    readAuthorizationModes(command.parse(argv, { from: 'user' }).opts<AuthorizationFlags>()),
+    new ManualClock(),
+  );
+  complete();
+  const user = { username: 'ann', uid: '', groups: ['dev'], extra: {} };
+  const target = {
+    isResourceRequest: true,
+    path: '',
+    verb: 'get',
+    apiGroup: '',
+    apiVersion: 'v1',
+    namespace: 'a',
+    resource: 'pods',
+  };
+  return async (name: string) =>
+    (await authorizer.authorize({ ...target, user, name, subresource: '', fieldSelector: '' })).verdict;
+}
+
+test('an authorization webhook allows, denies or leaves the decision to the next authorizer', async () => {
+  const verdict = authorizerOf('--authorization-mode=Webhook,AlwaysAllow', `--authorization-webhook-config-file=${kubeconfig}`);
+  respond({ allowed: false, denied: true });
+  assert.deepEqual([await verdict('one'), await verdict('one')], ['deny', 'deny']);
+  const resourceAttributes = { namespace: 'a', verb: 'get', version: 'v1', resource: 'pods', name: 'one' };
+  assert.deepEqual(hook.reviews, [
+    {
+      apiVersion: 'authorization.k8s.io/v1beta1',
+      kind: 'SubjectAccessReview',
+      metadata: {},
+      spec: { resourceAttributes, user: 'ann', group: ['dev'] },
+    },
+  ]);
+  respond({ allowed: false });
+  assert.equal(await verdict('two'), 'allow');
+});
+
+test('an AuthorizationConfiguration sets the failure policy, and its match conditions are rejected', async () => {
+  const config = (more: object) => {
+    const connectionInfo = { type: 'KubeConfigFile', kubeConfigFile: kubeconfig };
+    const webhook = { timeout: '30s', subjectAccessReviewVersion: 'v1', connectionInfo, ...more };
+    const authorizers = [
+      { type: 'Webhook', name: 'a', webhook },
+      { type: 'AlwaysAllow', name: 'b' },
+    ];
+    const document = { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'AuthorizationConfiguration', authorizers };
+    return `--authorization-config=${testFile('authorization.yaml', JSON.stringify(document))}`;
+  };
+  hook.reset(() => 'no JSON');
+  assert.equal(await authorizerOf(config({ failurePolicy: 'Deny' }))('one'), 'deny');
+  assert.deepEqual(hook.reviews[0].spec.groups, ['dev']);
+  assert.equal(await authorizerOf(config({ failurePolicy: 'NoOpinion' }))('one'), 'allow');
+  assert.throws(
+    () => authorizerOf(config({ failurePolicy: 'Deny', matchConditions: [{ expression: 'true' }] })),
+    /matchConditions is not supported/,
+  );
+});

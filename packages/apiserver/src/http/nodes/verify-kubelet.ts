@@ -1,0 +1,39 @@
+import { X509Certificate } from 'node:crypto';
+import { checkServerIdentity, type TLSSocket } from 'node:tls';
+
+const serverAuth = '1.3.6.1.5.5.7.3.1';
+
+/**
+ * Verifies a kubelet's serving certificate as kube-apiserver would. That dials the node's host name, so certificates often have no other name;
+ * here an IP address is dialled, and the certificate may name either.
+ * @param socket connected with `rejectUnauthorized: false` and no identity check
+ * @param ca PEM bundle that the socket trusts
+ * @returns why the connection must not be used
+ */
+export function verifyKubelet(socket: TLSSocket, host: string, nodeName: string, ca: Buffer): Error | undefined {
+  const certificate = socket.getPeerCertificate();
+  const code = String(socket.authorizationError);
+  if (!socket.authorized && !(code === 'INVALID_PURPOSE' && isServingCertificate(new X509Certificate(certificate.raw), ca)))
+    return Object.assign(new Error(`tls: failed to verify certificate: ${code}`), { code });
+  const mismatch = checkServerIdentity(host, certificate);
+  // Node.js falls back to the common name, which Kubernetes never accepts.
+  const namesNode =
+    /(^|, )DNS:/.test(certificate.subjectaltname ?? '') && checkServerIdentity(nodeName, certificate) === undefined;
+  return namesNode ? undefined : mismatch;
+}
+
+/**
+ * OpenSSL rejects a server whose certificate has the obsolete extension `nsCertType = client`; Go ignores it. OpenSSL reports only its last
+ * error, which can hide an unknown issuer, so everything is checked again. Intermediate CAs must be in the bundle.
+ */
+function isServingCertificate(leaf: X509Certificate, ca: Buffer): boolean {
+  const isCurrent = ({ validFrom, validTo }: X509Certificate) =>
+    Date.parse(validFrom) <= Date.now() && Date.now() <= Date.parse(validTo);
+  const issuers = (ca.toString().match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? []).map(
+    (pem) => new X509Certificate(pem),
+  );
+  const isTrusted = issuers.some(
+    (issuer) => issuer.ca && isCurrent(issuer) && leaf.checkIssued(issuer) && leaf.verify(issuer.publicKey),
+  );
+  return isTrusted && isCurrent(leaf) && leaf.keyUsage?.includes(serverAuth) === true; // keyUsage holds the extended key usages
+}

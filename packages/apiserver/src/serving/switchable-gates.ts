@@ -1,0 +1,2 @@
+/** The feature gates that the API server can disable. See `RuntimeConfig`. */
+export const switchableGates: readonly string[] = ['InPlacePodVerticalScaling', 'WatchList'];
