@@ -239,11 +239,12 @@ export class TestMachines {
 
 /** As a user does, from one file. */
 async function install(folder: string): Promise<void> {
+  const timeoutMs = 300_000; // compressing takes long on a busy machine
   const [{ filename }] = JSON.parse(
-    await output('npm', ['pack', '--ignore-scripts', '--json', `--pack-destination=${folder}`], { cwd: checkout }),
+    await output('npm', ['pack', '--ignore-scripts', '--json', `--pack-destination=${folder}`], { cwd: checkout, timeoutMs }),
   ) as [{ readonly filename: string }];
   const flags = ['--global', `--prefix=${folder}/installed`, '--offline', '--no-audit', '--no-fund'];
-  await output('npm', ['install', ...flags, join(folder, filename)]);
+  await output('npm', ['install', ...flags, join(folder, filename)], { timeoutMs });
 }
 
 async function boot(folder: string, bridge: Holder, name: string, address: string): Promise<Machine> {
