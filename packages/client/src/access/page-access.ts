@@ -6,7 +6,7 @@ import { pageAccessTtls } from '../limits.js';
 import { type AccessTtls, DelegatedAccess } from './delegated-access.js';
 
 /** Why somebody may not see a page. */
-export interface Refusal {
+interface Refusal {
   readonly code: 401 | 403 | 500;
   readonly text: string;
 }
