@@ -90,17 +90,17 @@ describe('the dashboard in a real browser', () => {
       return value;
     });
     await editor.fill(text.replace('127.0.0.1:1/nothing', 'flotilla/hello').replace('replicas: 1', 'replicas: one'));
-    await page.getByRole('button', { name: 'Try' }).click();
+    await page.getByRole('button', { name: 'Dry run' }).click();
     await page
       .getByRole('alert')
       .getByText(/replicas/)
       .waitFor();
     await editor.fill(text.replace('127.0.0.1:1/nothing', 'flotilla/hello'));
-    await page.getByRole('button', { name: 'Try' }).click();
-    const change = page.getByLabel('What would change');
+    await page.getByRole('button', { name: 'Dry run' }).click();
+    const change = page.getByLabel('Dry run result');
     await change.getByText(/\+ .*image: flotilla\/hello/).waitFor();
     await change.getByText(/- .*image: 127\.0\.0\.1:1\/nothing/).waitFor();
-    await page.getByRole('button', { name: 'Write' }).click();
+    await page.getByRole('button', { name: 'Apply' }).click();
     await page.getByRole('link', { name: 'Flotilla' }).click();
     await page.getByText('Everything is as it should be').waitFor();
   });

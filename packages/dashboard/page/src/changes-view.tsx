@@ -3,7 +3,7 @@ import { ageText } from './age.js';
 import { type DiffLine, diffLines } from './diff.js';
 import { Difference } from './difference.js';
 import { type Change, compare, listAt, newestRevision, revisionBefore } from './history.js';
-import { objectText } from './object-text.js';
+import { comparableText } from './object-text.js';
 import { resourceOf } from './resources.js';
 import { Link, objectPath } from './routing.js';
 
@@ -110,7 +110,7 @@ function ChangeLine({ change: { resource, kind, before, after } }: { readonly ch
   const title = namespace === undefined ? name : `${namespace}/${name}`;
   const open = async () => {
     const [old, now] = await Promise.all(
-      [before, after].map((one) => (one === undefined ? '' : objectText({ ...one, status: undefined }))),
+      [before, after].map((one) => (one === undefined ? '' : comparableText({ ...one, status: undefined }))),
     );
     setLines(diffLines(old ?? '', now ?? ''));
   };

@@ -7,13 +7,15 @@ interface DifferenceProps {
   readonly title?: string;
 }
 
-/** What changes, line by line. */
-export function Difference({ lines, title = 'What would change' }: DifferenceProps) {
+/** A unified diff. */
+export function Difference({ lines, title = 'Diff' }: DifferenceProps) {
   return (
-    <section class="diff" aria-label={title}>
-      {lines.length === 0 && <p class="quiet">Nothing changes.</p>}
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: a long diff is scrolled with the keyboard
+    <section class="diff" aria-label={title} tabIndex={0}>
+      <b>{title}</b>
+      {lines.length === 0 && <code class="quiet">No changes.</code>}
       {lines.map(({ sign, text }, index) => (
-        // Lines have nothing else that tells them apart.
+        // Lines have no other identity.
         <code key={index} class={classes[sign]}>{`${sign} ${text}`}</code>
       ))}
     </section>

@@ -2,11 +2,17 @@ import type { KubeObject } from './api.js';
 
 const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
 
-/** An object as YAML, without what the API server and kubectl keep for themselves: nobody edits it, and it changes with everything else. */
+/** An object as YAML for editing, without the bookkeeping of the API server and kubectl. */
 export async function objectText({ apiVersion, kind, metadata, ...rest }: KubeObject): Promise<string> {
-  const { managedFields: _, resourceVersion: _version, generation: _generation, ...shown } = metadata;
+  const { managedFields: _, generation: _generation, ...shown } = metadata;
   const { [lastApplied]: _applied, ...annotations } = metadata.annotations ?? {};
   const { stringify } = await import('yaml');
   const readable = { ...shown, ...(metadata.annotations !== undefined && { annotations }) };
   return stringify({ apiVersion, kind, metadata: readable, ...rest }, { lineWidth: 0 });
+}
+
+/** The same for diffs: without the resourceVersion, which changes with everything else. */
+export function comparableText(object: KubeObject): Promise<string> {
+  const { resourceVersion: _, ...metadata } = object.metadata;
+  return objectText({ ...object, metadata });
 }

@@ -3,7 +3,7 @@ import { type DiffLine, diffLines } from './diff.js';
 import { Difference } from './difference.js';
 import { newestRevision, objectAt, revisionBefore } from './history.js';
 import { MomentChoice } from './moment.js';
-import { objectText } from './object-text.js';
+import { comparableText } from './object-text.js';
 import type { Resource } from './resources.js';
 import { Link, listPath } from './routing.js';
 
@@ -65,6 +65,6 @@ async function objectThen(resource: Resource, namespace: string | undefined, nam
   const { revision } = await revisionBefore(atMs, newest);
   const [then, now] = await Promise.all([revision, newest].map((one) => objectAt(resource, namespace, name, one)));
   if (then === undefined) return { text: undefined, sinceThen: [] };
-  const [text, textNow] = await Promise.all([objectText(then), now === undefined ? '' : objectText(now)]);
+  const [text, textNow] = await Promise.all([comparableText(then), now === undefined ? '' : comparableText(now)]);
   return { text, sinceThen: diffLines(text, textNow) };
 }

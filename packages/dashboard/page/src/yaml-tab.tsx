@@ -1,10 +1,9 @@
-import { reviveWhole } from '@flotilla/api';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { api, type KubeObject } from './api.js';
+import { applyEdit } from './apply-edit.js';
 import { type DiffLine, diffLines } from './diff.js';
 import { Difference } from './difference.js';
-import { mergePatch } from './merge-patch.js';
-import { objectText } from './object-text.js';
+import { comparableText, objectText } from './object-text.js';
 import { apiPath, type Resource } from './resources.js';
 import { type Field, fieldAt } from './schema.js';
 import { yamlPath } from './yaml-path.js';
@@ -15,53 +14,72 @@ interface YamlTabProps {
   readonly reload: () => void;
 }
 
-/** The object as text. What is changed is first tried by the API server, shown as a difference, and then written. */
+interface Draft {
+  readonly base: KubeObject;
+  readonly baseText: string;
+  readonly text: string;
+}
+
+interface Conflict {
+  readonly paths: readonly string[];
+  readonly latest: KubeObject;
+  readonly theirs: readonly DiffLine[];
+}
+
+async function draftOf(base: KubeObject): Promise<Draft> {
+  const text = await objectText(base);
+  return { base, baseText: text, text };
+}
+
+async function diffOf(before: KubeObject, after: KubeObject): Promise<readonly DiffLine[]> {
+  const withoutStatus = (object: KubeObject) => comparableText({ ...object, status: undefined });
+  return diffLines(await withoutStatus(before), await withoutStatus(after));
+}
+
+/** Edits an object as YAML. A change is dry-run by the API server and shown as a diff before it can be applied. */
 export function YamlTab({ resource, object, reload }: YamlTabProps) {
-  const [base, setBase] = useState<{ readonly text: string; readonly resourceVersion: string | undefined }>();
-  const [text, setText] = useState('');
+  const [draft, setDraft] = useState<Draft>();
   const [preview, setPreview] = useState<readonly DiffLine[]>();
+  const [conflict, setConflict] = useState<Conflict>();
+  const [unapplied, setUnapplied] = useState<readonly DiffLine[]>();
   const [error, setError] = useState<string>();
   const [field, setField] = useState<Field>();
   const area = useRef<HTMLTextAreaElement>(null);
-  const { resourceVersion } = object.metadata;
-  const isChanged = base !== undefined && text !== base.text;
 
-  // A text that somebody works on stays when the object changes.
+  // Follows the cluster until the user types.
   useEffect(() => {
-    if (isChanged) return;
-    void objectText(object).then((found) => {
-      setBase({ text: found, resourceVersion });
-      setText(found);
-    });
-  }, [resourceVersion]);
+    void draftOf(object).then((next) => setDraft((now) => (now === undefined || now.text === now.baseText ? next : now)));
+  }, [object.metadata.resourceVersion]);
+  if (draft === undefined) return <p class="quiet">Loading…</p>;
+  const { base, baseText, text } = draft;
 
-  const send = async (dryRun: boolean): Promise<KubeObject> => {
-    const yaml = await import('yaml');
-    const read = (source: string): unknown => yaml.parse(source, reviveWhole, { intAsBigInt: true });
-    const path = apiPath(resource, object.metadata.namespace, object.metadata.name);
-    return api(`${path}?fieldValidation=Strict${dryRun ? '&dryRun=All' : ''}`, {
-      method: 'PATCH',
-      contentType: 'application/merge-patch+json',
-      body: mergePatch(read(base?.text ?? ''), read(text)) ?? {},
-    });
-  };
-  const attempt = (action: () => Promise<void>) => async () => {
-    setError(undefined);
-    await action().catch((failure: Error) => setError(failure.message));
-  };
-  const check = attempt(async () => setPreview(diffLines(base?.text ?? '', await objectText(await send(true)))));
-  const write = attempt(async () => {
-    const written = await objectText(await send(false));
-    setBase({ text: written, resourceVersion });
-    setText(written);
+  const clear = () => {
     setPreview(undefined);
-    reload();
-  });
-  const discard = () => {
-    setText(base?.text ?? '');
-    setPreview(undefined);
+    setConflict(undefined);
     setError(undefined);
+  };
+  const restart = async (from: KubeObject, kept?: readonly DiffLine[]) => {
+    clear();
+    setUnapplied(kept);
+    setDraft(await draftOf(from));
     reload();
+  };
+  const send = (dryRun: boolean) => async () => {
+    clear();
+    try {
+      const path = apiPath(resource, base.metadata.namespace, base.metadata.name);
+      const result = await applyEdit({ path, base, text, dryRun }, api);
+      if ('conflicts' in result)
+        setConflict({ paths: result.conflicts, latest: result.latest, theirs: await diffOf(base, result.latest) });
+      else if (dryRun) setPreview(await diffOf(result.before, result.after));
+      else await restart(result.after);
+    } catch (failure) {
+      setError((failure as Error).message);
+    }
+  };
+  const edit = (next: string) => {
+    setDraft((now) => now && { ...now, text: next });
+    setPreview(undefined);
   };
   const explain = () => {
     const line = text.slice(0, area.current?.selectionStart ?? 0).split('\n').length - 1;
@@ -71,44 +89,52 @@ export function YamlTab({ resource, object, reload }: YamlTabProps) {
   return (
     <section class="yaml">
       <div class="bar">
-        <button type="button" disabled={!isChanged} onClick={check}>
-          Try
+        <button type="button" disabled={text === baseText} onClick={send(true)}>
+          Dry run
         </button>
-        <button type="button" disabled={preview === undefined} onClick={write}>
-          Write
+        <button type="button" disabled={preview === undefined} onClick={send(false)}>
+          Apply
         </button>
-        <button type="button" disabled={!isChanged} onClick={discard}>
+        <button type="button" disabled={text === baseText} onClick={() => restart(object)}>
           Discard
         </button>
-        {isChanged && base?.resourceVersion !== resourceVersion && (
-          <span class="problem">It has changed in the cluster meanwhile.</span>
-        )}
       </div>
       {error !== undefined && (
         <p class="problem" role="alert">
           {error}
         </p>
       )}
-      {preview !== undefined && <Difference lines={preview} />}
+      {conflict !== undefined && (
+        <>
+          <div class="bar">
+            <span class="problem" role="alert">
+              {`Conflict: ${conflict.paths.join(', ')} changed in the cluster while you were editing. Nothing was applied.`}
+            </span>
+            <button type="button" onClick={() => restart(conflict.latest, diffLines(baseText, text))}>
+              Load latest version
+            </button>
+          </div>
+          <Difference lines={conflict.theirs} title="Changed in the cluster" />
+        </>
+      )}
+      {unapplied !== undefined && <Difference lines={unapplied} title="Your unapplied edit" />}
+      {preview !== undefined && <Difference lines={preview} title="Dry run result" />}
       <div class="editor">
         <textarea
           ref={area}
           aria-label="The object as YAML"
           spellcheck={false}
           value={text}
-          onInput={(event) => {
-            setText(event.currentTarget.value);
-            setPreview(undefined);
-          }}
+          onInput={(event) => edit(event.currentTarget.value)}
           onKeyUp={explain}
           onClick={explain}
         />
-        <aside aria-label="About the field">
+        <aside aria-label="Field documentation">
           {field === undefined ? (
-            <p class="quiet">Click on a field to read what it is for.</p>
+            <p class="quiet">Select a field to see its documentation.</p>
           ) : (
             <>
-              <h3>{field.path}</h3>
+              <h2>{field.path}</h2>
               <p class="kind">{field.type}</p>
               <p>{field.description}</p>
             </>
