@@ -1,35 +1,21 @@
 import type { KubernetesObject, Persisted, ResourceNames } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
-import { whyClaim } from './claim.js';
-import { warningsOf } from './events.js';
-import type { Explain, Told } from './explain.js';
-import { whyNamespace } from './namespace.js';
-import { whyPod } from './pod.js';
-import { whyRollout } from './rollout.js';
-import { whyService } from './service.js';
+import { analysers } from './analysers.js';
+import { renderReport, type Told } from './render.js';
+import { diagnose } from './report.js';
 
-export type { Told } from './explain.js';
+export type { Finding, Fix, ObjectRef } from './finding.js';
+export type { NodePlacement } from './placement.js';
+export { renderReport, type Told } from './render.js';
+export { diagnose, diagnoseCluster, diagnoseConnection, type Report } from './report.js';
 
-/** By plural. */
-const explainers: Readonly<Record<string, Explain>> = {
-  pods: whyPod,
-  deployments: whyRollout,
-  statefulsets: whyRollout,
-  daemonsets: whyRollout,
-  services: whyService,
-  persistentvolumeclaims: whyClaim,
-  namespaces: whyNamespace,
-};
-
-/** The kinds that somebody knows something about, by plural. */
-export const explainedKinds: readonly string[] = Object.keys(explainers);
+/** The kinds that have an analyser of their own, by plural. */
+export const explainedKinds: readonly string[] = analysers.map(({ type }) => type.plural);
 
 /**
- * Tells a person why an object is as it is, and what warned of it last.
- * @throws StatusError when the client may not read what has to be looked at
+ * `diagnose` as text.
+ * @throws StatusError or ConnectionError if the API server fails
  */
-export async function why(client: ApiClient, { plural }: ResourceNames, object: Persisted<KubernetesObject>): Promise<Told> {
-  const explain = Object.hasOwn(explainers, plural) ? explainers[plural] : undefined;
-  const told = (await explain?.(client, object as Persisted<never>)) ?? []; // the kind tells the type
-  return [...told, ...(await warningsOf(client, object))];
+export async function why(client: ApiClient, type: ResourceNames, object: Persisted<KubernetesObject>): Promise<Told> {
+  return renderReport(await diagnose(client, type, object, { placement: 'unschedulable' }));
 }

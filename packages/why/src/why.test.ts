@@ -1,149 +1,182 @@
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
-import { type Definition, type KubernetesObject, kinds, type Persisted } from '@flotilla/api';
+import { test } from 'node:test';
+import { kinds, type Persisted, type ResourceNames, resourceTypes, statusErrors } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { FakeCluster } from '@flotilla/client/testing';
-import { whyClaim } from './claim.js';
-import type { Explain } from './explain.js';
-import { why } from './index.js';
-import { whyNamespace } from './namespace.js';
-import { whyPod } from './pod.js';
-import { whyRollout } from './rollout.js';
-import { whyService } from './service.js';
+import { analyseCluster, analyseObject } from './analysers.js';
+import { blockingPolicies } from './connection/policies.js';
+import { diagnoseCluster, renderReport, why } from './index.js';
+import { kubectl, nearMiss } from './text.js';
+import type { View } from './view.js';
 
-let cluster: FakeCluster;
-let client: ApiClient;
+const now = '2026-01-01T10:00:00Z';
+const ago = (seconds: number) => new Date(Date.parse(now) - seconds * 1_000).toISOString();
 
-function make(definition: Definition, name: string, shape: object, status?: object): Persisted<KubernetesObject> {
-  const namespace = definition.namespaced ? 'default' : '';
-  const { labels, ...rest } = shape as { labels?: object };
-  const made = cluster.storage.create(definition, namespace, { metadata: { name, ...(labels && { labels }) }, ...rest });
-  return status === undefined ? made : cluster.storage.update(definition, namespace, name, { ...made, status }, true);
+function make(kind: string, name: string, rest: object = {}, metadata: object = {}): Persisted {
+  const namespace = ['Node', 'Namespace'].includes(kind) ? {} : { namespace: 'default' };
+  return {
+    apiVersion: 'v1',
+    kind,
+    metadata: { name, uid: name, resourceVersion: '1', creationTimestamp: ago(600), ...namespace, ...metadata },
+    ...rest,
+  } as Persisted;
 }
 
-async function tell(explain: Explain, object: Persisted<KubernetesObject>): Promise<string> {
-  const told = await explain(client, object as never);
-  return told
-    .map((piece) => (typeof piece === 'string' ? piece : piece.map((row) => Object.values(row).join(' | ')).join('\n')))
-    .join('\n');
+function viewOf(objects: readonly Persisted[], overrides: Partial<View> = {}): View {
+  const list = ({ kind }: ResourceNames) => objects.filter((one) => one.kind === kind);
+  const get = (type: ResourceNames, _: string, name: string) => list(type).find(({ metadata }) => metadata.name === name) ?? null;
+  return { nowMs: Date.parse(now), list, get, log: () => [], listens: () => undefined, ...overrides } as View;
 }
 
-const container = (cpu: string) => ({ name: 'main', image: 'example/app', resources: { requests: { cpu } } });
-const nodeStatus = { allocatable: { cpu: '2', memory: '4Gi', pods: '10' } };
-
-before(async () => {
-  cluster = await FakeCluster.start();
-  client = cluster.client();
-  make(kinds.nodes, 'small', {}, nodeStatus);
-  make(kinds.nodes, 'closed', { spec: { unschedulable: true } }, { allocatable: { cpu: '8', memory: '8Gi', pods: '10' } });
+const ready = (status: string) => ({ conditions: [{ type: 'Ready', status }] });
+const node = make('Node', 'n', { status: ready('True') });
+const owner = (kind: string, name: string) => ({
+  ownerReferences: [{ apiVersion: 'v1', kind, name, uid: name, controller: true }],
 });
-after(() => cluster.stop());
 
-test('a pod that waits, and one that has its node', async () => {
-  const big = make(kinds.pods, 'big', { spec: { containers: [container('4')] } });
-  assert.equal(
-    await tell(whyPod, big),
-    [
-      'Pod big waits for a node: it fits on none of 2.',
-      'small | - | Insufficient cpu: 4 wanted, 2 of 2 free',
-      'closed | - | node(s) were unschedulable',
-    ].join('\n'),
+function pod(name: string, status: object = {}, container: object = {}, metadata: object = {}, phase = 'Running'): Persisted {
+  const containerStatuses = [{ name: 'c', ready: true, restartCount: 0, state: { running: { startedAt: ago(5) } }, ...status }];
+  const spec = { nodeName: 'n', containers: [{ name: 'c', ...container }] };
+  return make(
+    'Pod',
+    name,
+    { spec, status: { phase, ...ready('True'), containerStatuses } },
+    { labels: { app: 'web' }, ...metadata },
   );
-  const waiting = { reason: 'ImagePullBackOff', message: 'Back-off pulling image "example/app"' };
-  const containerStatuses = [{ name: 'main', image: '', imageID: '', ready: false, restartCount: 0, state: { waiting } }];
-  const placed = make(
+}
+
+const causes = (view: View) => analyseCluster(view).map(({ cause }) => cause);
+
+test('replicas share one finding, whose command changes their Deployment', () => {
+  const status = { state: { terminated: { exitCode: 137, reason: 'OOMKilled' } } };
+  const replicas = ['a', 'b'].map((name) =>
+    pod(name, status, { resources: { limits: { memory: '60Mi' } } }, owner('ReplicaSet', 'web-1')),
+  );
+  const sets = [
+    make('Deployment', 'web', { spec: { replicas: 2 } }),
+    make('ReplicaSet', 'web-1', { spec: { replicas: 2 } }, owner('Deployment', 'web')),
+  ];
+  const findings = analyseCluster(viewOf([node, ...sets, ...replicas]));
+  assert.deepEqual(
+    findings.map(({ fix }) => fix.command),
+    ['kubectl -n default set resources deployment/web -c c --limits=memory=120Mi'],
+  );
+  assert.deepEqual(
+    findings[0]?.affected.map(({ name }) => name),
+    ['web', 'web-1', 'a', 'b'],
+  );
+});
+
+test('a lost node is the one cause for all of its pods', () => {
+  const lost = make('Node', 'n', { status: ready('Unknown') });
+  assert.deepEqual(causes(viewOf([lost, pod('a'), pod('b')])), ['Node n is unreachable: its kubelet sends no heartbeats']);
+});
+
+test('a crash counts while the container loops, not after one restart or a recovery', () => {
+  const after = (restartCount: number, seconds: number) =>
+    causes(
+      viewOf([
+        node,
+        pod('a', { restartCount, state: { running: { startedAt: ago(seconds) } }, lastState: { terminated: { exitCode: 1 } } }),
+      ]),
+    );
+  assert.deepEqual([after(3, 5), after(1, 5), after(3, 300)], [['Container c of pod a exits with code 1'], [], []]);
+});
+
+test('a failed pod of a completed Job is not a problem', () => {
+  const failed = pod('a', { state: { terminated: { exitCode: 1 } } }, {}, owner('Job', 'j'), 'Failed');
+  const job = (type: string) => make('Job', 'j', { status: { conditions: [{ type, status: 'True' }] } });
+  assert.deepEqual(causes(viewOf([node, failed, job('Complete')])), []);
+  assert.deepEqual(causes(viewOf([node, failed, job('Failed')])), ['Container c of pod a exits with code 1']);
+});
+
+test('an undeclared targetPort is accepted only if the pod listens on it', () => {
+  const objects = [
+    node,
+    pod('a', {}, { ports: [{ containerPort: 80 }] }),
+    make('Service', 's', { spec: { selector: { app: 'web' }, ports: [{ port: 81 }] } }),
+  ];
+  assert.deepEqual(
+    [true, undefined, false].map((state) => causes(viewOf(objects, { listens: () => state })).length),
+    [0, 1, 1],
+  );
+});
+
+test('a Secret that is optional or unreadable is not reported as missing', () => {
+  const waiting = (optional: boolean) => pod('a', {}, { envFrom: [{ secretRef: { name: 'db', optional } }] }, {}, 'Pending');
+  assert.equal(causes(viewOf([node, waiting(false)])).length, 1);
+  assert.deepEqual(causes(viewOf([node, waiting(true)])), []);
+  assert.deepEqual(causes(viewOf([node, waiting(false)], { get: () => undefined })), []);
+});
+
+test('a log cannot control the terminal, and the error is preferred to its stack trace', () => {
+  const crashed = pod('a', { state: { terminated: { exitCode: 1 } } });
+  const view = viewOf([node, crashed], { log: () => ['\u001b[31mError:\u001b[0m no\u0007db', '  at main.js:1'] });
+  const text = renderReport({ ...analyseObject(view, resourceTypes.pods, crashed), skipped: [] });
+  assert.equal(text[0], 'Container c of pod a exits with code 1: Error: no db');
+  assert.doesNotMatch(text.join(''), /\p{Cc}/u);
+});
+
+test('arguments of commands are quoted, and only close names are suggested', () => {
+  assert.equal(kubectl('a', 'get', "x'; $(y)"), `kubectl -n a get 'x'\\''; $(y)'`);
+  assert.deepEqual(
+    [nearMiss('helo', ['web', 'hello']), nearMiss('db', ['da']), nearMiss('api', ['web'])],
+    ['hello', undefined, undefined],
+  );
+});
+
+test('policies follow the NetworkPolicy rules for peers and ports', () => {
+  const isBlocked = (rule: object) => {
+    const policy = make('NetworkPolicy', 'p', { spec: { podSelector: {}, policyTypes: ['Ingress'], ingress: [rule] } });
+    const view = viewOf([policy, make('Namespace', 'other', {}, { labels: { team: 'a' } })]);
+    const server = { namespace: 'default', labels: {}, ip: '10.0.0.1' };
+    const client = { namespace: 'other', labels: { app: 'x' }, ip: '10.0.1.1' };
+    return blockingPolicies(view, 'Ingress', server, client, { protocol: 'TCP', number: 80, names: ['http'] }).length > 0;
+  };
+  const podSelector = { matchLabels: { app: 'x' } };
+  const cases: readonly (readonly [rule: object, blocked: boolean])[] = [
+    [{}, false],
+    [{ from: [{ podSelector }] }, true],
+    [{ from: [{ podSelector, namespaceSelector: { matchLabels: { team: 'a' } } }] }, false],
+    [{ from: [{ namespaceSelector: { matchLabels: { team: 'b' } } }] }, true],
+    [{ from: [{ ipBlock: { cidr: '10.0.0.0/16' } }] }, false],
+    [{ from: [{ ipBlock: { cidr: '10.0.0.0/16', except: ['10.0.1.0/24'] } }] }, true],
+    [{ ports: [{ port: 'http' }] }, false],
+    [{ ports: [{ port: 70, endPort: 80 }] }, false],
+    [{ ports: [{ port: 80, protocol: 'UDP' }] }, true],
+  ];
+  for (const [rule, blocked] of cases) assert.equal(isBlocked(rule), blocked, JSON.stringify(rule));
+});
+
+test('a report says what the user may not read', async () => {
+  const request = () => Promise.reject(statusErrors.forbidden(undefined, '', 'no access'));
+  const { summary, skipped } = await diagnoseCluster({ clock: { wallMs: () => 0 }, request } as unknown as ApiClient);
+  assert.equal(summary, 'No problems found in what you may read.');
+  assert.match(skipped.join(), /no access/);
+});
+
+test('`why` returns lines, and the table of nodes for an unschedulable pod', async (t) => {
+  const cluster = await FakeCluster.start();
+  t.after(() => cluster.stop());
+  const { storage } = cluster;
+  const small = storage.create(kinds.nodes, '', { metadata: { name: 'small' } });
+  storage.update(
+    kinds.nodes,
+    '',
+    'small',
+    { ...small, status: { ...ready('True'), allocatable: { cpu: '2', memory: '4Gi', pods: '10' } } },
+    true,
+  );
+  const containers = [{ name: 'c', image: 'app', resources: { requests: { cpu: '4' } } }];
+  const created = storage.create(kinds.pods, 'default', { metadata: { name: 'big' }, spec: { containers } });
+  const status = {
+    conditions: [{ type: 'PodScheduled', status: 'False', message: '0/1 nodes are available: 1 Insufficient cpu.' }],
+  };
+  const told = await why(
+    cluster.client(),
     kinds.pods,
-    'fine',
-    { spec: { containers: [container('1')], nodeName: 'small' } },
-    { phase: 'Pending', containerStatuses },
+    storage.update(kinds.pods, 'default', 'big', { ...created, status }, true),
   );
-  const text = await tell(whyPod, placed);
-  assert.match(text, /^Pod fine is on small: the only node that it fits on\.\nsmall \| \d+ \| \w+ \d+, /);
-  assert.match(text, /Container main: ImagePullBackOff: Back-off pulling image "example\/app"$/);
-  const claimed = { containers: [container('1')], volumes: [{ name: 'v', persistentVolumeClaim: { claimName: 'none' } }] };
-  assert.equal(
-    await tell(whyPod, make(kinds.pods, 'claimed', { spec: claimed })),
-    'Pod claimed waits for a node: persistentvolumeclaim "none" not found.',
-  );
-});
-
-test('a Service without endpoints names the pod that comes near', async () => {
-  make(kinds.pods, 'web-1', { labels: { app: 'web', tier: 'front' }, spec: { containers: [container('1')] } });
-  const of = (selector: object) => ({ spec: { selector, ports: [{ port: 80, targetPort: 'http' }] } });
-  assert.equal(
-    await tell(whyService, make(kinds.services, 'web', of({ app: 'web', tier: 'back' }))),
-    'Service web has no endpoints: no pod in default has the labels app=web,tier=back. web-1 comes near: {"app":"web","tier":"front"}.',
-  );
-  assert.equal(
-    await tell(whyService, make(kinds.services, 'named', of({ app: 'web' }))),
-    [
-      'Service named has 0 ready pods of 1 with the labels app=web.',
-      '  not ready: web-1',
-      'Port 80 leads to "http", and no container has a port of that name.',
-    ].join('\n'),
-  );
-});
-
-test('a rollout, a claim and a namespace say what they wait for', async () => {
-  const selector = { matchLabels: { app: 'web' } };
-  const template = { metadata: { labels: { app: 'web' } }, spec: { containers: [container('1')] } };
-  const condition = {
-    type: 'Progressing',
-    status: 'False',
-    reason: 'ProgressDeadlineExceeded',
-    message: 'ReplicaSet "web-1" has timed out progressing.',
-  };
-  const rollout = make(
-    kinds.deployments,
-    'web',
-    { spec: { replicas: 2, selector, template } },
-    { updatedReplicas: 1, conditions: [condition] },
-  );
-  assert.equal(
-    await tell(whyRollout, rollout),
-    [
-      'web has 0 of 2 pods ready, 1 of them as its template says.',
-      '  ProgressDeadlineExceeded: ReplicaSet "web-1" has timed out progressing.',
-      'Not ready (flotilla why NAME tells more):',
-      '  web-1: Pending',
-    ].join('\n'),
-  );
-  const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } }, storageClassName: 'fast' };
-  const claim = make(kinds.persistentVolumeClaims, 'data', { spec });
-  assert.equal(await tell(whyClaim, claim), 'Claim data waits: there is no storage class "fast", only none.');
-  const metadata = { ...claim.metadata, name: 'old', deletionTimestamp: '2026-01-01T00:00:00Z' };
-  const left = {
-    type: 'NamespaceFinalizersRemaining',
-    status: 'True',
-    reason: 'SomeFinalizersRemain',
-    message: 'a finalizer remains',
-  };
-  const going = { apiVersion: 'v1', kind: 'Namespace', metadata, status: { conditions: [left] } } as Persisted<KubernetesObject>;
-  assert.equal(
-    await tell(whyNamespace, going),
-    'Namespace old is being deleted since 2026-01-01T00:00:00Z and waits:\n  a finalizer remains',
-  );
-});
-
-test('the last warnings come with it', async () => {
-  const pod = make(kinds.pods, 'warned', { spec: { containers: [container('1')] } });
-  const { uid, name } = pod.metadata;
-  const event = (message: string, minute: number) =>
-    make(kinds.events, `e${minute}`, {
-      ...{
-        involvedObject: { kind: 'Pod', namespace: 'default', name, uid },
-        type: 'Warning',
-        reason: 'Bad',
-        message,
-        count: minute,
-      },
-      lastTimestamp: `2026-01-01T10:0${minute}:00Z`,
-    });
-  event('first', 1);
-  event('second', 2);
-  assert.deepEqual((await why(client, kinds.pods, pod)).slice(-3), [
-    'Last warnings:',
-    '  10:02:00 Bad: second (2 times)',
-    '  10:01:00 Bad: first',
-  ]);
+  assert.equal(told[0], 'Pod big requests 4 cpu, but the largest node has 2 allocatable');
+  assert.deepEqual(told.at(-1), [{ NODE: 'small', SCORE: '-', WHY: 'Insufficient cpu: 4 wanted, 2 of 2 free' }]);
 });

@@ -1,36 +1,94 @@
-import type { KubernetesObject, Persisted } from '@flotilla/api';
+import { hasReason, type Persisted, type ResourceNames, resourceTypes } from '@flotilla/api';
+import { type ApiClient, discover } from '@flotilla/client';
 import { ConfigError } from '@flotilla/process';
-import { why as explain, explainedKinds } from '@flotilla/why';
+import { diagnose, diagnoseCluster, diagnoseConnection, type Report, renderReport } from '@flotilla/why';
 import { addKubeconfigFlag, openCluster } from '../../cluster-client.js';
 import { findKind } from '../../kinds.js';
 import { renderColumns } from '../columns.js';
 import type { Verb } from '../verb.js';
 
+interface Flags {
+  readonly namespace?: string;
+  readonly to?: string;
+  readonly output?: string;
+  readonly scores?: boolean;
+}
+
+const discoveryTimeoutMs = 30_000;
+
 export const why: Verb = {
   name: 'why',
-  arguments: '<object> [name]',
-  description: 'Tell why a pod is where it is, or why something waits: flotilla why web-1, why pvc/data',
+  arguments: '[object] [name]',
+  description: 'Name the cause of a problem and its fix: flotilla why, why deploy/web, why pod/a --to svc/b:80',
   options(command) {
     addKubeconfigFlag(command);
-    command.option('-n, --namespace <name>', 'the namespace it is in');
+    command
+      .option('-n, --namespace <name>', "the object's namespace; without an object, check only this namespace")
+      .option('--to <service>', 'check the connection from a pod to svc/NAME[.NAMESPACE][:PORT]')
+      .option('--scores', "show the scheduler's result for a pod on each node")
+      .option('-o, --output <format>', 'text or json', 'text');
   },
-  async run([first = '', second], options) {
-    const [kind = '', name = ''] =
-      second !== undefined ? [first, second] : first.includes('/') ? first.split('/') : ['pods', first];
-    const definition = findKind(kind);
-    if (!explainedKinds.includes(definition.plural))
-      throw new ConfigError(`why knows ${explainedKinds.join(', ')}, not ${definition.plural}`);
+  async run([first, second], options) {
+    const flags: Flags = options;
+    if (flags.output !== 'text' && flags.output !== 'json')
+      throw new ConfigError(`unknown output format "${flags.output}"; use text or json`);
     const client = await openCluster(options);
     try {
-      const namespace = options['namespace'] === undefined ? client.defaultNamespace : String(options['namespace']);
-      const object: Persisted<KubernetesObject> = await client
-        .resource(definition)
-        .get(name, definition.namespaced ? { namespace } : {});
-      const told = await explain(client, definition, object);
-      console.log(told.flatMap((piece) => (typeof piece === 'string' ? [piece] : ['', renderColumns(piece), ''])).join('\n'));
+      const report = await reportOn(client, second === undefined ? first : `${first}/${second}`, flags);
+      const text = renderReport(report).flatMap((piece) => (typeof piece === 'string' ? [piece] : ['', renderColumns(piece)]));
+      console.log(flags.output === 'json' ? JSON.stringify(report, undefined, 2) : text.join('\n'));
       return 0;
     } finally {
       await client.close();
     }
   },
 };
+
+async function reportOn(client: ApiClient, object: string | undefined, flags: Flags): Promise<Report> {
+  const [, kind = 'pods', name] = /^(?:([^/]+)\/)?([^/]+)$/.exec(object ?? '') ?? [];
+  if (object !== undefined && name === undefined)
+    throw new ConfigError(`"${object}" is not an object; use KIND/NAME, such as deploy/web`);
+  const type = name === undefined ? undefined : await typeOf(client, kind);
+  if ((flags.to !== undefined || flags.scores) && type?.plural !== 'pods')
+    throw new ConfigError(`${flags.scores ? '--scores' : '--to'} needs a pod: flotilla why pod/NAME`);
+  if (flags.to !== undefined && flags.scores) throw new ConfigError('--to and --scores cannot be combined');
+  if (type === undefined || name === undefined) {
+    // A mistyped namespace must not look healthy. A user who may not read it may still read its contents.
+    if (flags.namespace !== undefined)
+      await client
+        .resource(resourceTypes.namespaces)
+        .get(flags.namespace)
+        .catch((error: unknown) => {
+          if (!hasReason(error, 'Forbidden')) throw error;
+        });
+    return diagnoseCluster(client, { namespace: flags.namespace });
+  }
+  const namespace = flags.namespace ?? client.defaultNamespace;
+  if (flags.to !== undefined) {
+    const [, service, other = namespace, port] =
+      /^(?:(?:svc|services?)\/)?([a-z0-9-]+)(?:\.([a-z0-9-]+))?(?::([a-z0-9-]+))?$/.exec(flags.to) ?? [];
+    if (service === undefined) throw new ConfigError(`--to "${flags.to}" is not a Service; use svc/NAME[.NAMESPACE][:PORT]`);
+    const pod = await client.resource(resourceTypes.pods).get(name, { namespace });
+    return diagnoseConnection(client, pod, {
+      namespace: other,
+      name: service,
+      port: /^\d+$/.test(port ?? '') ? Number(port) : port,
+    });
+  }
+  const found: Persisted = await client.resource(type).get(name, type.namespaced ? { namespace } : {});
+  return diagnose(client, type, found, { placement: flags.scores ? 'always' : 'unschedulable' });
+}
+
+/** A built-in kind, or else a custom resource. */
+async function typeOf(client: ApiClient, text: string): Promise<ResourceNames> {
+  try {
+    return findKind(text);
+  } catch (error) {
+    const { resources } = await discover(client, AbortSignal.timeout(discoveryTimeoutMs));
+    const found = resources.find(({ kind, plural, group }) =>
+      [kind.toLowerCase(), plural].some((word) => [word, `${word}.${group}`].includes(text.toLowerCase())),
+    );
+    if (found === undefined) throw error;
+    return found;
+  }
+}

@@ -1,0 +1,95 @@
+import {
+  type KubernetesObject,
+  type Persisted,
+  type ResourceNames,
+  type ResourceType,
+  resourceTypes as types,
+} from '@flotilla/api';
+import { type Analysis, type Finding, group } from './finding.js';
+import { analyseAutoscaler } from './kinds/autoscaler.js';
+import { analyseClaim } from './kinds/claim.js';
+import { analyseNamespace, stuckFinalizers } from './kinds/deletion.js';
+import { analyseDisruptionBudget } from './kinds/disruption-budget.js';
+import { analyseHttpRoute, httpRoutes } from './kinds/http-route.js';
+import { analyseIngress } from './kinds/ingress.js';
+import { analyseCronJob, analyseJob } from './kinds/job.js';
+import { analyseNode } from './kinds/node.js';
+import { analysePod } from './kinds/pod.js';
+import { analyseQuota } from './kinds/quota.js';
+import { analyseService } from './kinds/service.js';
+import { analyseWebhooks } from './kinds/webhook.js';
+import { analyseDaemonSet, analyseDeployment, analyseReplicated } from './kinds/workload.js';
+import { controllerOf } from './pods/workload-of.js';
+import type { View } from './view.js';
+
+interface Analyser {
+  readonly type: ResourceType;
+  readonly analyse: (view: View, object: Persisted) => Analysis;
+}
+
+function analyser<T extends KubernetesObject>(
+  type: ResourceType<T>,
+  analyse: (view: View, object: Persisted<NoInfer<T>>) => Analysis,
+): Analyser {
+  return { type, analyse } as unknown as Analyser; // `analyse` is called only with objects of `type`
+}
+
+function finalizersOnly(_view: View, { kind, metadata }: Persisted): Analysis {
+  const state = metadata.deletionTimestamp === undefined ? 'exists' : 'is being deleted';
+  return { summary: `${kind} ${metadata.name} ${state}; only finalizers are checked for this kind.`, findings: [] };
+}
+
+/** In the order of a cluster's report: what affects the most comes first. */
+export const analysers: readonly Analyser[] = [
+  analyser(types.nodes, analyseNode),
+  analyser(types.validatingWebhookConfigurations, analyseWebhooks),
+  analyser(types.mutatingWebhookConfigurations, analyseWebhooks),
+  analyser(types.deployments, analyseDeployment),
+  analyser(types.statefulSets, analyseReplicated),
+  analyser(types.daemonSets, analyseDaemonSet),
+  analyser(types.replicaSets, analyseReplicated),
+  analyser(types.replicationControllers, analyseReplicated),
+  analyser(types.cronJobs, analyseCronJob),
+  analyser(types.jobs, analyseJob),
+  analyser(types.pods, analysePod),
+  analyser(types.services, analyseService),
+  analyser(types.ingresses, analyseIngress),
+  analyser(httpRoutes, analyseHttpRoute),
+  analyser(types.horizontalPodAutoscalers, analyseAutoscaler),
+  analyser(types.podDisruptionBudgets, analyseDisruptionBudget),
+  analyser(types.resourceQuotas, analyseQuota),
+  analyser(types.persistentVolumeClaims, analyseClaim),
+  analyser(types.namespaces, analyseNamespace),
+];
+
+export function analyseObject(view: View, { group: apiGroup, plural }: ResourceNames, object: Persisted): Analysis {
+  const analyse = analysers.find(({ type }) => type.group === apiGroup && type.plural === plural)?.analyse ?? finalizersOnly;
+  const { summary, findings } = analyse(view, object);
+  return { summary, findings: group([...stuckFinalizers(view, object), ...findings]) };
+}
+
+/** Owners whose analysers decide which of their objects still matter: a pod that failed before its Job succeeded does not. */
+const judgingOwners: readonly string[] = [
+  'Deployment',
+  'ReplicaSet',
+  'ReplicationController',
+  'StatefulSet',
+  'DaemonSet',
+  'CronJob',
+  'Job',
+];
+
+/** Everything that is wrong, grouped by root cause. @param namespace all without it */
+export function analyseCluster(view: View, namespace?: string): readonly Finding[] {
+  return group(
+    analysers
+      .filter(({ type }) => namespace === undefined || type.namespaced)
+      .flatMap(({ type }) =>
+        (view.list(type, namespace) ?? []).flatMap((object) =>
+          judgingOwners.includes(controllerOf(object)?.kind ?? '')
+            ? stuckFinalizers(view, object)
+            : analyseObject(view, type, object).findings,
+        ),
+      ),
+  );
+}

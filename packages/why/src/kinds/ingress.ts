@@ -1,0 +1,46 @@
+import { type Ingress, type Persisted, resourceTypes } from '@flotilla/api';
+import { type Analysis, type Finding, finding, refBeside } from '../finding.js';
+import { count, kubectl, listText, patchCommand } from '../text.js';
+import { namesOf, type View } from '../view.js';
+import { followBackend } from './backend.js';
+
+export function analyseIngress(view: View, ingress: Persisted<Ingress>): Analysis {
+  const { name, namespace = '' } = ingress.metadata;
+  const { rules = [], defaultBackend, tls = [] } = ingress.spec ?? {};
+  const services = [defaultBackend, ...rules.flatMap(({ http }) => http?.paths ?? []).map(({ backend }) => backend)].flatMap(
+    (backend) => backend?.service ?? [],
+  );
+  const certificates = tls.flatMap(({ secretName }) => {
+    if (!secretName || view.get(resourceTypes.secrets, namespace, secretName) !== null) return [];
+    return finding(ingress, {
+      reason: 'MissingSecret',
+      cause: `TLS Secret "${secretName}" of Ingress ${name} does not exist in namespace ${namespace}`,
+      evidence: ["Clients get the ingress controller's default certificate."],
+      fix: 'Create the Secret.',
+      command: kubectl(namespace, 'create', 'secret', 'tls', secretName, '--cert=FILE', '--key=FILE'),
+      root: refBeside(ingress, 'Secret', secretName),
+    });
+  });
+  const backends = services.flatMap((one) =>
+    followBackend(view, ingress, { namespace, name: one.name, port: one.port?.number ?? one.port?.name }),
+  );
+  return {
+    summary: `Ingress ${name} has ${count(services.length, 'backend')}.`,
+    findings: [...wrongClass(view, ingress), ...backends, ...certificates],
+  };
+}
+
+function wrongClass(view: View, ingress: Persisted<Ingress>): readonly Finding[] {
+  const className = ingress.spec?.ingressClassName;
+  if (className === undefined || view.get(resourceTypes.ingressClasses, undefined, className) !== null) return [];
+  const classes = namesOf(view, resourceTypes.ingressClasses);
+  return [
+    finding(ingress, {
+      reason: 'MissingIngressClass',
+      cause: `IngressClass "${className}" does not exist, so no controller serves Ingress ${ingress.metadata.name}`,
+      evidence: [`IngressClasses: ${listText(classes)}`],
+      fix: 'Use an existing class, or install that ingress controller.',
+      command: classes[0] && patchCommand(ingress, { spec: { ingressClassName: classes[0] } }),
+    }),
+  ];
+}

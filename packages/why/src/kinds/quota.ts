@@ -1,0 +1,24 @@
+import { compareQuantities, type Persisted, parseQuantity, type ResourceQuota } from '@flotilla/api';
+import { type Analysis, finding } from '../finding.js';
+import { kubectlOn, listText } from '../text.js';
+import type { View } from '../view.js';
+
+export function analyseQuota(_view: View, quota: Persisted<ResourceQuota>): Analysis {
+  const { metadata, status } = quota;
+  const usage = Object.entries(status?.hard ?? {}).map(([resource, hard]) => {
+    const [used, limit] = [status?.used?.[resource] ?? '0', parseQuantity(hard)];
+    // A limit of zero forbids a resource on purpose.
+    return { text: `${resource} ${used} of ${hard}`, isFull: limit.nano > 0n && compareQuantities(used, hard) >= 0 };
+  });
+  const full = usage.filter(({ isFull }) => isFull).map(({ text }) => text);
+  const exhausted = finding(quota, {
+    reason: 'QuotaExceeded',
+    cause: `ResourceQuota ${metadata.name} is used up: ${listText(full)}`,
+    fix: 'Raise the quota, or delete objects that count against it.',
+    command: kubectlOn(quota, 'edit'),
+  });
+  return {
+    summary: `ResourceQuota ${metadata.name} uses ${listText(usage.map(({ text }) => text))}.`,
+    findings: full.length === 0 ? [] : [exhausted],
+  };
+}

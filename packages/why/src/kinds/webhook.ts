@@ -1,0 +1,55 @@
+import { type KubernetesObject, type Persisted, resourceTypes, type ValidatingWebhook } from '@flotilla/api';
+import { type Analysis, type Finding, finding } from '../finding.js';
+import { count, kubectlOn } from '../text.js';
+import type { View } from '../view.js';
+
+/** A ValidatingWebhookConfiguration or MutatingWebhookConfiguration. */
+type Configuration = Persisted<KubernetesObject & { readonly webhooks?: readonly ValidatingWebhook[] }>;
+
+export function analyseWebhooks(view: View, configuration: Configuration): Analysis {
+  const { kind, metadata, webhooks = [] } = configuration;
+  const findings = webhooks.flatMap((webhook) => {
+    const problem = webhook.failurePolicy === 'Ignore' ? undefined : backendProblem(view, webhook);
+    return problem === undefined ? [] : report(configuration, webhook.name, problem);
+  });
+  return { summary: `${kind} ${metadata.name} has ${count(webhooks.length, 'webhook')}.`, findings };
+}
+
+/** For a webhook that a request has failed on. @param error what the API server said */
+export function deadWebhook(view: View, name: string, error: string): readonly Finding[] {
+  const configurations: readonly Configuration[] = [
+    ...(view.list(resourceTypes.validatingWebhookConfigurations) ?? []),
+    ...(view.list(resourceTypes.mutatingWebhookConfigurations) ?? []),
+  ];
+  return configurations.flatMap((configuration) =>
+    (configuration.webhooks ?? [])
+      .filter((webhook) => webhook.name === name)
+      .map((webhook) => report(configuration, name, backendProblem(view, webhook) ?? 'calls to it fail', error)),
+  );
+}
+
+function backendProblem(view: View, { clientConfig: { service } }: ValidatingWebhook): string | undefined {
+  if (service === undefined) return undefined;
+  const { namespace, name } = service;
+  const found = view.get(resourceTypes.services, namespace, name);
+  if (found === null) return `its Service ${namespace}/${name} does not exist`;
+  const slices = view.list(resourceTypes.endpointSlices, namespace);
+  if (found === undefined || found.spec.type === 'ExternalName' || slices === undefined) return undefined;
+  const isServed = slices.some(
+    ({ metadata, endpoints }) =>
+      metadata.labels?.['kubernetes.io/service-name'] === name &&
+      endpoints?.some(({ conditions }) => conditions?.ready !== false),
+  );
+  return isServed ? undefined : `its Service ${namespace}/${name} has no ready endpoints`;
+}
+
+function report(configuration: Configuration, name: string, problem: string, error?: string): Finding {
+  return finding(configuration, {
+    reason: 'DeadWebhook',
+    cause: `Admission webhook ${name} blocks requests: ${problem}`,
+    evidence: ['Its failurePolicy is Fail, so every matching request is rejected.', error],
+    fix: "Restore the webhook's backend. If it was uninstalled, delete its configuration.",
+    command: kubectlOn(configuration, 'delete'),
+    scope: `${configuration.metadata.name} ${name}`,
+  });
+}

@@ -1,0 +1,15 @@
+/** Log lines quoted as evidence, and the bytes read for them. */
+export const logLinesMax = 5;
+export const logBytesMax = 16_384;
+/** Log reads, and port probes, per report: a cluster with thousands of broken pods must not be flooded. */
+export const podRequestsMax = 50;
+/** Until a log or a port counts as unknown; the node may be unreachable. */
+export const podRequestTimeoutMs = 5_000;
+/** How long a controller may take to remove its finalizer, or to assign an address, before that is a finding. */
+export const patienceSeconds = 10;
+/** A container that has run this long since its last crash counts as recovered. */
+export const recoveredSeconds = 60;
+/** Names in one line of text. */
+export const listedMax = 8;
+/** Ports that are remembered as open. */
+export const openPortsMax = 10_000;

@@ -1,0 +1,19 @@
+import type { Persisted, Pod } from '@flotilla/api';
+import type { ApiClient } from '@flotilla/client';
+
+/** The scheduler's view of one node for one pod. */
+export interface NodePlacement {
+  readonly node: string;
+  /** Why the pod cannot run there; empty if it can. */
+  readonly obstacles: readonly string[];
+  /** Weighted, by plugin. */
+  readonly scores: Readonly<Record<string, number>>;
+}
+
+/** Runs the scheduler's own filters and scores on the cluster as it is now. They are large, so they are loaded on demand. */
+export async function placementOf(client: ApiClient, pod: Persisted<Pod>): Promise<readonly NodePlacement[]> {
+  const scheduler: { explain(client: ApiClient, pod: Pod): Promise<{ readonly nodes: readonly NodePlacement[] }> } = await import(
+    '#daemon/scheduler'
+  );
+  return (await scheduler.explain(client, pod)).nodes;
+}

@@ -1,0 +1,79 @@
+import { type Container, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
+import { type Finding, finding } from '../finding.js';
+import { kubectl, kubectlOn } from '../text.js';
+import { eventsOf, type View } from '../view.js';
+import { workloadCommand, workloadOf, workloadScope } from './workload-of.js';
+
+export const imageReasons: readonly string[] = ['ErrImagePull', 'ImagePullBackOff', 'ErrImageNeverPull', 'InvalidImageName'];
+
+/** `docker.io/library/nginx:latest` and `nginx` are the same image. */
+function shortName(image: string): string {
+  return image.replace(/^docker\.io\/(library\/)?/, '').replace(/:latest$/, '');
+}
+
+/** @param waiting the container's state, with one of `imageReasons` */
+export function imageProblem(
+  view: View,
+  pod: Persisted<Pod>,
+  { name, image = '', imagePullPolicy }: Container,
+  { reason, message = '' }: { readonly reason?: string; readonly message?: string },
+): Finding {
+  const { namespace } = pod.metadata;
+  const workload = workloadOf(view, pod);
+  const common = {
+    evidence: [`Container ${name} of pod ${pod.metadata.name}: ${reason}`],
+    scope: workloadScope(view, pod, name),
+  };
+  const setImage = workload.kind === 'Job' ? undefined : kubectlOn(workload, 'set image', `${name}=IMAGE`);
+  if (reason === 'InvalidImageName') {
+    const evidence = [...common.evidence, message];
+    const fix = 'Use the form registry/name:tag, with the name in lower case.';
+    return finding(pod, { ...common, evidence, reason, cause: `"${image}" is not a valid image name`, fix, command: setImage });
+  }
+  if (reason === 'ErrImageNeverPull') {
+    const cause = `Image "${image}" is not on node ${pod.spec.nodeName}, and imagePullPolicy is Never`;
+    return finding(pod, {
+      ...common,
+      reason,
+      cause,
+      fix: 'Load the image, or allow pulling it.',
+      command: 'flotilla image load FILE',
+    });
+  }
+  // Some kubelets name the error only in an event while they back off.
+  const error =
+    reason === 'ErrImagePull' || message.includes('ErrImagePull: ')
+      ? message.replace(/^.*?ErrImagePull: /, '')
+      : (eventsOf(view, pod).find((event) => event.message?.startsWith('Failed to pull image'))?.message ?? message);
+  const detail = error.replace(/^(failed to [a-z ]+( "[^"]*")?: )+/i, '');
+  const node = view.get(resourceTypes.nodes, undefined, pod.spec.nodeName ?? '');
+  const loaded = (node?.status?.images ?? []).flatMap(({ names = [] }) => names.map(shortName));
+  if (imagePullPolicy === 'Always' && loaded.includes(shortName(image))) {
+    const template = { spec: { template: { spec: { containers: [{ name, imagePullPolicy: 'IfNotPresent' }] } } } };
+    const isPatchable = workload.kind !== 'CronJob' && pod.spec.containers.some((one) => one.name === name);
+    return finding(pod, {
+      ...common,
+      reason: 'PullPolicyAlways',
+      cause: `Image "${image}" is loaded on ${pod.spec.nodeName}, but imagePullPolicy Always forces a pull, which fails`,
+      evidence: [...common.evidence, detail, 'Always is the default for the tag "latest" and for images without a tag.'],
+      fix: 'Set imagePullPolicy to IfNotPresent.',
+      command: isPatchable ? workloadCommand(view, pod, 'patch', '-p', JSON.stringify(template)) : undefined,
+    });
+  }
+  const absent = (pod.spec.imagePullSecrets ?? []).filter(
+    (one) => view.get(resourceTypes.secrets, namespace, one.name ?? '') === null,
+  );
+  const credentials = ['--docker-server=REGISTRY', '--docker-username=USER', '--docker-password=PASSWORD'];
+  return finding(pod, {
+    ...common,
+    reason: 'ImagePullFailed',
+    cause: `Image "${image}" cannot be pulled: ${detail}`,
+    evidence: [...common.evidence, ...absent.map((one) => `The imagePullSecret "${one.name}" does not exist.`)],
+    ...(/unauthorized|denied|\b40[13]\b|credentials/i.test(error)
+      ? {
+          fix: 'Check the image name. If the image is private, create a pull secret and list it in imagePullSecrets.',
+          command: kubectl(namespace, 'create', 'secret', 'docker-registry', absent[0]?.name ?? 'NAME', ...credentials),
+        }
+      : { fix: 'Check the image name and tag, and that the node can reach the registry.', command: setImage }),
+  });
+}

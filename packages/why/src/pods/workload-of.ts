@@ -1,0 +1,54 @@
+import { type KubernetesObject, type Persisted, type Pod, type ResourceType, resourceTypes } from '@flotilla/api';
+import { refKey, refOf } from '../finding.js';
+import { kubectlOn } from '../text.js';
+import { conditionOf, type View } from '../view.js';
+
+export function controllerOf({ metadata }: Persisted) {
+  return metadata.ownerReferences?.find(({ controller }) => controller === true);
+}
+
+export function ownedBy<T extends KubernetesObject>(
+  view: View,
+  type: ResourceType<T>,
+  { metadata }: Persisted,
+): readonly Persisted<T>[] {
+  return (view.list(type, metadata.namespace) ?? []).filter((one) => controllerOf(one)?.uid === metadata.uid);
+}
+
+export function isReady(pod: Pod): boolean {
+  return conditionOf(pod, 'Ready', 'True') !== undefined;
+}
+
+export function isFinished({ status }: Pod): boolean {
+  return status?.phase === 'Succeeded' || status?.phase === 'Failed';
+}
+
+/** The object that the user has to change to change a pod: its Deployment, its CronJob, or the pod itself. */
+export function workloadOf(view: View, object: Persisted): Persisted {
+  const { replicaSets, deployments, statefulSets, daemonSets, jobs, cronJobs, replicationControllers } = resourceTypes;
+  const types = [replicaSets, deployments, statefulSets, daemonSets, jobs, cronJobs, replicationControllers];
+  let current = object;
+  // Pod, ReplicaSet, Deployment: bounded, because owner references can form a cycle.
+  for (let depth = 0; depth < 2; depth++) {
+    const owner = controllerOf(current);
+    const type = types.find(({ kind }) => kind === owner?.kind) as ResourceType | undefined; // only metadata is read
+    current = (type && owner && view.get(type, object.metadata.namespace, owner.name)) ?? current;
+  }
+  return current;
+}
+
+/** Identifies a cause that all replicas of a workload share. */
+export function workloadScope(view: View, pod: Persisted<Pod>, container = ''): string {
+  return `${refKey(refOf(workloadOf(view, pod)))} ${container}`.trim();
+}
+
+/** A command on the pod's workload. Bare pods and Jobs have none: their spec is immutable. */
+export function workloadCommand(
+  view: View,
+  pod: Persisted<Pod>,
+  command: string,
+  ...args: readonly string[]
+): string | undefined {
+  const workload = workloadOf(view, pod);
+  return workload.kind === 'Pod' || workload.kind === 'Job' ? undefined : kubectlOn(workload, command, ...args);
+}

@@ -1,0 +1,68 @@
+import { apiVersionOf, type Persisted, type Pod, type ResourceNames } from '@flotilla/api';
+import { errorMessage } from '@flotilla/base';
+import type { ApiClient } from '@flotilla/client';
+import { analyseCluster, analyseObject } from './analysers.js';
+import { analyseConnection } from './connection/connection.js';
+import { type Analysis, type ObjectRef, refOf } from './finding.js';
+import type { Backend } from './kinds/backend.js';
+import { type NodePlacement, placementOf } from './placement.js';
+import { Snapshot, type SnapshotOptions } from './snapshot.js';
+import { count } from './text.js';
+
+/** What `flotilla why -o json` prints and the dashboard renders. */
+export interface Report extends Analysis {
+  /** Absent for a whole cluster or namespace. */
+  readonly object?: ObjectRef;
+  /** What could not be checked with the user's permissions. */
+  readonly skipped: readonly string[];
+  readonly placement?: readonly NodePlacement[];
+}
+
+export interface ObjectOptions extends Pick<SnapshotOptions, 'openPorts'> {
+  /** When to add the scheduler's result per node for a pod. Default: never. */
+  readonly placement?: 'always' | 'unschedulable' | 'never';
+}
+
+const placementReasons: readonly string[] = ['Unschedulable', 'RequestTooLarge', 'NodeSelectorMismatch'];
+
+/** @throws StatusError or ConnectionError if the API server fails */
+export async function diagnose(
+  client: ApiClient,
+  type: ResourceNames,
+  read: Persisted,
+  options: ObjectOptions = {},
+): Promise<Report> {
+  const object = { ...read, apiVersion: apiVersionOf(type), kind: type.kind };
+  const snapshot = new Snapshot(client, options);
+  const analysis = await snapshot.settle((view) => analyseObject(view, type, object));
+  const report = { object: refOf(object), ...analysis, skipped: [...snapshot.skipped] };
+  const isRelevant = analysis.findings.some(({ reason }) => placementReasons.includes(reason));
+  const isWanted = options.placement === 'always' || (options.placement === 'unschedulable' && isRelevant);
+  if (!isWanted || type.group !== '' || type.plural !== 'pods') return report;
+  try {
+    return { ...report, placement: await placementOf(client, read as Persisted<Pod>) }; // its type says so
+  } catch (error) {
+    const reason = `scheduler scores, which need read access to nodes, pods and storage in all namespaces: ${errorMessage(error)}`;
+    return { ...report, skipped: [...report.skipped, reason] };
+  }
+}
+
+/** Everything that is wrong in a cluster, or in one namespace. @throws StatusError or ConnectionError if the API server fails */
+export async function diagnoseCluster(
+  client: ApiClient,
+  { namespace, openPorts }: Pick<SnapshotOptions, 'openPorts'> & { readonly namespace?: string | undefined } = {},
+): Promise<Report> {
+  const snapshot = new Snapshot(client, { openPorts, allNamespaces: namespace === undefined });
+  const findings = await snapshot.settle((view) => analyseCluster(view, namespace));
+  const scope = snapshot.skipped.size > 0 ? ' in what you may read' : namespace === undefined ? '' : ` in namespace ${namespace}`;
+  const summary = `${findings.length === 0 ? 'No problems' : count(findings.length, 'problem')} found${scope}.`;
+  return { summary, findings, skipped: [...snapshot.skipped] };
+}
+
+/** What keeps a pod from reaching a Service. @throws StatusError or ConnectionError if the API server fails */
+export async function diagnoseConnection(client: ApiClient, from: Persisted<Pod>, to: Backend): Promise<Report> {
+  const pod = { ...from, apiVersion: 'v1', kind: 'Pod' } as const;
+  const snapshot = new Snapshot(client);
+  const analysis = await snapshot.settle((view) => analyseConnection(view, pod, to));
+  return { object: refOf(pod), ...analysis, skipped: [...snapshot.skipped] };
+}

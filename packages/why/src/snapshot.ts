@@ -1,0 +1,147 @@
+import {
+  apiVersionOf,
+  hasReason,
+  type KubernetesObject,
+  type Persisted,
+  type Pod,
+  type ResourceType,
+  StatusError,
+} from '@flotilla/api';
+import { type ApiClient, resourcePath } from '@flotilla/client';
+import { logBytesMax, logLinesMax, openPortsMax, podRequestsMax, podRequestTimeoutMs } from './limits.js';
+import type { View } from './view.js';
+
+export interface SnapshotOptions {
+  /** List each kind once for all namespaces. */
+  readonly allNamespaces?: boolean;
+  /** Ports found open by earlier reports. A caller that polls passes the same set, so that each port is probed once. */
+  readonly openPorts?: Set<string> | undefined;
+}
+
+interface Listed {
+  readonly all: readonly Persisted[];
+  readonly byNamespace: ReadonlyMap<string, readonly Persisted[]>;
+  readonly byName: ReadonlyMap<string, Persisted>;
+}
+
+/** Their contents are large or confidential, and never needed. */
+const metadataOnly: readonly string[] = ['secrets', 'configmaps'];
+const metadataAccept = 'application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.io,application/json';
+
+/**
+ * The only I/O of an analysis. `settle` runs a pure function, loads what it asked for and did not get, and runs it again until nothing is
+ * missing. Requests use the caller's client, so a report reveals nothing that the user may not read.
+ */
+export class Snapshot implements View {
+  readonly nowMs: number;
+  /** Why parts of the cluster could not be checked. */
+  readonly skipped = new Set<string>();
+  readonly #client: ApiClient;
+  readonly #options: SnapshotOptions;
+  readonly #loaded = new Map<string, unknown>();
+  readonly #missing = new Map<string, () => Promise<unknown>>();
+  readonly #podRequests = { log: 0, port: 0 };
+
+  constructor(client: ApiClient, options: SnapshotOptions = {}) {
+    this.#client = client;
+    this.#options = options;
+    this.nowMs = client.clock.wallMs();
+  }
+
+  /** @throws StatusError or ConnectionError if the API server fails */
+  async settle<R>(analyse: (view: View) => R): Promise<R> {
+    for (;;) {
+      const result = analyse(this);
+      const missing = [...this.#missing];
+      if (missing.length === 0) return result;
+      this.#missing.clear();
+      await Promise.all(missing.map(async ([key, load]) => this.#loaded.set(key, await load())));
+    }
+  }
+
+  list<T extends KubernetesObject>(type: ResourceType<T>, namespace?: string): readonly Persisted<T>[] | undefined {
+    const listed = this.#listed(type, namespace);
+    const items = namespace === undefined || !type.namespaced ? listed?.all : listed && (listed.byNamespace.get(namespace) ?? []);
+    return items as readonly Persisted<T>[] | undefined; // listed under this type
+  }
+
+  get<T extends KubernetesObject>(
+    type: ResourceType<T>,
+    namespace: string | undefined,
+    name: string,
+  ): Persisted<T> | null | undefined {
+    const listed = this.#listed(type, namespace);
+    const found = listed?.byName.get(`${type.namespaced ? namespace : ''}/${name}`);
+    return listed && ((found as Persisted<T> | undefined) ?? null); // listed under this type
+  }
+
+  log({ metadata }: Persisted<Pod>, container: string, previous: boolean): readonly string[] | undefined {
+    return this.#need(`log ${metadata.uid} ${container} ${previous}`, async () => {
+      if (this.#podRequests.log++ >= podRequestsMax) return undefined;
+      const path = `/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}/log`;
+      const query = { container, previous, tailLines: logLinesMax, limitBytes: logBytesMax };
+      const signal = AbortSignal.timeout(podRequestTimeoutMs);
+      // The finding stands without the log, and names the command that shows it.
+      const text = await this.#client.requestText({ method: 'GET', path, query, signal }).catch(() => undefined);
+      return text?.split(/\r?\n/).filter((line) => line.trim() !== '');
+    });
+  }
+
+  listens({ metadata }: Persisted<Pod>, port: number): boolean | undefined {
+    const key = `port ${metadata.uid} ${port}`;
+    const { openPorts } = this.#options;
+    if (openPorts?.has(key)) return true;
+    return this.#need(key, async () => {
+      if (this.#podRequests.port++ >= podRequestsMax) return undefined;
+      // A TLS handshake shows whether the port is open without sending a plain-text server a request that it would act on.
+      const path = `/api/v1/namespaces/${metadata.namespace}/pods/https:${metadata.name}:${port}/proxy/`;
+      const isOpen = await this.#client
+        .requestText({ method: 'GET', path, signal: AbortSignal.timeout(podRequestTimeoutMs) })
+        .then(() => true, portStateOf);
+      if (openPorts !== undefined && openPorts.size >= openPortsMax) openPorts.clear();
+      if (isOpen === true) openPorts?.add(key);
+      return isOpen;
+    });
+  }
+
+  #need<T>(key: string, load: () => Promise<T | undefined>): T | undefined {
+    if (!this.#loaded.has(key)) this.#missing.set(key, load);
+    return this.#loaded.get(key) as T | undefined; // stored by the same `load`
+  }
+
+  #listed<T extends KubernetesObject>(type: ResourceType<T>, namespace: string | undefined): Listed | undefined {
+    const path = resourcePath(type, this.#options.allNamespaces === true ? undefined : namespace);
+    return this.#need(path, async () => {
+      try {
+        const headers = metadataOnly.includes(type.plural) ? { accept: metadataAccept } : {};
+        const { items } = await this.#client.request<{ readonly items: readonly Persisted[] }>({ method: 'GET', path, headers });
+        return index(items.map((item) => ({ ...item, apiVersion: apiVersionOf(type), kind: type.kind })));
+      } catch (error) {
+        if (hasReason(error, 'NotFound')) return index([]); // its CRD is not installed
+        if (!(error instanceof StatusError) || error.status.code !== 403) throw error;
+        this.skipped.add(error.message);
+        return undefined;
+      }
+    });
+  }
+}
+
+function index(all: readonly Persisted[]): Listed {
+  const byNamespace = new Map<string, Persisted[]>();
+  const byName = new Map<string, Persisted>();
+  for (const item of all) {
+    const { namespace = '', name } = item.metadata;
+    const neighbours = byNamespace.get(namespace) ?? [];
+    neighbours.push(item);
+    byNamespace.set(namespace, neighbours);
+    byName.set(`${namespace}/${name}`, item);
+  }
+  return { all, byNamespace, byName };
+}
+
+/** Reads the error with which the API server's proxy failed. */
+function portStateOf(error: unknown): boolean | undefined {
+  if (!(error instanceof StatusError)) return undefined;
+  if (/connection refused|ECONNREFUSED/i.test(error.message)) return false;
+  return /\b(tls|ssl)\b|wrong version|HTTPS client|EPROTO|reset|hang up/i.test(error.message) ? true : undefined;
+}

@@ -1,0 +1,59 @@
+import { type Event, type KubernetesObject, type Persisted, type Pod, type ResourceType, resourceTypes } from '@flotilla/api';
+
+/**
+ * What analysers know about the cluster. Every method returns undefined for "unknown": not loaded yet, or forbidden for this user.
+ * Analysers conclude nothing from that.
+ */
+export interface View {
+  readonly nowMs: number;
+  /** Without a namespace: all. Secrets and ConfigMaps have metadata only. */
+  list<T extends KubernetesObject>(type: ResourceType<T>, namespace?: string): readonly Persisted<T>[] | undefined;
+  /** @returns null if the object does not exist */
+  get<T extends KubernetesObject>(
+    type: ResourceType<T>,
+    namespace: string | undefined,
+    name: string,
+  ): Persisted<T> | null | undefined;
+  /** The last lines of a container's log. */
+  log(pod: Persisted<Pod>, container: string, previous: boolean): readonly string[] | undefined;
+  /** Whether the pod accepts TCP connections on the port. */
+  listens(pod: Persisted<Pod>, port: number): boolean | undefined;
+}
+
+function eventTime({ series, lastTimestamp, eventTime: first, metadata }: Event): string {
+  return series?.lastObservedTime ?? lastTimestamp ?? first ?? metadata.creationTimestamp ?? '';
+}
+
+/** An object's events, newest first. */
+export function eventsOf(view: View, { metadata }: Persisted): readonly Event[] {
+  return (view.list(resourceTypes.events, metadata.namespace ?? 'default') ?? [])
+    .filter(({ involvedObject }) => involvedObject.uid === metadata.uid)
+    .sort((a, b) => Date.parse(eventTime(b)) - Date.parse(eventTime(a)));
+}
+
+export function lastWarning(view: View, object: Persisted, reason: RegExp = /./): Event | undefined {
+  return eventsOf(view, object).find((event) => event.type === 'Warning' && reason.test(event.reason ?? ''));
+}
+
+export function namesOf<T extends KubernetesObject>(view: View, type: ResourceType<T>, namespace?: string): readonly string[] {
+  return (view.list(type, namespace) ?? []).map(({ metadata }) => metadata.name);
+}
+
+export interface Condition {
+  readonly type: string;
+  readonly status: string;
+  readonly reason?: string;
+  readonly message?: string;
+}
+
+export function conditionOf(
+  { status }: { readonly status?: { readonly conditions?: readonly Condition[] } },
+  type: string,
+  value: 'True' | 'False' | 'Unknown',
+): Condition | undefined {
+  return status?.conditions?.find((one) => one.type === type && one.status === value);
+}
+
+export function secondsSince(view: View, timestamp: string | undefined): number {
+  return timestamp === undefined ? 0 : (view.nowMs - Date.parse(timestamp)) / 1_000;
+}
