@@ -81,6 +81,21 @@ test('the API answers whoever asks, never this process', async () => {
   assert.equal(why.status, 404);
 });
 
+test('findings and capacity need a user, and the text route still returns lines', async () => {
+  cluster.storage.create(kinds.services, 'default', {
+    metadata: { name: 'lonely' },
+    spec: { selector: { a: 'b' }, ports: [{ port: 80 }] },
+  });
+  const get = (path: string) => fetch(url + path, { headers: { authorization: 'Bearer mine' } });
+  for (const path of ['/findings', '/capacity']) assert.equal((await fetch(url + path)).status, 401);
+  const { findings } = (await (await get('/findings/core/v1/services/default/lonely')).json()) as {
+    findings: { cause: string }[];
+  };
+  assert.equal(findings[0]?.cause, 'No pod matches the selector a=b of Service lonely');
+  assert.equal(((await (await get('/why/services/default/lonely')).json()) as string[])[0], findings[0]?.cause);
+  assert.equal((await get('/findings/core/v1/services/default')).status, 404);
+});
+
 test('the page may load its own files only, and every place in it is the page', async () => {
   for (const path of ['/', '/list/core/v1/pods', '/object/core/v1/pods/default/web.1']) {
     const answer = await fetch(url + path);

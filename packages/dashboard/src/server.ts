@@ -7,7 +7,9 @@ import type { ApiClient } from '@flotilla/client';
 import { listen, type ReloadingTls, requestUrl } from '@flotilla/process';
 import { answerJson, answerStatus, readJson } from './answers.js';
 import type { ApiClients } from './api-clients.js';
+import { capacity } from './capacity.js';
 import { explain } from './explain.js';
+import { findings } from './findings.js';
 import { forward } from './forward.js';
 import { forwardUpgrade } from './forward-upgrade.js';
 import { askLab } from './lab.js';
@@ -40,6 +42,7 @@ export interface ServerOptions {
 /** @returns how to close it @throws ConfigError when the port cannot be bound */
 export async function serveDashboard(options: ServerOptions): Promise<() => Promise<void>> {
   const { address, port, tls, upstream, podPages, log } = options;
+  const openPorts = new Set<string>();
   const handle = (request: IncomingMessage, response: ServerResponse) => {
     const name = podPageNameOf(request);
     if (name !== undefined) {
@@ -50,13 +53,13 @@ export async function serveDashboard(options: ServerOptions): Promise<() => Prom
       forward(upstream, request, response);
       return;
     }
-    answer(options, request, response).catch((error: unknown) => {
+    answer(options, openPorts, request, response).catch((error: unknown) => {
       if (!(error instanceof StatusError)) log.warn({ err: error, url: request.url }, 'request failed');
       if (response.headersSent) response.destroy();
       else
         answerStatus(
           response,
-          error instanceof StatusError ? error : statusErrors.internalError('the dashboard has failed; its log says why'),
+          error instanceof StatusError ? error : statusErrors.internalError('internal error in the dashboard; see its log'),
         );
     });
   };
@@ -81,7 +84,12 @@ export async function serveDashboard(options: ServerOptions): Promise<() => Prom
     });
 }
 
-async function answer(options: ServerOptions, request: IncomingMessage, response: ServerResponse): Promise<void> {
+async function answer(
+  options: ServerOptions,
+  openPorts: Set<string>,
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<void> {
   const { client, clients, page, podPages } = options;
   const { pathname } = requestUrl(request);
   if (pathname === '/healthz') {
@@ -103,6 +111,10 @@ async function answer(options: ServerOptions, request: IncomingMessage, response
     throw statusErrors.methodNotAllowed();
   } else if (pathname.startsWith('/why/')) {
     answerJson(response, 200, await explain(pathname, clients.of(tokenOf(request))));
+  } else if (pathname === '/findings' || pathname.startsWith('/findings/')) {
+    answerJson(response, 200, await findings(requestUrl(request), clients.of(tokenOf(request)), openPorts));
+  } else if (pathname === '/capacity') {
+    answerJson(response, 200, await capacity(clients.of(tokenOf(request))));
   } else if (pathname === '/raft/members') {
     answerJson(response, 200, await raftMembers(options.storeUrls, clients.of(tokenOf(request))));
   } else {

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { resourceTypes } from '@flotilla/api';
 import { feature, fileRequires, longRun, program } from '@flotilla/testing';
 import type { Browser, Page } from 'playwright-core';
+import { assertAccessible } from './harness/accessibility.js';
 import { findBrowser, startBrowser } from './harness/browser.js';
 import { flotilla, TestCluster } from './harness/cluster.js';
 import { run } from './harness/command.js';
@@ -42,10 +44,13 @@ describe('the dashboard in a real browser', () => {
   const complaints: string[] = [];
 
   before(async () => {
-    cluster = await TestCluster.start({ hosts: 'namespaces', nodes: 1, bare: true, dashboard: true });
+    const componentArgs = ['controller-manager:--node-monitor-grace-period=25s'];
+    cluster = await TestCluster.start({ hosts: 'namespaces', nodes: 2, bare: true, dashboard: true, componentArgs });
+    // Pods run on node-1 until the test of a node loss needs a spare.
+    await cluster.kubectl(['taint', 'node', 'node-2', 'spare:NoSchedule']);
     browser = await startBrowser(executable!);
     page = await browser.newPage({ viewport: { width: 1280, height: 820 } });
-    page.setDefaultTimeout(30_000);
+    page.setDefaultTimeout(90_000);
     page.on('pageerror', ({ message }) => complaints.push(message));
     page.on('console', (line) => {
       if (/Content Security Policy/i.test(line.text())) complaints.push(line.text());
@@ -57,14 +62,23 @@ describe('the dashboard in a real browser', () => {
   });
 
   const openObject = async (plural: string, name: string) => {
-    await page.getByRole('link', { name: plural, exact: true }).click();
+    await page.getByRole('navigation', { name: 'Main' }).getByRole('link', { name: plural, exact: true }).click();
     await page.getByRole('cell').getByRole('link', { name, exact: true }).click();
   };
+
+  /** Replaces the end of the first matching line in the YAML editor. */
+  const retype = async (line: RegExp, old: string, text: string) => {
+    await page.locator('.cm-line', { hasText: line }).first().click();
+    await page.keyboard.press('End');
+    for (const _ of old) await page.keyboard.press('Backspace');
+    await page.keyboard.insertText(text);
+  };
+  const host = (name: string) => page.getByRole('article', { name: `Host ${name}` });
 
   test('the link that `up` prints signs in, once', async () => {
     const link = /^Page +(\S+)$/m.exec(cluster.upOutput)?.[1] ?? '';
     await page.goto(link);
-    await page.getByText('Everything is as it should be').waitFor();
+    await page.getByText('No problems found.').waitFor();
     assert.equal(new URL(page.url()).pathname, '/');
     const stranger = await browser.newContext();
     const second = await stranger.newPage();
@@ -73,40 +87,82 @@ describe('the dashboard in a real browser', () => {
     await stranger.close();
   });
 
-  test('what is wrong comes first, with its reason, and is mended in the page', async () => {
+  test('the overview shows a problem with its cause, and the editor fixes it', async () => {
     await cluster.kubectl(['apply', '-f', '-'], { stdin: manifest('127.0.0.1:1/nothing') });
-    const problem = page.locator('details.problem', { hasText: 'default/web-' });
-    await problem.getByText(/ErrImagePull|ImagePullBackOff/).waitFor();
-    await problem.locator('summary .quiet').click();
-    await problem.getByText(/Container web: .*connection refused/).waitFor();
+    await page
+      .getByLabel('Problems')
+      .getByRole('heading', { name: /cannot be pulled: .*connection refused/ })
+      .waitFor();
+    await host('node-1').locator('.pod.failing').waitFor();
+    const resources = await page.evaluate<{ name: string; encodedBodySize: number }[]>(
+      "performance.getEntriesByType('resource').map((entry) => entry.toJSON())",
+    );
+    const bytes = resources.filter(({ name }) => /\.(js|css|svg)$/.test(name)).reduce((sum, one) => sum + one.encodedBodySize, 0);
+    assert.ok(bytes > 10_000 && bytes < 150_000, `the first view loads ${bytes} bytes`);
+    for (const theme of ['Dark theme', 'Light theme']) {
+      await page.getByLabel('Theme').selectOption(theme);
+      await assertAccessible(page);
+    }
 
     await page.getByLabel('Find anything').fill('web');
     await page.getByRole('option', { name: 'Deployment web' }).click();
     await page.getByRole('link', { name: 'YAML' }).click();
-    const editor = page.getByLabel('The object as YAML');
-    const text = await eventually('the text is there', async () => {
-      const value = await editor.inputValue();
-      assert.ok(value.includes('127.0.0.1:1/nothing'));
-      return value;
-    });
-    await editor.fill(text.replace('127.0.0.1:1/nothing', 'flotilla/hello').replace('replicas: 1', 'replicas: one'));
+    await retype(/^ {2}replicas: 1$/, '1', 'one');
+    await page.locator('.cm-lintRange-error', { hasText: 'one' }).waitFor();
     await page.getByRole('button', { name: 'Dry run' }).click();
     await page
       .getByRole('alert')
       .getByText(/replicas/)
       .waitFor();
-    await editor.fill(text.replace('127.0.0.1:1/nothing', 'flotilla/hello'));
+    await retype(/replicas: one/, 'one', '1\n  ');
+    await page.keyboard.type('minRea');
+    await page.getByRole('option', { name: /^minReadySeconds/ }).click();
+    await page.keyboard.type('1');
+    await retype(/image: 127/, '127.0.0.1:1/nothing', 'flotilla/hello');
     await page.getByRole('button', { name: 'Dry run' }).click();
     const change = page.getByLabel('Dry run result');
+    await change.getByText(/\+ +minReadySeconds: 1/).waitFor();
     await change.getByText(/\+ .*image: flotilla\/hello/).waitFor();
     await change.getByText(/- .*image: 127\.0\.0\.1:1\/nothing/).waitFor();
+    await assertAccessible(page);
     await page.getByRole('button', { name: 'Apply' }).click();
-    await page.getByRole('link', { name: 'Flotilla' }).click();
-    await page.getByText('Everything is as it should be').waitFor();
+    await change.waitFor({ state: 'detached' });
+    await page.getByRole('link', { name: 'Overview' }).click();
+    await page.getByText('No problems found.').waitFor();
+  });
+
+  test('an edit conflict is shown, and the other change is kept', async () => {
+    const container = () => cluster.kubectl(['get', 'deployment', 'shared', '-o', 'jsonpath={..image} {..env[0].value}']);
+    await cluster.kubectl(['create', 'deployment', 'shared', '--image=app:1', '--replicas=0']);
+    await cluster.kubectl(['set', 'env', 'deployment/shared', 'LEVEL=info']);
+    await openObject('Deployments', 'shared');
+    await page.getByRole('link', { name: 'YAML' }).click();
+    await retype(/value: info/, 'info', 'debug');
+    await page.getByRole('button', { name: 'Dry run' }).click();
+    await page.getByLabel('Dry run result').waitFor();
+    await cluster.kubectl(['set', 'image', 'deployment/shared', 'app=app:2']);
+    await page.getByRole('button', { name: 'Apply' }).click();
+    await page.getByRole('alert').getByText('Conflict: spec.template.spec.containers changed').waitFor();
+    await page
+      .getByLabel('Changed in the cluster')
+      .getByText(/\+ .*image: app:2/)
+      .waitFor();
+    assert.equal(await container(), 'app:2 info');
+
+    await page.getByRole('button', { name: 'Load latest version' }).click();
+    await page
+      .getByLabel('Your unapplied edit')
+      .getByText(/\+ .*value: debug/)
+      .waitFor();
+    await retype(/value: info/, 'info', 'debug');
+    await page.getByRole('button', { name: 'Dry run' }).click();
+    await page.getByRole('button', { name: 'Apply' }).click();
+    await eventually('both changes are stored', async () => assert.equal(await container(), 'app:2 debug'));
+    await cluster.kubectl(['delete', 'deployment', 'shared']);
   });
 
   test('a deployment is scaled, and its pods appear by themselves', async () => {
-    await openObject('deployments', 'web');
+    await openObject('Deployments', 'web');
     page.once('dialog', (dialog) => void dialog.accept('2'));
     await page.getByRole('button', { name: 'Scale' }).click();
     await page.getByText('web has 2 of 2 pods ready').waitFor();
@@ -117,7 +173,10 @@ describe('the dashboard in a real browser', () => {
       .getByRole('link', { name: /^Pod web-/ })
       .first()
       .click();
-    await page.getByText('the only node that it fits on').waitFor();
+    await page.getByText(/^Pod web-\S+ is Running and ready on node-1/).waitFor();
+    await page.getByText('Scheduler scores').click();
+    await page.getByRole('row', { name: /^node-2 - .*untolerated taint/ }).waitFor();
+    await assertAccessible(page);
   });
 
   test('a pod shows its log, a terminal and its journey', async () => {
@@ -142,13 +201,13 @@ describe('the dashboard in a real browser', () => {
     const goBackTo = async (old: string) => {
       await page.getByRole('button', { name: 'Roll back' }).click();
       const revision = page.getByRole('listitem').filter({ hasText: old });
-      await revision.getByRole('button', { name: 'Back to this' }).click();
+      await revision.getByRole('button', { name: 'Restore' }).click();
       await eventually(`the image is ${old}`, async () => assert.equal(await image(), old));
     };
-    await openObject('deployments', 'web');
+    await openObject('Deployments', 'web');
     await goBackTo('127.0.0.1:1/nothing');
     await page
-      .getByText(/web-\S+ cannot pull its image|ErrImagePull|ImagePullBackOff/)
+      .getByText(/cannot be pulled/)
       .first()
       .waitFor();
     await goBackTo('flotilla/hello');
@@ -161,7 +220,7 @@ describe('the dashboard in a real browser', () => {
   test('a cron job runs now', async () => {
     const command = ['sh', '-c', 'echo it ran'];
     await cluster.kubectl(['create', 'cronjob', 'yearly', '--image=flotilla/hello', '--schedule=0 0 1 1 *', '--', ...command]);
-    await openObject('cronjobs', 'yearly');
+    await openObject('CronJobs', 'yearly');
     await page.getByRole('button', { name: 'Run now' }).click();
     await page.getByRole('heading', { name: /^Job yearly-manual-/ }).waitFor();
     await page.getByRole('row', { name: /^Complete True/ }).waitFor();
@@ -176,14 +235,14 @@ describe('the dashboard in a real browser', () => {
       assert.match((await run(flotilla, ['logs', ...search])).stdout, /^yearly-manual-\S+\/yearly it ran$/m);
     });
     await page.reload();
-    await page.getByLabel('of those that are gone').check();
+    await page.getByLabel('Deleted pods').check();
     await page.getByRole('log').getByText('it ran').waitFor();
   });
 
   test('a pod’s own page opens in another tab, on an origin of its own', async () => {
     await cluster.kubectl(['apply', '-f', '-'], { stdin: webPagePod });
     await cluster.kubectl(['wait', '--for=condition=Ready', 'pod/site', '--timeout=30s']);
-    await openObject('pods', 'site');
+    await openObject('Pods', 'site');
     const opened = page.waitForEvent('popup');
     await page.getByRole('link', { name: 'Open 3000 (http)' }).click();
     podPage = await opened;
@@ -203,7 +262,7 @@ describe('the dashboard in a real browser', () => {
     const isClosed = () => cluster.kubectl(['get', 'node', 'node-1', '-o', 'jsonpath={.spec.unschedulable}']);
     const phases = () => cluster.kubectl(['get', 'pods', '-l', 'app=web', '-o', 'jsonpath={.items[*].status.phase}']);
     await eventually('the old pods are gone', async () => assert.equal(await phases(), 'Running Running'));
-    await openObject('nodes', 'node-1');
+    await openObject('Nodes', 'node-1');
     await page.getByRole('button', { name: 'Cordon' }).click();
     await page.getByRole('button', { name: 'Uncordon' }).waitFor();
     assert.equal(await isClosed(), 'true');
@@ -216,17 +275,17 @@ describe('the dashboard in a real browser', () => {
     const question = page.waitForEvent('dialog');
     await page.getByRole('button', { name: 'Drain' }).click();
     const dialog = await question;
-    assert.match(dialog.message(), /Nobody makes these anew: default\/site\.$/);
+    assert.match(dialog.message(), /will not be recreated: default\/site\.$/);
     await dialog.accept();
     await page
       .getByRole('status')
-      .getByText(/^default\/web-\S+ has to stay for now: .*disruption budget/)
+      .getByText(/^default\/web-\S+ cannot be evicted yet: .*disruption budget/)
       .waitFor();
     assert.equal(await phases(), 'Running Running');
     await cluster.kubectl(['delete', 'poddisruptionbudget', 'web']);
     await page
       .getByRole('status')
-      .getByText(/^\d+ pods were asked to leave/)
+      .getByText(/^Evicted \d+ pods/)
       .waitFor();
     await eventually('new pods wait for a node', async () => assert.equal(await phases(), 'Pending Pending'));
 
@@ -238,13 +297,14 @@ describe('the dashboard in a real browser', () => {
 
   test('an election is seen as it happens', async () => {
     const leader = await cluster.leader('store');
-    await page.getByRole('link', { name: 'Raft, live' }).click();
+    await page.getByRole('link', { name: 'Raft', exact: true }).click();
     await page.locator('article.leader').waitFor();
+    await assertAccessible(page);
     assert.equal(await page.locator('article.follower').count(), 2);
     await cluster.flotilla('stop', leader.name);
     await page
       .getByRole('log')
-      .getByText(/no longer answers/)
+      .getByText(/is unreachable/)
       .waitFor();
     await page
       .getByRole('log')
@@ -255,6 +315,61 @@ describe('the dashboard in a real browser', () => {
       .getByRole('log')
       .getByText(/is back as follower/)
       .waitFor();
+  });
+
+  test('the map shows the Raft leader move when it is killed', async () => {
+    await cluster.allHealthy();
+    await page.getByRole('link', { name: 'Overview' }).click();
+    const leaderOnMap = (name: string) => page.getByRole('button', { name: `Raft leader (${name}, healthy)` });
+    // The killed member restarts quickly and may win the election; then it is killed again.
+    await eventually(
+      'another member leads',
+      async () => {
+        const old = await cluster.leader('store');
+        await leaderOnMap(old.name).click();
+        await page.getByRole('button', { name: `Kill ${old.name}` }).click();
+        await eventually('it restarts', () =>
+          cluster.process(({ name, restarts, healthy }) => name === old.name && restarts > old.restarts && healthy),
+        );
+        await page.getByRole('button', { name: `(${old.name}, ` }).click();
+        const next = await cluster.leader('store');
+        assert.notEqual(next.name, old.name);
+        await leaderOnMap(next.name).waitFor();
+        await leaderOnMap(old.name).waitFor({ state: 'detached' });
+      },
+      120_000,
+    );
+  });
+
+  test('the map shows pods move when a node is cut off', async () => {
+    const tolerations = [
+      { key: 'node.kubernetes.io/unreachable', operator: 'Exists', effect: 'NoExecute', tolerationSeconds: 0 },
+    ];
+    await cluster.kubectl([
+      'patch',
+      'deployment',
+      'web',
+      '-p',
+      JSON.stringify({ spec: { minReadySeconds: 0, template: { spec: { tolerations } } } }),
+    ]);
+    await cluster.kubectl(['rollout', 'status', 'deployment/web', '--timeout=50s']);
+    await cluster.kubectl(['taint', 'node', 'node-2', 'spare-']);
+    const running = (node: string, count: number) =>
+      eventually(
+        `${count} pods run on ${node}`,
+        async () => assert.equal(await host(node).locator('.pod.running').count(), count),
+        120_000,
+        500,
+      );
+    await running('node-1', 2);
+    await page.getByRole('button', { name: 'Cut off node-1' }).click();
+    await running('node-2', 2);
+    await host('node-1').getByText('NotReady, cut off').waitFor();
+    await running('node-1', 0);
+    await page.getByLabel('Problems').getByText('Node node-1 is unreachable').waitFor();
+    await assertAccessible(page);
+    await page.getByRole('button', { name: 'Reconnect node-1' }).click();
+    await page.getByText('No problems found.').waitFor({ timeout: 120_000 });
   });
 
   test('the fault lab breaks a process and a host, slows others down, and undoes it', async () => {
@@ -269,17 +384,18 @@ describe('the dashboard in a real browser', () => {
     await page.getByRole('row', { name: /^scheduler-1 paused/ }).waitFor();
     await page.getByRole('button', { name: 'Slow down controller-manager-1' }).click();
     await page.getByRole('row', { name: /^controller-manager-1 slow/ }).waitFor();
+    await assertAccessible(page);
     const node = page.getByRole('listitem').filter({ hasText: 'node-1' });
     await node.getByRole('button', { name: 'Slow down' }).click();
-    await node.getByRole('button', { name: 'Speed up again' }).waitFor();
+    await node.getByRole('button', { name: 'Restore speed' }).waitFor();
     assert.match((await cluster.flotilla('lab hosts')).stdout, /^node-1 +slow$/m);
     const slowly = await kilobytesPerSecond();
     assert.ok(slowly < 150, `${slowly} kB/s, and a megabit a second is 125`);
-    await node.getByRole('button', { name: 'Speed up again' }).click();
+    await node.getByRole('button', { name: 'Restore speed' }).click();
     await node.getByRole('button', { name: 'Slow down' }).waitFor();
     assert.ok((await kilobytesPerSecond()) > slowly);
     await node.getByRole('button', { name: 'Cut off' }).click();
-    await node.getByRole('button', { name: 'Join again' }).waitFor();
+    await node.getByRole('button', { name: 'Reconnect' }).waitFor();
     assert.match((await cluster.flotilla('lab hosts')).stdout, /^node-1 +cut$/m);
     const before = await cluster.process(({ name }) => name === 'scheduler-2');
     await page.getByRole('button', { name: 'Kill scheduler-2' }).click();
@@ -287,7 +403,7 @@ describe('the dashboard in a real browser', () => {
       const { pid } = await cluster.process(({ name }) => name === 'scheduler-2');
       assert.ok(pid !== 0 && pid !== before.pid);
     });
-    await page.getByRole('button', { name: 'Undo everything' }).click();
+    await page.getByRole('button', { name: 'Undo all faults' }).click();
     for (const name of ['scheduler-1', 'controller-manager-1'])
       await page.getByRole('row', { name: new RegExp(`^${name} healthy`) }).waitFor();
     assert.match((await cluster.flotilla('lab hosts')).stdout, /^node-1 +joined$/m);
@@ -295,10 +411,11 @@ describe('the dashboard in a real browser', () => {
 
   test('what changed before is found again', async () => {
     await cluster.kubectl(['create', 'configmap', 'fresh', '--from-literal=level=1']);
-    await page.getByRole('link', { name: 'What changed' }).click();
+    await page.getByRole('link', { name: 'Changes' }).click();
     const change = page.locator('details.new', { hasText: 'default/fresh' });
     await change.locator('summary b').click();
     await change.getByText(/\+ .*level: "1"/).waitFor();
+    await assertAccessible(page);
   });
 
   test('a list and an object are shown as they were', async () => {
@@ -308,19 +425,45 @@ describe('the dashboard in a real browser', () => {
     await sleep(3_000);
     await cluster.kubectl(['create', 'configmap', 'later']);
     await cluster.kubectl(['patch', 'configmap', 'then', '-p', '{"data":{"level":"2"}}']);
-    await page.getByRole('link', { name: 'configmaps', exact: true }).click();
+    await page.getByRole('link', { name: 'ConfigMaps', exact: true }).click();
     await page.getByRole('link', { name: 'later', exact: true }).waitFor();
-    await page.getByRole('button', { name: 'Earlier …' }).click();
-    await page.getByLabel('Moment to look at').waitFor();
+    await assertAccessible(page);
+    await page.getByRole('button', { name: 'History' }).click();
+    await page.getByLabel('Point in time').waitFor();
     await page.goto(new URL(`/list/core/v1/configmaps?ns=default&at=${moment}`, page.url()).href);
     const then = page.getByRole('cell').getByRole('link', { name: 'then', exact: true });
     await then.waitFor();
     assert.equal(await page.getByRole('link', { name: 'later', exact: true }).count(), 0);
     await then.click();
-    await page.getByLabel('The object as it was').getByText('level: "1"').waitFor();
-    await page.getByLabel('What has changed since').getByText('+   level: "2"').waitFor();
+    await page.getByLabel('Earlier version').getByText('level: "1"').waitFor();
+    await page.getByLabel('Changes since then').getByText('+   level: "2"').waitFor();
     await page.getByRole('button', { name: 'Now' }).click();
     await page.getByRole('link', { name: 'YAML' }).waitFor();
+  });
+
+  test('the map stays usable with 500 nodes', async () => {
+    const nodes = (await cluster.client()).resource(resourceTypes.nodes);
+    for (let first = 0; first < 500; first += 50) {
+      const names = Array.from({ length: 50 }, (_, i) => `many-${first + i}`);
+      await Promise.all(
+        names.map((name) => nodes.create({ apiVersion: 'v1', kind: 'Node', metadata: { name, labels: { many: '' } }, spec: {} })),
+      );
+    }
+    await page.getByRole('link', { name: 'Overview' }).click();
+    await page.locator('.tile').nth(501).waitFor();
+    assert.equal(await page.locator('.host .pods').count(), 0, 'only a selected node gets a card');
+    await page.getByLabel('Filter nodes').fill('node-2');
+    await page.getByRole('button', { name: /^node-2: Ready/ }).click();
+    await host('node-2').getByLabel('CPU requested').waitFor();
+    await nodes.deleteCollection({ labelSelector: 'many' });
+  });
+
+  test('a lost connection is announced', async () => {
+    const banner = page.getByRole('alert').getByText('Disconnected from the cluster');
+    await page.context().setOffline(true);
+    await banner.waitFor();
+    await page.context().setOffline(false);
+    await banner.waitFor({ state: 'detached' });
   });
 
   test('somebody sees what their token allows, and nothing else', async () => {
@@ -332,6 +475,7 @@ describe('the dashboard in a real browser', () => {
     await eventually('the pod’s page has ended, too', async () => assert.equal((await podPage.reload())?.status(), 403));
     await page.getByRole('button', { name: 'Sign in' }).click();
     await page
+      .getByLabel('Cluster map')
       .getByText(/nodes is forbidden/)
       .first()
       .waitFor();

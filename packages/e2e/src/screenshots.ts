@@ -5,43 +5,26 @@ import { TestCluster } from './harness/cluster.js';
 
 const folder = fileURLToPath(new URL('../../docs/images/', import.meta.url));
 
-/** `pnpm screenshots`: draws the pictures of the README anew, from a cluster with one thing that is wrong. */
+/** `pnpm screenshots`: regenerates the README's screenshot, from a cluster with one problem. */
 const executable = findBrowser();
 if (executable === undefined) {
   console.error('there is no Chromium; install it, and try again');
   process.exit(1);
 }
 mkdirSync(folder, { recursive: true });
-const cluster = await TestCluster.start({ hosts: 'namespaces', nodes: 2, dashboard: true });
+const cluster = await TestCluster.start({ hosts: 'namespaces', nodes: 3, dashboard: true });
 const browser = await startBrowser(executable);
 try {
-  await cluster.kubectl(['create', 'deployment', 'shop', '--image=127.0.0.1:1/shop:v2']);
-  const page = await browser.newPage({ viewport: { width: 1180, height: 640 }, deviceScaleFactor: 1 });
-  const shoot = (name: string) => page.screenshot({ path: `${folder}${name}.png` });
+  const spec = { containers: [{ name: 'shop', image: 'flotilla/hello', envFrom: [{ secretRef: { name: 'database' } }] }] };
+  await cluster.kubectl(['run', 'shop', '--image=flotilla/hello', `--overrides=${JSON.stringify({ spec })}`]);
+  await cluster.kubectl(['expose', 'pod', 'shop', '--port=80', '--target-port=8080']);
+  await cluster.kubectl(['create', 'ingress', 'shop', '--rule=shop.localhost/*=shop:80']);
+  const page = await browser.newPage({ viewport: { width: 1360, height: 800 }, deviceScaleFactor: 1 });
   await page.goto(/^Page +(\S+)$/m.exec(cluster.upOutput)?.[1] ?? '');
-  const problem = page.locator('details.problem', { hasText: 'default/shop-' });
-  await problem.getByText('ImagePullBackOff').waitFor();
-  await problem.locator('summary .quiet').click();
-  await problem.getByText(/^Container shop/).waitFor();
-  await shoot('what-is-wrong');
-  await page.getByRole('link', { name: 'pods', exact: true }).click();
-  await page
-    .getByRole('cell')
-    .getByRole('link', { name: /^hello-/ })
-    .first()
-    .click();
-  await page.getByLabel('Relations').getByText('runs it').waitFor();
-  await page.getByText(/^Pod hello-\S+ is on/).waitFor();
-  await shoot('pod');
-  await page.getByRole('link', { name: 'Raft, live' }).click();
-  await page.locator('article.leader').waitFor();
-  const leader = await cluster.leader('store');
-  await cluster.flotilla('stop', leader.name);
-  await page
-    .getByRole('log')
-    .getByText(/is leader in term/)
-    .waitFor();
-  await shoot('raft');
+  await page.getByRole('heading', { name: /does not exist/ }).waitFor();
+  await page.getByRole('button', { name: /Raft leader/ }).waitFor();
+  await page.getByLabel('CPU requested').first().waitFor();
+  await page.screenshot({ path: `${folder}overview.png` });
 } finally {
   await browser.close();
   await cluster.wipe();

@@ -17,6 +17,7 @@ import { longestGraceMs, terminatingPods } from './terminating-pods.js';
 export interface ProcessStatus {
   readonly name: string;
   readonly component: string;
+  readonly host: string;
   readonly role: Role;
   /** 0: not running. */
   readonly pid: number;
@@ -138,6 +139,7 @@ export class Supervisor {
     return {
       name: spec.name,
       component: spec.component,
+      host: spec.host,
       role,
       pid: pid ?? 0,
       healthy,

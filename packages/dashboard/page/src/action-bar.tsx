@@ -32,33 +32,33 @@ export function ActionBar({ resource, object, reload }: ActionBarProps) {
   const { plural } = resource;
   const { name } = object.metadata;
   const run = (doing: string, action: () => Promise<unknown>) => async () => {
-    setSaid({ text: `${doing} …`, isError: false });
+    setSaid({ text: `${doing}…`, isError: false });
     try {
       await action();
-      setSaid((before) => (before?.text === `${doing} …` ? undefined : before));
+      setSaid((before) => (before?.text === `${doing}…` ? undefined : before));
       reload();
     } catch (error) {
       setSaid({ text: (error as Error).message, isError: true });
     }
   };
   const askReplicas = () => {
-    const answer = prompt(`How many pods of ${name}?`, String(object['spec']?.replicas ?? 1));
-    if (answer !== null && /^\d+$/.test(answer.trim())) void run('scaling', () => scale(resource, object, Number(answer)))();
+    const answer = prompt(`Number of replicas for ${name}:`, String(object['spec']?.replicas ?? 1));
+    if (answer !== null && /^\d+$/.test(answer.trim())) void run('Scaling', () => scale(resource, object, Number(answer)))();
   };
   const askDrain = async () => {
     const lost = (await leavingPods(object))
       .filter(({ metadata }) => metadata.ownerReferences === undefined)
       .map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
-    const warning = lost.length === 0 ? '' : ` Nobody makes these anew: ${lost.join(', ')}.`;
-    if (!confirm(`Send all pods away from ${name}?${warning}`)) return;
+    const warning = lost.length === 0 ? '' : ` These pods have no controller and will not be recreated: ${lost.join(', ')}.`;
+    if (!confirm(`Evict all pods from ${name}?${warning}`)) return;
     const tell = (text: string) => setSaid({ text, isError: false });
     const stop = new AbortController();
     setDraining(stop);
-    void run('draining', () => drain(resource, object, tell, stop.signal))().then(() => setDraining(undefined));
+    void run('Draining', () => drain(resource, object, tell, stop.signal))().then(() => setDraining(undefined));
   };
   const askDelete = () => {
     if (!confirm(`Delete ${resource.kind} ${name}?`)) return;
-    void run('deleting', async () => {
+    void run('Deleting', async () => {
       await remove(resource, object);
       go(listPath(resource));
     })();
@@ -72,7 +72,7 @@ export function ActionBar({ resource, object, reload }: ActionBarProps) {
         </button>
       )}
       {restartable.includes(plural) && (
-        <button type="button" onClick={run('restarting', () => restart(resource, object))}>
+        <button type="button" onClick={run('Restarting', () => restart(resource, object))}>
           Restart
         </button>
       )}
@@ -83,11 +83,11 @@ export function ActionBar({ resource, object, reload }: ActionBarProps) {
       )}
       {plural === 'nodes' && (
         <>
-          <button type="button" onClick={run(isClosed ? 'opening' : 'closing', () => cordon(resource, object, !isClosed))}>
+          <button type="button" onClick={run(isClosed ? 'Uncordoning' : 'Cordoning', () => cordon(resource, object, !isClosed))}>
             {isClosed ? 'Uncordon' : 'Cordon'}
           </button>
           {draining === undefined ? (
-            <button type="button" onClick={run('looking', askDrain)}>
+            <button type="button" onClick={run('Listing pods', askDrain)}>
               Drain
             </button>
           ) : (
@@ -100,7 +100,7 @@ export function ActionBar({ resource, object, reload }: ActionBarProps) {
       {plural === 'cronjobs' && (
         <button
           type="button"
-          onClick={run('starting', async () => {
+          onClick={run('Starting', async () => {
             const jobs = resourceOf('batch', 'jobs');
             const job = await runNow(object);
             if (jobs !== undefined) go(objectPath(jobs, object.metadata.namespace, job));
@@ -124,7 +124,7 @@ export function ActionBar({ resource, object, reload }: ActionBarProps) {
           revisions={revisions}
           choose={(set) => {
             setRevisions(undefined);
-            void run('rolling back', () => rollBack(resource, object, set))();
+            void run('Rolling back', () => rollBack(resource, object, set))();
           }}
         />
       )}
@@ -146,10 +146,10 @@ function Revisions({ revisions, choose }: RevisionsProps) {
         <li key={set.metadata.uid}>
           {`${set.metadata.annotations?.['deployment.kubernetes.io/revision']}: ${images(set)} `}
           {index === 0 ? (
-            <span class="quiet">now</span>
+            <span class="quiet">current</span>
           ) : (
             <button type="button" onClick={() => choose(set)}>
-              Back to this
+              Restore
             </button>
           )}
         </li>

@@ -1,5 +1,5 @@
 import { api, type KubeObject, type ObjectMeta } from './api.js';
-import { apiPath, type Resource, resourceOf } from './resources.js';
+import { apiPath, countText, type Resource, resourceOf } from './resources.js';
 
 const strategic = 'application/strategic-merge-patch+json';
 const merge = 'application/merge-patch+json';
@@ -78,7 +78,8 @@ export async function drain(
   for (const [index, { metadata }] of leaving.entries()) {
     const { name, namespace } = metadata;
     for (;;) {
-      if (signal.aborted) return tell(`stopped: ${index} of ${leaving.length} pods were asked to leave, and no new ones come`);
+      if (signal.aborted)
+        return tell(`Stopped after evicting ${index} of ${countText(leaving.length, 'pod')}; the node stays cordoned`);
       tell(`${index + 1} of ${leaving.length}: ${namespace}/${name}`);
       try {
         const body = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name, namespace } };
@@ -88,12 +89,12 @@ export async function drain(
         const code = (error as { code?: number }).code;
         if (code === 404) break;
         if (code !== 429) throw error;
-        tell(`${namespace}/${name} has to stay for now: ${(error as Error).message}`);
+        tell(`${namespace}/${name} cannot be evicted yet: ${(error as Error).message}`);
         await new Promise((resolve) => setTimeout(resolve, evictionRetryMs));
       }
     }
   }
-  tell(leaving.length === 0 ? 'no pod had to leave' : `${leaving.length} pods were asked to leave`);
+  tell(`Evicted ${countText(leaving.length, 'pod')}`);
 }
 
 /** A Job of a CronJob's template, now, as `kubectl create job --from`. @returns its name */

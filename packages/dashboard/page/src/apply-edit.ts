@@ -43,7 +43,9 @@ export async function applyEdit({ path, base, text, dryRun }: Edit, call: typeof
     }
     const latest = await call(path);
     const conflicts =
-      latest.metadata.uid === base.metadata.uid ? conflictsOf(patch, original, parse(await objectText(latest))) : ['metadata.uid'];
+      latest.metadata.uid === base.metadata.uid
+        ? conflictsOf(patch, original, parse(await objectText(latest)))
+        : ['metadata.uid'];
     if (conflicts.length > 0) return { conflicts, latest };
     before = latest;
   }

@@ -57,7 +57,7 @@ export function ChangesView() {
   return (
     <section class="changes">
       <header class="bar">
-        <h1>What changed</h1>
+        <h1>Changes</h1>
         <label>
           in the last <b>{minutes}</b> {minutes === 1 ? 'minute' : 'minutes'}{' '}
           <input
@@ -71,15 +71,15 @@ export function ChangesView() {
         </label>
       </header>
       {error !== undefined && <p class="problem">{error}</p>}
-      {found === undefined && error === undefined && <p class="quiet">looking back …</p>}
+      {found === undefined && error === undefined && <p class="quiet">Loading…</p>}
       {found !== undefined && (
         <>
           <p class="quiet" role="status">
             {found.atMs === 0
-              ? 'Compared with the beginning of the cluster.'
+              ? 'Compared with the cluster at its creation.'
               : `Compared with the cluster as it was ${ageText((Date.now() - found.atMs) / 1_000)} ago.`}
           </p>
-          {found.changes.length === 0 && <p>Nothing that anybody asked for has changed.</p>}
+          {found.changes.length === 0 && <p>No changes, apart from status updates.</p>}
           {found.changes.map((change) => (
             <ChangeLine key={`${change.kind} ${(change.after ?? change.before)?.metadata.uid}`} change={change} />
           ))}
@@ -117,9 +117,13 @@ function ChangeLine({ change: { resource, kind, before, after } }: { readonly ch
   return (
     <details class={kind} onToggle={(event) => event.currentTarget.open && void open()}>
       <summary>
-        <b>{kind}</b> <span class="kind">{resource.kind}</span>{' '}
-        {after === undefined ? title : <Link to={objectPath(resource, namespace, name)}>{title}</Link>}
+        <b>{kind}</b> <span class="kind">{resource.kind}</span> {title}
       </summary>
+      {after !== undefined && (
+        <p>
+          <Link to={objectPath(resource, namespace, name)}>{`Open ${resource.kind} ${name}`}</Link>
+        </p>
+      )}
       {lines !== undefined && <Difference lines={lines} />}
     </details>
   );

@@ -14,7 +14,7 @@ export function JourneyTab({ pod }: { readonly pod: KubeObject }) {
   const move = (by: number) => setChosen(Math.min(steps.length - 1, Math.max(0, chosen + by)));
   return (
     <section class="journey">
-      <p class="quiet">{`${steps.length} steps in ${((endMs - startMs) / 1_000).toFixed(1)} s, as the API remembers them.`}</p>
+      <p class="quiet">{`${steps.length} steps in ${((endMs - startMs) / 1_000).toFixed(1)} s, from events and conditions.`}</p>
       <div class="lanes">
         {lanes.map((who) => (
           <div key={who} class="lane">

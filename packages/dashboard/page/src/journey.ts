@@ -19,18 +19,18 @@ interface Condition {
 const eventSteps: Readonly<Record<string, readonly [who: string, what: string]>> = {
   Scheduled: ['scheduler', 'chose a node'],
   FailedScheduling: ['scheduler', 'found no node'],
-  Pulling: ['kubelet', 'asks a registry for the image'],
+  Pulling: ['kubelet', 'pulls the image'],
   Pulled: ['kubelet', 'has the image'],
-  Created: ['kubelet', 'made the container'],
+  Created: ['kubelet', 'created the container'],
   Started: ['kubelet', 'started the container'],
-  BackOff: ['kubelet', 'waits before it tries again'],
-  Failed: ['kubelet', 'could not go on'],
-  Unhealthy: ['kubelet', 'got no good answer from a probe'],
-  Killing: ['kubelet', 'ends the container'],
+  BackOff: ['kubelet', 'backs off before retrying'],
+  Failed: ['kubelet', 'failed'],
+  Unhealthy: ['kubelet', 'saw a probe fail'],
+  Killing: ['kubelet', 'stops the container'],
 };
 
 const conditionSteps: Readonly<Record<string, string>> = {
-  PodReadyToStartContainers: 'gave the pod its network',
+  PodReadyToStartContainers: 'set up the pod network',
   Initialized: 'finished the init containers',
   Ready: 'found the pod ready',
 };
@@ -75,11 +75,11 @@ export function journeyOf(pod: KubeObject, events: readonly KubeObject[]): reado
     'stored the pod',
     'chose a node',
     'took the pod',
-    'gave the pod its network',
+    'set up the pod network',
     'finished the init containers',
-    'asks a registry for the image',
+    'pulls the image',
     'has the image',
-    'made the container',
+    'created the container',
     'started the container',
     'found the pod ready',
   ];

@@ -3,7 +3,7 @@ import { ageOf } from './age.js';
 import { inTheSameMoment, MomentChoice, shownMoment } from './moment.js';
 import { usePastTable } from './past-table.js';
 import { problemOf } from './problems.js';
-import type { Resource } from './resources.js';
+import { type Resource, titleOf } from './resources.js';
 import { go, Link, objectPath, place, setQuery } from './routing.js';
 import { cellText, matching, type Row, type ShownTable, sorted, widthOf } from './table-rows.js';
 import { useLiveTable } from './use-live-table.js';
@@ -102,9 +102,11 @@ function List({ resource, namespace, table, atMs }: ShownListProps) {
   return (
     <section class="list">
       <header class="bar">
-        <h1>{resource.plural}</h1>
+        <h1>{titleOf(resource)}</h1>
         <span class="quiet" role="status">
-          {table.loaded.value ? `${rows.length}${rows.length === table.rows.size ? '' : ` of ${table.rows.size}`}` : 'loading …'}
+          {table.loaded.value
+            ? `${rows.length}${rows.length === table.rows.size ? '' : ` of ${table.rows.size}`}`
+            : table.error.value === undefined && 'Loading…'}
         </span>
         <input
           type="search"
@@ -114,7 +116,7 @@ function List({ resource, namespace, table, atMs }: ShownListProps) {
           onInput={(event) => setQuery({ q: event.currentTarget.value })}
         />
         <label>
-          <input type="checkbox" checked={wide} onChange={() => setQuery({ wide: wide ? '' : '1' })} /> all columns
+          <input type="checkbox" checked={wide} onChange={() => setQuery({ wide: wide ? '' : '1' })} /> All columns
         </label>
         <MomentChoice />
       </header>
@@ -150,7 +152,7 @@ function List({ resource, namespace, table, atMs }: ShownListProps) {
           </tbody>
         </table>
         {table.loaded.value && rows.length === 0 && (
-          <p class="quiet empty">Nothing here{text === '' ? '' : ' that fits the filter'}.</p>
+          <p class="quiet empty">{`No ${titleOf(resource)}${text === '' ? '' : ' match the filter'}${namespace === '' ? '' : ` in namespace ${namespace}`}.`}</p>
         )}
       </div>
     </section>

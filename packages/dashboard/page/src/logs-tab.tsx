@@ -98,10 +98,10 @@ export function LogsTab({ resource, object }: { readonly resource: Resource; rea
           onInput={(event) => setSearch(event.currentTarget.value)}
         />
         <label>
-          <input type="checkbox" checked={previous} onChange={() => setPrevious(!previous)} /> of the container before
+          <input type="checkbox" checked={previous} onChange={() => setPrevious(!previous)} /> Previous container
         </label>
-        <label title="What nodes have kept for a day">
-          <input type="checkbox" checked={asksGone} onChange={() => setGone(asksGone ? undefined : [])} /> of those that are gone
+        <label title="Nodes keep these logs for a day">
+          <input type="checkbox" checked={asksGone} onChange={() => setGone(asksGone ? undefined : [])} /> Deleted pods
         </label>
         <button type="button" onClick={save}>
           Save

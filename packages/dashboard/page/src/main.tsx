@@ -15,46 +15,79 @@ import { place } from './routing.js';
 import { Search } from './search.js';
 import { signOut, token } from './session.js';
 import { SignIn } from './sign-in.js';
-import { nextTheme, theme } from './theme.js';
+import { theme, themes } from './theme.js';
+import { isDenied, usePoll } from './use-poll.js';
+
+const connectionEveryMs = 5_000;
 
 function App() {
   const isSignedIn = token.value !== undefined && !place.value.pathname.startsWith('/login/');
   const [error, setError] = useState<string>();
+  const heartbeat = usePoll(isSignedIn ? '/k8s/version' : undefined, connectionEveryMs);
+  const isConnected = heartbeat.error === undefined || isDenied(heartbeat.error);
   useEffect(() => {
-    if (isSignedIn)
+    if (isSignedIn && isConnected)
       loadResources().then(
         () => setError(undefined),
         (failure: Error) => setError(failure.message),
       );
-  }, [isSignedIn]);
+  }, [isSignedIn, isConnected]);
+  const [isMenuOpen, setMenuOpen] = useState(false);
+  useEffect(() => setMenuOpen(false), [place.value.pathname]);
   if (!isSignedIn) return <SignIn />;
   return (
     <>
       <header class="top">
-        <Search />
-        <button type="button" onClick={nextTheme} title="Light, dark, or as the system has it">
-          {theme.value}
+        <button type="button" class="menu" aria-expanded={isMenuOpen} onClick={() => setMenuOpen(!isMenuOpen)}>
+          Menu
         </button>
+        <Search />
+        <ThemeChoice />
         <button type="button" onClick={signOut}>
           Sign out
         </button>
       </header>
-      <Navigation />
-      <main id="main">{error === undefined ? <View /> : <p class="problem">{error}</p>}</main>
+      <Navigation isOpen={isMenuOpen} />
+      <main id="main">
+        {!isConnected && (
+          <p class="banner" role="alert">
+            Disconnected from the cluster. The data shown may be out of date. Reconnecting…
+          </p>
+        )}
+        {error === undefined ? <View /> : <p class="problem">{error}</p>}
+      </main>
     </>
+  );
+}
+
+function ThemeChoice() {
+  return (
+    <select
+      aria-label="Theme"
+      onChange={(event) => {
+        theme.value = themes[event.currentTarget.selectedIndex] ?? 'system';
+      }}
+    >
+      {themes.map((name) => (
+        <option key={name} selected={name === theme.value}>
+          {{ system: 'Auto theme', light: 'Light theme', dark: 'Dark theme' }[name]}
+        </option>
+      ))}
+    </select>
   );
 }
 
 function View() {
   const [, view, group = '', , plural = '', namespace, name = ''] = place.value.pathname.split('/').map(decodeURIComponent);
-  if (resources.value.length === 0) return <p class="quiet">loading …</p>;
+  if (resources.value.length === 0) return <p class="quiet">Loading…</p>;
   if (view === '') return <Overview />;
   if (view === 'raft') return <RaftView />;
   if (view === 'changes') return <ChangesView />;
   if (view === 'lab') return <LabView />;
   if (view === 'open') return <OpenPort />;
   const resource = resourceOf(group === 'core' ? '' : group, plural);
-  if (resource === undefined) return <p class="problem">{`The API serves no ${plural || 'such page'}.`}</p>;
+  if (resource === undefined)
+    return <p class="problem">{plural === '' ? 'Page not found.' : `The API has no resource type "${plural}".`}</p>;
   if (view === 'list') return <ListView key={plural} resource={resource} />;
   const object = { resource, name, namespace: namespace === '-' ? undefined : namespace };
   const key = `${plural}/${namespace}/${name}`;

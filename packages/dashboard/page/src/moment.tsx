@@ -25,8 +25,8 @@ export function MomentChoice() {
   const show = (atMs: number) => setQuery({ at: String(atMs) });
   if (at === undefined) {
     return (
-      <button type="button" title="The cluster as it was" onClick={() => show(Date.now() - firstStepMs)}>
-        Earlier …
+      <button type="button" title="Show an earlier state" onClick={() => show(Date.now() - firstStepMs)}>
+        History
       </button>
     );
   }
@@ -39,12 +39,12 @@ export function MomentChoice() {
         max={0}
         step={stepSeconds}
         value={-ago}
-        aria-label="Moment to look at"
+        aria-label="Point in time"
         aria-valuetext={`${ageText(ago)} ago`}
         onChange={(event) => show(Date.now() + Number(event.currentTarget.value) * 1_000)}
       />
       <b role="status">
-        as it was at {new Date(at).toLocaleTimeString()}, {ageText(ago)} ago
+        As of {new Date(at).toLocaleTimeString()}, {ageText(ago)} ago
       </b>
       <button type="button" onClick={() => setQuery({ at: '' })}>
         Now

@@ -1,8 +1,8 @@
 import { inTheSameMoment } from './moment.js';
-import { type Resource, resourceOf, resources } from './resources.js';
+import { type Resource, resourceOf, resources, titleOf } from './resources.js';
 import { Link, listPath, place } from './routing.js';
 
-/** What people look for every day; everything else that the API serves stands below, by its group. */
+/** The most used kinds. All others are listed below them, by API group. */
 const sections: Readonly<Record<string, readonly (readonly [group: string, plural: string])[]>> = {
   Workloads: [
     ['', 'pods'],
@@ -17,7 +17,7 @@ const sections: Readonly<Record<string, readonly (readonly [group: string, plura
     ['networking.k8s.io', 'ingresses'],
     ['networking.k8s.io', 'networkpolicies'],
   ],
-  'Settings and data': [
+  'Configuration and storage': [
     ['', 'configmaps'],
     ['', 'secrets'],
     ['', 'persistentvolumeclaims'],
@@ -30,17 +30,21 @@ const sections: Readonly<Record<string, readonly (readonly [group: string, plura
   ],
 };
 
-export function Navigation() {
+/** @param isOpen on narrow screens, where it is a menu */
+export function Navigation({ isOpen }: { readonly isOpen: boolean }) {
   const daily = Object.values(sections).flat();
   const rest = resources.value.filter(({ group, plural }) => !daily.some(([g, p]) => g === group && p === plural));
   const groups = [...new Set(rest.map(({ group }) => group))].sort();
   return (
-    <nav class="side" aria-label="Kinds">
-      <Link to="/" class="brand" current={place.value.pathname === '/'}>
+    <nav class={isOpen ? 'side open' : 'side'} aria-label="Main">
+      <Link to="/" class="brand">
         Flotilla
       </Link>
+      <Link to="/" current={place.value.pathname === '/'}>
+        Overview
+      </Link>
       <Link to="/changes" current={place.value.pathname === '/changes'}>
-        What changed
+        Changes
       </Link>
       {Object.entries(sections).map(([title, kinds]) => (
         <section key={title}>
@@ -49,11 +53,11 @@ export function Navigation() {
         </section>
       ))}
       <section>
-        <h2>How it works</h2>
+        <h2>Internals</h2>
         <ul>
           <li>
             <Link to="/raft" current={place.value.pathname === '/raft'}>
-              Raft, live
+              Raft
             </Link>
           </li>
           <li>
@@ -64,7 +68,7 @@ export function Navigation() {
         </ul>
       </section>
       <details>
-        <summary>Everything else</summary>
+        <summary>All resources</summary>
         {groups.map((group) => (
           <section key={group}>
             <h2>{group || 'core'}</h2>
@@ -82,7 +86,9 @@ function Kinds({ resources: shown }: { readonly resources: readonly Resource[] }
       {shown.map((resource) => (
         <li key={resource.plural}>
           <Link to={inTheSameMoment(listPath(resource))} current={place.value.pathname === listPath(resource)}>
-            {resource.plural}
+            {titleOf(resource)
+              .split(/(?<=[a-z])(?=[A-Z])/)
+              .map((word) => [word, <wbr key={word} />])}
           </Link>
         </li>
       ))}

@@ -39,7 +39,7 @@ export function ObjectView({ resource, namespace, name }: ObjectViewProps) {
           <Link to={listPath(resource)}>{resource.kind}</Link> {name}
         </h1>
         {namespace !== undefined && <Link to={listPath(resource, `?ns=${encodeURIComponent(namespace)}`)}>{namespace}</Link>}
-        {object?.metadata.deletionTimestamp !== undefined && <span class="problem">is being deleted</span>}
+        {object?.metadata.deletionTimestamp !== undefined && <span class="problem">Terminating</span>}
         {object !== undefined && <ActionBar {...{ resource, object, reload }} />}
       </header>
       <nav class="tabs" aria-label="Views of this object">
@@ -50,6 +50,7 @@ export function ObjectView({ resource, namespace, name }: ObjectViewProps) {
         ))}
       </nav>
       {error !== undefined && <p class="problem">{error}</p>}
+      {object === undefined && error === undefined && <p class="quiet">Loading…</p>}
       {object !== undefined && <Tab key={`${object.metadata.uid} ${tab}`} {...{ tab, resource, object, reload }} />}
     </section>
   );

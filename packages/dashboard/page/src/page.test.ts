@@ -4,6 +4,7 @@ import { ageText } from './age.js';
 import type { KubeObject } from './api.js';
 import { diffLines } from './diff.js';
 import { journeyOf } from './journey.js';
+import { placePods } from './map-model.js';
 import { mergePatch } from './merge-patch.js';
 import { problemOf } from './problems.js';
 import { changes } from './raft-changes.js';
@@ -19,9 +20,10 @@ Object.assign(globalThis, {
 const { compare, revisionBefore } = await import('./history.js');
 const { needsOf, podSelectorOf } = await import('./relations.js');
 const { portsOf, whyNoPodPages } = await import('./pod-ports.js');
-const { apiPath, resources, resourcesOf } = await import('./resources.js');
-const { walk } = await import('./schema.js');
-const { linePath } = await import('./usage-chart.js');
+const { apiPath, resources, resourcesOf, titleOf } = await import('./resources.js');
+const { fieldsAt, walk } = await import('./schema.js');
+const { lintYaml } = await import('./yaml-lint.js');
+const { axisTop, linePath } = await import('./usage-chart.js');
 
 const columns = (...names: string[]): Column[] => names.map((name) => ({ name, type: 'string', priority: 0 }));
 const row = (name: string, cells: (string | number)[], more: object = {}): Row => ({
@@ -200,18 +202,75 @@ test('the schema explains a field through references, lists and maps', () => {
   assert.equal(walk(schemas, schemas.Pod, ['spec', 'nothing']), undefined);
 });
 
-test('a chart is a line over time that breaks where nobody answered', () => {
-  const hourMs = 3_600_000;
-  const points = [
-    [0, 9],
-    [hourMs, 1],
-    [hourMs + 60_000, 2],
-    [1.5 * hourMs, 2],
-    [2 * hourMs, 0],
-  ] as const;
-  assert.equal(linePath(points, 2 * hourMs, hourMs), 'M0.0 13.5L1.7 3.1M50.0 3.1M100.0 24.0');
-  assert.equal(linePath(points.slice(1, 3), hourMs + 60_000, hourMs), 'M0.0 13.5L100.0 3.1', 'a short past takes all the room');
-  assert.equal(linePath([], 0, hourMs), '');
+test('the editor marks syntax errors, unknown fields and wrong types, and knows the fields at a path', () => {
+  const item = { type: 'object', properties: { port: { type: 'string', format: 'int-or-string' }, count: { type: 'integer' } } };
+  const labels = { type: 'object', additionalProperties: { type: 'string' } };
+  const root = { type: 'object', properties: { labels, list: { type: 'array', items: { $ref: '#/components/schemas/Item' } } } };
+  const kind = { root, schemas: { Item: item } };
+  const lint = (text: string) => lintYaml(text, kind).map(({ from, to, message }) => `${text.slice(from, to)}: ${message}`);
+  assert.deepEqual(lint('labels: {a: b}\r\nlist:\r\n- port: 80\r\n  count:\r\n'), []);
+  assert.deepEqual(lint('labels: {a: 1}\nlist:\n- count: one\n  constructor: 1'), [
+    '1: Expected string, found integer',
+    'one: Expected integer, found string',
+    'constructor: Unknown field "constructor"',
+  ]);
+  assert.match(lint('labels:\n\ta: b').join(), /Tabs are not allowed/);
+  assert.deepEqual(
+    fieldsAt(kind, ['list']).map(({ path }) => path),
+    ['port', 'count'],
+  );
+});
+
+test('a chart has a round axis, and its line breaks at missing samples', () => {
+  assert.deepEqual(
+    [0, 0.03, 1, 7].map((cores) => axisTop(cores, 'cpu')),
+    [0.01, 0.05, 1, 10],
+  );
+  assert.deepEqual(
+    [0, 60 * 2 ** 20].map((bytes) => axisTop(bytes, 'memory') / 2 ** 20),
+    [2, 64],
+  );
+  assert.equal(
+    linePath(
+      [
+        [0, 0, 9],
+        [5, 1, 8],
+        [50, 2, 7],
+      ],
+      10,
+    ),
+    'M0.0 9.0h0L1.0 8.0M2.0 7.0h0',
+  );
+});
+
+test('the map puts pods on their nodes, and does not trust the status of pods on a lost node', () => {
+  const table = (names: string[], ...cells: string[][]) => ({
+    columns: columns(...names),
+    rows: new Map(cells.map((one) => [one[0]!, row(one[0]!, one)])),
+  });
+  const { nodes, unscheduled } = placePods(
+    table(['Name', 'Status'], ['n10', 'NotReady'], ['n9', 'Ready']),
+    table(
+      ['Name', 'Ready', 'Status', 'Node'],
+      ['a', '1/1', 'Running', 'n9'],
+      ['b', '0/1', 'CrashLoopBackOff', 'n9'],
+      ['c', '1/1', 'Running', 'n10'],
+      ['d', '0/1', 'Pending', '<none>'],
+    ),
+  );
+  assert.deepEqual(
+    nodes.map(({ name, pods }) => `${name} ${pods.map(({ state }) => state)}`),
+    ['n9 running,failing', 'n10 unknown'],
+  );
+  assert.deepEqual(
+    unscheduled.map(({ name }) => name),
+    ['d'],
+  );
+});
+
+test('lists are titled with the plural of the kind', () => {
+  const titles = { NetworkPolicy: 'NetworkPolicies', Ingress: 'Ingresses', Endpoints: 'Endpoints', CSIDriver: 'CSIDrivers' };
+  for (const [kind, title] of Object.entries(titles)) assert.equal(titleOf({ kind, plural: title.toLowerCase() }), title);
 });
 
 test('an election is told: who left, who voted for whom, who leads', () => {
@@ -224,7 +283,7 @@ test('an election is told: who left, who voted for whom, who leads', () => {
   assert.deepEqual(changes(before, now), [
     'b voted for b in term 3',
     'c voted for b in term 3',
-    'a no longer answers',
+    'a is unreachable',
     'b is leader in term 3',
     'c is follower in term 3',
   ]);

@@ -45,15 +45,15 @@ export function PastObject({ resource, namespace, name, atMs }: PastObjectProps)
         <MomentChoice />
       </header>
       {error !== undefined && <p class="problem">{error}</p>}
-      {found === undefined && error === undefined && <p class="quiet">looking back …</p>}
-      {found !== undefined && found.text === undefined && <p>It was not there.</p>}
+      {found === undefined && error === undefined && <p class="quiet">Loading…</p>}
+      {found !== undefined && found.text === undefined && <p>It did not exist at that time.</p>}
       {found?.text !== undefined && (
         <>
-          <section class="past" aria-label="The object as it was">
+          <section class="past" aria-label="Earlier version">
             <pre>{found.text}</pre>
           </section>
           <h2>Since then</h2>
-          <Difference lines={found.sinceThen} title="What has changed since" />
+          <Difference lines={found.sinceThen} title="Changes since then" />
         </>
       )}
     </section>

@@ -26,8 +26,9 @@ export function portsOf({ plural }: Pick<Resource, 'plural'>, { spec }: KubeObje
  * @returns why there can be none
  */
 export function whyNoPodPages({ protocol, hostname }: Pick<URL, 'protocol' | 'hostname'>): string | undefined {
-  if (!/^(127\.\d+\.\d+\.\d+|\[::1\]|localhost)$/.test(hostname)) return `this page is reached at ${hostname}, not at localhost`;
-  return protocol === 'https:' ? 'this page is encrypted, and its certificate is for no other name' : undefined;
+  if (!/^(127\.\d+\.\d+\.\d+|\[::1\]|localhost)$/.test(hostname))
+    return `the dashboard is reached at ${hostname}, not at localhost`;
+  return protocol === 'https:' ? 'the dashboard uses HTTPS, and its certificate covers no other host name' : undefined;
 }
 
 /** Links that open a port's web page in a new tab. */
@@ -43,7 +44,7 @@ export function Ports({ resource, object }: { readonly resource: Resource; reado
     return (
       <section aria-label="Ports">
         <h2>Ports</h2>
-        <p class="quiet">{`They cannot be opened from here: ${obstacle}. This command brings one to your machine:`}</p>
+        <p class="quiet">{`Ports cannot be opened here: ${obstacle}. Forward one to your machine with:`}</p>
         <code>{`kubectl port-forward -n ${namespace} ${target} 8080:${declared[0]?.port ?? 80}`}</code>
       </section>
     );
@@ -86,5 +87,5 @@ export function OpenPort() {
       (failure: Error) => setError(failure.message),
     );
   }, []);
-  return error === undefined ? <p class="quiet">{`opening port ${port} of ${name} …`}</p> : <p class="problem">{error}</p>;
+  return error === undefined ? <p class="quiet">{`Opening port ${port} of ${name}…`}</p> : <p class="problem">{error}</p>;
 }

@@ -19,18 +19,6 @@ const rules: Readonly<Record<string, (cells: Cells) => string | undefined>> = {
   apiservices: ({ Available = '' }) => (Available === 'True' ? undefined : Available),
 };
 
-/** The kinds in which something can be wrong, most telling first. */
-export const watchedKinds: readonly (readonly [group: string, plural: string])[] = [
-  ['', 'nodes'],
-  ['apps', 'deployments'],
-  ['apps', 'statefulsets'],
-  ['apps', 'daemonsets'],
-  ['batch', 'jobs'],
-  ['', 'pods'],
-  ['', 'persistentvolumeclaims'],
-  ['', 'namespaces'],
-];
-
 /** `2/3`: whether all of them are there. */
 function allOf(ready: string): boolean {
   const [have, want] = ready.split('/');

@@ -17,7 +17,7 @@ export function changes(before: readonly Member[], now: readonly Member[]): read
   const lines = now.flatMap(({ address, state }) => {
     const old = before.find((one) => one.address === address);
     if (old === undefined) return [];
-    if (state === undefined) return old.state === undefined ? [] : [`${address} no longer answers`];
+    if (state === undefined) return old.state === undefined ? [] : [`${address} is unreachable`];
     if (old.state === undefined) return [`${address} is back as ${state.role} in term ${state.term}`];
     const isSame = old.state.role === state.role && old.state.term === state.term;
     return isSame ? [] : [`${address} is ${state.role} in term ${state.term}`];

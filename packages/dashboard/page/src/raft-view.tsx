@@ -42,19 +42,19 @@ export function RaftView() {
     <section class="raft">
       <h1>Raft</h1>
       <p class="quiet">
-        The store's members agree on one log. The leader of a term writes it; an entry counts when most members have it. Stop the
-        leader (flotilla stop store-1) and watch the others elect another one.
+        The store's members agree on one log. The leader of a term appends entries, and an entry is committed once a majority has
+        it. Kill the leader on the overview's map, or with "flotilla lab kill", to see an election.
       </p>
       {error !== undefined && <p class="problem">{error}</p>}
       {members.map(({ address, state }) => (
         <article key={address} class={state?.role ?? 'away'} aria-label={`Member ${address}`}>
           <h2>
-            {address} <b>{state?.role ?? 'does not answer'}</b>
+            {address} <b>{state?.role ?? 'unreachable'}</b>
           </h2>
           {state !== undefined && (
             <>
               <p>
-                term <b>{state.term}</b>, log to <b>{state.log['last']}</b>, committed <b>{state.log['committed']}</b>
+                term <b>{state.term}</b>, last index <b>{state.log['last']}</b>, committed <b>{state.log['committed']}</b>
                 {state.votedFor !== undefined && `, voted for ${nameOf(state.votedFor)}`}
               </p>
               <LogStrip log={state.log} last={last} />
@@ -62,7 +62,8 @@ export function RaftView() {
           )}
         </article>
       ))}
-      <h2>What happened</h2>
+      <h2>Events</h2>
+      {said.length === 0 && <p class="quiet">No elections since this view was opened.</p>}
       <div class="news" role="log">
         {said.map((line) => (
           <div key={line}>{line}</div>
@@ -78,7 +79,7 @@ function LogStrip({ log, last }: { readonly log: Readonly<Record<string, number>
   const stateOf = (index: number) =>
     index > (log['last'] ?? 0) ? '' : index > (log['committed'] ?? 0) ? 'written' : 'committed';
   return (
-    <div class="strip" role="img" aria-label={`The log reaches to ${log['last']} of ${last}`}>
+    <div class="strip" role="img" aria-label={`Last log index ${log['last']} of ${last}`}>
       {places.map((index) => (
         <i key={index} class={stateOf(index)} title={String(index)} />
       ))}

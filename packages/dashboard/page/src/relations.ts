@@ -37,7 +37,7 @@ export async function relationsOf(resource: Resource, object: KubeObject): Promi
     const owner = resourceOfKind(apiVersion, kind);
     return owner === undefined
       ? []
-      : [{ resource: owner, namespace: owner.namespaced ? namespace : undefined, name, how: 'owns it' }];
+      : [{ resource: owner, namespace: owner.namespaced ? namespace : undefined, name, how: 'owner' }];
   });
   if (resource.plural === 'pods') {
     const services = await list('', 'services', namespace);
@@ -47,12 +47,12 @@ export async function relationsOf(resource: Resource, object: KubeObject): Promi
         ...owners,
         ...services.flatMap((service) =>
           matchesLabelSelector(podSelectorOf({ plural: 'services' }, service), metadata.labels)
-            ? relation('', 'services', service, 'leads to it')
+            ? relation('', 'services', service, 'selects it')
             : [],
         ),
         ...policies.flatMap((policy) =>
           matchesLabelSelector(podSelectorOf({ plural: 'networkpolicies' }, policy), metadata.labels)
-            ? relation('networking.k8s.io', 'networkpolicies', policy, 'decides who may call')
+            ? relation('networking.k8s.io', 'networkpolicies', policy, 'applies to it')
             : [],
         ),
       ],
@@ -127,10 +127,10 @@ export function needsOf(
       ...named('', 'persistentvolumeclaims', namespace, persistentVolumeClaim?.claimName, `volume ${name}`),
     ]),
     ...sources.flatMap(({ configMapRef, secretRef }) => [
-      ...named('', 'configmaps', namespace, configMapRef?.name, 'variables'),
-      ...named('', 'secrets', namespace, secretRef?.name, 'variables'),
+      ...named('', 'configmaps', namespace, configMapRef?.name, 'environment'),
+      ...named('', 'secrets', namespace, secretRef?.name, 'environment'),
     ]),
-    ...named('', 'serviceaccounts', namespace, serviceAccountName, 'who it is'),
+    ...named('', 'serviceaccounts', namespace, serviceAccountName, 'identity'),
   ];
   return found;
 }

@@ -75,3 +75,14 @@ export function apiPath({ group, version, plural, namespaced }: Resource, namesp
   const within = namespaced && namespace ? `/namespaces/${encodeURIComponent(namespace)}` : '';
   return `${root}${within}/${plural}${name === undefined ? '' : `/${encodeURIComponent(name)}`}`;
 }
+
+/** `NetworkPolicies`: the plural, capitalized like the kind. */
+export function titleOf({ kind, plural }: Pick<Resource, 'kind' | 'plural'>): string {
+  let shared = 0;
+  while (shared < kind.length && kind[shared]?.toLowerCase() === plural[shared]) shared++;
+  return kind.slice(0, shared) + plural.slice(shared);
+}
+
+export function countText(count: number, singular: string, plural = `${singular}s`): string {
+  return `${count} ${count === 1 ? singular : plural}`;
+}

@@ -39,8 +39,9 @@ interface LinkProps {
   readonly to: string;
   readonly class?: string;
   readonly title?: string;
+  readonly 'aria-label'?: string;
   readonly current?: boolean;
-  readonly children: ComponentChildren;
+  readonly children?: ComponentChildren;
 }
 
 /** A link within the page: a click changes the view, everything else that one can do with a link works as well. */

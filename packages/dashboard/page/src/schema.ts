@@ -1,7 +1,7 @@
 import { api } from './api.js';
 import type { Resource } from './resources.js';
 
-interface Schema {
+export interface Schema {
   readonly $ref?: string;
   readonly allOf?: readonly Schema[];
   readonly type?: string;
@@ -10,6 +10,7 @@ interface Schema {
   readonly items?: Schema;
   readonly properties?: Readonly<Record<string, Schema>>;
   readonly additionalProperties?: Schema | boolean;
+  readonly 'x-kubernetes-preserve-unknown-fields'?: boolean;
   readonly 'x-kubernetes-group-version-kind'?: readonly { group: string; version: string; kind: string }[];
 }
 
@@ -36,15 +37,27 @@ function documentOf({ group, version }: Resource): Promise<Document> {
   return document;
 }
 
-/** @returns undefined where the schema knows no such field */
-export async function fieldAt(resource: Resource, path: readonly string[]): Promise<Field | undefined> {
-  const { components } = await documentOf(resource);
-  const start = Object.values(components.schemas).find((schema) =>
+/** A kind's schema, with the schemas that it refers to. */
+export interface KindSchema {
+  readonly schemas: Document['components']['schemas'];
+  readonly root: Schema;
+}
+
+/** @returns undefined if the API publishes none @throws ApiError */
+export async function schemaOf(resource: Resource): Promise<KindSchema | undefined> {
+  const { schemas } = (await documentOf(resource)).components;
+  const root = Object.values(schemas).find((schema) =>
     schema['x-kubernetes-group-version-kind']?.some(
       ({ group, version, kind }) => group === resource.group && version === resource.version && kind === resource.kind,
     ),
   );
-  return start === undefined || path.length === 0 ? undefined : walk(components.schemas, start, path);
+  return root && { schemas, root };
+}
+
+/** The fields of the object at a path; each `path` is the field's own name. */
+export function fieldsAt({ schemas, root }: KindSchema, path: readonly string[]): readonly Field[] {
+  const owner = path.reduce((schema, name) => itemOf(schemas, schema?.properties?.[name]), itemOf(schemas, root));
+  return Object.keys(owner?.properties ?? {}).flatMap((name) => walk(schemas, owner ?? {}, [name]) ?? []);
 }
 
 export function walk(schemas: Document['components']['schemas'], start: Schema, path: readonly string[]): Field | undefined {
@@ -63,7 +76,7 @@ export function walk(schemas: Document['components']['schemas'], start: Schema, 
   return { path: path.join('.'), type, description };
 }
 
-function resolve(schemas: Document['components']['schemas'], schema: Schema | undefined): Schema | undefined {
+export function resolve(schemas: Document['components']['schemas'], schema: Schema | undefined): Schema | undefined {
   const target = schema?.$ref ?? schema?.allOf?.[0]?.$ref;
   return target === undefined ? schema : schemas[target.replace('#/components/schemas/', '')];
 }

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { liveTable } from './live-table.js';
-import { type Resource, resourceOf, resources } from './resources.js';
+import { type Resource, resourceOf, resources, titleOf } from './resources.js';
 import { go, listPath, objectPath } from './routing.js';
 
 /** Objects that are found by name; every kind is found by its own. */
@@ -81,7 +81,7 @@ export function Search() {
         type="search"
         placeholder="Find anything  /"
         aria-label="Find anything"
-        aria-controls="hits"
+        aria-controls={hits.length > 0 ? 'hits' : undefined}
         value={text}
         onFocus={() => setOpen(true)}
         onBlur={() => setTimeout(() => setOpen(false), 150)}
@@ -92,7 +92,7 @@ export function Search() {
         onKeyDown={onKeyDown}
       />
       {hits.length > 0 && (
-        <div id="hits" role="listbox">
+        <div id="hits" role="listbox" aria-label="Search results">
           {hits.map((hit, index) => (
             <button type="button" role="option" key={hit.path} aria-selected={index === chosen} onClick={() => open(hit)}>
               <span class="kind">{hit.kind}</span> {hit.label}
@@ -107,7 +107,7 @@ export function Search() {
 function hitsOf(text: string, kinds: readonly Resource[]): readonly Hit[] {
   const ofKinds = resources.value
     .filter(({ plural, shortNames }) => plural.includes(text) || shortNames.includes(text))
-    .map((resource) => ({ kind: 'kind', label: resource.plural, path: listPath(resource) }));
+    .map((resource) => ({ kind: 'kind', label: titleOf(resource), path: listPath(resource) }));
   const ofNames = kinds.flatMap((resource) => {
     const table = liveTable(resource);
     void table.version.value;

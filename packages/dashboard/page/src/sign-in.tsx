@@ -15,10 +15,10 @@ export function SignIn() {
         go('/', 'replace');
         signIn(token);
       },
-      () => setError('This link has been used, or has ended. “flotilla sign-in” prints a new one.'),
+      () => setError('This link has been used or has expired. “flotilla sign-in” prints a new one.'),
     );
   }, [code]);
-  if (code !== undefined && error === undefined) return <p class="quiet">Signing in …</p>;
+  if (code !== undefined && error === undefined) return <p class="quiet">Signing in…</p>;
   const submit = (event: Event) => {
     event.preventDefault();
     signIn(text.trim());
@@ -40,8 +40,8 @@ export function SignIn() {
         <button type="submit">Sign in</button>
       </form>
       <p class="quiet">
-        “flotilla sign-in” prints a link that needs no token; “kubectl create token NAME” makes one with the rights of a service
-        account.
+        “flotilla sign-in” prints a link that needs no token; “kubectl create token NAME” creates one with the permissions of a
+        ServiceAccount.
       </p>
     </main>
   );

@@ -7,24 +7,21 @@ import { Ports } from './pod-ports.js';
 import { type Relation, type Relations, relationsOf } from './relations.js';
 import type { Resource } from './resources.js';
 import { Link, objectPath } from './routing.js';
-import { PodUsage } from './usage.js';
-import { explainedKinds, Why } from './why.js';
+import { NodeUsage, PodUsage } from './usage.js';
+import { Why } from './why.js';
 
 interface SummaryProps {
   readonly resource: Resource;
   readonly object: KubeObject;
 }
 
-/** Why it is as it is, what it has to do with, and what happened to it. */
+/** An object's findings, relations, conditions and events. */
 export function SummaryTab({ resource, object }: SummaryProps) {
-  const { name, namespace, labels = {}, annotations = {}, creationTimestamp } = object.metadata;
+  const { name, labels = {}, annotations = {}, creationTimestamp } = object.metadata;
   return (
     <div class="summary">
-      {explainedKinds.includes(resource.plural) && (
-        <section aria-label="Why">
-          <h2>Why</h2>
-          <Why {...{ resource, namespace, name }} revision={object.metadata.resourceVersion} />
-        </section>
+      {(object['spec'] ?? object['webhooks'] ?? object.metadata.deletionTimestamp) !== undefined && (
+        <Why {...{ resource, object }} />
       )}
       <RelationMap {...{ resource, object }} />
       {resource.plural === 'pods' && (
@@ -33,12 +30,13 @@ export function SummaryTab({ resource, object }: SummaryProps) {
           <Containers pod={object} />
         </>
       )}
+      {resource.plural === 'nodes' && <NodeUsage name={name} />}
       {['pods', 'services'].includes(resource.plural) && <Ports {...{ resource, object }} />}
       <Conditions object={object} />
       <section>
-        <h2>About</h2>
+        <h2>Metadata</h2>
         <dl>
-          <dt>Made</dt>
+          <dt>Created</dt>
           <dd title={creationTimestamp}>{`${ageOf(creationTimestamp, Date.now())} ago`}</dd>
           <Pairs title="Labels" pairs={labels} />
           <Pairs title="Annotations" pairs={annotations} />
@@ -75,7 +73,7 @@ function RelationMap({ resource, object }: SummaryProps) {
   return (
     <section aria-label="Relations">
       <h2>Relations</h2>
-      <div class="map">
+      <div class="relations">
         <RelationColumn relations={relations.before} />
         <div class="here">
           <span class="kind">{resource.kind}</span> {object.metadata.name}
@@ -87,14 +85,17 @@ function RelationMap({ resource, object }: SummaryProps) {
 }
 
 function RelationColumn({ relations }: { readonly relations: readonly Relation[] }) {
+  if (relations.length === 0) return null;
   return (
     <ul>
       {relations.map(({ resource, namespace, name, how }) => (
         <li key={`${resource.plural}/${name}/${how}`}>
-          <Link to={objectPath(resource, namespace, name)}>
-            <span class="kind">{resource.kind}</span> {name}
-          </Link>
-          <span class="quiet">{how}</span>
+          <div>
+            <Link to={objectPath(resource, namespace, name)}>
+              <span class="kind">{resource.kind}</span> {name}
+            </Link>
+            <span class="quiet">{how}</span>
+          </div>
         </li>
       ))}
     </ul>

@@ -1,90 +1,127 @@
 import { signal } from '@preact/signals';
-import { ageText } from './age.js';
+import { useState } from 'preact/hooks';
 
-/** What something used at one time: cores and bytes. */
+/** Usage at one time, in cores and bytes. */
 export interface UsagePoint {
   readonly atMs: number;
   readonly cpu: number;
   readonly memory: number;
 }
 
-const spans = { 'last hour': 3_600_000, 'last day': 24 * 3_600_000 } as const;
+const spans = { 'Last hour': 3_600_000, 'Last day': 24 * 3_600_000 } as const;
 /** How far all charts reach back. */
-const span = signal<keyof typeof spans>('last hour');
-const size = { width: 100, height: 24 } as const;
+const span = signal<keyof typeof spans>('Last hour');
+/** The plot area; labels are drawn around it. */
+const size = { width: 260, height: 80 } as const;
+const margin = { left: 58, top: 8, right: 8, bottom: 20 } as const;
 
-export function SpanButton() {
-  const other = span.value === 'last hour' ? 'last day' : 'last hour';
+export function SpanChoice() {
   return (
-    <button
-      type="button"
-      title={`Show the ${other}`}
-      onClick={() => {
-        span.value = other;
+    <select
+      aria-label="Time range"
+      value={span.value}
+      onChange={(event) => {
+        span.value = event.currentTarget.value === 'Last day' ? 'Last day' : 'Last hour';
       }}
     >
-      {span.value}
-    </button>
+      {Object.keys(spans).map((name) => (
+        <option key={name}>{name}</option>
+      ))}
+    </select>
   );
 }
 
-/** A line through the points of the time before now, as far as there are any; it breaks where there was no answer for long. */
-export function linePath(points: readonly (readonly [atMs: number, value: number])[], nowMs: number, spanMs: number): string {
-  const shown = points.filter(([atMs]) => atMs >= nowMs - spanMs);
-  const top = Math.max(...shown.map(([, value]) => value), Number.MIN_VALUE) * 1.1;
-  const shownMs = Math.max(1, nowMs - (shown[0]?.[0] ?? nowMs));
-  let beforeMs = Number.NEGATIVE_INFINITY;
-  return shown
-    .map(([atMs, value]) => {
-      const step = atMs - beforeMs > spanMs / 24 ? 'M' : 'L';
-      beforeMs = atMs;
-      const x = size.width * (1 - (nowMs - atMs) / shownMs);
-      return `${step}${x.toFixed(1)} ${(size.height - (value / top) * (size.height - 1)).toFixed(1)}`;
+/** The smallest round value at or above `value`: a power of two for bytes, and 1, 2 or 5 times a power of ten for cores. */
+export function axisTop(value: number, resource: 'cpu' | 'memory'): number {
+  if (resource === 'memory') return 2 ** Math.max(21, Math.ceil(Math.log2(value)));
+  const decade = 10 ** Math.floor(Math.log10(Math.max(value, 0.01)));
+  return ([1, 2, 5].find((factor) => factor * decade >= value) ?? 10) * decade;
+}
+
+/** A line through the points. It breaks where samples are missing for longer than `gapMs`. */
+export function linePath(points: readonly (readonly [atMs: number, x: number, y: number])[], gapMs: number): string {
+  return points
+    .map(([atMs, x, y], index) => {
+      const isStart = atMs - (points[index - 1]?.[0] ?? Number.NEGATIVE_INFINITY) > gapMs;
+      return `${isStart ? 'M' : 'L'}${x.toFixed(1)} ${y.toFixed(1)}${isStart ? 'h0' : ''}`;
     })
     .join('');
 }
 
 interface ChartProps {
-  readonly label: string;
   readonly points: readonly UsagePoint[];
-  readonly member: 'cpu' | 'memory';
+  readonly resource: 'cpu' | 'memory';
+  /** Horizontal lines, by label: `request`, `limit`. */
+  readonly marks?: Readonly<Record<string, number>>;
 }
 
-export function Chart({ label, points, member }: ChartProps) {
-  const text = member === 'cpu' ? coresText : bytesText;
+export function Chart({ points, resource, marks = {} }: ChartProps) {
+  const [hoverMs, setHoverMs] = useState<number>();
+  const [label, text] = resource === 'cpu' ? ['CPU', coresText] : ['Memory', bytesText];
   const last = points.at(-1);
   if (last === undefined) return null;
-  const spanMs = spans[span.value];
-  const shown = points.filter(({ atMs }) => atMs >= last.atMs - spanMs);
-  const most = text(Math.max(...shown.map((point) => point[member])));
-  const sinceText = ageText((last.atMs - (shown[0]?.atMs ?? last.atMs)) / 1_000);
+  const shown = points.filter(({ atMs }) => atMs >= last.atMs - spans[span.value]);
+  const fromMs = Math.min(shown[0]?.atMs ?? last.atMs, last.atMs - 120_000);
+  const peak = Math.max(...shown.map((point) => point[resource]));
+  const top = axisTop(Math.max(peak, ...Object.values(marks)), resource);
+  const x = (atMs: number) => (size.width * (atMs - fromMs)) / (last.atMs - fromMs);
+  const y = (value: number) => size.height * (1 - value / top);
+  const distance = ({ atMs }: UsagePoint) => Math.abs(atMs - (hoverMs ?? last.atMs));
+  const current = shown.reduce((best, point) => (distance(point) < distance(best) ? point : best), last);
+  const fullWidth = margin.left + size.width + margin.right;
+  const hover = (event: PointerEvent) => {
+    const box = (event.currentTarget as Element).getBoundingClientRect(); // the svg element
+    const offset = ((event.clientX - box.left) / box.width) * fullWidth - margin.left;
+    setHoverMs(fromMs + (offset / size.width) * (last.atMs - fromMs));
+  };
   return (
-    <span class="chart" title={`at most ${most} in ${sinceText}`}>
+    <figure class="chart">
+      <figcaption>
+        {label} <b>{text(current[resource])}</b>
+        {hoverMs !== undefined && ` at ${new Date(current.atMs).toLocaleTimeString()}`}
+        {Object.entries(marks).map(([name, value]) => (
+          <span key={name} class={name}>{`${name} ${text(value)}`}</span>
+        ))}
+      </figcaption>
       <svg
-        viewBox={`0 0 ${size.width} ${size.height}`}
+        viewBox={`${-margin.left} ${-margin.top} ${fullWidth} ${margin.top + size.height + margin.bottom}`}
         role="img"
-        aria-label={`${label}, ${span.value}: at most ${most}`}
-        preserveAspectRatio="none"
+        aria-label={`${label}, ${span.value.toLowerCase()}: peak ${text(peak)}`}
+        onPointerMove={hover}
+        onPointerLeave={() => setHoverMs(undefined)}
       >
+        {[0, top / 2, top].map((value) => (
+          <g key={value}>
+            <line class="grid" x2={size.width} y1={y(value)} y2={y(value)} />
+            <text x={-6} y={y(value) + 4} text-anchor="end">
+              {text(value)}
+            </text>
+          </g>
+        ))}
+        {(['start', 'middle', 'end'] as const).map((anchor, index) => (
+          <text key={anchor} x={(size.width * index) / 2} y={size.height + 16} text-anchor={anchor}>
+            {new Date(fromMs + ((last.atMs - fromMs) * index) / 2).toLocaleTimeString([], { hour: '2-digit', minute: '2-digit' })}
+          </text>
+        ))}
+        {Object.entries(marks).map(([name, value]) => (
+          <line key={name} class={name} x2={size.width} y1={y(value)} y2={y(value)} />
+        ))}
         <path
           d={linePath(
-            points.map((point) => [point.atMs, point[member]] as const),
-            last.atMs,
-            spanMs,
+            shown.map((point) => [point.atMs, x(point.atMs), y(point[resource])]),
+            spans[span.value] / 24,
           )}
         />
+        <circle cx={x(current.atMs)} cy={y(current[resource])} r={3} />
       </svg>
-      <span>
-        {label} <b>{text(last[member])}</b>
-      </span>
-    </span>
+    </figure>
   );
 }
 
-function coresText(cores: number): string {
-  return cores < 1 ? `${Math.round(cores * 1_000)}m` : cores.toFixed(1);
+export function coresText(cores: number): string {
+  return cores > 0 && cores < 1 ? `${Math.round(cores * 1_000)}m` : String(Number(cores.toFixed(1)));
 }
 
-function bytesText(bytes: number): string {
+export function bytesText(bytes: number): string {
   return bytes < 2 ** 30 ? `${Math.round(bytes / 2 ** 20)} MiB` : `${(bytes / 2 ** 30).toFixed(1)} GiB`;
 }

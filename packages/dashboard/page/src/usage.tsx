@@ -1,9 +1,7 @@
 import { parseQuantity } from '@flotilla/api';
 import { useEffect, useState } from 'preact/hooks';
 import { api, type KubeObject } from './api.js';
-import { resourceOf } from './resources.js';
-import { Link, objectPath } from './routing.js';
-import { Chart, SpanButton, type UsagePoint } from './usage-chart.js';
+import { Chart, SpanChoice, type UsagePoint } from './usage-chart.js';
 
 const everyMs = 15_000;
 /** After so long without a look, as in a hidden tab, the past is asked for again. */
@@ -50,48 +48,55 @@ function amount(quantity: string): number {
   return Number(parseQuantity(quantity).nano) / 1e9;
 }
 
+/** The overview's charts; each node's own page has its chart too. */
+const nodesShownMax = 6;
+
 const nodeItems = ({ items }: KubeObject) =>
   (items as (KubeObject & Omit<Measured, 'name'>)[]).map((item) => ({ ...item, name: item.metadata.name }));
 
-export function NodeUsage() {
-  const nodes = resourceOf('', 'nodes');
-  const usage = useUsage('/apis/metrics.k8s.io/v1beta1/nodes', nodeItems);
-  if (nodes === undefined || usage.size === 0) return null;
-  return (
-    <>
-      <h2>
-        What nodes use <SpanButton />
-      </h2>
-      <div class="usage">
-        {[...usage].sort().map(([name, points]) => (
-          <div key={name}>
-            <Link to={objectPath(nodes, undefined, name)}>{name}</Link>
-            <Chart label="CPU" points={points} member="cpu" />
-            <Chart label="Memory" points={points} member="memory" />
-          </div>
-        ))}
-      </div>
-    </>
-  );
+/** @param name one node; without it, those that use the most CPU */
+export function NodeUsage({ name }: { readonly name?: string }) {
+  const all = [...useUsage('/apis/metrics.k8s.io/v1beta1/nodes', nodeItems)].filter(([one]) => (name ?? one) === one);
+  const busiest = all.sort(([, a], [, b]) => (b.at(-1)?.cpu ?? 0) - (a.at(-1)?.cpu ?? 0)).slice(0, nodesShownMax);
+  const title = all.length > nodesShownMax ? 'Resource usage of the busiest nodes' : 'Resource usage';
+  return <UsageCharts title={title} usage={busiest.sort(([a], [b]) => a.localeCompare(b))} />;
 }
 
 const podContainers = ({ containers }: KubeObject) => containers as readonly Measured[];
 
-export function PodUsage({ pod: { metadata } }: { readonly pod: KubeObject }) {
-  const path = `/apis/metrics.k8s.io/v1beta1/namespaces/${metadata.namespace}/pods/${metadata.name}`;
-  const usage = useUsage(path, podContainers);
-  if (usage.size === 0) return null;
+export function PodUsage({ pod: { metadata, spec } }: { readonly pod: KubeObject }) {
+  const usage = useUsage(`/apis/metrics.k8s.io/v1beta1/namespaces/${metadata.namespace}/pods/${metadata.name}`, podContainers);
+  const marksOf = (container: string, resource: string) => {
+    const { requests, limits } =
+      [...spec.containers, ...(spec.initContainers ?? [])].find(({ name }) => name === container)?.resources ?? {};
+    return {
+      ...(requests?.[resource] !== undefined && { request: amount(requests[resource]) }),
+      ...(limits?.[resource] !== undefined && { limit: amount(limits[resource]) }),
+    };
+  };
+  return <UsageCharts title="Resource usage" usage={[...usage]} marksOf={marksOf} />;
+}
+
+interface UsageChartsProps {
+  readonly title: string;
+  readonly usage: readonly (readonly [name: string, points: readonly UsagePoint[]])[];
+  readonly marksOf?: (name: string, resource: string) => Readonly<Record<string, number>>;
+}
+
+function UsageCharts({ title, usage, marksOf = () => ({}) }: UsageChartsProps) {
+  if (usage.length === 0) return null;
   return (
     <section>
-      <h2>
-        What it uses <SpanButton />
-      </h2>
+      <header class="bar">
+        <h2>{title}</h2>
+        <SpanChoice />
+      </header>
       <div class="usage">
-        {[...usage].map(([name, points]) => (
+        {usage.map(([name, points]) => (
           <div key={name}>
-            <span>{name}</span>
-            <Chart label="CPU" points={points} member="cpu" />
-            <Chart label="Memory" points={points} member="memory" />
+            <h3>{name}</h3>
+            <Chart points={points} resource="cpu" marks={marksOf(name, 'cpu')} />
+            <Chart points={points} resource="memory" marks={marksOf(name, 'memory')} />
           </div>
         ))}
       </div>

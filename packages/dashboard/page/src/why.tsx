@@ -1,77 +1,137 @@
-import { useEffect, useState } from 'preact/hooks';
-import { ask } from './api.js';
-import type { Resource } from './resources.js';
+import type { Finding, NodePlacement, ObjectRef, Report } from '@flotilla/why';
+import { useState } from 'preact/hooks';
+import type { KubeObject } from './api.js';
+import { countText, type Resource, resourceOfKind } from './resources.js';
+import { Link, objectPath } from './routing.js';
+import { usePoll } from './use-poll.js';
 
-type Told = readonly (string | readonly Readonly<Record<string, string>>[])[];
-
-export const explainedKinds: readonly string[] = [
-  ...['pods', 'deployments', 'statefulsets', 'daemonsets', 'services', 'persistentvolumeclaims', 'namespaces'],
-];
-
-interface WhyProps {
-  readonly resource: Resource;
-  readonly namespace: string | undefined;
-  readonly name: string;
-  /** Of the object, where it is known: another one is asked about at once. */
-  readonly revision?: string | undefined;
-}
-
-/** The reason may lie in other objects, which change by themselves. */
+/** The cause may be in another object, whose changes are not watched. */
 const everyMs = 3_000;
+const shownAtFirst = 10;
 
-/** The reason why an object is as it is, in the words of `flotilla why`. */
-export function Why({ resource, namespace = '', name, revision }: WhyProps) {
-  const [told, setTold] = useState<Told>();
-  const [error, setError] = useState<string>();
-  const path = `/why/${[resource.plural, namespace, name].map(encodeURIComponent).join('/')}`;
-  useEffect(() => {
-    const stop = new AbortController();
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    const look = async () => {
-      try {
-        if (document.visibilityState === 'visible') setTold(await ask<Told>(path, { signal: stop.signal }));
-        setError(undefined);
-      } catch (failure) {
-        if (!stop.signal.aborted) setError((failure as Error).message);
-      }
-      if (!stop.signal.aborted) timer = setTimeout(look, everyMs);
-    };
-    void look();
-    return () => {
-      stop.abort();
-      clearTimeout(timer);
-    };
-  }, [path, revision]);
-  if (error !== undefined) return <p class="problem">{error}</p>;
-  if (told === undefined) return <p class="quiet">looking …</p>;
-  if (told.length === 0) return <p class="quiet">Nothing to tell.</p>;
+/** What `flotilla why` finds in the whole cluster. */
+export function ClusterProblems() {
+  const { value, error } = usePoll<Report>('/findings', everyMs);
   return (
-    <div class="why">
-      {told.map((piece, index) =>
-        typeof piece === 'string' ? <p key={`${index} ${piece}`}>{piece}</p> : <WhyTable key={`${index} table`} rows={piece} />,
-      )}
-    </div>
+    <section class="problems" aria-label="Problems">
+      <h2>Problems</h2>
+      <ReportView report={value} error={error} />
+    </section>
   );
 }
 
-function WhyTable({ rows }: { readonly rows: readonly Readonly<Record<string, string>>[] }) {
+/** What `flotilla why` finds for one object. */
+export function Why({ resource, object: { metadata } }: { readonly resource: Resource; readonly object: KubeObject }) {
+  const path = objectPath(resource, metadata.namespace, metadata.name).replace('/object/', '/findings/');
+  const { value, error } = usePoll<Report>(path, everyMs, metadata.resourceVersion);
+  const [showsPlacement, setShowsPlacement] = useState(false);
+  const placed = usePoll<Report>(showsPlacement ? `${path}?placement` : undefined, 5 * everyMs);
+  return (
+    <section class="why" aria-label="Why">
+      <h2>Why</h2>
+      <ReportView report={value} error={error} />
+      {resource.plural === 'pods' && (
+        <details onToggle={(event) => setShowsPlacement(event.currentTarget.open)}>
+          <summary>Scheduler scores</summary>
+          {placed.error !== undefined && <p class="problem">{placed.error.message}</p>}
+          {placed.value === undefined ? (
+            <p class="quiet">Loading…</p>
+          ) : (
+            <Placement nodes={placed.value.placement ?? []} skipped={placed.value.skipped} />
+          )}
+        </details>
+      )}
+    </section>
+  );
+}
+
+function ReportView({ report, error }: { readonly report: Report | undefined; readonly error: Error | undefined }) {
+  const [showsAll, setShowsAll] = useState(false);
+  const failure = error !== undefined && <p class="problem">{`The check failed: ${error.message}`}</p>;
+  if (report === undefined) return failure || <p class="quiet">Checking…</p>;
+  const { summary, findings, skipped, object } = report;
+  const isFine = object === undefined && findings.length + skipped.length === 0 && error === undefined;
+  return (
+    <>
+      {failure}
+      <p class={isFine ? 'fine' : ''}>{summary}</p>
+      {findings.slice(0, showsAll ? undefined : shownAtFirst).map((finding) => (
+        <FindingCard key={finding.id} finding={finding} />
+      ))}
+      {!showsAll && findings.length > shownAtFirst && (
+        <button type="button" onClick={() => setShowsAll(true)}>{`Show all ${findings.length}`}</button>
+      )}
+      {skipped.length > 0 && (
+        <details class="quiet">
+          <summary>{`${countText(skipped.length, 'resource type')} not checked`}</summary>
+          {skipped.map((reason) => (
+            <p key={reason}>{reason}</p>
+          ))}
+        </details>
+      )}
+    </>
+  );
+}
+
+function FindingCard({ finding: { reason, cause, chain, affected, evidence, fix } }: { readonly finding: Finding }) {
+  const others = affected.filter((ref) => !chain.some(({ kind, name }) => kind === ref.kind && name === ref.name));
+  const isMissing = /^Missing(?!Key|Request|ServicePort)/.test(reason) && chain.length > 1;
+  return (
+    <article class="finding">
+      <h3>{cause}</h3>
+      <p class="chain">
+        {chain.map((ref, index) => (
+          <span key={`${ref.kind} ${ref.name}`}>
+            {index > 0 && ' → '}
+            <RefLink target={ref} exists={!isMissing || index < chain.length - 1} />
+          </span>
+        ))}
+        {others.length > 0 && <span class="quiet">{` and ${countText(others.length, 'other object')}`}</span>}
+      </p>
+      {evidence.length > 0 && <pre>{evidence.join('\n')}</pre>}
+      <p>
+        <b>Fix:</b> {fix.text}
+      </p>
+      {fix.command !== undefined && <code class="command">{fix.command}</code>}
+    </article>
+  );
+}
+
+function RefLink({
+  target: { apiVersion, kind, namespace, name },
+  exists,
+}: {
+  readonly target: ObjectRef;
+  readonly exists: boolean;
+}) {
+  const resource = exists ? resourceOfKind(apiVersion, kind) : undefined;
+  const text = `${kind} ${name}`;
+  return resource === undefined ? text : <Link to={objectPath(resource, namespace, name)}>{text}</Link>;
+}
+
+function Placement({ nodes, skipped }: { readonly nodes: readonly NodePlacement[]; readonly skipped: readonly string[] }) {
+  if (nodes.length === 0)
+    return <p class="quiet">{skipped.length > 0 ? `Not checked: ${skipped.at(-1)}` : 'No node is considered for this pod.'}</p>;
   return (
     <table>
       <thead>
         <tr>
-          {Object.keys(rows[0] ?? {}).map((name) => (
-            <th key={name} scope="col">
-              {name.toLowerCase()}
-            </th>
-          ))}
+          <th scope="col">Node</th>
+          <th scope="col">Score</th>
+          <th scope="col">Details</th>
         </tr>
       </thead>
       <tbody>
-        {rows.map((row) => (
-          <tr key={Object.values(row)[0]}>
-            {Object.entries(row).map(([name, text]) => (
-              <td key={name}>{text}</td>
-            ))}
+        {nodes.map(({ node, obstacles, scores }) => (
+          <tr key={node}>
+            <td>{node}</td>
+            <td>{obstacles.length > 0 ? '-' : Object.values(scores).reduce((sum, score) => sum + score, 0)}</td>
+            <td>
+              {obstacles.join('; ') ||
+                Object.entries(scores)
+                  .map(([plugin, score]) => `${plugin} ${score}`)
+                  .join(', ')}
+            </td>
           </tr>
         ))}
       </tbody>

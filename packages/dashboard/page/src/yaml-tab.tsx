@@ -1,12 +1,11 @@
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import { api, type KubeObject } from './api.js';
 import { applyEdit } from './apply-edit.js';
 import { type DiffLine, diffLines } from './diff.js';
 import { Difference } from './difference.js';
 import { comparableText, objectText } from './object-text.js';
 import { apiPath, type Resource } from './resources.js';
-import { type Field, fieldAt } from './schema.js';
-import { yamlPath } from './yaml-path.js';
+import { YamlEditor } from './yaml-editor.js';
 
 interface YamlTabProps {
   readonly resource: Resource;
@@ -16,7 +15,7 @@ interface YamlTabProps {
 
 interface Draft {
   readonly base: KubeObject;
-  readonly baseText: string;
+  readonly loaded: { readonly text: string };
   readonly text: string;
 }
 
@@ -28,7 +27,7 @@ interface Conflict {
 
 async function draftOf(base: KubeObject): Promise<Draft> {
   const text = await objectText(base);
-  return { base, baseText: text, text };
+  return { base, loaded: { text }, text };
 }
 
 async function diffOf(before: KubeObject, after: KubeObject): Promise<readonly DiffLine[]> {
@@ -43,15 +42,13 @@ export function YamlTab({ resource, object, reload }: YamlTabProps) {
   const [conflict, setConflict] = useState<Conflict>();
   const [unapplied, setUnapplied] = useState<readonly DiffLine[]>();
   const [error, setError] = useState<string>();
-  const [field, setField] = useState<Field>();
-  const area = useRef<HTMLTextAreaElement>(null);
 
   // Follows the cluster until the user types.
   useEffect(() => {
-    void draftOf(object).then((next) => setDraft((now) => (now === undefined || now.text === now.baseText ? next : now)));
+    void draftOf(object).then((next) => setDraft((now) => (now === undefined || now.text === now.loaded.text ? next : now)));
   }, [object.metadata.resourceVersion]);
   if (draft === undefined) return <p class="quiet">Loading…</p>;
-  const { base, baseText, text } = draft;
+  const { base, loaded, text } = draft;
 
   const clear = () => {
     setPreview(undefined);
@@ -81,21 +78,17 @@ export function YamlTab({ resource, object, reload }: YamlTabProps) {
     setDraft((now) => now && { ...now, text: next });
     setPreview(undefined);
   };
-  const explain = () => {
-    const line = text.slice(0, area.current?.selectionStart ?? 0).split('\n').length - 1;
-    void fieldAt(resource, yamlPath(text, line)).then(setField, () => setField(undefined));
-  };
 
   return (
     <section class="yaml">
       <div class="bar">
-        <button type="button" disabled={text === baseText} onClick={send(true)}>
+        <button type="button" disabled={text === loaded.text} onClick={send(true)}>
           Dry run
         </button>
         <button type="button" disabled={preview === undefined} onClick={send(false)}>
           Apply
         </button>
-        <button type="button" disabled={text === baseText} onClick={() => restart(object)}>
+        <button type="button" disabled={text === loaded.text} onClick={() => restart(object)}>
           Discard
         </button>
       </div>
@@ -110,7 +103,7 @@ export function YamlTab({ resource, object, reload }: YamlTabProps) {
             <span class="problem" role="alert">
               {`Conflict: ${conflict.paths.join(', ')} changed in the cluster while you were editing. Nothing was applied.`}
             </span>
-            <button type="button" onClick={() => restart(conflict.latest, diffLines(baseText, text))}>
+            <button type="button" onClick={() => restart(conflict.latest, diffLines(loaded.text, text))}>
               Load latest version
             </button>
           </div>
@@ -119,28 +112,7 @@ export function YamlTab({ resource, object, reload }: YamlTabProps) {
       )}
       {unapplied !== undefined && <Difference lines={unapplied} title="Your unapplied edit" />}
       {preview !== undefined && <Difference lines={preview} title="Dry run result" />}
-      <div class="editor">
-        <textarea
-          ref={area}
-          aria-label="The object as YAML"
-          spellcheck={false}
-          value={text}
-          onInput={(event) => edit(event.currentTarget.value)}
-          onKeyUp={explain}
-          onClick={explain}
-        />
-        <aside aria-label="Field documentation">
-          {field === undefined ? (
-            <p class="quiet">Select a field to see its documentation.</p>
-          ) : (
-            <>
-              <h2>{field.path}</h2>
-              <p class="kind">{field.type}</p>
-              <p>{field.description}</p>
-            </>
-          )}
-        </aside>
-      </div>
+      <YamlEditor resource={resource} loaded={loaded} onChange={edit} />
     </section>
   );
 }

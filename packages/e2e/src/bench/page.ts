@@ -31,7 +31,7 @@ export async function benchPage(): Promise<void> {
     const first = await browser.newContext();
     const page = await first.newPage();
     await page.goto(/^Page +(\S+)$/m.exec(cluster.upOutput)?.[1] ?? '');
-    await page.getByRole('heading', { name: 'What is wrong' }).waitFor();
+    await page.getByRole('heading', { name: 'Overview' }).waitFor();
     const signedIn = await first.storageState();
     const { origin } = new URL(page.url());
     await first.close();

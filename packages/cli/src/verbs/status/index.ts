@@ -33,9 +33,9 @@ export const status: Verb = {
 };
 
 function stopped(state: StateDir): ProcessStatus[] {
-  return (state.load()?.specs ?? []).map(({ name, component, address }) => {
+  return (state.load()?.specs ?? []).map(({ name, component, host, address }) => {
     const faults = { paused: false, slow: false, wanted: true };
-    return { name, component, role: '', pid: 0, healthy: false, restarts: 0, rssBytes: 0, address, ...faults };
+    return { name, component, host, role: '', pid: 0, healthy: false, restarts: 0, rssBytes: 0, address, ...faults };
   });
 }
 

@@ -1,0 +1,53 @@
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import type { Editor } from './editor.js';
+import type { Resource } from './resources.js';
+import { type Field, schemaOf, walk } from './schema.js';
+
+interface YamlEditorProps {
+  readonly resource: Resource;
+  /** A new value replaces the editor's content. */
+  readonly loaded: { readonly text: string };
+  readonly onChange: (text: string) => void;
+}
+
+/** The editor, beside the documentation of the field under the cursor. */
+export function YamlEditor({ resource, loaded, onChange }: YamlEditorProps) {
+  const host = useRef<HTMLDivElement>(null);
+  const [editor, setEditor] = useState<Editor>();
+  const [error, setError] = useState<string>();
+  const [field, setField] = useState<Field>();
+  // Editing works without a schema.
+  const schema = useMemo(() => schemaOf(resource).catch(() => undefined), []);
+  useEffect(() => {
+    const onCursor = (path: readonly string[]) =>
+      void schema.then((kind) => setField(kind && path.length > 0 ? walk(kind.schemas, kind.root, path) : undefined));
+    const opened = import('./editor.js').then(({ openEditor }) =>
+      host.current === null ? undefined : openEditor(host.current, { text: loaded.text, schema, onChange, onCursor }),
+    );
+    opened.then(setEditor, () => setError('The editor failed to load. Reload the page.'));
+    return () =>
+      void opened.then(
+        (one) => one?.destroy(),
+        () => {},
+      );
+  }, []);
+  // Before the next keystroke, which would otherwise be an edit of the previous text.
+  useLayoutEffect(() => editor?.setText(loaded.text), [editor, loaded]);
+  return (
+    <div class="editor">
+      <div class="code" ref={host} />
+      <aside aria-label="Field documentation">
+        {error !== undefined && <p class="problem">{error}</p>}
+        {field === undefined ? (
+          <p class="quiet">Select a field to see its documentation. Ctrl+Space completes field names.</p>
+        ) : (
+          <>
+            <h2>{field.path}</h2>
+            <p class="kind">{field.type}</p>
+            <p>{field.description}</p>
+          </>
+        )}
+      </aside>
+    </div>
+  );
+}
