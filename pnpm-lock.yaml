@@ -153,6 +153,9 @@ importers:
       '@flotilla/client':
         specifier: workspace:*
         version: link:../client
+      '@flotilla/cloud-controller-manager':
+        specifier: workspace:*
+        version: link:../cloud-controller-manager
       '@flotilla/controller-manager':
         specifier: workspace:*
         version: link:../controller-manager
@@ -255,6 +258,59 @@ importers:
         specifier: 8.18.2
         version: 8.18.2
 
+  packages/cloud-controller-manager:
+    dependencies:
+      '@flotilla/api':
+        specifier: workspace:*
+        version: link:../api
+      '@flotilla/base':
+        specifier: workspace:*
+        version: link:../base
+      '@flotilla/client':
+        specifier: workspace:*
+        version: link:../client
+      '@flotilla/cloud-provider':
+        specifier: workspace:*
+        version: link:../cloud-provider
+      '@flotilla/controller-kit':
+        specifier: workspace:*
+        version: link:../controller-kit
+      '@flotilla/process':
+        specifier: workspace:*
+        version: link:../process
+    devDependencies:
+      '@types/node':
+        specifier: 20.19.43
+        version: 20.19.43
+
+  packages/cloud-provider:
+    dependencies:
+      '@flotilla/api':
+        specifier: workspace:*
+        version: link:../api
+      '@flotilla/base':
+        specifier: workspace:*
+        version: link:../base
+      '@flotilla/client':
+        specifier: workspace:*
+        version: link:../client
+      '@flotilla/controller-kit':
+        specifier: workspace:*
+        version: link:../controller-kit
+      '@flotilla/process':
+        specifier: workspace:*
+        version: link:../process
+      yaml:
+        specifier: 2.9.1
+        version: 2.9.1
+    devDependencies:
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../testing
+      '@types/node':
+        specifier: 20.19.43
+        version: 20.19.43
+
   packages/controller-kit:
     dependencies:
       '@flotilla/api':
@@ -282,6 +338,9 @@ importers:
       '@flotilla/client':
         specifier: workspace:*
         version: link:../client
+      '@flotilla/cloud-provider':
+        specifier: workspace:*
+        version: link:../cloud-provider
       '@flotilla/controller-kit':
         specifier: workspace:*
         version: link:../controller-kit

@@ -22,6 +22,7 @@ export {
 } from './ip/address.js';
 export { addressText } from './ip/address-text.js';
 export { type Cidr, cidrContains, cidrText, networkOf, parseCidr } from './ip/cidr.js';
+export { expandIpv4Pool } from './ip/ipv4-pool.js';
 export {
   addressAt,
   type Ipv4Range,

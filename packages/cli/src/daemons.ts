@@ -10,6 +10,7 @@ export const daemonNames = [
   'apiserver',
   'scheduler',
   'controller-manager',
+  'cloud-controller-manager',
   'kubelet',
   'proxy',
   'loadbalancer',

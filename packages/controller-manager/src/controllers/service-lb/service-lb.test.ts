@@ -4,50 +4,6 @@ import { type Event, kinds, type Persisted, type Service } from '@flotilla/api';
 import { eventually } from '@flotilla/client/testing';
 import { startControllers } from '../../testing/running-controllers.js';
 import { serviceLbController } from './index.js';
-import { planAddresses } from './plan.js';
-
-const pool = ['192.0.2.1', '192.0.2.2'];
-let made = 0;
-
-function service(name: string, ports: readonly number[], more: Partial<Service['spec']> = {}, ip?: string): Persisted<Service> {
-  const metadata = {
-    name,
-    namespace: 'n',
-    uid: name,
-    resourceVersion: '1',
-    creationTimestamp: `2026-01-01T00:00:0${made++ % 10}Z`,
-  };
-  const spec = { type: 'LoadBalancer', ports: ports.map((port) => ({ port })), ...more };
-  return {
-    apiVersion: 'v1',
-    kind: 'Service',
-    metadata,
-    spec,
-    ...(ip !== undefined && { status: { loadBalancer: { ingress: [{ ip }] } } }),
-  };
-}
-
-function plan(...services: readonly Persisted<Service>[]): Record<string, string> {
-  const changes = [...planAddresses(services, pool)];
-  return Object.fromEntries(
-    changes.map(([key, change]) => [key.slice(2), change === 'none' ? change : (change.ingress[0]?.ip ?? 'removed')]),
-  );
-}
-
-test('addresses are shared as long as ports differ, and kept', () => {
-  assert.deepEqual(plan(service('a', [80]), service('b', [443]), service('c', [80]), service('d', [80])), {
-    ...{ a: '192.0.2.1', b: '192.0.2.1', c: '192.0.2.2' },
-    d: 'none',
-  });
-  assert.deepEqual(plan(service('new', [80]), service('old', [80], {}, '192.0.2.1')), { new: '192.0.2.2' });
-  assert.deepEqual(plan(service('wish', [80], { loadBalancerIP: '192.0.2.2' })), { wish: '192.0.2.2' });
-  assert.deepEqual(
-    plan(service('other', [80], { loadBalancerClass: 'x/y' }), service('past', [80], { type: 'ClusterIP' }, '192.0.2.1')),
-    {
-      past: 'removed',
-    },
-  );
-});
 
 test('a Service gets its address, and is told when there is none', async (context) => {
   const running = await startControllers([serviceLbController], { settings: { loadBalancerAddresses: ['127.0.0.9'] } });

@@ -1,14 +1,15 @@
 import type { LoadBalancerIngress, Persisted, Service } from '@flotilla/api';
+import { keyOf } from '@flotilla/client';
 
 /** What a Service's status should say; `none`: no address has all of its ports free. */
-export type Assignment = { readonly ingress: readonly LoadBalancerIngress[] } | 'none';
+type Change = { readonly ingress: readonly LoadBalancerIngress[] } | 'none';
 
 /**
  * Gives every Service of type LoadBalancer an address of the pool on which nobody else has its ports. Who has one keeps it; of others, the older
  * come first.
  * @returns what is to change, by `namespace/name`
  */
-export function planAddresses(services: readonly Persisted<Service>[], pool: readonly string[]): ReadonlyMap<string, Assignment> {
+export function planAddresses(services: readonly Persisted<Service>[], pool: readonly string[]): ReadonlyMap<string, Change> {
   const taken = new Set<string>();
   const placesOf = (address: string, { spec }: Service) =>
     (spec.ports ?? []).map(({ protocol = 'TCP', port }) => `${protocol} ${address}:${port}`);
@@ -16,12 +17,12 @@ export function planAddresses(services: readonly Persisted<Service>[], pool: rea
   const take = (address: string, service: Service) => {
     for (const place of placesOf(address, service)) taken.add(place);
   };
-  const changes = new Map<string, Assignment>();
+  const changes = new Map<string, Change>();
   const without: Persisted<Service>[] = [];
   const age = ({ metadata }: Persisted<Service>) => `${metadata.creationTimestamp} ${metadata.namespace}/${metadata.name}`;
   for (const service of [...services].sort((a, b) => (age(a) < age(b) ? -1 : 1))) {
     const address = service.status?.loadBalancer?.ingress?.[0]?.ip ?? '';
-    if (!isOurs(service)) {
+    if (!isServed(service)) {
       // It was a load balancer once; those of other classes are others' matter.
       if (service.spec.type !== 'LoadBalancer' && pool.includes(address)) changes.set(keyOf(service), { ingress: [] });
     } else if (pool.includes(address) && isWanted(address, service) && isFree(address, service)) take(address, service);
@@ -35,7 +36,7 @@ export function planAddresses(services: readonly Persisted<Service>[], pool: rea
   return changes;
 }
 
-function isOurs({ metadata, spec }: Persisted<Service>): boolean {
+export function isServed({ metadata, spec }: Persisted<Service>): boolean {
   return spec.type === 'LoadBalancer' && spec.loadBalancerClass === undefined && metadata.deletionTimestamp === undefined;
 }
 
@@ -46,8 +47,4 @@ function isWanted(address: string, { spec }: Service): boolean {
 /** A loopback address is this machine's, which hands on to node ports; any other is served by the nodes themselves. */
 function ingressOf(ip: string): LoadBalancerIngress {
   return { ip, ipMode: ip.startsWith('127.') ? 'Proxy' : 'VIP' };
-}
-
-function keyOf({ metadata }: Persisted<Service>): string {
-  return `${metadata.namespace}/${metadata.name}`;
 }

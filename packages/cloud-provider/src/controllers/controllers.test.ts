@@ -1,0 +1,143 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { type Event, kinds, type Node, type Persisted, resourceTypes, type Service } from '@flotilla/api';
+import { silentLogger } from '@flotilla/base';
+import { InformerFactory } from '@flotilla/client';
+import { eventually, FakeCluster, testClock, testRandom } from '@flotilla/client/testing';
+import { EventRecorder, WorkQueue } from '@flotilla/controller-kit';
+import { AddressPool } from '../local/address-pool.js';
+import type { Instance } from '../local/cloud-config.js';
+import { Inventory } from '../local/inventory.js';
+import type { CloudProvider, Route } from '../provider.js';
+import { cloudControllers } from './index.js';
+
+const uninitialized = { key: 'node.cloudprovider.kubernetes.io/uninitialized', value: 'true', effect: 'NoSchedule' };
+
+async function start(t: TestContext, provider: CloudProvider) {
+  const cluster = await FakeCluster.start();
+  const client = cluster.client();
+  const tools = { clock: testClock, random: testRandom, log: silentLogger };
+  const informers = new InformerFactory(client);
+  const recorder = (component: string) =>
+    new EventRecorder({ ...tools, events: client.resource(resourceTypes.events), component });
+  const context = { ...tools, informers, recorder, workQueue: () => new WorkQueue(tools) };
+  const settings = { nodeStatusUpdateMs: 20, nodeMonitorPeriodMs: 20, routeReconciliationMs: 20, clusterCidr: '10.244.0.0/16' };
+  const runs = cloudControllers.flatMap((controller) => controller.start(context, provider, settings) ?? []);
+  const stop = new AbortController();
+  const caches = informers.run(stop.signal);
+  await informers.synced(stop.signal);
+  const running = Promise.all([caches, ...runs.map((run) => run(stop.signal))]);
+  t.after(async () => {
+    stop.abort();
+    await running;
+    await cluster.stop();
+  });
+  const nodes = client.resource<Node>(kinds.nodes);
+  const node = (name: string) =>
+    (cluster.storage.list(kinds.nodes, '') as unknown as Persisted<Node>[]).find(({ metadata }) => metadata.name === name);
+  return {
+    client,
+    nodes,
+    node,
+    addNode: (name: string, spec: NonNullable<Node['spec']>, ready = 'True', address = '10.0.0.1') =>
+      nodes.create({
+        ...{ apiVersion: 'v1', kind: 'Node', metadata: { name }, spec },
+        status: {
+          conditions: [{ type: 'Ready', status: ready }],
+          addresses: [
+            { type: 'InternalIP', address },
+            { type: 'Hostname', address: name },
+          ],
+        },
+      }),
+    reasons: () => (cluster.storage.list(kinds.events, 'default') as unknown as Event[]).map(({ reason }) => reason),
+  };
+}
+
+test('a listed node is initialized and follows its addresses; an unlisted one stays tainted', async (t) => {
+  const instances = new Map<string, Instance>([['a', { externalIP: '203.0.113.1', zone: 'z1', instanceType: 'small' }]]);
+  const { addNode, node } = await start(t, { instances: new Inventory(() => ({ instances })) });
+  await addNode('unlisted', { taints: [uninitialized] });
+  await addNode('a', { taints: [uninitialized, { key: 'own', effect: 'NoSchedule' }] });
+  await eventually('it has a provider ID', () => node('a')?.spec?.providerID === 'local://a');
+  assert.deepEqual(
+    node('a')?.spec?.taints?.map(({ key }) => key),
+    ['own'],
+  );
+  assert.equal(node('a')?.metadata.labels?.['topology.kubernetes.io/zone'], 'z1');
+  const addresses = () =>
+    node('a')
+      ?.status?.addresses?.map(({ address }) => address)
+      .join();
+  assert.equal(addresses(), '10.0.0.1,203.0.113.1,a');
+  instances.set('a', {});
+  await eventually('the external address is gone', () => addresses() === '10.0.0.1,a');
+  assert.deepEqual(node('unlisted')?.spec?.taints, [uninitialized]);
+});
+
+test("only a node that is the provider's, not Ready and not listed is deleted; a shut-down one is tainted until it is Ready", async (t) => {
+  const instances = new Map<string, Instance>([['off', { state: 'shutdown' }]]);
+  const { addNode, node, nodes } = await start(t, { instances: new Inventory(() => ({ instances })) });
+  await addNode('ready', { providerID: 'local://ready' });
+  await addNode('foreign', { providerID: 'other://x' }, 'Unknown');
+  await addNode('plain', {}, 'Unknown');
+  await addNode('gone', { providerID: 'local://gone' }, 'Unknown');
+  await addNode('off', { providerID: 'local://off' }, 'Unknown');
+  await eventually('it is tainted', () => node('off')?.spec?.taints?.[0]?.key === 'node.cloudprovider.kubernetes.io/shutdown');
+  await eventually('it is deleted', () => node('gone') === undefined);
+  const off = node('off')!;
+  await nodes.updateStatus({ ...off, status: { ...off.status, conditions: [{ type: 'Ready', status: 'True' }] } });
+  await eventually('the taint is gone', () => (node('off')?.spec?.taints ?? []).length === 0);
+  assert.ok(['ready', 'foreign', 'plain'].every((name) => node(name) !== undefined));
+});
+
+test('routes follow the nodes, and failures show in their conditions', async (t) => {
+  const outside = { destination: '10.9.0.0/24', via: '10.0.0.9' };
+  let table: readonly Route[] = [outside, { destination: '10.244.9.0/24', via: '10.0.0.9' }];
+  const { addNode, node, nodes, reasons } = await start(t, {
+    routes: {
+      list: async () => table,
+      async create(route) {
+        if (route.via === '10.0.0.2') throw new Error('unreachable');
+        table = [...table, route];
+      },
+      async delete(route) {
+        table = table.filter((one) => one !== route);
+      },
+    },
+  });
+  await addNode('a', { podCIDR: '10.244.1.0/24' });
+  await addNode('b', { podCIDR: '10.244.2.0/24' }, 'True', '10.0.0.2');
+  const reason = (name: string) => node(name)?.status?.conditions?.find(({ type }) => type === 'NetworkUnavailable')?.reason;
+  await eventually('both are reported', () => reason('a') === 'RouteCreated' && reason('b') === 'NoRouteCreated');
+  await eventually('there is an event', () => reasons().includes('FailedToCreateRoute'));
+  assert.deepEqual(table, [outside, { destination: '10.244.1.0/24', via: '10.0.0.1' }]);
+  await nodes.delete('a');
+  await eventually('its route is gone', () => table.length === 1);
+});
+
+test('addresses are announced while a Service has them', async (t) => {
+  let announced: readonly string[] = [];
+  const announcer = {
+    async set(addresses: readonly string[]) {
+      announced = addresses;
+    },
+    async run() {},
+  };
+  const { client, reasons } = await start(t, { loadBalancers: new AddressPool(['192.0.2.1', '192.0.2.2'], announcer) });
+  const services = client.resource<Service>(kinds.services);
+  for (const externalTrafficPolicy of ['Cluster', 'Local'])
+    await services.create({
+      ...{ apiVersion: 'v1', kind: 'Service', metadata: { name: externalTrafficPolicy.toLowerCase(), namespace: 'default' } },
+      spec: {
+        type: 'LoadBalancer',
+        ports: [{ port: 80 }],
+        externalTrafficPolicy,
+        ...(externalTrafficPolicy === 'Local' && { healthCheckNodePort: 30_000 }),
+      },
+    });
+  await eventually('both are announced', () => announced.length === 2);
+  await eventually('the Local policy gets a warning', () => reasons().includes('UnsupportedLoadBalancerSetting'));
+  await services.delete('cluster', { namespace: 'default' });
+  await eventually('one is released', () => announced.join() === '192.0.2.2');
+});

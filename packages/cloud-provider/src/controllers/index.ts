@@ -1,0 +1,47 @@
+import type { CloudProvider } from '../provider.js';
+import type { CloudContext, Run } from './context.js';
+import { startNodeController } from './node.js';
+import { startNodeLifecycleController } from './node-lifecycle.js';
+import { startRouteController } from './route.js';
+import { startServiceController } from './service.js';
+
+export type { CloudContext };
+
+export interface CloudSettings {
+  readonly nodeStatusUpdateMs: number;
+  readonly nodeMonitorPeriodMs: number;
+  readonly routeReconciliationMs: number;
+  /** Undefined: no routes are configured. */
+  readonly clusterCidr: string | undefined;
+}
+
+export interface CloudController {
+  /** Its name in `--controllers`, and its name before Kubernetes 1.28. */
+  readonly names: readonly [name: string, alias: string];
+  /** Registers informers, and must not act yet. @returns undefined if it has nothing to do */
+  start(context: CloudContext, provider: CloudProvider, settings: CloudSettings): Run | undefined;
+}
+
+export const cloudControllers: readonly CloudController[] = [
+  {
+    names: ['cloud-node-controller', 'cloud-node'],
+    start: (context, { instances }, settings) =>
+      instances && startNodeController(context, instances, settings.nodeStatusUpdateMs),
+  },
+  {
+    names: ['cloud-node-lifecycle-controller', 'cloud-node-lifecycle'],
+    start: (context, { instances }, settings) =>
+      instances && startNodeLifecycleController(context, instances, settings.nodeMonitorPeriodMs),
+  },
+  {
+    names: ['node-route-controller', 'route'],
+    start: (context, { routes }, { clusterCidr, routeReconciliationMs }) =>
+      routes === undefined || clusterCidr === undefined
+        ? undefined
+        : startRouteController(context, routes, clusterCidr, routeReconciliationMs),
+  },
+  {
+    names: ['service-lb-controller', 'service'],
+    start: (context, { loadBalancers }) => loadBalancers && startServiceController(context, loadBalancers),
+  },
+];

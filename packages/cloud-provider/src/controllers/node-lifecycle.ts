@@ -1,0 +1,47 @@
+import { type Node, resourceTypes } from '@flotilla/api';
+import { done, runController } from '@flotilla/controller-kit';
+import type { Instances } from '../provider.js';
+import type { CloudContext, Run } from './context.js';
+
+const name = 'cloud-node-lifecycle-controller';
+const shutdownTaint = { key: 'node.cloudprovider.kubernetes.io/shutdown', effect: 'NoSchedule' };
+
+/** Deletes a node that is not Ready if its instance is gone, and taints it if the instance is shut down. */
+export function startNodeLifecycleController(
+  { informers, log, recorder, workQueue }: CloudContext,
+  instances: Instances,
+  periodMs: number,
+): Run {
+  const queue = workQueue(name);
+  const nodes = informers.informer(resourceTypes.nodes);
+  const events = recorder(name);
+  nodes.addHandler({
+    added: (node) => queue.add(node.metadata.name),
+    updated: (before, node) => isReady(before) !== isReady(node) && queue.add(node.metadata.name),
+  });
+  const reconcile = async (key: string, signal: AbortSignal) => {
+    const node = nodes.get(key);
+    if (node === undefined) return done;
+    const state = isReady(node) ? 'running' : await instances.state(node);
+    if (state === 'gone') {
+      events.normal(node, 'DeletingNode', `Deleting node ${key} because it does not exist in the cloud provider`);
+      await nodes.resource.delete(key, { preconditions: { uid: node.metadata.uid }, signal });
+      return done;
+    }
+    const taints = node.spec?.taints ?? [];
+    const others = taints.filter((taint) => taint.key !== shutdownTaint.key);
+    const isTainted = others.length < taints.length;
+    // The taint stays until the node is Ready, not only until its instance runs.
+    if (isTainted ? isReady(node) : state === 'shutdown')
+      await nodes.resource.update(
+        { ...node, spec: { ...node.spec, taints: isTainted ? others : [...others, shutdownTaint] } },
+        { signal },
+      );
+    return isReady(node) ? done : { requeueAfterMs: periodMs };
+  };
+  return (signal) => runController({ name, queue, workers: 1, reconcile, log }, signal);
+}
+
+function isReady({ status }: Node): boolean {
+  return status?.conditions?.some(({ type, status: value }) => type === 'Ready' && value === 'True') === true;
+}

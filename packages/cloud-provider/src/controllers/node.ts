@@ -1,0 +1,64 @@
+import { equalJson, type Node, type NodeAddress, type Persisted, resourceTypes } from '@flotilla/api';
+import { done, runController } from '@flotilla/controller-kit';
+import type { InstanceMetadata, Instances } from '../provider.js';
+import type { CloudContext, Run } from './context.js';
+
+const name = 'cloud-node-controller';
+const uninitialized = 'node.cloudprovider.kubernetes.io/uninitialized';
+const providedIp = 'alpha.kubernetes.io/provided-node-ip';
+
+/** Initializes the nodes of kubelets with `--cloud-provider=external`, and keeps their addresses current. */
+export function startNodeController({ informers, log, workQueue }: CloudContext, instances: Instances, periodMs: number): Run {
+  const queue = workQueue(name);
+  const nodes = informers.informer(resourceTypes.nodes);
+  nodes.addHandler({
+    added: (node) => queue.add(node.metadata.name),
+    updated: (_before, node) => isUninitialized(node) && queue.add(node.metadata.name),
+  });
+  const reconcile = async (key: string, signal: AbortSignal) => {
+    let node = nodes.get(key);
+    if (node === undefined || (!isUninitialized(node) && node.spec?.providerID === undefined)) return done;
+    const metadata = await instances.metadata(node);
+    if (metadata === undefined) {
+      if (isUninitialized(node)) throw new Error('the provider does not know this node, so it stays tainted');
+      return { requeueAfterMs: periodMs };
+    }
+    const addresses = addressesOf(node, metadata);
+    // Addresses come first: pods must not be scheduled to a node that has none.
+    if (!equalJson(addresses, node.status?.addresses ?? []))
+      node = await nodes.resource.updateStatus({ ...node, status: { ...node.status, addresses } }, { signal });
+    if (isUninitialized(node)) await nodes.resource.update(initialized(node, metadata), { signal });
+    return { requeueAfterMs: periodMs };
+  };
+  return (signal) => runController({ name, queue, workers: 1, reconcile, log }, signal);
+}
+
+function isUninitialized({ spec }: Node): boolean {
+  return spec?.taints?.some(({ key }) => key === uninitialized) === true;
+}
+
+/** The kubelet's `--node-ip` must be one of the provider's addresses, and replaces the others of its type. */
+function addressesOf({ metadata, status }: Node, { addresses }: InstanceMetadata): readonly NodeAddress[] {
+  const isHostname = ({ type }: NodeAddress) => type === 'Hostname';
+  const all = addresses.some(isHostname) ? addresses : [...addresses, ...(status?.addresses?.filter(isHostname) ?? [])];
+  const provided = metadata.annotations?.[providedIp];
+  if (provided === undefined) return all;
+  const preferred = all.filter(({ address }) => address === provided);
+  if (preferred.length === 0) throw new Error(`the kubelet's --node-ip ${provided} is not among the provider's addresses`);
+  return [...preferred, ...all.filter(({ type }) => !preferred.some((one) => one.type === type))];
+}
+
+function initialized(node: Persisted<Node>, { providerId, instanceType, zone, region }: InstanceMetadata): Persisted<Node> {
+  const labels = {
+    ...node.metadata.labels,
+    ...(instanceType && { 'node.kubernetes.io/instance-type': instanceType, 'beta.kubernetes.io/instance-type': instanceType }),
+    ...(zone && { 'topology.kubernetes.io/zone': zone, 'failure-domain.beta.kubernetes.io/zone': zone }),
+    ...(region && { 'topology.kubernetes.io/region': region, 'failure-domain.beta.kubernetes.io/region': region }),
+  };
+  const taints = node.spec?.taints?.filter(({ key }) => key !== uninitialized) ?? [];
+  return {
+    ...node,
+    metadata: { ...node.metadata, labels },
+    spec: { ...node.spec, providerID: node.spec?.providerID ?? providerId, taints },
+  };
+}

@@ -1,0 +1,68 @@
+import { equalJson, type Node, type Persisted, resourceTypes } from '@flotilla/api';
+import { errorMessage, inRange, ipv4Range, isIpv4 } from '@flotilla/base';
+import { runController, timestamp, withCondition } from '@flotilla/controller-kit';
+import type { Route, Routes } from '../provider.js';
+import type { CloudContext, Run } from './context.js';
+
+const name = 'node-route-controller';
+const everything = 'all';
+const created = {
+  type: 'NetworkUnavailable',
+  status: 'False',
+  reason: 'RouteCreated',
+  message: 'RouteController created a route',
+};
+const failed = { ...created, status: 'True', reason: 'NoRouteCreated', message: 'RouteController failed to create a route' };
+
+/** Keeps one route per node's pod CIDR, and reports it in the node's NetworkUnavailable condition. Routes outside `clusterCidr` are left alone. */
+export function startRouteController(context: CloudContext, routes: Routes, clusterCidr: string, periodMs: number): Run {
+  const { informers, clock, log } = context;
+  const queue = context.workQueue(name);
+  const nodes = informers.informer(resourceTypes.nodes);
+  const events = context.recorder('route_controller');
+  const cluster = ipv4Range(clusterCidr);
+  const enqueue = () => queue.add(everything);
+  nodes.addHandler({
+    added: enqueue,
+    updated: (before, node) => !equalJson(routeOf(before), routeOf(node)) && enqueue(),
+    deleted: enqueue,
+  });
+  enqueue();
+
+  const ensure = async (node: Persisted<Node>, route: Route): Promise<boolean> => {
+    try {
+      await routes.create(route);
+      return true;
+    } catch (error) {
+      events.warning(
+        node,
+        'FailedToCreateRoute',
+        `Could not create route ${route.destination} for node ${node.metadata.name}: ${errorMessage(error)}`,
+      );
+      return false;
+    }
+  };
+  const reconcile = async (_key: string, signal: AbortSignal) => {
+    const present = await routes.list();
+    const wanted = nodes.list().map(routeOf);
+    for (const route of present)
+      if (inRange(cluster, route.destination.replace(/\/.*/, '')) && !wanted.some((one) => equalJson(one, route)))
+        await routes.delete(route);
+    for (const node of nodes.list()) {
+      const route = routeOf(node);
+      if (route === undefined) continue;
+      const exists = present.some((one) => equalJson(one, route)) || (await ensure(node, route));
+      const before = node.status?.conditions ?? [];
+      const conditions = withCondition(before, exists ? created : failed, timestamp(clock.wallMs()));
+      if (conditions !== before)
+        await nodes.resource.updateStatus({ ...node, status: { ...node.status, conditions } }, { signal });
+    }
+    return { requeueAfterMs: periodMs };
+  };
+  return (signal) => runController({ name, queue, workers: 1, reconcile, log }, signal);
+}
+
+function routeOf({ spec, status }: Node): Route | undefined {
+  const via = status?.addresses?.find(({ type, address }) => type === 'InternalIP' && isIpv4(address))?.address;
+  return spec?.podCIDR === undefined || via === undefined ? undefined : { destination: spec.podCIDR, via };
+}

@@ -1,0 +1,52 @@
+import { equalJson, hasReason, resourceTypes, type Service } from '@flotilla/api';
+import { done, runController } from '@flotilla/controller-kit';
+import type { LoadBalancers } from '../provider.js';
+import type { CloudContext, Run } from './context.js';
+
+const name = 'service-lb-controller';
+const everything = 'all';
+
+/** Gives the provider all Services whenever a LoadBalancer Service changes, and writes the resulting statuses and events. */
+export function startServiceController({ informers, log, recorder, workQueue }: CloudContext, loadBalancers: LoadBalancers): Run {
+  const queue = workQueue(name);
+  const services = informers.informer(resourceTypes.services);
+  const events = recorder('service-controller');
+  const enqueue = ({ spec, status }: Service) => {
+    if (spec.type === 'LoadBalancer' || status?.loadBalancer?.ingress !== undefined) queue.add(everything);
+  };
+  services.addHandler({
+    added: enqueue,
+    updated(before, after) {
+      enqueue(before);
+      enqueue(after);
+    },
+    deleted: enqueue,
+  });
+
+  const reconcile = async (_key: string, signal: AbortSignal) => {
+    for (const [key, assignment] of await loadBalancers.sync(services.list())) {
+      const service = services.get(key);
+      if (service === undefined) continue;
+      if ('error' in assignment) {
+        events.warning(service, 'SyncLoadBalancerFailed', `Error syncing load balancer: ${assignment.error}`);
+        continue;
+      }
+      const { ingress, warning } = assignment;
+      if (warning !== undefined) events.warning(service, 'UnsupportedLoadBalancerSetting', warning);
+      if (equalJson(ingress, service.status?.loadBalancer?.ingress ?? [])) continue;
+      try {
+        await services.resource.updateStatus(
+          { ...service, status: { ...service.status, loadBalancer: { ingress } } },
+          { signal },
+        );
+      } catch (error) {
+        if (!hasReason(error, 'NotFound')) throw error;
+      }
+      if (ingress.length > 0) events.normal(service, 'EnsuredLoadBalancer', 'Ensured load balancer');
+    }
+    return done;
+  };
+  return async (signal) => {
+    await Promise.all([runController({ name, queue, workers: 1, reconcile, log }, signal), loadBalancers.run(signal)]);
+  };
+}

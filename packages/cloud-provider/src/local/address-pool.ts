@@ -1,0 +1,44 @@
+import type { Persisted, Service } from '@flotilla/api';
+import { keyOf } from '@flotilla/client';
+import type { Assignment, LoadBalancers } from '../provider.js';
+import type { Announcer } from './announcer.js';
+import { isServed, planAddresses } from './plan-addresses.js';
+
+const localPolicy =
+  'externalTrafficPolicy Local drops traffic unless the host that announces the address runs an endpoint; set it to Cluster';
+
+/** Load balancers that are only addresses: the proxy on whichever host receives a packet forwards it. */
+export class AddressPool implements LoadBalancers {
+  readonly #pool: readonly string[];
+  readonly #announcer: Pick<Announcer, 'set' | 'run'> | undefined;
+  /** The UIDs of the Services that have had their warning. */
+  #warned: ReadonlySet<string> = new Set();
+
+  /** @param announcer absent if the network already delivers the addresses to a node */
+  constructor(pool: readonly string[], announcer?: Pick<Announcer, 'set' | 'run'>) {
+    this.#pool = pool;
+    this.#announcer = announcer;
+  }
+
+  async sync(services: readonly Persisted<Service>[]): Promise<ReadonlyMap<string, Assignment>> {
+    const changes = new Map<string, Assignment>();
+    for (const [key, change] of planAddresses(services, this.#pool))
+      changes.set(key, change === 'none' ? { error: 'no address of the pool has all of its ports free' } : change);
+    if (this.#announcer === undefined) return changes;
+    // Only what is in a status is announced: the proxies have no rules for anything else.
+    const ingressOf = (service: Service) => service.status?.loadBalancer?.ingress ?? [];
+    const settled = services.filter((service) => isServed(service) && !changes.has(keyOf(service)));
+    const used = new Set(services.filter(isServed).flatMap((service) => ingressOf(service).map(({ ip }) => ip)));
+    const local = settled.filter(({ spec }) => spec.externalTrafficPolicy === 'Local');
+    for (const service of local)
+      if (!this.#warned.has(service.metadata.uid))
+        changes.set(keyOf(service), { ingress: ingressOf(service), warning: localPolicy });
+    this.#warned = new Set(local.map(({ metadata }) => metadata.uid));
+    await this.#announcer.set(this.#pool.filter((address) => used.has(address)));
+    return changes;
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    await this.#announcer?.run(signal);
+  }
+}

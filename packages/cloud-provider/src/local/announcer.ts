@@ -1,0 +1,83 @@
+import { type Clock, errorMessage, type Logger, sleep } from '@flotilla/base';
+import { addAddress, announceAddress, ConfigError, findInterface, type NetworkInterface, removeAddress } from '@flotilla/process';
+
+export interface AnnouncerOptions {
+  readonly pool: readonly string[];
+  /** Default: for each address, the interface whose subnet contains it. */
+  readonly interfaceName: string | undefined;
+  /** The kernel removes an address this long after its last refresh, so a leader that is killed or hangs stops answering ARP. */
+  readonly lifetimeMs: number;
+  readonly clock: Clock;
+  readonly log: Logger;
+}
+
+/** Attracts traffic for addresses to this host, by adding them to an interface and sending gratuitous ARP. */
+export class Announcer {
+  readonly #options: AnnouncerOptions;
+  readonly #interfaces = new Map<string, NetworkInterface>();
+  readonly #held = new Set<string>();
+  #wanted: readonly string[] = [];
+  #stopped = false;
+  #work: Promise<void> = Promise.resolve();
+
+  /** @throws ConfigError if an address of the pool has no interface */
+  constructor(options: AnnouncerOptions) {
+    this.#options = options;
+    const { pool, interfaceName } = options;
+    for (const address of pool) {
+      const found = findInterface(address, interfaceName);
+      if (found === undefined)
+        throw new ConfigError(
+          interfaceName === undefined
+            ? `cannot announce ${address}: it is this host's own address or outside its subnets; use free addresses of the subnet, or set --announce-interface`
+            : `--announce-interface: this host has no interface "${interfaceName}" with an IPv4 address other than ${address}`,
+        );
+      this.#interfaces.set(address, found);
+    }
+  }
+
+  /** Holds exactly these addresses from now on. Failures are logged, and retried with the next refresh. */
+  set(addresses: readonly string[]): Promise<void> {
+    this.#wanted = addresses;
+    return this.#apply(false);
+  }
+
+  /** Refreshes the addresses until the signal aborts, then releases them. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { clock, lifetimeMs } = this.#options;
+    while (!signal.aborted) {
+      await this.#apply(true);
+      await sleep(clock, lifetimeMs / 3, signal).catch(() => undefined); // aborted
+    }
+    this.#stopped = true;
+    await this.#apply(false);
+  }
+
+  #apply(refresh: boolean): Promise<void> {
+    this.#work = this.#work.then(async () => {
+      const wanted = this.#stopped ? [] : this.#wanted;
+      await Promise.all(
+        [...this.#interfaces].map(async ([address, device]) => {
+          if (!wanted.includes(address)) {
+            if (this.#held.delete(address)) await removeAddress(device, `${address}/32`);
+          } else if (refresh || !this.#held.has(address)) await this.#hold(address, device);
+        }),
+      );
+    });
+    return this.#work;
+  }
+
+  async #hold(address: string, device: NetworkInterface): Promise<void> {
+    const { lifetimeMs, log } = this.#options;
+    const seconds = String(Math.ceil(lifetimeMs / 1_000));
+    try {
+      await addAddress(device, `${address}/32`, ['valid_lft', seconds, 'preferred_lft', seconds]);
+      if (this.#held.has(address)) return;
+      this.#held.add(address);
+      await announceAddress(device, address);
+      log.info({ address, interface: device.name }, 'announcing a load balancer address');
+    } catch (error) {
+      log.error({ address, reason: errorMessage(error) }, 'failed to announce a load balancer address; this needs root');
+    }
+  }
+}

@@ -1,0 +1,49 @@
+import { readFileSync } from 'node:fs';
+import { isRecord } from '@flotilla/api';
+import { errorMessage, isIpv4 } from '@flotilla/base';
+import { ConfigError } from '@flotilla/process';
+import { parse } from 'yaml';
+
+const fields = ['internalIP', 'externalIP', 'instanceType', 'zone', 'region', 'state'] as const;
+
+export type Instance = Partial<Readonly<Record<(typeof fields)[number], string>>>;
+
+/** The local provider's `--cloud-config`. */
+export interface CloudConfig {
+  /** By node name. Undefined: there is no inventory, and every node exists. */
+  readonly instances: ReadonlyMap<string, Instance> | undefined;
+}
+
+/** @throws ConfigError naming the field */
+export function readCloudConfig(path: string | undefined): CloudConfig {
+  if (path === undefined) return { instances: undefined };
+  try {
+    // Every scalar stays a string: a zone may be called 01.
+    const file: unknown = parse(readFileSync(path, 'utf8'), { schema: 'failsafe' });
+    const { instances } = mapping(file, 'the file', ['instances']);
+    const entries = Object.entries(mapping(instances, 'instances'));
+    return {
+      instances: new Map(entries.map(([name, value]) => [name, readInstance(value === '' ? {} : value, `instances.${name}`)])),
+    };
+  } catch (error) {
+    throw new ConfigError(`--cloud-config ${path}: ${errorMessage(error)}`);
+  }
+}
+
+function mapping(value: unknown, where: string, known?: readonly string[]): Readonly<Record<string, unknown>> {
+  if (!isRecord(value)) throw new Error(`${where} must be a mapping`);
+  const unknown = Object.keys(value).find((key) => known?.includes(key) === false);
+  if (unknown !== undefined) throw new Error(`unknown field "${unknown}" in ${where}; want ${known?.join(', ')}`);
+  return value;
+}
+
+function readInstance(value: unknown, where: string): Instance {
+  const entries = Object.entries(mapping(value, where, fields)).map(([field, text]) => {
+    if (typeof text !== 'string') throw new Error(`${where}.${field} must be a string`);
+    if (field.endsWith('IP') && !isIpv4(text)) throw new Error(`${where}.${field}: "${text}" is not an IPv4 address`);
+    if (field === 'state' && text !== 'running' && text !== 'shutdown')
+      throw new Error(`${where}.state: want running or shutdown`);
+    return [field, text];
+  });
+  return Object.fromEntries(entries);
+}

@@ -1,0 +1,27 @@
+import { execFile } from 'node:child_process';
+import { networkInterfaces } from 'node:os';
+import { promisify } from 'node:util';
+import type { Route, Routes } from '../provider.js';
+
+/** The proxy tags its routes with 70. The metric lets both exist on a node, where the proxy's win. */
+const protocol = ['proto', '71'];
+const metric = ['metric', '1000'];
+
+async function ipRoute(...args: readonly string[]): Promise<string> {
+  return (await promisify(execFile)('ip', ['-4', '-j', 'route', ...args])).stdout;
+}
+
+/** Routes in this host's kernel, which make it a router to the pods. */
+export const hostRoutes: Routes = {
+  async list() {
+    const rows = JSON.parse((await ipRoute('show', ...protocol)) || '[]') as readonly { dst: string; gateway: string }[]; // iproute2's format
+    return rows.map(({ dst, gateway }): Route => ({ destination: dst, via: gateway }));
+  },
+  async create({ destination, via }) {
+    const isOwn = Object.values(networkInterfaces()).some((addresses) => addresses?.some(({ address }) => address === via));
+    if (!isOwn) await ipRoute('replace', destination, 'via', via, ...protocol, ...metric);
+  },
+  async delete({ destination, via }) {
+    await ipRoute('del', destination, 'via', via, ...protocol, ...metric);
+  },
+};

@@ -1,0 +1,36 @@
+import { type Clock, errorMessage, expandIpv4Pool, type Logger } from '@flotilla/base';
+import { ConfigError } from '@flotilla/process';
+import type { CloudProvider } from '../provider.js';
+import { AddressPool } from './address-pool.js';
+import { Announcer } from './announcer.js';
+import { readCloudConfig } from './cloud-config.js';
+import { hostRoutes } from './host-routes.js';
+import { Inventory } from './inventory.js';
+
+export interface LocalOptions {
+  readonly cloudConfig: string | undefined;
+  /** Addresses, ranges and CIDRs. With none, LoadBalancer Services are left to another controller. */
+  readonly addresses: readonly string[];
+  readonly announce: { readonly interfaceName: string | undefined; readonly lifetimeMs: number } | undefined;
+  readonly clock: Clock;
+  readonly log: Logger;
+}
+
+/** The provider for machines that have no cloud API. @throws ConfigError */
+export function openLocalProvider({ cloudConfig, addresses, announce, clock, log }: LocalOptions): CloudProvider {
+  readCloudConfig(cloudConfig); // a broken file stops the start
+  let pool: readonly string[];
+  try {
+    pool = expandIpv4Pool(addresses);
+  } catch (error) {
+    throw new ConfigError(`--load-balancer-addresses: ${errorMessage(error)}`);
+  }
+  if (announce !== undefined && pool.length === 0)
+    throw new ConfigError('--announce-addresses requires --load-balancer-addresses');
+  return {
+    instances: new Inventory(() => readCloudConfig(cloudConfig)),
+    routes: hostRoutes,
+    loadBalancers:
+      pool.length === 0 ? undefined : new AddressPool(pool, announce && new Announcer({ ...announce, pool, clock, log })),
+  };
+}
