@@ -1,3 +1,4 @@
+import { isIP } from 'node:net';
 import { hasReason, type Ingress, type IngressBackend, type Persisted } from '@flotilla/api';
 import type { Logger } from '@flotilla/base';
 import type { ResourceClient } from '@flotilla/client';
@@ -84,9 +85,11 @@ export class Reporter {
 
   async #writeAddresses(ingress: Persisted<Ingress>): Promise<void> {
     const { ingresses, addresses, log } = this.#deps;
-    const known = ingress.status?.loadBalancer?.ingress?.map(({ ip }) => ip) ?? [];
+    const known = ingress.status?.loadBalancer?.ingress?.map(({ ip, hostname }) => ip ?? hostname) ?? [];
     if (known.join() === addresses.join()) return;
-    const status = { loadBalancer: { ingress: addresses.map((ip) => ({ ip })) } };
+    const status = {
+      loadBalancer: { ingress: addresses.map((address) => (isIP(address) === 0 ? { hostname: address } : { ip: address })) },
+    };
     try {
       await ingresses.updateStatus({ ...ingress, status });
     } catch (error) {

@@ -1,3 +1,4 @@
+import { isIP } from 'node:net';
 import { equalJson, hasReason, type KubernetesObject, type Persisted } from '@flotilla/api';
 import type { Clock, Logger } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
@@ -46,7 +47,7 @@ export class StatusReporter {
     const when = { generation: metadata.generation, now };
     return {
       ...status,
-      addresses: addresses.map((value) => ({ type: 'IPAddress', value })),
+      addresses: addresses.map((value) => ({ type: isIP(value) === 0 ? 'Hostname' : 'IPAddress', value })),
       conditions: withVerdicts(status?.conditions, gatewayVerdicts(gateway, listeners, addresses), when),
       listeners: listeners.map(({ listener: { name }, kinds, verdicts }) => {
         const before = status?.listeners?.find((one) => one.name === name);
