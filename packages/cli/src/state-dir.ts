@@ -7,6 +7,7 @@ import { identify, isAlive, type ProcessIdentity, readIdentity } from './supervi
 import type { Cluster } from './topology/cluster.js';
 import type { Machine } from './topology/machine.js';
 import type { ProcessSpec } from './topology/process-spec.js';
+import type { StoreHost } from './topology/store-host.js';
 
 const supervisorSocket = 'supervisor.sock';
 
@@ -16,6 +17,13 @@ export interface SavedCluster {
   readonly specs: readonly ProcessSpec[];
   /** What `init` and `join` made of this machine. */
   readonly machine?: Machine;
+  /** Set by `init-store`, instead of `machine`. */
+  readonly storeHost?: StoreHost;
+}
+
+/** Whether `init`, `join` or `init-store` created it, as opposed to `up`. */
+export function isMachine(saved: SavedCluster | undefined): boolean {
+  return saved?.machine !== undefined || saved?.storeHost !== undefined;
 }
 
 /** The folder of one cluster, `.flotilla/` unless told otherwise: everything it is lies in here. */

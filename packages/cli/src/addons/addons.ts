@@ -15,6 +15,7 @@ const retry = { baseMs: 500, maxMs: 5_000 } as const;
 const everywhere = ['controller-manager/manifests/local-storage.yaml', 'dashboard/manifests/dashboard.yaml'];
 /** For clusters whose hosts have networks of their own: there these processes run. */
 const ofProcesses = ['dns/manifests/kube-dns.yaml', 'metrics/manifests/metrics-server.yaml', 'gateway/manifests/gateway.yaml'];
+const ofCloud = 'cloud-controller-manager/manifests/rbac.yaml';
 
 const classKinds = ['StorageClass', 'IngressClass'];
 
@@ -52,7 +53,12 @@ export async function applyAddons(
   const { dnsAddress } = cluster;
   const authority = readFileSync(join(pki, `${certificateNames.ca}.crt`), 'utf8');
   const particulars = { dnsAddress, hosts, authority };
-  for (const manifest of dnsAddress === undefined ? everywhere : [...everywhere, ...ofProcesses]) {
+  const manifests = [
+    ...everywhere,
+    ...(dnsAddress === undefined ? [] : ofProcesses),
+    ...(cluster.hasCloudController === true ? [ofCloud] : []),
+  ];
+  for (const manifest of manifests) {
     const objects = readManifests(join(checkoutRoot, 'packages', manifest));
     if (await isReplaced(client, objects)) continue;
     for (const object of objects) if (onlyKinds?.includes(object.kind) ?? true) await put(client, fillIn(object, particulars));

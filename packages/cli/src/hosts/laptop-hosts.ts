@@ -8,6 +8,7 @@ import type { StateDir } from '../state-dir.js';
 import type { HostEntrance } from '../supervisor/managed-process.js';
 import { type Cluster, type Host, loadbalancerHost } from '../topology/cluster.js';
 import { relayToCollector } from './collector-relay.js';
+import { EtcdRelay } from './etcd-relay.js';
 import { type HostNetworks, hostNetworks, hostsOf } from './host-networks.js';
 import { Internet } from './internet.js';
 import { Namespaces } from './namespaces.js';
@@ -19,6 +20,8 @@ interface Parts {
   readonly namespaces: Namespaces;
   readonly networks: HostNetworks;
   readonly internet: Internet;
+  /** Runs after the hosts were created. */
+  readonly prepare: () => Promise<void>;
   /** End what leads out of the hosts. */
   readonly waysOut: readonly (() => Promise<void>)[];
 }
@@ -28,6 +31,7 @@ export class LaptopHosts implements HostEntrance {
   readonly #namespaces: Namespaces;
   readonly #networks: HostNetworks;
   readonly #waysOut: Parts['waysOut'];
+  readonly #prepare: Parts['prepare'];
   readonly #bridge: string;
   readonly #clock: Clock;
   readonly #internet: Internet;
@@ -38,6 +42,7 @@ export class LaptopHosts implements HostEntrance {
     this.#networks = parts.networks;
     this.#internet = parts.internet;
     this.#waysOut = parts.waysOut;
+    this.#prepare = parts.prepare;
     this.#bridge = bridge;
     this.#clock = clock;
   }
@@ -57,7 +62,13 @@ export class LaptopHosts implements HostEntrance {
     const waysOut = [await serveConnect(state.wayOut)];
     const { tracingEndpoint } = cluster;
     if (tracingEndpoint !== undefined) waysOut.push(await relayToCollector(state.collectorSocket, tracingEndpoint, clock));
-    return new LaptopHosts({ namespaces, networks, internet, waysOut }, bridge.name, clock);
+    const relay = cluster.externalStore && new EtcdRelay(cluster.externalStore.endpoints, clock);
+    const enter = (host: string) => namespaces.enter(host);
+    const run = (host: string, command: readonly string[]) => runWords([...enter(host), ...command]);
+    const controlPlanes = cluster.controlPlanes.map(({ name }) => name);
+    const prepare = async () => relay?.open({ enter, run }, controlPlanes, join(state.hosts, 'etc-hosts'));
+    waysOut.push(async () => relay?.close());
+    return new LaptopHosts({ namespaces, networks, internet, waysOut, prepare }, bridge.name, clock);
   }
 
   /** All but the load balancer's, behind which nobody would reach anything. */
@@ -84,8 +95,7 @@ export class LaptopHosts implements HostEntrance {
   }
 
   async #run(where: string, command: readonly string[]): Promise<void> {
-    const [program = '', ...words] = await this.enter(where);
-    await promisify(execFile)(program, [...words, ...command]);
+    await runWords([...(await this.enter(where)), ...command]);
   }
 
   async enter(host: string): Promise<readonly string[]> {
@@ -102,6 +112,10 @@ export class LaptopHosts implements HostEntrance {
     await this.#namespaces.make(this.#networks, this.#clock);
     const { holder } = this.#namespaces;
     if (holder !== undefined) this.#internet.connect(holder);
+    await this.#prepare().catch(async (error: unknown) => {
+      await this.#namespaces.end(this.#clock); // so that the next attempt starts over
+      throw error;
+    });
   }
 
   async end(): Promise<void> {
@@ -109,4 +123,8 @@ export class LaptopHosts implements HostEntrance {
     await this.#namespaces.end(this.#clock);
     await Promise.all(this.#waysOut.map((end) => end()));
   }
+}
+
+async function runWords([program = '', ...words]: readonly string[]): Promise<void> {
+  await promisify(execFile)(program, words);
 }

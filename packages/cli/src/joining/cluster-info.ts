@@ -60,12 +60,15 @@ function isSignedBy({ secret }: BootstrapToken, content: string, signature: stri
 }
 
 /** @param data of the ConfigMap, from whoever is trusted @throws ConfigError */
-export function parseClusterInfo({ kubeconfig = '' }: Readonly<Record<string, string>>): ClusterInfo {
+export function parseClusterInfo(
+  { kubeconfig = '' }: Readonly<Record<string, string>>,
+  source = 'kube-public/cluster-info',
+): ClusterInfo {
   const config = parse(kubeconfig) as {
     readonly clusters?: readonly { readonly cluster?: Readonly<Record<string, string | undefined>> }[];
   } | null; // of whoever makes the cluster
   const { server, 'certificate-authority-data': authority } = config?.clusters?.[0]?.cluster ?? {};
   if (server === undefined || authority === undefined)
-    throw new ConfigError('kube-public/cluster-info names no server with its authority');
+    throw new ConfigError(`${source} has no server with certificate-authority-data`);
   return { server, ca: Buffer.from(authority, 'base64').toString() };
 }

@@ -1,50 +1,98 @@
 import { isRecord } from '@flotilla/api';
-import { ConfigError } from '@flotilla/process';
-
-/** Per field: `true` if it is implemented, a reason if it is ignored with a warning, or the rules of its own fields. Any other is rejected. */
-interface FieldRules {
-  readonly [field: string]: true | string | FieldRules;
-}
+import { checkDocument, type FieldRules, unlessEmpty, type Verdict } from './field-rules.js';
 
 export const noImages = "Flotilla's components run as processes, not from images";
+export const noPatches = 'the components are not static pods; use extraArgs and a KubeletConfiguration';
+export const certificatesInStateDir =
+  'certificates are stored in pki/ under --state-dir; copy your own ca.crt and ca.key there first';
 const inStateDir = 'everything is stored under --state-dir';
 const timeouts = 'init and join wait for as long as there is progress';
+
+export function kubernetesVersionVerdict(value: unknown): Verdict {
+  return /^(stable(-1)?|latest|(stable-|v)?1\.34(\.\d+)?)$/.test(String(value))
+    ? undefined
+    : { ignored: 'Flotilla implements Kubernetes 1.34' };
+}
+
+const kubeadmGates = [
+  'ControlPlaneKubeletLocalMode',
+  'NodeLocalCRISocket',
+  'PublicKeysECDSA',
+  'WaitForAllControlPlaneComponents',
+];
+
+/** @param gates `{ Name: true }` */
+export function featureGatesVerdict(gates: unknown): Verdict {
+  if (!isRecord(gates)) return { rejected: 'want names with true or false' };
+  for (const [name, value] of Object.entries(gates)) {
+    if (typeof value !== 'boolean') return { rejected: `${name} must be true or false` };
+    if (name === 'RootlessControlPlane' && value)
+      return { rejected: 'with RootlessControlPlane, the control plane would still run as root' };
+    if (name !== 'RootlessControlPlane' && !kubeadmGates.includes(name))
+      return { rejected: `kubeadm 1.34 has no feature gate "${name}"` };
+  }
+  return Object.keys(gates).length === 0 ? undefined : { ignored: "kubeadm's feature gates change only kubeadm's own steps" };
+}
+
+const unsupported = (rejected: string) => unlessEmpty({ rejected });
+
 const localAPIEndpoint: FieldRules = { advertiseAddress: true, bindPort: true };
 const nodeRegistration: FieldRules = {
   name: true,
   criSocket: true,
-  taints: true,
+  taints: [{ key: true, value: true, effect: true }],
   kubeletExtraArgs: true,
   ignorePreflightErrors: true,
   imagePullPolicy: noImages,
   imagePullSerial: noImages,
 };
+const extraEnvs = unsupported('set environment variables in a drop-in for flotilla.service');
+const component: FieldRules = {
+  extraArgs: true,
+  extraVolumes: "the components see the host's file system; use host paths in extraArgs",
+  extraEnvs,
+};
+const image: FieldRules = { imageRepository: noImages, imageTag: noImages };
+const machine: FieldRules = { nodeRegistration, timeouts, skipPhases: true, dryRun: true, patches: unsupported(noPatches) };
 
 const rules = {
   cluster: {
     controlPlaneEndpoint: true,
     networking: { podSubnet: true, serviceSubnet: true, dnsDomain: true },
-    apiServer: { certSANs: true, extraArgs: true, timeoutForControlPlane: timeouts },
-    controllerManager: { extraArgs: true },
-    scheduler: { extraArgs: true },
-    dns: { imageRepository: noImages, imageTag: noImages },
-    proxy: {},
-    etcd: { local: { dataDir: inStateDir, imageRepository: noImages, imageTag: noImages } },
-    kubernetesVersion: 'Flotilla implements Kubernetes 1.34',
-    clusterName: 'kubeconfigs name the cluster "flotilla"',
+    apiServer: { ...component, certSANs: true, timeoutForControlPlane: timeouts },
+    controllerManager: component,
+    scheduler: component,
+    dns: { ...image, type: noImages, disabled: unsupported('every control plane runs cluster DNS') },
+    proxy: { disabled: unsupported('the proxy also routes pod traffic and enforces NetworkPolicies') },
+    etcd: {
+      local: { ...image, dataDir: inStateDir, extraArgs: true, extraEnvs },
+      external: { endpoints: true, caFile: true, certFile: true, keyFile: true },
+    },
+    kubernetesVersion: kubernetesVersionVerdict,
+    featureGates: featureGatesVerdict,
+    clusterName: true,
     imageRepository: noImages,
-    certificatesDir: inStateDir,
+    certificatesDir: certificatesInStateDir,
     certificateValidityPeriod: 'certificates are valid for one year',
     caCertificateValidityPeriod: 'CAs are valid for ten years',
     encryptionAlgorithm: 'the key type is not configurable',
   },
-  init: { bootstrapTokens: true, localAPIEndpoint, nodeRegistration, certificateKey: true, timeouts },
+  init: {
+    ...machine,
+    bootstrapTokens: [{ token: true, description: true, ttl: true, expires: true, usages: true, groups: true }],
+    localAPIEndpoint,
+    certificateKey: true,
+  },
   join: {
-    discovery: { bootstrapToken: true, tlsBootstrapToken: true, timeout: timeouts },
+    ...machine,
+    discovery: {
+      bootstrapToken: { token: true, apiServerEndpoint: true, caCertHashes: true, unsafeSkipCAVerification: true },
+      file: { kubeConfigPath: true },
+      tlsBootstrapToken: true,
+      timeout: timeouts,
+    },
     controlPlane: { localAPIEndpoint, certificateKey: true },
-    nodeRegistration,
     caCertPath: inStateDir,
-    timeouts,
   },
 } satisfies FieldRules;
 
@@ -52,15 +100,5 @@ export type ConfigPart = keyof typeof rules;
 
 /** @returns one warning per ignored field @throws ConfigError for a field that is unknown or unsupported */
 export function checkFields(document: Readonly<Record<string, unknown>>, part: ConfigPart, file: string): readonly string[] {
-  const check = (fields: object, known: FieldRules, prefix: string): readonly string[] =>
-    Object.entries(fields).flatMap(([field, value]) => {
-      const rule = Object.hasOwn(known, field) ? known[field] : undefined;
-      const subject = `field "${prefix}${field}" of ${String(document['kind'])}`;
-      if (rule === undefined) throw new ConfigError(`${file}: unknown ${subject}`);
-      if (rule === true || value === null) return [];
-      if (typeof rule === 'string') return [`${file}: ${subject} is ignored: ${rule}`];
-      if (!isRecord(value)) throw new ConfigError(`${file}: ${subject} must be an object`);
-      return check(value, rule, `${prefix}${field}.`);
-    });
-  return check(document, { apiVersion: true, kind: true, ...rules[part] }, '');
+  return checkDocument(document, rules[part], file);
 }

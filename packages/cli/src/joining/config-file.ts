@@ -14,6 +14,8 @@ export interface KubeadmConfig {
   readonly join: Fields;
   /** An appended KubeletConfiguration, which the kubelet validates. */
   readonly kubelet?: Fields;
+  /** An appended KubeProxyConfiguration, which the proxy validates. */
+  readonly proxy?: Fields;
 }
 
 const group = 'kubeadm.k8s.io';
@@ -37,7 +39,8 @@ export function readConfigFile(path: string): KubeadmConfig {
 
 /** @param path for messages @throws ConfigError */
 export function parseConfig(text: string, path: string, warn?: (warning: string) => void): KubeadmConfig {
-  const config: Record<ConfigPart, Fields> & { kubelet?: Fields } = { cluster: {}, init: {}, join: {} };
+  const seen = new Set<string>();
+  const config: { -readonly [Part in keyof KubeadmConfig]: KubeadmConfig[Part] } = { cluster: {}, init: {}, join: {} };
   for (const document of parseAllDocuments(text)) {
     const [problem] = document.errors;
     if (problem !== undefined) throw new ConfigError(`${path}: ${problem.message}`);
@@ -45,7 +48,9 @@ export function parseConfig(text: string, path: string, warn?: (warning: string)
     if (value === null) continue;
     if (!isRecord(value)) throw new ConfigError(`${path}: want documents with apiVersion and kind`);
     const part = partOf(value, path);
-    if (part !== 'kubelet') for (const warning of checkFields(value, part, path)) warn?.(warning);
+    if (seen.has(part)) throw new ConfigError(`${path}: there are two documents of kind ${String(value['kind'])}; merge them`);
+    seen.add(part);
+    if (part !== 'kubelet' && part !== 'proxy') for (const warning of checkFields(value, part, path)) warn?.(warning);
     config[part] = value;
   }
   return config;
@@ -53,6 +58,7 @@ export function parseConfig(text: string, path: string, warn?: (warning: string)
 
 function partOf({ apiVersion, kind }: Fields, path: string): keyof KubeadmConfig {
   if (kind === 'KubeletConfiguration' && apiVersion === 'kubelet.config.k8s.io/v1beta1') return 'kubelet';
+  if (kind === 'KubeProxyConfiguration' && apiVersion === 'kubeproxy.config.k8s.io/v1alpha1') return 'proxy';
   const [found = '', version = ''] = String(apiVersion).split('/');
   if (found !== group)
     throw new ConfigError(`${path}: ${String(kind)} of ${String(apiVersion)} is not understood here, only ${group}`);
@@ -65,23 +71,30 @@ function partOf({ apiVersion, kind }: Fields, path: string): keyof KubeadmConfig
   return part;
 }
 
-/** The value at a path such as `networking.podSubnet`, if it is a text or a number. */
+/** The string or number at a path such as `networking.podSubnet`. As in kubeadm, an empty one is unset. @throws ConfigError for another type */
 export function textAt(fields: Fields, path: string): string | undefined {
-  const value = valueAt(fields, path);
-  return typeof value === 'string' || typeof value === 'number' ? String(value) : undefined;
+  const value = valueAt(fields, path) ?? '';
+  if (typeof value !== 'string' && typeof value !== 'number')
+    throw new ConfigError(`${path}: want a string, not ${JSON.stringify(value)}`);
+  return value === '' ? undefined : String(value);
 }
 
+/** @throws ConfigError if the value is not a list */
 export function listAt(fields: Fields, path: string): readonly unknown[] {
-  const value = valueAt(fields, path);
-  return Array.isArray(value) ? value : [];
+  const value = valueAt(fields, path) ?? [];
+  if (!Array.isArray(value)) throw new ConfigError(`${path}: want a list, not ${JSON.stringify(value)}`);
+  return value;
 }
 
 /** Flags, whether they are written as a map (v1beta3) or as a list of names and values (v1beta4). */
 export function argsAt(fields: Fields, path: string): readonly string[] {
-  const value = valueAt(fields, path);
-  const pairs = Array.isArray(value)
-    ? value.filter(isRecord).map(({ name, value: given }) => [String(name), given])
-    : Object.entries(isRecord(value) ? value : {});
+  const value = valueAt(fields, path) ?? [];
+  const items = isRecord(value) ? Object.entries(value).map(([name, given]) => ({ name, value: given })) : listAt(fields, path);
+  const pairs = items.map((item) => {
+    if (!isRecord(item) || typeof item['name'] !== 'string' || Object.keys(item).some((key) => key !== 'name' && key !== 'value'))
+      throw new ConfigError(`${path}: want items with name and value, not ${JSON.stringify(item)}`);
+    return [item['name'], item['value'] ?? ''];
+  });
   return pairs.map(([name, given]) => `--${String(name)}=${String(given)}`);
 }
 

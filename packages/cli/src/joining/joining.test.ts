@@ -8,6 +8,7 @@ import { decrypt, encrypt, parseCertificateKey } from './certificate-key.js';
 import { publicKeyHash, verifyClusterInfo } from './cluster-info.js';
 import { parseSettings, readSettings, writeSettings } from './cluster-settings.js';
 import { argsAt, parseConfig } from './config-file.js';
+import { readTokens } from './configured-tokens.js';
 
 describe('tokens', () => {
   test('are made of letters and digits, all alike', () => {
@@ -104,8 +105,43 @@ certificateKey: x
     assert.deepEqual(parseSettings(writeSettings(settings)), settings);
     const floating = readSettings({ virtualIp: '10.0.0.9' }, { cluster: {}, init: {}, join: {} }, '10.0.0.1');
     assert.equal(floating.controlPlaneEndpoint, '10.0.0.9:6443');
-    assert.deepEqual(parseSettings(writeSettings(floating), '10.0.0.9'), floating);
+    assert.deepEqual(parseSettings(writeSettings(floating), { virtualIp: '10.0.0.9' }), floating);
     assert.deepEqual(argsAt({ extraArgs: { v: 4 } }, 'extraArgs'), ['--v=4'], 'as v1beta3 has them');
+  });
+
+  test('names an external etcd, the cluster, its domain and a proxy configuration; all of it comes back', () => {
+    const more = `clusterName: prod
+networking: { dnsDomain: corp.local }
+etcd: { external: { endpoints: ["https://e:2379"], caFile: /e/ca.crt } }`;
+    const proxy = '---\napiVersion: kubeproxy.config.k8s.io/v1alpha1\nkind: KubeProxyConfiguration\n';
+    const read = (fields: string) => readSettings({}, parseConfig(text.replace(/networking.*/, fields) + proxy, 'f'), 'a', 7443);
+    const settings = read(more);
+    assert.deepEqual(
+      [settings.controlPlaneEndpoint, settings.clusterName, settings.dnsDomain, settings.externalStore],
+      ['api.example.com:7443', 'prod', 'corp.local', { endpoints: ['https://e:2379'], caFile: '/e/ca.crt' }],
+    );
+    assert.deepEqual(parseSettings(`${writeSettings(settings)}---\n${settings.proxyConfiguration}`), settings);
+    for (const [fields, message] of [
+      ['etcd: { external: { endpoints: [] } }', /list at least one URL/],
+      ['etcd: { external: { endpoints: "https://e" } }', /etcd.external.endpoints: want a list/],
+      ['etcd: { external: { endpoints: [e] } }', /invalid URL "e"/],
+      ['etcd: { external: { endpoints: ["https://e"], certFile: /c } }', /both certFile and keyFile/],
+      ['etcd: { local: {}, external: { endpoints: ["https://e"] } }', /cannot be combined with etcd.local/],
+      ['scheduler: { extraArgs: [v=2] }', /want items with name and value/],
+      ['proxy: { disabled: true }', /"proxy.disabled" of ClusterConfiguration is not supported/],
+    ] as const)
+      assert.throws(() => read(fields), message);
+  });
+
+  test('lists bootstrap tokens; flags apply to the first', () => {
+    const defaults = { description: 'd', usages: ['signing'], groups: ['system:bootstrappers:a'], expiresMs: 5 };
+    const bootstrapTokens = [{ token: 'abcdef.0123456789abcdef', ttl: '1s' }, { usages: ['authentication'], ttl: '1s' }, {}];
+    assert.deepEqual(readTokens({ tokenTtl: '0' }, { bootstrapTokens }, defaults, 0), [
+      { token: 'abcdef.0123456789abcdef', options: { ...defaults, expiresMs: undefined } },
+      { token: undefined, options: { ...defaults, usages: ['authentication'], expiresMs: 1_000 } },
+      { token: undefined, options: defaults },
+    ]);
+    assert.throws(() => readTokens({}, { bootstrapTokens: [{ groups: ['system:masters'] }] }, defaults, 0), /system:masters/);
   });
 
   test('is refused when it says what nobody here understands', () => {

@@ -1,10 +1,12 @@
 import { stringify } from 'yaml';
+import { defaultDnsDomain } from '../topology/cluster.js';
+import { staticPodPath } from '../topology/machine.js';
 
 /**
  * The `KubeletConfiguration` with which a kubelet of Kubernetes' own joins, as kubeadm makes it. Its certificate is the cluster's: the API server
  * talks to no kubelet that anybody else vouches for.
  */
-export function kubeletSettings(dnsAddress: string): string {
+export function kubeletSettings(dnsAddress: string, clusterDomain = defaultDnsDomain): string {
   return stringify({
     apiVersion: 'kubelet.config.k8s.io/v1beta1',
     kind: 'KubeletConfiguration',
@@ -16,9 +18,9 @@ export function kubeletSettings(dnsAddress: string): string {
     authorization: { mode: 'Webhook' },
     cgroupDriver: 'systemd',
     clusterDNS: [dnsAddress],
-    clusterDomain: 'cluster.local',
+    clusterDomain,
     rotateCertificates: true,
     serverTLSBootstrap: true,
-    staticPodPath: '/etc/kubernetes/manifests',
+    staticPodPath,
   });
 }

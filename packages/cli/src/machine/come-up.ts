@@ -1,12 +1,13 @@
 import { type Node, resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
-import { ConfigError } from '@flotilla/process';
+import { ConfigError, connectTcp, systemClock } from '@flotilla/process';
 import type { StateDir } from '../state-dir.js';
 import { ControlClient } from '../supervisor/control-client.js';
 import { cpuSeconds } from '../supervisor/process-identity.js';
 import type { ProcessStatus } from '../supervisor/supervisor.js';
+import type { Host } from '../topology/cluster.js';
 import { lastWords } from '../verbs/up/wait.js';
-import { controlPlaneWaitMs, nodeWaitMs } from './limits.js';
+import { controlPlaneWaitMs, discoveryTimeoutMs, nodeWaitMs } from './limits.js';
 import { type Reached, waitFor } from './waiting.js';
 
 /** A process that died this often will not mend itself. */
@@ -45,6 +46,16 @@ export async function allHealthy(state: StateDir): Promise<void> {
     waitFor('the processes of this machine', controlPlaneWaitMs, async (reached) => {
       const processes = await observe(state, reached);
       return processes?.every(({ healthy }) => healthy) === true ? true : undefined;
+    }),
+  );
+}
+
+/** Waits until this machine's store member accepts its peers; it is healthy only once a majority runs. @throws ConfigError */
+export async function storeListens(state: StateDir, { address }: Host): Promise<void> {
+  await withReasons(state, () =>
+    waitFor('the store member of this machine', controlPlaneWaitMs, async (reached) => {
+      await observe(state, reached);
+      return (await connectTcp({ host: address, port: 2380 }, discoveryTimeoutMs, systemClock)).destroy();
     }),
   );
 }

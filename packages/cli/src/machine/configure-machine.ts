@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { writePrivate } from '../pki/write-private.js';
 import type { StateDir } from '../state-dir.js';
-import { clusterOf, kubeletConfigFile, type Machine, machineProcesses } from '../topology/machine.js';
+import { clusterOf, kubeletConfigFile, type Machine, machineProcesses, proxyConfigFile } from '../topology/machine.js';
 import type { ProcessSpec } from '../topology/process-spec.js';
 import { stopProcesses } from '../verbs/down/stop-cluster.js';
 import { stopService } from './service.js';
@@ -10,16 +10,20 @@ import { stopService } from './service.js';
 export async function configureMachine(state: StateDir, machine: Machine): Promise<readonly ProcessSpec[]> {
   const { pki, data } = state;
   const specs = machineProcesses(machine, { pki, data });
-  const { kubeletConfiguration } = machine.settings;
+  const { kubeletConfiguration, proxyConfiguration } = machine.settings;
   const before = state.load();
   if (
     before !== undefined &&
-    !isDeepStrictEqual([before.specs, before.machine?.settings.kubeletConfiguration], [specs, kubeletConfiguration])
+    !isDeepStrictEqual(
+      [before.specs, before.machine?.settings.kubeletConfiguration, before.machine?.settings.proxyConfiguration],
+      [specs, kubeletConfiguration, proxyConfiguration],
+    )
   ) {
     stopService();
     await stopProcesses(state);
   }
   if (kubeletConfiguration !== undefined) writePrivate(kubeletConfigFile(state), kubeletConfiguration);
+  if (proxyConfiguration !== undefined) writePrivate(proxyConfigFile(state), proxyConfiguration);
   state.save({ cluster: clusterOf(machine), specs, machine });
   return specs;
 }

@@ -7,11 +7,12 @@ import { systemClock } from '@flotilla/process';
 import { addonsEverywhere, applyAddons } from '../addons/addons.js';
 import { certificateNames } from '../pki/cluster-pki.js';
 import type { StateDir } from '../state-dir.js';
-import type { Cluster, Host } from '../topology/cluster.js';
-import { clusterOf, type Machine } from '../topology/machine.js';
+import type { Host } from '../topology/cluster.js';
+import { clusterOf, hasStoreMember, type Machine } from '../topology/machine.js';
 import { connect, connectAsAdmin, withClient } from './api.js';
 import { controlPlaneReady, nodeReady } from './come-up.js';
 import { configureMachine } from './configure-machine.js';
+import { controlPlaneHosts } from './control-planes.js';
 import { downloadCertificates, markControlPlane } from './publish.js';
 import { startService } from './service.js';
 import { StoreMembers } from './store-members.js';
@@ -25,53 +26,53 @@ export async function joinAsControlPlane(
 ): Promise<void> {
   const { pki } = state;
   const { host, taints } = machine;
-  if (!existsSync(join(pki, `${certificateNames.storeCa}.key`))) await downloadCertificates(bootstrap, pki, key);
+  if (!existsSync(join(pki, `${certificateNames.storeCa}.key`)))
+    await downloadCertificates(bootstrap, pki, key, machine.settings.externalStore);
   say(`[download-certs] The cluster's authorities are in "${pki}"`);
   const cluster = clusterOf(machine);
   const { ensureStatePki } = await import('../pki/ensure-state-pki.js');
   const written = await ensureStatePki(state, cluster, systemClock.wallMs());
   say(`[certs] ${written} certificates, keys and kubeconfig files written to "${pki}"`);
 
-  const others = await withClient(
-    connect(await loadKubeconfig(state.kubeconfig, { servers: [bootstrap.transport.server] })),
-    apiServerAddresses,
-  );
-  const members = new StoreMembers(
-    others.filter((address) => address !== host.address),
-    pki,
-  );
-  try {
-    const member = { name: host.name, initialCluster: await members.expect(host), state: 'existing' } as const;
-    const specs = await configureMachine(state, { ...machine, member });
+  const start = async (configured: Machine) => {
+    const specs = await configureMachine(state, configured);
     say(`[control-plane] ${specs.map(({ name }) => name).join(', ')} run by ${await startService(state)}`);
-    say('[etcd] Waiting for the new store member to catch up');
-    await members.promote(host);
-    await withClient(connectAsAdmin(pki), async (client) => {
-      await controlPlaneReady(state, client);
-      await nodeReady(state, client, host.name);
-      await markControlPlane(client, host.name, taints);
-      await applyAddonsWhereverMembersAre(client, cluster, pki, members);
-    });
-  } finally {
-    await members.close();
-  }
+  };
+  if (hasStoreMember(machine)) {
+    const others = await withClient(
+      connect(await loadKubeconfig(state.kubeconfig, { servers: [bootstrap.transport.server] })),
+      apiServerAddresses,
+    );
+    const members = new StoreMembers(
+      others.filter((address) => address !== host.address),
+      pki,
+    );
+    try {
+      await start({ ...machine, member: { name: host.name, initialCluster: await members.expect(host), state: 'existing' } });
+      say('[etcd] Waiting for the new store member to catch up');
+      await members.promote(host);
+    } finally {
+      await members.close();
+    }
+  } else await start(machine);
+  await withClient(connectAsAdmin(pki), async (client) => {
+    await controlPlaneReady(state, client);
+    await nodeReady(state, client, host.name);
+    await markControlPlane(client, host.name, taints);
+    await applyAddonsOnAllControlPlanes(client, machine, pki);
+  });
   say(
     `\nThis machine is the control plane ${host.name} now. To use the cluster from here:\n\n  export KUBECONFIG=${state.kubeconfig}`,
   );
 }
 
 /** Machines that join at once have to find each other: whoever is last knows of all. */
-async function applyAddonsWhereverMembersAre(
-  client: ApiClient,
-  cluster: Cluster,
-  pki: string,
-  members: StoreMembers,
-): Promise<void> {
+async function applyAddonsOnAllControlPlanes(client: ApiClient, machine: Machine, pki: string): Promise<void> {
   let hosts: readonly Host[];
   do {
-    hosts = await members.hosts();
-    await applyAddons(client, cluster, pki, addonsEverywhere(hosts));
-  } while (!isDeepStrictEqual(hosts, await members.hosts()));
+    hosts = await controlPlaneHosts(client, machine, pki);
+    await applyAddons(client, clusterOf(machine), pki, addonsEverywhere(hosts));
+  } while (!isDeepStrictEqual(hosts, await controlPlaneHosts(client, machine, pki)));
 }
 
 /** Each has a store member beside it. */

@@ -12,6 +12,7 @@ export interface MachineFlags {
   readonly stateDir: string;
   readonly nodeName?: string;
   readonly apiserverAdvertiseAddress?: string;
+  readonly apiserverBindPort?: string;
   readonly criSocket?: string;
   readonly config?: string;
   readonly ignorePreflightErrors: readonly string[];
@@ -28,6 +29,9 @@ export interface MachineOptions {
   readonly ignored: readonly string[];
 }
 
+/** What `kubeadm config print init-defaults` prints for the user to replace. */
+const placeholderAddress = '1.2.3.4';
+
 export function addMachineFlags(command: Command): void {
   command
     .option('--node-name <name>', "the node's name (default: the host's name)")
@@ -35,6 +39,7 @@ export function addMachineFlags(command: Command): void {
       '--apiserver-advertise-address <ip>',
       "this machine's address, as others reach it (default: that of the interface with the default route)",
     )
+    .option('--apiserver-bind-port <port>', "the API server's port on a control plane (default: 6443)")
     .option(
       '--cri-socket <path>',
       'the container runtime: a socket, such as /run/containerd/containerd.sock, or builtin:// (default: containerd if it is there, else built in)',
@@ -49,14 +54,17 @@ export function readMachineOptions(flags: MachineFlags, config: Readonly<Record<
   const found = ownAddress(readNetworkFacts());
   const configured =
     textAt(config, 'localAPIEndpoint.advertiseAddress') ?? textAt(config, 'controlPlane.localAPIEndpoint.advertiseAddress');
-  const address = flags.apiserverAdvertiseAddress ?? configured ?? found;
+  if (configured === placeholderAddress)
+    console.error(`Warning: advertiseAddress ${configured} is kubeadm's placeholder; using this machine's address`);
+  const wanted = flags.apiserverAdvertiseAddress ?? (configured === placeholderAddress ? undefined : configured);
+  const address = wanted === undefined || wanted === '0.0.0.0' ? found : wanted;
   if (address === undefined)
     throw new ConfigError('this machine has no address that others could reach; name one with --apiserver-advertise-address');
   if (isIP(address) !== 4) throw new ConfigError(`--apiserver-advertise-address: "${address}" is not an IPv4 address`);
   const name = (flags.nodeName ?? textAt(config, 'nodeRegistration.name') ?? hostname()).toLowerCase();
   return {
     host: { name, address },
-    bindPort: readBindPort(config),
+    bindPort: readBindPort(flags, config),
     runtime: readRuntime(flags.criSocket ?? textAt(config, 'nodeRegistration.criSocket')),
     taints: flags.schedulable
       ? []
@@ -68,10 +76,16 @@ export function readMachineOptions(flags: MachineFlags, config: Readonly<Record<
   };
 }
 
-function readBindPort(config: Readonly<Record<string, unknown>>): number | undefined {
-  const text = textAt(config, 'localAPIEndpoint.bindPort') ?? textAt(config, 'controlPlane.localAPIEndpoint.bindPort') ?? '0';
+function readBindPort(flags: MachineFlags, config: Readonly<Record<string, unknown>>): number | undefined {
+  const text =
+    flags.apiserverBindPort ??
+    textAt(config, 'localAPIEndpoint.bindPort') ??
+    textAt(config, 'controlPlane.localAPIEndpoint.bindPort') ??
+    '0';
   if (!/^\d+$/.test(text) || Number(text) > 65_535)
-    throw new ConfigError(`localAPIEndpoint.bindPort: want a port, not "${text}"`);
+    throw new ConfigError(
+      `${flags.apiserverBindPort === undefined ? 'localAPIEndpoint.bindPort' : '--apiserver-bind-port'}: want a port, not "${text}"`,
+    );
   return Number(text) || undefined;
 }
 

@@ -5,7 +5,7 @@ import { namespacesProblem } from '../hosts/probe.js';
 import { isInstalled, isRoot } from '../hosts/unshare-flags.js';
 import type { StateDir } from '../state-dir.js';
 import { ControlClient } from '../supervisor/control-client.js';
-import type { Machine } from '../topology/machine.js';
+import { hasStoreMember, type Machine, staticPodPath } from '../topology/machine.js';
 import type { ProcessSpec } from '../topology/process-spec.js';
 import { tryListen } from '../try-listen.js';
 import { portHolder } from './port-holder.js';
@@ -49,14 +49,26 @@ export async function runChecks(
   );
 }
 
-/** What a machine needs, whatever it becomes. @param specs its processes */
-export function machineChecks(state: StateDir, machine: Machine, specs: readonly ProcessSpec[]): Check[] {
+export const rootCheck: Check = {
+  name: 'IsPrivilegedUser',
+  problem: () => (isRoot() ? undefined : 'user is not running as root; run the same with sudo'),
+};
+
+/** The kubelet would run these static pods of kubeadm's, and they would compete for the same ports. */
+const kubeadmManifests = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'etcd'].map((name): Check => {
+  const file = `${staticPodPath}/${name}.yaml`;
+  return {
+    name: `FileAvailable-${file.replaceAll('/', '-')}`,
+    problem: () => (existsSync(file) ? `${file} already exists; run "kubeadm reset", or move the file away` : undefined),
+  };
+});
+
+/** What a machine needs, whatever it becomes. @param specs its processes @param dryRun leaves IP forwarding as it is */
+export function machineChecks(state: StateDir, machine: Machine, specs: readonly ProcessSpec[], dryRun = false): Check[] {
   const { host, runtime } = machine;
   return [
-    {
-      name: 'IsPrivilegedUser',
-      problem: () => (isRoot() ? undefined : 'user is not running as root; run the same with sudo'),
-    },
+    rootCheck,
+    ...kubeadmManifests,
     {
       name: 'Hostname',
       problem: () =>
@@ -69,7 +81,7 @@ export function machineChecks(state: StateDir, machine: Machine, specs: readonly
       problem: () => (isInstalled('ip') ? undefined : 'ip not found in system path; apt install iproute2'),
     },
     { name: 'Firewall', warning: true, problem: () => firewallPreflight(machine) },
-    { name: 'FileContent--proc-sys-net-ipv4-ip_forward', problem: () => allowForwarding() },
+    { name: 'FileContent--proc-sys-net-ipv4-ip_forward', problem: () => (dryRun ? undefined : allowForwarding()) },
     {
       name: 'ContainerRuntime',
       problem: async () => {
@@ -90,7 +102,7 @@ export function machineChecks(state: StateDir, machine: Machine, specs: readonly
 }
 
 /** Ports that processes of this very machine hold already, from an earlier attempt, are no problem. */
-function portChecks(state: StateDir, specs: readonly ProcessSpec[]): Check[] {
+export function portChecks(state: StateDir, specs: readonly ProcessSpec[]): Check[] {
   const running = new ControlClient(state).processes();
   const addresses = [...specs.map(({ name, address }) => ({ name, address })), ...peerAddress(specs)];
   return addresses.map(({ name, address }) => {
@@ -138,10 +150,16 @@ export function refuseOtherCluster(state: StateDir, machine: Machine): void {
   const { machine: before } = saved;
   const other = (what: string) =>
     new ConfigError(`${state.root} ${what}; "flotilla reset" makes this machine as new, and another --state-dir leaves it alone`);
+  if (saved.storeHost !== undefined) throw other('holds a store member');
   if (before === undefined) throw other('holds a cluster that "flotilla up" made');
   const shape = ({ host, controlPlane, settings }: Machine) =>
     [host.name, host.address, controlPlane, settings.controlPlaneEndpoint, settings.podSubnet, settings.serviceSubnet].join(' ');
-  if (shape(before) === shape(machine)) return;
+  if (shape(before) === shape(machine)) {
+    if (hasStoreMember(before) !== hasStoreMember(machine))
+      throw other('holds a control plane with the other etcd topology, and its data would not move');
+    if (before.settings.dnsDomain !== machine.settings.dnsDomain) throw other('holds a cluster with another DNS domain');
+    return;
+  }
   const what = before.controlPlane ? 'a control plane' : 'a node';
   throw other(
     `says that this machine is already ${what} of the cluster at ${before.settings.controlPlaneEndpoint}, as "${before.host.name}" (${before.host.address})`,

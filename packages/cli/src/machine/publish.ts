@@ -24,6 +24,7 @@ import { kubeletSettings } from '../joining/kubelet-settings.js';
 import { applyObject, readManifests } from '../manifests.js';
 import { certificateNames } from '../pki/cluster-pki.js';
 import { writePrivate } from '../pki/write-private.js';
+import type { ExternalStore } from '../topology/cluster.js';
 import { type ClusterSettings, dnsAddressOf } from '../topology/machine.js';
 import { certificateKeyTtlMs } from './limits.js';
 
@@ -42,12 +43,25 @@ const sharedFiles = [
   ...['sa.pub', 'sa.key'],
 ];
 
+/** The files of an external etcd, by kubeadm's keys in the Secret. Every control plane has them at the same paths. */
+function externalFiles(store: ExternalStore | undefined): readonly (readonly [key: string, path: string])[] {
+  const files = {
+    'external-etcd-ca.crt': store?.caFile,
+    'external-etcd.crt': store?.certFile,
+    'external-etcd.key': store?.keyFile,
+  };
+  return Object.entries(files).flatMap(([name, path]) => (path === undefined ? [] : [[name, path] as const]));
+}
+
 /** Leaves word of what machines that join have to know. */
 export async function uploadSettings(client: ApiClient, settings: ClusterSettings): Promise<void> {
-  const { virtualIp, kubeletConfiguration = '' } = settings;
+  const { virtualIp, kubeletConfiguration = '', proxyConfiguration = '', storeHosts = [], loadBalancerAddresses = [] } = settings;
   const data = {
     ClusterConfiguration: writeSettings(settings),
     KubeletConfiguration: kubeletConfiguration,
+    KubeProxyConfiguration: proxyConfiguration,
+    StoreHosts: storeHosts.join(','),
+    LoadBalancerAddresses: loadBalancerAddresses.join(','),
     ...(virtualIp !== undefined && { VirtualIP: virtualIp }),
   };
   await applyObject(client, { apiVersion: 'v1', kind: 'ConfigMap', metadata: configMap, data } as ConfigMap);
@@ -57,8 +71,14 @@ export async function uploadSettings(client: ApiClient, settings: ClusterSetting
 export async function downloadSettings(client: ApiClient): Promise<ClusterSettings> {
   const { name, namespace } = configMap;
   const map = await client.resource<ConfigMap>(resourceTypes.configMaps).get(name, { namespace });
-  const { ClusterConfiguration = '', KubeletConfiguration = '', VirtualIP } = map.data ?? {};
-  return parseSettings(`${ClusterConfiguration}\n---\n${KubeletConfiguration}`, VirtualIP);
+  const { ClusterConfiguration, KubeletConfiguration, KubeProxyConfiguration, VirtualIP, StoreHosts, LoadBalancerAddresses } =
+    map.data ?? {};
+  const list = (text = '') => text.split(',').filter((item) => item !== '');
+  return parseSettings([ClusterConfiguration, KubeletConfiguration, KubeProxyConfiguration].join('\n---\n'), {
+    ...(VirtualIP !== undefined && { virtualIp: VirtualIP }),
+    storeHosts: list(StoreHosts),
+    loadBalancerAddresses: list(LoadBalancerAddresses),
+  });
 }
 
 /** Tells anybody where the cluster is and who its authority is, and lets those in who hold a token. */
@@ -71,7 +91,7 @@ export async function openForMachines(client: ApiClient, settings: ClusterSettin
     { lineWidth: 0 },
   );
   await applyObject(client, { apiVersion: 'v1', kind: 'ConfigMap', metadata: infoMap, data: { kubeconfig } } as ConfigMap);
-  const kubelet = kubeletSettings(dnsAddressOf(settings));
+  const kubelet = kubeletSettings(dnsAddressOf(settings), settings.dnsDomain);
   await applyObject(client, { apiVersion: 'v1', kind: 'ConfigMap', metadata: kubeletMap, data: { kubelet } } as ConfigMap);
 }
 
@@ -113,16 +133,21 @@ export function nodeToken(description: string, ttlMs: number): TokenOptions {
 }
 
 /** Keeps the cluster's authorities in it, encrypted, until a token ends that is there only for that. */
-export async function uploadCertificates(client: ApiClient, pki: string, key: Buffer): Promise<void> {
+export async function uploadCertificates(
+  client: ApiClient,
+  pki: string,
+  key: Buffer,
+  store: ExternalStore | undefined,
+): Promise<void> {
   const ending = await createToken(client, undefined, {
     ...{ description: 'Proxy for managing TTL for the kubeadm-certs secret', usages: [], groups: [] },
     expiresMs: systemClock.wallMs() + certificateKeyTtlMs,
   });
   const secrets = client.resource<Secret>(resourceTypes.secrets);
   const owner = await secrets.get(tokenSecretName(parseToken(ending).id), { namespace: tokenNamespace });
-  const data = sharedFiles
-    .filter((file) => existsSync(join(pki, file)))
-    .map((file) => [file, encrypt(readFileSync(join(pki, file), 'utf8'), key, randomBytes(12)).toString('base64')]);
+  const data = [...sharedFiles.map((file) => [file, join(pki, file)] as const), ...externalFiles(store)]
+    .filter(([, path]) => existsSync(path))
+    .map(([file, path]) => [file, encrypt(readFileSync(path, 'utf8'), key, randomBytes(12)).toString('base64')]);
   await put(client, {
     apiVersion: 'v1',
     kind: 'Secret',
@@ -139,7 +164,12 @@ function ownerReference({ metadata: { name, uid } }: Persisted<Secret>) {
  * Reads the cluster's authorities; nothing is written unless all can be decrypted.
  * @throws ConfigError
  */
-export async function downloadCertificates(client: ApiClient, pki: string, key: Buffer): Promise<void> {
+export async function downloadCertificates(
+  client: ApiClient,
+  pki: string,
+  key: Buffer,
+  store: ExternalStore | undefined,
+): Promise<void> {
   const { name, namespace } = certsSecret;
   const secret = await client
     .resource<Secret>(resourceTypes.secrets)
@@ -150,10 +180,13 @@ export async function downloadCertificates(client: ApiClient, pki: string, key: 
         `the cluster keeps its certificates for two hours only, and these are over: run "flotilla certs upload" on a control plane, and join with the key that it prints`,
       );
     });
-  const files = Object.entries(secret.data ?? {})
-    .filter(([file]) => sharedFiles.includes(file))
-    .map(([file, data]) => [file, decrypt(Buffer.from(data, 'base64'), key)] as const);
-  for (const [file, text] of files) writePrivate(join(pki, file), text);
+  // A machine may have its own client certificate for etcd.
+  const missing = externalFiles(store).filter(([, path]) => !existsSync(path));
+  const files = [...missing, ...sharedFiles.map((file) => [file, join(pki, file)] as const)].flatMap(([file, path]) => {
+    const data = secret.data?.[file];
+    return data === undefined ? [] : [[path, decrypt(Buffer.from(data, 'base64'), key)] as const];
+  });
+  for (const [path, text] of files) writePrivate(path, text);
 }
 
 /** Says that a node is a control plane, and keeps pods from it that do not ask for such. */

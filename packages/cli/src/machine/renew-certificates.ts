@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadKubeconfig } from '@flotilla/client';
 import { ConfigError } from '@flotilla/process';
-import { certificateNames, kubeconfigNames } from '../pki/cluster-pki.js';
+import { certificateNames, ensureStoreHostPki, kubeconfigNames } from '../pki/cluster-pki.js';
 import { isDue, readCertificates } from '../pki/expiry.js';
 import type { StateDir } from '../state-dir.js';
 import type { Machine } from '../topology/machine.js';
@@ -21,7 +21,8 @@ import { nodeClient, nodeServer, requestCertificate } from './request-certificat
 export async function renewCertificates(state: StateDir, nowMs: number, all: boolean): Promise<number> {
   const saved = state.load();
   if (saved === undefined) throw new ConfigError(`${state.root} holds no cluster`);
-  const { cluster, machine } = saved;
+  const { cluster, machine, storeHost } = saved;
+  if (storeHost !== undefined) return ensureStoreHostPki(state.pki, storeHost.host, nowMs, all);
   if (machine?.controlPlane === false) return renewNode(state, machine, nowMs, all);
   const authority = join(state.pki, `${certificateNames.ca}.crt`);
   const before = readFileSync(authority, 'utf8');

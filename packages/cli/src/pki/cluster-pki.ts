@@ -1,10 +1,11 @@
 import { X509Certificate } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { Authority, type CertificateRequest, createSigningKey, type KeyPair } from '@flotilla/pki';
 import { ConfigError } from '@flotilla/process';
 import { addressAt, parseCidr } from '../topology/addresses.js';
-import { apiUrl, type Cluster } from '../topology/cluster.js';
+import { apiUrl, type Cluster, defaultDnsDomain, type Host } from '../topology/cluster.js';
 import { inKubeconfig, isDue } from './expiry.js';
 import { kubeconfig, valueInKubeconfig } from './kubeconfig.js';
 import { writePrivate } from './write-private.js';
@@ -43,6 +44,7 @@ export const kubeconfigNames = {
   adminExternal: 'admin-external.conf',
   scheduler: 'scheduler.conf',
   controllerManager: 'controller-manager.conf',
+  cloudControllerManager: 'cloud-controller-manager.conf',
   dns: 'dns.conf',
   metrics: 'metrics.conf',
   gateway: 'gateway.conf',
@@ -60,10 +62,10 @@ export const kubeconfigNames = {
  */
 export async function ensureClusterPki(folder: string, cluster: Cluster, nowMs: number, all = false): Promise<number> {
   mkdirSync(folder, { recursive: true, mode: 0o700 });
-  const writer = new Writer(folder, nowMs, all, cluster.instance === undefined ? '' : `-${cluster.instance.name}`);
+  const writer = new Writer(folder, nowMs, all, cluster);
   const ca = await writer.authority(certificateNames.ca, 'flotilla-ca');
   const storeCa = await writer.authority(certificateNames.storeCa, 'flotilla-store-ca');
-  for (const [name, request] of storeCertificates(cluster)) await writer.certificate(storeCa, name, request);
+  for (const [name, request] of storeCertificates(cluster.controlPlanes)) await writer.certificate(storeCa, name, request);
   for (const [name, request] of clusterCertificates(cluster)) await writer.certificate(ca, name, request);
   if (cluster.dnsAddress !== undefined) {
     const frontProxyCa = await writer.authority(certificateNames.frontProxyCa, 'flotilla-front-proxy-ca');
@@ -75,14 +77,23 @@ export async function ensureClusterPki(folder: string, cluster: Cluster, nowMs: 
   return writer.written;
 }
 
+/** `ensureClusterPki` for a host that runs only a store member. */
+export async function ensureStoreHostPki(folder: string, host: Host, nowMs: number, all = false): Promise<number> {
+  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  const writer = new Writer(folder, nowMs, all, {});
+  const storeCa = await writer.authority(certificateNames.storeCa, 'flotilla-store-ca');
+  for (const [name, request] of storeCertificates([host])) await writer.certificate(storeCa, name, request);
+  return writer.written;
+}
+
 type Named = readonly [name: string, request: CertificateRequest];
 
-function storeCertificates(cluster: Cluster): Named[] {
+function storeCertificates(members: readonly Host[]): Named[] {
   const named: Named[] = [
     [certificateNames.apiserverStoreClient, client('kube-apiserver-etcd-client')],
     [certificateNames.storeClient, client('root')],
   ];
-  for (const { name, address, outside = address } of cluster.controlPlanes) {
+  for (const { name, address, outside = address } of members) {
     const hosts = [...new Set([name, 'localhost', address, outside, '127.0.0.1'])];
     named.push([certificateNames.store(name), both(name, hosts)], [certificateNames.storePeer(name), both(name, hosts)]);
   }
@@ -94,7 +105,12 @@ function clusterCertificates(cluster: Cluster): Named[] {
     [certificateNames.apiserverKubeletClient, client('kube-apiserver-kubelet-client', 'system:masters')],
     [certificateNames.healthClient, client('flotilla-health')],
   ];
-  const serviceNames = ['kubernetes', 'kubernetes.default', 'kubernetes.default.svc', 'kubernetes.default.svc.cluster.local'];
+  const serviceNames = [
+    'kubernetes',
+    'kubernetes.default',
+    'kubernetes.default.svc',
+    `kubernetes.default.svc.${cluster.dnsDomain ?? defaultDnsDomain}`,
+  ];
   const shared = [
     ...serviceNames,
     addressAt(parseCidr(cluster.serviceCidr), 1),
@@ -138,6 +154,7 @@ function kubeconfigs(cluster: Cluster): Named[] {
     [kubeconfigNames.dashboard, client('system:flotilla-dashboard')],
     [kubeconfigNames.scheduler, client('system:kube-scheduler')],
     [kubeconfigNames.controllerManager, client('system:kube-controller-manager')],
+    ...(cluster.hasCloudController === true ? [cloudControllerKubeconfig] : []),
     ...(cluster.dnsAddress === undefined ? [] : addonKubeconfigs),
     ...cluster.nodes.flatMap(({ name }): Named[] => [
       [kubeconfigNames.kubelet(name), client(`system:node:${name}`, 'system:nodes')],
@@ -158,6 +175,8 @@ const addonKubeconfigs: readonly Named[] = [
   [kubeconfigNames.gateway, client('flotilla:gateway')],
 ];
 
+const cloudControllerKubeconfig: Named = [kubeconfigNames.cloudControllerManager, client('system:cloud-controller-manager')];
+
 const administrator = client('kubernetes-admin', 'system:masters');
 
 function server(commonName: string, hosts: readonly string[]): CertificateRequest {
@@ -168,6 +187,13 @@ function both(commonName: string, hosts: readonly string[]): CertificateRequest 
   return { ...server(commonName, hosts), usages: ['server', 'client'] };
 }
 
+/** Whether a certificate has every name that is wanted now; a corrected configuration may have added one. */
+function covers(cert: string, { hosts = [] }: CertificateRequest): boolean {
+  const parsed = new X509Certificate(cert);
+  const names = (parsed.subjectAltName ?? '').split(', ');
+  return hosts.every((host) => (isIP(host) === 0 ? names.includes(`DNS:${host}`) : parsed.checkIP(host) !== undefined));
+}
+
 /** Writes files that are missing or about to end, each whole or not at all. */
 class Writer {
   written = 0;
@@ -176,12 +202,14 @@ class Writer {
   readonly #all: boolean;
   /** Makes the names in kubeconfigs unique, so that those of several clusters can be merged. */
   readonly #suffix: string;
+  readonly #clusterName: string | undefined;
 
-  constructor(folder: string, nowMs: number, all: boolean, suffix: string) {
+  constructor(folder: string, nowMs: number, all: boolean, { instance, clusterName }: Pick<Cluster, 'instance' | 'clusterName'>) {
     this.#folder = folder;
     this.#nowMs = nowMs;
     this.#all = all;
-    this.#suffix = suffix;
+    this.#suffix = instance === undefined ? '' : `-${instance.name}`;
+    this.#clusterName = clusterName;
   }
 
   async authority(name: string, commonName: string): Promise<Authority> {
@@ -206,7 +234,7 @@ class Writer {
 
   async certificate(authority: Authority, name: string, request: CertificateRequest): Promise<void> {
     const existing = this.#readPair(name);
-    if (existing !== undefined && (await this.#lasts(authority, existing.cert))) return;
+    if (existing !== undefined && (await this.#lasts(authority, existing.cert)) && covers(existing.cert, request)) return;
     this.#writePair(name, await authority.issue(request, this.#nowMs));
   }
 
@@ -216,12 +244,15 @@ class Writer {
     const caCert = readFileSync(join(this.#folder, `${certificateNames.ca}.crt`), 'utf8');
     const existing = this.#read(name) ?? '';
     const cert = inKubeconfig(existing);
+    const cluster = this.#clusterName;
+    const context = cluster === undefined ? `flotilla${this.#suffix}` : `${userName}@${cluster}`;
     const isCurrent =
+      valueInKubeconfig(existing, 'current-context') === context &&
       valueInKubeconfig(existing, 'server') === serverUrl &&
       valueInKubeconfig(existing, 'certificate-authority-data') === Buffer.from(caCert).toString('base64');
     if (cert !== '' && isCurrent && (await this.#lasts(authority, cert))) return;
     const pair = await authority.issue(request, this.#nowMs);
-    this.#write(name, kubeconfig({ serverUrl, userName, context: `flotilla${this.#suffix}`, caCert, pair, json: !isForPeople }));
+    this.#write(name, kubeconfig({ serverUrl, userName, context, cluster, caCert, pair, json: !isForPeople }));
   }
 
   async signingKey(name: string): Promise<void> {

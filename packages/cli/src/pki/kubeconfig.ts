@@ -6,6 +6,8 @@ export interface KubeconfigInput {
   readonly userName: string;
   /** The name of the context and of its cluster. Default: `flotilla`. */
   readonly context?: string;
+  /** Default: the context's name. */
+  readonly cluster?: string | undefined;
   /** PEM */
   readonly caCert: string;
   readonly pair: KeyPair;
@@ -14,14 +16,22 @@ export interface KubeconfigInput {
 }
 
 /** A kubeconfig of one cluster, one user and one context, with everything inline: it can be copied anywhere. */
-export function kubeconfig({ serverUrl, userName, context = 'flotilla', caCert, pair, json = false }: KubeconfigInput): string {
+export function kubeconfig({
+  serverUrl,
+  userName,
+  context = 'flotilla',
+  cluster = context,
+  caCert,
+  pair,
+  json = false,
+}: KubeconfigInput): string {
   const base64 = (text: string) => Buffer.from(text).toString('base64');
   const config = {
     apiVersion: 'v1',
     kind: 'Config',
-    clusters: [{ name: context, cluster: { server: serverUrl, 'certificate-authority-data': base64(caCert) } }],
+    clusters: [{ name: cluster, cluster: { server: serverUrl, 'certificate-authority-data': base64(caCert) } }],
     users: [{ name: userName, user: { 'client-certificate-data': base64(pair.cert), 'client-key-data': base64(pair.key) } }],
-    contexts: [{ name: context, context: { cluster: context, user: userName } }],
+    contexts: [{ name: context, context: { cluster, user: userName } }],
     'current-context': context,
   };
   return json ? `${JSON.stringify(config, null, 2)}\n` : stringify(config, { lineWidth: 0 });

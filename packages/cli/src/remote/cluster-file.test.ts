@@ -1,12 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { readSettings } from '../joining/cluster-settings.js';
+import { parseConfig } from '../joining/config-file.js';
 import { parseClusterFile } from './cluster-file.js';
+import { endpointFlags } from './init-plan.js';
+import { sampleConfig } from './sample-config.js';
 
 const text = `kind: Cluster
 metadata: { name: sample }
 spec:
   hosts:
-    - { name: cp1, address: host.example.com, internalAddress: 10.0.0.11, user: ubuntu, password: 123 }
+    - { name: cp1, address: host.example.com, internalAddress: 10.0.0.11, user: ubuntu, password: 012345 }
     - { name: N2, address: 10.0.0.12, port: 2222 }
     - { name: n3, address: 10.0.0.13 }
   roleGroups: { etcd: [cp1], master: [cp1], worker: [cp1, "n[2:3]"] }
@@ -15,30 +19,89 @@ spec:
 `;
 
 test("KubeKey's file says who becomes what, and how", () => {
-  const { name, controlPlanes, nodes, both, initFlags } = parseClusterFile(text, 'f');
+  const { name, controlPlanes, nodes, both, initFlags, endpoint } = parseClusterFile(text, 'f');
   const names = [controlPlanes, nodes, both].map((hosts) => hosts.map((host) => host.name));
   assert.deepEqual([name, ...names], ['sample', ['cp1'], ['n2', 'n3'], ['cp1']]);
   assert.deepEqual(controlPlanes[0], {
-    ...{ name: 'cp1', address: 'host.example.com', internalAddress: '10.0.0.11', port: 22, user: 'ubuntu', password: '123' },
+    ...{ name: 'cp1', address: 'host.example.com', internalAddress: '10.0.0.11', port: 22, user: 'ubuntu', password: '012345' },
   });
   assert.equal(nodes[0]?.port, 2222);
-  assert.deepEqual(initFlags, [
-    '--apiserver-cert-extra-sans=lb.local',
+  assert.deepEqual(initFlags, ['--pod-network-cidr=10.1.0.0/16']);
+  assert.deepEqual(endpointFlags(endpoint, undefined), [
+    '--apiserver-cert-extra-sans=10.0.0.10',
     '--virtual-ip=10.0.0.10',
-    '--control-plane-endpoint=10.0.0.10:6443',
-    '--pod-network-cidr=10.1.0.0/16',
+    '--control-plane-endpoint=lb.local:6443',
   ]);
+  assert.deepEqual(
+    endpointFlags(endpoint, '10.0.0.10:6443'),
+    ['--apiserver-cert-extra-sans=lb.local', '--virtual-ip=10.0.0.10', '--control-plane-endpoint=10.0.0.10:6443'],
+    'a cluster keeps the endpoint that it was created with',
+  );
+});
+
+test('values keep their text, however the file was saved', () => {
+  for (const password of ['0x1F', '1e3', '1.10', 'True', '+1', '.inf'])
+    assert.equal(parseClusterFile(text.replace('012345', password), 'f').controlPlanes[0]?.password, password);
+  assert.deepEqual(parseClusterFile(`\uFEFF${text.replaceAll('\n', '\r\n')}`, 'f'), parseClusterFile(text, 'f'));
+});
+
+test('an etcd group of its own makes store hosts', () => {
+  const { stores, initFlags } = parseClusterFile(text.replace('etcd: [cp1]', 'etcd: [n3]').replace('"n[2:3]"', 'n2'), 'f');
+  assert.deepEqual([stores.map(({ name }) => name), initFlags.at(-1)], [['n3'], '--store-hosts=10.0.0.13']);
+});
+
+test('fields without effect, other documents and unused hosts get one warning each', () => {
+  const more =
+    '  kubernetes: { version: v1.21.5, masqueradeAll: false }\n  registry: { registryMirrors: [] }\n  addons: [a]\n---\nkind: Other\n';
+  const { warnings } = parseClusterFile(text.replace('"n[2:3]"', 'n2') + more, 'f');
+  assert.deepEqual(
+    warnings.map((warning) => warning.replace(/ is ignored.*/, '')),
+    [
+      'f: field "spec.kubernetes.version" of Cluster',
+      'f: field "spec.addons" of Cluster',
+      'f: the document of kind Other',
+      'f: the host "n3"',
+    ],
+  );
+});
+
+test('the sample has no warnings, and init understands it with its options uncommented', () => {
+  assert.deepEqual(parseClusterFile(sampleConfig('a'), 'f').warnings, []);
+  const all = sampleConfig('a').replace(
+    /# (?=(dnsDomain|maxPods|apiserverArgs|etcd| {2}type| {2}external|loadBalancerAddresses):)/g,
+    '',
+  );
+  const { warnings, initConfig, initFlags, uploads } = parseClusterFile(all.replace('etcd: [node1]', ''), 'f');
+  const { clusterName, externalStore, extraArgs, kubeletConfiguration } = readSettings(
+    {},
+    parseConfig(initConfig, 'f'),
+    '10.0.0.1',
+  );
+  assert.deepEqual([warnings, clusterName, extraArgs], [[], 'a', { apiserver: ['--audit-log-path=/var/log/audit.log'] }]);
+  assert.deepEqual(uploads[0], ['ca.crt', externalStore?.caFile]);
+  assert.match(kubeletConfiguration ?? '', /"maxPods":110/);
+  assert.ok(initFlags.includes('--load-balancer-addresses=192.0.2.200-192.0.2.220'));
 });
 
 for (const [from, to, message] of [
   ['kind: Cluster', 'kind: Other', /f: want a document of kind Cluster/],
   ['name: n3', 'name: n2', /"n2" is there twice/],
   ['master: [cp1]', 'master: []', /control-plane: name at least one host/],
-  ['etcd: [cp1]', 'etcd: [n3]', /each control plane has a store member/],
+  ['etcd: [cp1]', 'etcd: [n3]', /list either all control planes, or only hosts that have no other role/],
   ['[2:3]', '[2:4]', /there is no host "n4"/],
   ['kube-vip', 'nginx', /want haproxy or kube-vip/],
   ['address: 10.0.0.10', "address: ''", /kube-vip needs a free IP/],
-  ['worker:', 'workers:', /unknown group "workers"/],
+  ['worker:', 'workers:', /unknown field "spec.roleGroups.workers"/],
+  ['worker: [cp1, "n[2:3]"]', 'worker: n2', /spec.roleGroups.worker: want a list, not "n2"/],
+  ['password:', 'pasword:', /unknown field "spec.hosts\[0\].pasword"/],
+  ['network:', 'netwrok:', /unknown field "spec.netwrok"/],
+  ['012345', 'null', /password is empty/],
+  ['012345', '*secret', /quote a value that starts with/],
+  ['012345', '!secret x', /Unresolved tag/],
+  ['2222', 'ssh', /hosts\[1\].port: want a port/],
+  ['[2:3]', '[3:2]', /range "n\[3:2\]" is empty/],
+  ['10.0.0.13', '10.0.0.12', /"10.0.0.12" is there twice/],
+  ['lb.local', '"lb.local; x"', /controlPlaneEndpoint.domain: want/],
   ['internalAddress: 10.0.0.11, ', '', /"host.example.com" is not an IPv4 address; give internalAddress/],
   ['metadata: {', 'metadata: {{', /^f: /],
 ] as const)

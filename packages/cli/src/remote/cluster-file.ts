@@ -2,14 +2,18 @@ import { isIP } from 'node:net';
 import { homedir } from 'node:os';
 import { isRecord } from '@flotilla/api';
 import { ConfigError } from '@flotilla/process';
-import { parse } from 'yaml';
+import { parseAllDocuments, visit } from 'yaml';
+import { listAt, textAt } from '../joining/config-file.js';
+import { checkDocument } from '../joining/field-rules.js';
+import { clusterFields } from './cluster-fields.js';
+import { type InitPlan, readInitPlan, readPort } from './init-plan.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 
 /** A machine that can be reached by SSH. */
 export interface RemoteHost {
   readonly name: string;
-  /** Where SSH answers. */
+  /** Where SSH listens. */
   readonly address: string;
   /** Where the other machines reach it. */
   readonly internalAddress: string;
@@ -19,118 +23,123 @@ export interface RemoteHost {
   readonly privateKeyPath?: string;
 }
 
-/** What a cluster is to be, in KubeKey's shape. */
-export interface ClusterFile {
+/** The desired cluster, from a file in KubeKey's format. */
+export interface ClusterFile extends InitPlan {
   readonly name: string;
   readonly controlPlanes: readonly RemoteHost[];
-  /** Those that are no control planes. */
+  /** Workers that are not control planes. */
   readonly nodes: readonly RemoteHost[];
-  /** Control planes that run pods, too. */
+  /** Control planes that are workers too. */
   readonly both: readonly RemoteHost[];
-  /** Flags of `flotilla init`. */
-  readonly initFlags: readonly string[];
+  /** Hosts that run only a store member. With none, the store is on the control planes, or is an external etcd. */
+  readonly stores: readonly RemoteHost[];
+  readonly warnings: readonly string[];
 }
 
-/** KubeKey's names for what is the same here. */
-const controlPlaneGroups = ['control-plane', 'master'];
-const groups = ['etcd', ...controlPlaneGroups, 'worker'];
-
-/** @param path for messages @throws ConfigError naming the field */
+/** @param path for messages @throws ConfigError naming the file and the field */
 export function parseClusterFile(text: string, path: string): ClusterFile {
-  const wrong = (what: string) => new ConfigError(`${path}: ${what}`);
-  let file: unknown;
+  const documents = readDocuments(text, path);
+  const [file, second] = documents.filter(({ kind }) => kind === 'Cluster');
+  if (file === undefined || second !== undefined || !isRecord(file['spec']))
+    throw new ConfigError(`${path}: want a document of kind Cluster with a spec, and only one`);
+  const warnings = [
+    ...checkDocument(file, clusterFields, path),
+    ...documents.filter((one) => one !== file).map(({ kind }) => `${path}: the document of kind ${String(kind)} is ignored`),
+  ];
   try {
-    file = parse(text);
+    const { unused, ...roles } = readRoles(file);
+    return {
+      name: textAt(file, 'metadata.name') ?? 'flotilla',
+      ...roles,
+      ...readInitPlan(file, roles.stores),
+      warnings: [...warnings, ...unused.map(({ name }) => `${path}: the host "${name}" is ignored: no role group lists it`)],
+    };
   } catch (error) {
-    throw wrong(error instanceof Error ? (error.message.split('\n')[0] ?? '') : String(error));
+    throw error instanceof ConfigError ? new ConfigError(`${path}: ${error.message}`) : error;
   }
-  if (!isRecord(file) || file['kind'] !== 'Cluster' || !isRecord(file['spec']))
-    throw wrong('want a document of kind Cluster with a spec');
-  const { spec, metadata } = file;
-  const hosts = (Array.isArray(spec['hosts']) ? spec['hosts'] : []).filter(isRecord).map((host, i) => readHost(host, i, wrong));
-  const twice = hosts.find(({ name }, i) => hosts.findIndex((other) => other.name === name) !== i);
-  if (twice !== undefined) throw wrong(`spec.hosts: "${twice.name}" is there twice`);
-  const roles = isRecord(spec['roleGroups']) ? spec['roleGroups'] : {};
-  const unknown = Object.keys(roles).find((group) => !groups.includes(group));
-  if (unknown !== undefined) throw wrong(`spec.roleGroups: unknown group "${unknown}", want ${groups.join(', ')}`);
-  const members = (...names: readonly string[]) =>
+}
+
+/** Every scalar but null keeps its text: YAML would read the password 012345 as the number 12345. */
+function readDocuments(text: string, path: string): readonly Fields[] {
+  return [...parseAllDocuments(text, { merge: true })].flatMap((document) => {
+    const [problem] = [...document.errors, ...document.warnings];
+    if (problem !== undefined) throw new ConfigError(`${path}: ${problem.message.split('\n')[0]?.replace(/:$/, '')}`);
+    visit(document, {
+      Scalar(_key, node) {
+        if (typeof node.value === 'number' || typeof node.value === 'boolean') node.value = node.source;
+      },
+    });
+    let value: unknown;
+    try {
+      value = document.toJS({ maxAliasCount: 1_000 });
+    } catch (error) {
+      throw new ConfigError(`${path}: ${error instanceof Error ? error.message : error}; quote a value that starts with *`);
+    }
+    if (value !== null && !isRecord(value)) throw new ConfigError(`${path}: want a document of kind Cluster with a spec`);
+    return value === null ? [] : [value];
+  });
+}
+
+function readRoles(file: Fields) {
+  const hosts = listAt(file, 'spec.hosts').map(readHost);
+  for (const field of ['name', 'internalAddress'] as const) {
+    const twice = hosts.find((host, i) => hosts.findIndex((other) => other[field] === host[field]) !== i);
+    if (twice !== undefined) throw new ConfigError(`spec.hosts: "${twice[field]}" is there twice`);
+  }
+  const members = (...groups: readonly string[]) =>
     hostsOf(
-      names.flatMap((name) => (Array.isArray(roles[name]) ? roles[name] : [])),
+      groups.flatMap((group) => listAt(file, `spec.roleGroups.${group}`)),
       hosts,
-      wrong,
     );
-  const [controlPlanes, workers, stores] = [members(...controlPlaneGroups), members('worker'), members('etcd')];
-  if (controlPlanes.length === 0) throw wrong('spec.roleGroups.control-plane: name at least one host');
-  if (stores.some((host) => !controlPlanes.includes(host)) || (stores.length > 0 && stores.length < controlPlanes.length))
-    throw wrong('spec.roleGroups.etcd: want the hosts of control-plane, or nothing: each control plane has a store member');
+  const [controlPlanes, workers, etcd] = [members('control-plane', 'master'), members('worker'), members('etcd')];
+  if (controlPlanes.length === 0) throw new ConfigError('spec.roleGroups.control-plane: name at least one host');
+  const isStacked = etcd.length === controlPlanes.length && etcd.every((host) => controlPlanes.includes(host));
+  if (!isStacked && etcd.some((host) => controlPlanes.includes(host) || workers.includes(host)))
+    throw new ConfigError('spec.roleGroups.etcd: list either all control planes, or only hosts that have no other role');
+  if (etcd.length > 0 && textAt(file, 'spec.etcd.type') === 'external')
+    throw new ConfigError('spec.roleGroups.etcd must be empty when spec.etcd.type is external');
   return {
-    name: isRecord(metadata) && typeof metadata['name'] === 'string' ? metadata['name'] : 'flotilla',
     controlPlanes,
     nodes: workers.filter((host) => !controlPlanes.includes(host)),
     both: workers.filter((host) => controlPlanes.includes(host)),
-    initFlags: [
-      ...endpointFlags(isRecord(spec['controlPlaneEndpoint']) ? spec['controlPlaneEndpoint'] : {}, wrong),
-      ...rangeFlags(spec),
-    ],
+    stores: isStacked ? [] : etcd,
+    unused: hosts.filter((host) => ![...controlPlanes, ...workers, ...etcd].includes(host)),
   };
 }
 
-function readHost(host: Fields, index: number, wrong: (what: string) => ConfigError): RemoteHost {
-  const text = (field: string) => (host[field] === undefined ? undefined : String(host[field]));
-  const [name, address] = [text('name'), text('address')];
-  if (name === undefined || address === undefined) throw wrong(`spec.hosts[${index}]: want name and address`);
+function readHost(host: unknown, index: number): RemoteHost {
+  const where = `spec.hosts[${index}]`;
+  const text = (field: string) => textAt({ [`hosts[${index}]`]: host }, `hosts[${index}].${field}`);
+  const [name, address] = [text('name'), text('address') ?? text('internalAddress')];
+  if (name === undefined || address === undefined) throw new ConfigError(`${where}: want name and address`);
   const internalAddress = text('internalAddress')?.split(',')[0] ?? address;
   if (isIP(internalAddress) !== 4)
-    throw wrong(`spec.hosts[${index}]: "${internalAddress}" is not an IPv4 address; give internalAddress`);
-  const [password, key] = [text('password'), text('privateKeyPath')];
+    throw new ConfigError(`${where}: "${internalAddress}" is not an IPv4 address; give internalAddress`);
+  if (isRecord(host) && host['password'] === null)
+    throw new ConfigError(`${where}.password is empty; quote it, or remove the field`);
+  const [password, key, user = 'root'] = [text('password'), text('privateKeyPath'), text('user')];
+  if (user.startsWith('-')) throw new ConfigError(`${where}.user: "${user}" is not a user name`);
   return {
-    ...{ name: name.toLowerCase(), address, internalAddress },
-    ...{ port: Number(text('port') ?? 22), user: text('user') ?? 'root' },
+    ...{ name: name.toLowerCase(), address, internalAddress, port: readPort(`${where}.port`, text('port') ?? '22'), user },
     ...(password !== undefined && { password }),
     ...(key !== undefined && { privateKeyPath: key.replace(/^~(?=\/)/, homedir()) }),
   };
 }
 
-/** Names, also as `node[2:10]`. */
-function hostsOf(
-  names: readonly unknown[],
-  hosts: readonly RemoteHost[],
-  wrong: (what: string) => ConfigError,
-): readonly RemoteHost[] {
+/** Resolves names, and ranges such as `node[2:10]`. */
+function hostsOf(names: readonly unknown[], hosts: readonly RemoteHost[]): readonly RemoteHost[] {
   const single = names.map(String).flatMap((name) => {
-    const [, stem, from, to] = /^(.*)\[(\d+):(\d+)\]$/.exec(name) ?? [];
+    const [, stem, from = '', to] = /^(.*)\[(\d{1,5}):(\d{1,5})\]$/.exec(name) ?? [];
     if (stem === undefined) return [name];
-    return Array.from({ length: Number(to) - Number(from) + 1 }, (_, i) => `${stem}${Number(from) + i}`);
+    if (Number(to) < Number(from)) throw new ConfigError(`spec.roleGroups: the range "${name}" is empty`);
+    return Array.from(
+      { length: Number(to) - Number(from) + 1 },
+      (_, i) => `${stem}${String(Number(from) + i).padStart(from.length, '0')}`,
+    );
   });
-  return [...new Set(single)].map((name) => {
-    const host = hosts.find((one) => one.name === name.toLowerCase());
-    if (host === undefined) throw wrong(`spec.roleGroups: there is no host "${name}" in spec.hosts`);
+  return [...new Set(single.map((name) => name.toLowerCase()))].map((name) => {
+    const host = hosts.find((one) => one.name === name);
+    if (host === undefined) throw new ConfigError(`spec.roleGroups: there is no host "${name}" in spec.hosts`);
     return host;
   });
-}
-
-function endpointFlags(
-  { address, port, domain, internalLoadbalancer }: Fields,
-  wrong: (what: string) => ConfigError,
-): readonly string[] {
-  const [at, name] = [String(address ?? ''), String(domain ?? '')];
-  const names = name === '' ? [] : [`--apiserver-cert-extra-sans=${name}`];
-  // `haproxy` is KubeKey's name for a balancer on each node, which nodes run whenever there is no virtual IP.
-  if (!['', 'haproxy', 'kube-vip'].includes(String(internalLoadbalancer ?? '')))
-    throw wrong(`spec.controlPlaneEndpoint.internalLoadbalancer: want haproxy or kube-vip, not "${internalLoadbalancer}"`);
-  if (at === '' && internalLoadbalancer === 'kube-vip')
-    throw wrong('spec.controlPlaneEndpoint.address: kube-vip needs a free IP address');
-  if (at === '') return names;
-  // kube-vip is KubeKey's word for an address that the control planes share.
-  const isShared = internalLoadbalancer === 'kube-vip';
-  return [...names, ...(isShared ? [`--virtual-ip=${at}`] : []), `--control-plane-endpoint=${at}:${String(port ?? 6443)}`];
-}
-
-function rangeFlags({ network }: Fields): readonly string[] {
-  if (!isRecord(network)) return [];
-  const { kubePodsCIDR: pods, kubeServiceCIDR: services } = network;
-  return [
-    ...(pods === undefined ? [] : [`--pod-network-cidr=${String(pods)}`]),
-    ...(services === undefined ? [] : [`--service-cidr=${String(services)}`]),
-  ];
 }

@@ -9,6 +9,7 @@ import type { RemoteHost } from './cluster-file.js';
 const connectTimeoutSeconds = 10;
 /** What ssh itself exits with when it has no connection. */
 const noConnection = 255;
+const inputStarts = 'flotilla-input-starts';
 
 /**
  * Root on another machine, by the `ssh` of this one, with its settings, keys and agent. Hosts that it has never seen are trusted the first time; one
@@ -28,22 +29,30 @@ export class RemoteShell {
 
   /**
    * @param input a file that the script reads
+   * @param text or the text that it reads
    * @param tell is given each line as it comes
    * @returns what the script printed @throws ConfigError with its last words when it fails
    */
   async run(
     script: string,
-    { input, tell }: { readonly input?: string; readonly tell?: (line: string) => void } = {},
+    {
+      input,
+      text,
+      tell,
+    }: { readonly input?: string; readonly text?: string | undefined; readonly tell?: (line: string) => void } = {},
   ): Promise<string> {
     const { name, user, password, address } = this.host;
     const asRoot = user === 'root' ? '' : `sudo ${password === undefined ? '-n' : "-S -p ''"} `;
-    const child = spawn('ssh', [...this.#flags(), `${user}@${address}`, '--', `${asRoot}sh -c ${shellQuote(script)}`], {
+    const sendsPassword = asRoot !== '' && password !== undefined;
+    // sudo leaves the password unread if it needs none.
+    const whole = sendsPassword ? `while read -r line && [ "$line" != ${inputStarts} ]; do :; done\n${script}` : script;
+    const child = spawn('ssh', [...this.#flags(), `${user}@${address}`, '--', `${asRoot}sh -c ${shellQuote(whole)}`], {
       env: { ...process.env, ...this.#passwordEnvironment() },
       stdio: ['pipe', 'pipe', 'pipe'],
     });
     child.stdin.on('error', () => {}); // it ended before it had read all: its exit code tells
-    if (asRoot !== '' && password !== undefined) child.stdin.write(`${password}\n`);
-    if (input === undefined) child.stdin.end();
+    if (sendsPassword) child.stdin.write(`${password}\n${inputStarts}\n`);
+    if (input === undefined) child.stdin.end(text);
     else createReadStream(input).pipe(child.stdin);
     let [output, errors, line] = ['', '', ''];
     child.stderr.setEncoding('utf8').on('data', (text: string) => {
@@ -53,7 +62,7 @@ export class RemoteShell {
       output += text;
       const lines = (line + text).split('\n');
       line = lines.pop() ?? '';
-      for (const whole of lines) tell?.(whole);
+      for (const complete of lines) tell?.(complete);
     });
     const code = await new Promise<number | null>((resolve, reject) => {
       child.once('error', (error) => reject(new ConfigError(`ssh cannot be run: ${error.message}; apt install openssh-client`)));

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Logger } from '@flotilla/base';
 import { Agent, requestWith } from '@flotilla/http';
@@ -11,15 +12,18 @@ export type Role = 'leader' | 'standby' | 'follower' | '';
 
 /** Asks processes over HTTP(S) how they are; connections are kept and closed by `close`. Certificates are read again when they change. */
 export class Prober {
-  readonly #tls: ReloadingTls;
+  /** A store host has no cluster CA; its health endpoint is plain HTTP. */
+  readonly #tls: ReloadingTls | undefined;
   #agent: Agent;
 
   constructor(pkiFolder: string, log: Logger) {
     const file = (name: string) => join(pkiFolder, name);
     const [cert, key] = [file(`${certificateNames.healthClient}.crt`), file(`${certificateNames.healthClient}.key`)];
-    this.#tls = reloadingTls({ cert, key, ca: file(`${certificateNames.ca}.crt`) }, log);
-    this.#agent = agentFor(this.#tls.current());
-    this.#tls.onChange((next) => {
+    const ca = file(`${certificateNames.ca}.crt`);
+    const isStoreHost = !existsSync(ca) && existsSync(file(`${certificateNames.storeCa}.crt`));
+    this.#tls = isStoreHost ? undefined : reloadingTls({ cert, key, ca }, log);
+    this.#agent = agentFor(this.#tls?.current() ?? {});
+    this.#tls?.onChange((next) => {
       const before = this.#agent;
       this.#agent = agentFor(next);
       void before.close();
@@ -38,7 +42,7 @@ export class Prober {
 
   /** Who leads is what the process says of itself in its metrics. */
   async role(spec: ProcessSpec): Promise<Role> {
-    if (!['store', 'scheduler', 'controller-manager'].includes(spec.component)) return '';
+    if (!['store', 'scheduler', 'controller-manager', 'cloud-controller-manager'].includes(spec.component)) return '';
     try {
       const response = await this.#get(spec.health.url, '/metrics');
       return response.statusCode === 200 ? roleIn(spec.component, await response.body.text()) : '';
@@ -61,12 +65,12 @@ export class Prober {
   }
 
   close(): Promise<void> {
-    this.#tls.close();
+    this.#tls?.close();
     return this.#agent.destroy();
   }
 }
 
-function agentFor(tls: TlsMaterial): Agent {
+function agentFor(tls: Partial<TlsMaterial>): Agent {
   return new Agent({
     connect: tls,
     connectTimeout: probeTimeoutMs,

@@ -5,13 +5,14 @@ import { cert, key, numbered, storeMetricsPort } from './component-names.js';
 import { type Plan, type ProcessSpec, stages } from './process-spec.js';
 
 /** Cluster DNS, on hosts of control planes; pods reach it by a Service. */
-export function dns({ paths }: Plan, host: Host, index?: number): ProcessSpec {
+export function dns({ cluster, paths }: Plan, host: Host, index?: number): ProcessSpec {
   const healthPort = 9_153;
   const address = `${host.address}:53`;
   const args = [
     `--kubeconfig=${join(paths.pki, kubeconfigNames.dns)}`,
     `--bind-address=${host.address}`,
     `--healthz-port=${healthPort}`,
+    ...(cluster.dnsDomain === undefined ? [] : [`--cluster-domain=${cluster.dnsDomain}`]),
     ...(paths.resolvConf === undefined ? [] : [`--resolv-conf=${paths.resolvConf}`]),
   ];
   const health = { url: `http://${host.address}:${healthPort}`, path: '/health' };

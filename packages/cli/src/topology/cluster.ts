@@ -41,6 +41,14 @@ export interface Cluster {
   readonly clusterCidr: string;
   readonly serviceCidr: string;
   readonly externalStore?: ExternalStore;
+  /** Where the store's members run, if not on the control planes. */
+  readonly storeAddresses?: readonly string[];
+  /** kubeadm's `clusterName`, which kubeconfigs use. */
+  readonly clusterName?: string;
+  /** Default: `cluster.local`. */
+  readonly dnsDomain?: string;
+  /** Whether the control planes run a cloud-controller-manager. */
+  readonly hasCloudController?: boolean;
   /** The bridge that joins hosts made of namespaces; without one, hosts are addresses of a machine, or machines. */
   readonly bridge?: Host;
   /** Where pods find the cluster DNS. */
@@ -139,6 +147,8 @@ export function namespaceCluster(options: NamespaceClusterOptions): Cluster {
 
 /** So many Services of type LoadBalancer can have one and the same port. */
 const loadBalancersMax = 20;
+
+export const defaultDnsDomain = 'cluster.local';
 
 /** The host that the load balancer runs on, where hosts have names. */
 export const loadbalancerHost = 'loadbalancer';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { certificateNames, kubeconfigNames } from '../pki/cluster-pki.js';
-import { type Cluster, type ExternalStore, type Host, loadbalancerHost, outsideAddress } from './cluster.js';
+import { type Cluster, defaultDnsDomain, type ExternalStore, type Host, loadbalancerHost, outsideAddress } from './cluster.js';
 import { cert, key, numbered, storeMetricsPort } from './component-names.js';
 import { type Plan, type ProcessSpec, type StatePaths, stages } from './process-spec.js';
 
@@ -22,7 +22,11 @@ const historyKept = '1h';
 const entriesRemembered = 1_000;
 const eventsRemembered = 512;
 
-export function store({ cluster, paths, quiet, member }: Plan, host: Host, index?: number): ProcessSpec {
+export function store(
+  { cluster, paths, quiet, member }: Pick<Plan, 'cluster' | 'paths' | 'quiet' | 'member'>,
+  host: Host,
+  index?: number,
+): ProcessSpec {
   const name = numbered('store', index);
   const clientUrl = `https://${host.address}:${storeClientPort}`;
   const peerUrl = storePeerUrl(host.address);
@@ -97,7 +101,9 @@ export function storeOf(
   const addressOf = ({ address, outside }: Host) => (from === 'outside' ? (outside ?? address) : address);
   return (
     cluster.externalStore ?? {
-      endpoints: cluster.controlPlanes.map((member) => `https://${addressOf(member)}:${storeClientPort}`),
+      endpoints: (cluster.storeAddresses ?? cluster.controlPlanes.map(addressOf)).map(
+        (address) => `https://${address}:${storeClientPort}`,
+      ),
       caFile: cert(paths, certificateNames.storeCa),
       certFile: cert(paths, certificateName),
       keyFile: key(paths, certificateName),
@@ -127,7 +133,7 @@ export function apiserver({ cluster, paths, quiet, bindPort = apiserverPort }: P
     `--tls-private-key-file=${key(paths, certName)}`,
     `--service-account-key-file=${join(paths.pki, 'sa.pub')}`,
     `--service-account-signing-key-file=${join(paths.pki, 'sa.key')}`,
-    '--service-account-issuer=https://kubernetes.default.svc.cluster.local',
+    `--service-account-issuer=https://kubernetes.default.svc.${cluster.dnsDomain ?? defaultDnsDomain}`,
     `--service-cluster-ip-range=${cluster.serviceCidr}`,
     `--kubelet-client-certificate=${cert(paths, certificateNames.apiserverKubeletClient)}`,
     `--kubelet-client-key=${key(paths, certificateNames.apiserverKubeletClient)}`,
@@ -247,6 +253,21 @@ export function controllerManager({ cluster, paths }: Plan, host: Host, index?: 
   };
 }
 
+/** Assigns addresses of a pool to LoadBalancer Services; the leader announces them. */
+export function cloudControllerManager({ paths }: Plan, host: Host, pool: readonly string[]): ProcessSpec {
+  const port = 10_258;
+  const name = 'cloud-controller-manager';
+  const args = [
+    ...electedArgs(paths, host, port, certificateNames.controllerManager(host.name), kubeconfigNames.cloudControllerManager),
+    '--cloud-provider=local',
+    `--load-balancer-addresses=${pool.join(',')}`,
+    '--announce-addresses=true',
+  ];
+  const address = `${host.address}:${port}`;
+  const health = { url: `https://${address}`, path: '/healthz' };
+  return { name, component: name, host: host.name, args, address, health, stage: stages.helpers };
+}
+
 export function kubelet({ cluster, paths, podNetwork, runtime, member }: Plan, host: Host, index?: number): ProcessSpec {
   const port = 10_250;
   const name = numbered('kubelet', index);
@@ -274,6 +295,7 @@ export function kubelet({ cluster, paths, podNetwork, runtime, member }: Plan, h
     ...(member === undefined ? ['--eviction-hard=memory.available<100Mi'] : []),
     ...(paths.wayOut === undefined ? [] : [`--image-proxy=unix://${paths.wayOut}`]),
     ...(cluster.dnsAddress === undefined ? [] : [`--cluster-dns=${cluster.dnsAddress}`]),
+    ...(cluster.dnsDomain === undefined ? [] : [`--cluster-domain=${cluster.dnsDomain}`]),
     ...(paths.resolvConf === undefined ? [] : [`--resolv-conf=${paths.resolvConf}`]),
     ...(paths.tracing === undefined ? [] : [`--config=${paths.tracing.kubeletConfig}`]),
   ];

@@ -64,3 +64,31 @@ test('a node runs pods', () => {
   );
   assert.ok(!argsOf(node, 'kubelet').some((flag) => flag.startsWith('--register-with-taints')));
 });
+
+test('with store hosts or an external etcd, a control plane runs no store member', () => {
+  for (const [more, flag] of [
+    [{ storeHosts: ['10.0.0.31', '10.0.0.32'] }, '--etcd-servers=https://10.0.0.31:2379,https://10.0.0.32:2379'],
+    [{ externalStore: { endpoints: ['https://e:2379'], caFile: '/e/ca.crt' } }, '--etcd-cafile=/e/ca.crt'],
+  ] as const) {
+    const machine = { ...first, settings: { ...settings, ...more } };
+    assert.deepEqual(argsOf(machine, 'store'), []);
+    assert.ok(argsOf(machine, 'apiserver').includes(flag), flag);
+  }
+});
+
+test('static pods come from /etc/kubernetes/manifests, unless the KubeletConfiguration says otherwise', () => {
+  const flag = '--pod-manifest-path=/etc/kubernetes/manifests';
+  assert.ok(argsOf(first, 'kubelet').includes(flag));
+  assert.ok(
+    !argsOf({ ...first, settings: { ...settings, kubeletConfiguration: '{"staticPodPath":""}' } }, 'kubelet').includes(flag),
+  );
+});
+
+test("the proxy gets its configuration, whose fields Flotilla's flags do not override", () => {
+  const proxyConfiguration = '{"mode":"","nodePortAddresses":["10.1.0.0/16"]}';
+  const args = argsOf({ ...first, settings: { ...settings, proxyConfiguration } }, 'proxy');
+  assert.deepEqual(
+    args.filter((arg) => /^--(config|proxy-mode|nodeport-addresses)=/.test(arg)),
+    ['--proxy-mode=auto', '--config=/d/proxy-config.json'],
+  );
+});

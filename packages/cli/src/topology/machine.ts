@@ -2,10 +2,11 @@ import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { dns, gateway, metrics } from './addon-components.js';
 import { addressAt, parseCidr } from './addresses.js';
-import type { Cluster, Host } from './cluster.js';
+import type { Cluster, ExternalStore, Host } from './cluster.js';
 import {
   apiserver,
   apiserverPort,
+  cloudControllerManager,
   controllerManager,
   kubelet,
   loadbalancer,
@@ -31,6 +32,17 @@ export interface ClusterSettings {
   readonly virtualIp?: string;
   /** The KubeletConfiguration of every kubelet, as JSON. */
   readonly kubeletConfiguration?: string;
+  /** The KubeProxyConfiguration of every proxy, as JSON. */
+  readonly proxyConfiguration?: string;
+  readonly clusterName?: string;
+  /** Set unless it is `cluster.local`. */
+  readonly dnsDomain?: string;
+  /** kubeadm's `etcd.external`. */
+  readonly externalStore?: ExternalStore;
+  /** The addresses of the hosts that `init-store` set up. */
+  readonly storeHosts?: readonly string[];
+  /** Addresses, ranges and CIDRs for LoadBalancer Services. */
+  readonly loadBalancerAddresses?: readonly string[];
 }
 
 /** One machine of a cluster whose machines come and go. It knows itself and the endpoint; the cluster knows the rest. */
@@ -57,9 +69,11 @@ const dnsOffset = 10;
 /** Control planes are for themselves unless somebody takes this away. */
 export const controlPlaneTaint = 'node-role.kubernetes.io/control-plane:NoSchedule';
 
+export const staticPodPath = '/etc/kubernetes/manifests';
+
 /** @returns host and port of the endpoint; the port may be left out */
-export function splitEndpoint(endpoint: string): { readonly host: string; readonly port: number } {
-  const [host = '', port = String(apiserverPort)] = endpoint.split(':');
+export function splitEndpoint(endpoint: string, defaultPort = apiserverPort): { readonly host: string; readonly port: number } {
+  const [host = '', port = String(defaultPort)] = endpoint.split(':');
   return { host, port: Number(port) };
 }
 
@@ -73,7 +87,13 @@ export function dnsAddressOf({ serviceSubnet }: Pick<ClusterSettings, 'serviceSu
  */
 export function clusterOf({ host, controlPlane, settings, bindPort = apiserverPort }: Machine): Cluster {
   const endpoint = splitEndpoint(settings.controlPlaneEndpoint);
+  const { externalStore, storeHosts, clusterName, dnsDomain, virtualIp } = settings;
   return {
+    ...(externalStore !== undefined && { externalStore }),
+    ...(storeHosts !== undefined && { storeAddresses: storeHosts }),
+    ...(clusterName !== undefined && { clusterName }),
+    ...(dnsDomain !== undefined && { dnsDomain }),
+    ...(settings.loadBalancerAddresses !== undefined && { hasCloudController: true }),
     name: 'flotilla',
     controlPlanes: controlPlane ? [host] : [],
     nodes: [host],
@@ -87,7 +107,7 @@ export function clusterOf({ host, controlPlane, settings, bindPort = apiserverPo
     serviceCidr: settings.serviceSubnet,
     dnsAddress: dnsAddressOf(settings),
     loadBalancerAddresses: [],
-    ingressAddresses: isIP(endpoint.host) === 0 ? [] : [endpoint.host],
+    ingressAddresses: [isIP(endpoint.host) === 0 ? (virtualIp ?? endpoint.host.toLowerCase()) : endpoint.host],
   };
 }
 
@@ -106,10 +126,12 @@ export function machineProcesses(machine: Machine, paths: StatePaths): ProcessSp
     bindPort: machine.bindPort,
     member,
   };
-  const { virtualIp } = settings;
+  const { virtualIp, loadBalancerAddresses: pool } = settings;
+  const cloud = pool === undefined ? [] : [() => cloudControllerManager(plan, host, pool)];
   const balancer = virtualIp === undefined ? [] : [() => balancerOf(plan, host, virtualIp)];
-  const controlPlane = [store, apiserver, ...balancer, controllerManager, scheduler, dns, metrics, gateway];
+  const controlPlane = [apiserver, ...balancer, controllerManager, ...cloud, scheduler, dns, metrics, gateway];
   const parts = [
+    ...(hasStoreMember(machine) ? [store] : []),
     ...(machine.controlPlane ? controlPlane : []),
     ...(hasNodeBalancer(machine) ? [nodeBalancer] : []),
     kubelet,
@@ -117,7 +139,7 @@ export function machineProcesses(machine: Machine, paths: StatePaths): ProcessSp
   ];
   const viaBalancer = hasNodeBalancer(machine) ? [`--master=${nodeBalancerUrl}`] : [];
   const own: ExtraArgs = {
-    store: [`--snapshot-schedule-interval=${snapshotEvery}`, `--snapshot-schedule-dir=${join(paths.data, 'snapshots')}`],
+    store: storeSnapshotArgs(paths),
     // The virtual address has the same port.
     apiserver: [
       ...(virtualIp === undefined ? ['--bind-address=0.0.0.0'] : restless.apiserver),
@@ -125,20 +147,47 @@ export function machineProcesses(machine: Machine, paths: StatePaths): ProcessSp
       '--enable-bootstrap-token-auth=true',
     ],
     'controller-manager': ['--controllers=*,bootstrapsigner,tokencleaner'],
-    proxy: viaBalancer,
+    proxy: [...viaBalancer, ...(settings.proxyConfiguration === undefined ? [] : [`--config=${proxyConfigFile(paths)}`])],
     kubelet: [
       ...viaBalancer,
       ...(settings.kubeletConfiguration === undefined ? [] : [`--config=${kubeletConfigFile(paths)}`]),
+      ...(sets(settings.kubeletConfiguration, 'staticPodPath', true) ? [] : [`--pod-manifest-path=${staticPodPath}`]),
       ...(taints.length === 0 ? [] : [`--register-with-taints=${taints.join(',')}`]),
       ...kubeletArgs,
     ],
   };
+  // A flag would override the file's field.
+  const superseded = [
+    ...(sets(settings.kubeletConfiguration, 'clusterDNS') ? ['--cluster-dns='] : []),
+    ...(sets(settings.proxyConfiguration, 'mode') ? ['--proxy-mode='] : []),
+    ...(sets(settings.proxyConfiguration, 'nodePortAddresses') ? ['--nodeport-addresses='] : []),
+  ];
+  const isKept = (arg: string) => !superseded.some((prefix) => arg.startsWith(prefix));
   return parts
     .map((part) => part(plan, host))
     .map((spec) => ({
       ...spec,
-      args: [...spec.args, ...(own[spec.component] ?? []), ...(settings.extraArgs[spec.component] ?? [])],
+      args: [...spec.args.filter(isKept), ...(own[spec.component] ?? []), ...(settings.extraArgs[spec.component] ?? [])],
     }));
+}
+
+/** Whether a component's configuration sets a string or list field. @param evenEmpty counts an empty value, which otherwise means the default */
+function sets(configuration: string | undefined, field: string, evenEmpty = false): boolean {
+  const value: unknown = JSON.parse(configuration ?? '{}')[field];
+  return (typeof value === 'string' || Array.isArray(value)) && (evenEmpty || value.length > 0);
+}
+
+export function storeSnapshotArgs({ data }: Pick<StatePaths, 'data'>): readonly string[] {
+  return [`--snapshot-schedule-interval=${snapshotEvery}`, `--snapshot-schedule-dir=${join(data, 'snapshots')}`];
+}
+
+/** Whether the topology is stacked, and this is a control plane. */
+export function hasStoreMember({ controlPlane, settings }: Machine): boolean {
+  return controlPlane && settings.externalStore === undefined && settings.storeHosts === undefined;
+}
+
+export function proxyConfigFile({ data }: Pick<StatePaths, 'data'>): string {
+  return join(data, 'proxy-config.json');
 }
 
 export function kubeletConfigFile({ data }: Pick<StatePaths, 'data'>): string {

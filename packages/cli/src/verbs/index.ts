@@ -20,6 +20,7 @@ export const verbs: Readonly<Record<string, () => Promise<Verb | VerbGroup>>> = 
   lab: async () => (await import('./lab/index.js')).lab,
   init: async () => (await import('./init/index.js')).init,
   join: async () => (await import('./join/index.js')).join,
+  'init-store': async () => (await import('./init-store/index.js')).initStore,
   token: async () => (await import('./token/index.js')).token,
   certs: async () => (await import('./certs/index.js')).certs,
   reset: async () => (await import('./reset/index.js')).reset,

@@ -1,6 +1,6 @@
 import { networkInterfaces } from 'node:os';
 import { cidrText, networkOf, parseCidr } from '@flotilla/base';
-import { type Machine, splitEndpoint } from '../../topology/machine.js';
+import { hasStoreMember, type Machine, splitEndpoint } from '../../topology/machine.js';
 
 export interface Port {
   readonly protocol: 'tcp' | 'udp';
@@ -17,10 +17,11 @@ export interface Needs {
   readonly serviceCidr: string;
 }
 
-export function needsOf({ host, controlPlane, settings, bindPort = 6443 }: Machine): Needs {
+export function needsOf(machine: Machine): Needs {
+  const { host, controlPlane, settings, bindPort = 6443 } = machine;
   const hasVip = controlPlane && settings.virtualIp !== undefined;
   const tcp = [
-    ...(controlPlane ? [53, 2379, 2380, 4443, bindPort, 10_080, 10_443] : []),
+    ...(controlPlane ? [53, ...(hasStoreMember(machine) ? [2379, 2380] : []), 4443, bindPort, 10_080, 10_443] : []),
     10_250,
     ...(hasVip ? [splitEndpoint(settings.controlPlaneEndpoint).port] : []),
   ];

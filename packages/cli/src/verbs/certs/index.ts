@@ -62,7 +62,7 @@ const upload: Verb = {
     const text = String(options['certificateKey'] ?? randomBytes(32).toString('hex'));
     const key = parseCertificateKey(text);
     return withClient(connectAsAdmin(state.pki), async (client) => {
-      await uploadCertificates(client, state.pki, key);
+      await uploadCertificates(client, state.pki, key, state.load()?.cluster.externalStore);
       const token = await createToken(client, undefined, nodeToken('For further control planes.', tokenTtlMs));
       const { server, ca } = await readClusterInfo(client);
       console.log(joinCommand(new URL(server).host, token, ca, text));

@@ -1,10 +1,12 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { errorMessage } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
 import { writePrivate } from '../../pki/write-private.js';
 import { parseClusterFile } from '../../remote/cluster-file.js';
 import { createCluster } from '../../remote/create-cluster.js';
+import { sampleConfig } from '../../remote/sample-config.js';
+import { shellQuote } from '../env/index.js';
 import type { Verb, VerbGroup } from '../verb.js';
 
 const cluster: Verb = {
@@ -23,7 +25,8 @@ const cluster: Verb = {
       throw new ConfigError(`--filename: ${errorMessage(error)}`);
     }
     const file = parseClusterFile(text, path);
-    const width = Math.max(...[...file.controlPlanes, ...file.nodes].map(({ name }) => name.length));
+    for (const warning of file.warnings) console.error(`Warning: ${warning}`);
+    const width = Math.max(...[...file.stores, ...file.controlPlanes, ...file.nodes].map(({ name }) => name.length));
     const kubeconfig = await createCluster(file, (host, line) => console.log(`${host.padEnd(width)}  ${line}`));
     const target = resolve(String(options['kubeconfig'] ?? `${file.name}.kubeconfig`));
     writePrivate(target, kubeconfig);
@@ -32,8 +35,34 @@ const cluster: Verb = {
   },
 };
 
+const config: Verb = {
+  name: 'config',
+  stateless: true,
+  description: 'Write a commented sample file for "create cluster"',
+  options: (command) =>
+    void command
+      .option('-f, --filename <file>', 'where to write it; - prints it (default: config-NAME.yaml)')
+      .option('--name <name>', "the cluster's name", 'sample'),
+  async run(_, options) {
+    const name = String(options['name']);
+    if (!/^\w[\w.-]*$/.test(name)) throw new ConfigError(`--name: want letters, digits, ".", "_" and "-", not "${name}"`);
+    const path = String(options['filename'] ?? `config-${name}.yaml`);
+    if (path === '-') {
+      console.log(sampleConfig(name).trimEnd());
+      return 0;
+    }
+    try {
+      writeFileSync(path, sampleConfig(name), { flag: 'wx', mode: 0o600 }); // it may come to hold passwords
+    } catch (error) {
+      throw new ConfigError(`cannot create the sample (${errorMessage(error)}); name a new file with --filename`);
+    }
+    console.log(`Wrote ${path}. Edit it, then run: flotilla create cluster -f ${shellQuote(path)}`);
+    return 0;
+  },
+};
+
 export const create: VerbGroup = {
   name: 'create',
-  description: 'create cluster -f FILE: a cluster of machines, from another one',
-  verbs: [cluster],
+  description: 'A cluster of machines, over SSH: config, cluster',
+  verbs: [config, cluster],
 };

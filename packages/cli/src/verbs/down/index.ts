@@ -2,7 +2,7 @@ import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ConfigError } from '@flotilla/process';
 import { removeTree } from '../../hosts/remove-tree.js';
-import { StateDir } from '../../state-dir.js';
+import { isMachine, StateDir } from '../../state-dir.js';
 import type { Verb } from '../verb.js';
 import { forceHelp, stopCluster } from './stop-cluster.js';
 
@@ -16,15 +16,15 @@ export const down: Verb = {
       .option('--force', forceHelp, false),
   async run(_, options) {
     const state = new StateDir(String(options['stateDir']));
-    const isMachine = state.load()?.machine !== undefined;
-    if (isMachine && options['wipe'] === true)
+    const onMachine = isMachine(state.load());
+    if (onMachine && options['wipe'] === true)
       throw new ConfigError(`${state.root} makes this machine part of a cluster; "flotilla reset" takes it out and deletes that`);
     const stopped = await stopCluster(state, { force: options['force'] === true, remove: options['wipe'] === true });
     if (!stopped && !existsSync(state.root)) {
       console.log(`No cluster in ${state.root}.`);
       return 0;
     }
-    const what = isMachine ? 'This machine' : 'The cluster';
+    const what = onMachine ? 'This machine' : 'The cluster';
     console.log(stopped ? `${what} is stopped.` : `${what} was not running.`);
     if (options['wipe'] === true && existsSync(state.root)) {
       await wipe(state);

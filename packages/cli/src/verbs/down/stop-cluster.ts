@@ -4,7 +4,7 @@ import { ConfigError, systemClock } from '@flotilla/process';
 import { flotillaCommand } from '../../checkout.js';
 import { Namespaces } from '../../hosts/namespaces.js';
 import { stopService } from '../../machine/service.js';
-import type { StateDir } from '../../state-dir.js';
+import { isMachine, type StateDir } from '../../state-dir.js';
 import { ControlClient } from '../../supervisor/control-client.js';
 import { endLeftovers } from '../../supervisor/leftovers.js';
 import { terminationSlackMs } from '../../supervisor/limits.js';
@@ -38,7 +38,7 @@ export async function stopCluster(state: StateDir, { force = false, remove = fal
   }
   const progress = force ? undefined : setInterval(progressPrinter(state), progressMs);
   try {
-    if (saved?.machine !== undefined) {
+    if (isMachine(saved)) {
       await control.terminatePods(); // a machine's supervisor leaves pods running when it stops
       stopService();
     }

@@ -1,21 +1,22 @@
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { isRecord } from '@flotilla/api';
 import { listFlag, systemClock } from '@flotilla/process';
 import { addonsEverywhere, applyAddons } from '../../addons/addons.js';
 import { printWarnings } from '../../checks/report.js';
-import { parseToken, readTtl } from '../../joining/bootstrap-token.js';
 import { parseCertificateKey } from '../../joining/certificate-key.js';
-import { readSettings, type SettingsFlags } from '../../joining/cluster-settings.js';
-import { noImages } from '../../joining/config-fields.js';
-import { type KubeadmConfig, listAt, readConfigFile, textAt } from '../../joining/config-file.js';
+import { checkPool, readSettings, type SettingsFlags } from '../../joining/cluster-settings.js';
+import { type KubeadmConfig, readConfigFile, textAt } from '../../joining/config-file.js';
+import { readTokens } from '../../joining/configured-tokens.js';
 import { connectAsAdmin, withClient } from '../../machine/api.js';
 import { controlPlaneReady, nodeReady } from '../../machine/come-up.js';
 import { configureMachine } from '../../machine/configure-machine.js';
+import { controlPlaneHosts } from '../../machine/control-planes.js';
+import { dryRunReport } from '../../machine/dry-run.js';
 import { joinCommand } from '../../machine/join-command.js';
+import { addKubeadmFlags, readKubeadmFlags } from '../../machine/kubeadm-flags.js';
 import { tokenTtlMs } from '../../machine/limits.js';
-import { addMachineFlags, type MachineFlags, readMachineOptions } from '../../machine/machine-options.js';
+import { addMachineFlags, type MachineFlags, type MachineOptions, readMachineOptions } from '../../machine/machine-options.js';
 import { machineChecks, refuseOtherCluster, runChecks } from '../../machine/preflight.js';
 import {
   createToken,
@@ -26,10 +27,9 @@ import {
   uploadSettings,
 } from '../../machine/publish.js';
 import { startService } from '../../machine/service.js';
-import { StoreMembers } from '../../machine/store-members.js';
+import { storeChecks } from '../../machine/store-checks.js';
 import { certificateNames } from '../../pki/cluster-pki.js';
 import { StateDir } from '../../state-dir.js';
-import type { Host } from '../../topology/cluster.js';
 import { clusterOf, controlPlaneTaint, type Machine, machineProcesses } from '../../topology/machine.js';
 import type { Verb } from '../verb.js';
 
@@ -39,9 +39,12 @@ type Flags = MachineFlags &
     readonly tokenTtl?: string;
     readonly certificateKey?: string;
     readonly uploadCerts: boolean;
+    readonly skipTokenPrint: boolean;
+    readonly skipCertificateKeyPrint: boolean;
   };
 
 const nothing: KubeadmConfig = { cluster: {}, init: {}, join: {} };
+const withheld = '<value withheld>';
 const say = (line: string) => console.log(line);
 
 export const init: Verb = {
@@ -60,22 +63,34 @@ export const init: Verb = {
       )
       .option('--pod-network-cidr <range>', 'addresses of pods (default: 10.244.0.0/16)')
       .option('--service-cidr <range>', 'addresses of Services (default: 10.96.0.0/16)')
-      .option('--image-repository <registry>', `accepted for kubeadm compatibility: ${noImages}`)
+      .option('--service-dns-domain <domain>', 'the domain of Service names (default: cluster.local)')
+      .option('--skip-token-print', 'keep the token out of the output', false)
+      .option('--skip-certificate-key-print', 'keep the certificate key out of the output', false)
       .option('--token-ttl <duration>', 'how long it is good for; 0: for ever (default: 24h)')
       .option('--token <token>', 'the token that machines join with (default: a new one)')
       .option('--certificate-key <key>', 'what encrypts the certificates for further control planes (default: a new one)')
       .option('--no-upload-certs', 'keep the certificates on this machine: then no other can become a control plane')
       .option('--upload-certs', 'the default, for those who are used to it');
     listFlag(command, 'apiserver-cert-extra-sans', "further names and addresses in the API server's certificate");
+    listFlag(command, 'store-hosts', 'addresses of the hosts that "init-store" set up; control planes then run no store member');
+    listFlag(
+      command,
+      'load-balancer-addresses',
+      "free addresses of the control planes' subnet for LoadBalancer Services: IP, FIRST-LAST or CIDR",
+    );
+    addKubeadmFlags(command, 'init');
   },
   async run(_, given) {
     const flags = given as unknown as Flags; // those above
     const state = new StateDir(flags.stateDir);
     const config = flags.config === undefined ? nothing : readConfigFile(flags.config);
-    if (given['imageRepository'] !== undefined) console.error(`Warning: --image-repository is ignored: ${noImages}`);
-    const machine = firstMachine(flags, config);
-    const token = flags.token ?? configured(config, 'token');
-    if (token !== undefined) parseToken(token);
+    const { dryRun, skipped, warnings } = readKubeadmFlags('init', given, config.init);
+    for (const warning of warnings) console.error(`Warning: ${warning}`);
+    const options = readMachineOptions(flags, config.init);
+    const machine = firstMachine(flags, config, options);
+    const defaultToken = nodeToken('The default bootstrap token generated by "flotilla init".', tokenTtlMs);
+    const tokens = readTokens(flags, config.init, defaultToken, systemClock.wallMs());
+    const uploadsCerts = flags.uploadCerts && !skipped.includes('upload-certs');
     const certificateKey = flags.certificateKey ?? textAt(config.init, 'certificateKey') ?? randomBytes(32).toString('hex');
     const key = parseCertificateKey(certificateKey);
     const { pki, data } = state;
@@ -83,7 +98,12 @@ export const init: Verb = {
 
     say('[preflight] Running pre-flight checks');
     refuseOtherCluster(state, machine);
-    await runChecks(machineChecks(state, machine, specs), readMachineOptions(flags, config.init).ignored, say);
+    const checks = [...machineChecks(state, machine, specs, dryRun), ...storeChecks(state, machine, true)];
+    if (!skipped.includes('preflight')) await runChecks(checks, options.ignored, say);
+    if (dryRun) {
+      say(dryRunReport(state, specs));
+      return 0;
+    }
     const cluster = clusterOf(machine);
     const { ensureStatePki } = await import('../../pki/ensure-state-pki.js');
     const written = await ensureStatePki(state, cluster, systemClock.wallMs());
@@ -97,8 +117,8 @@ export const init: Verb = {
       const { settings, host, taints } = machine;
       await uploadSettings(client, settings);
       say('[upload-config] Storing the configuration used in ConfigMap "kubeadm-config" in the "kube-system" Namespace');
-      if (flags.uploadCerts) {
-        await uploadCertificates(client, pki, key);
+      if (uploadsCerts) {
+        await uploadCertificates(client, pki, key, settings.externalStore);
         say('[upload-certs] Storing the certificates in Secret "kubeadm-certs" in the "kube-system" Namespace');
       }
       await nodeReady(state, client, host.name);
@@ -107,39 +127,26 @@ export const init: Verb = {
         `[mark-control-plane] The node ${host.name} is a control plane${taints.length > 0 ? `, with the taints [${taints.join(' ')}]` : ''}`,
       );
       await openForMachines(client, settings, pki);
-      const options = nodeToken(
-        'The default bootstrap token generated by "flotilla init".',
-        readTtl('--token-ttl', flags.tokenTtl ?? configured(config, 'ttl')) ?? tokenTtlMs,
-      );
-      const usable = await createToken(client, token, options);
+      const [usable = ''] = await Promise.all(tokens.map(({ token, options: given }) => createToken(client, token, given)));
       say('[bootstrap-token] Machines can join with a token, and get their certificates by themselves');
-      await applyAddons(client, cluster, pki, addonsEverywhere(await controlPlanes(host, pki)));
+      await applyAddons(client, cluster, pki, addonsEverywhere(await controlPlaneHosts(client, machine, pki)));
       say('[addons] Applied essential addons: cluster DNS, metrics, ingress, volumes');
       const authority = readFileSync(join(pki, `${certificateNames.ca}.crt`), 'utf8');
-      const command = (...more: [] | [string]) => joinCommand(settings.controlPlaneEndpoint, usable, authority, ...more);
+      const command = (...more: [] | [string]) =>
+        joinCommand(settings.controlPlaneEndpoint, flags.skipTokenPrint ? withheld : usable, authority, ...more);
       await printWarnings(state, say);
-      say(goodbye(state.kubeconfig, command(), flags.uploadCerts ? command(certificateKey) : undefined));
+      const forControlPlanes = uploadsCerts ? command(flags.skipCertificateKeyPrint ? withheld : certificateKey) : undefined;
+      if (!skipped.includes('show-join-command')) say(goodbye(state.kubeconfig, command(), forControlPlanes));
       return 0;
     });
   },
 };
 
-/** Others may have joined since this was run first. */
-async function controlPlanes(host: Host, pki: string): Promise<readonly Host[]> {
-  const members = new StoreMembers([host.address], pki);
-  return members.hosts().finally(() => members.close());
-}
-
-function firstMachine(flags: Flags, config: KubeadmConfig): Machine {
-  const { host, bindPort, runtime, taints = [controlPlaneTaint], kubeletArgs } = readMachineOptions(flags, config.init);
-  const settings = readSettings(flags, config, bindPort === undefined ? host.address : `${host.address}:${bindPort}`);
+function firstMachine(flags: Flags, config: KubeadmConfig, options: MachineOptions): Machine {
+  const { host, bindPort, runtime, taints = [controlPlaneTaint], kubeletArgs } = options;
+  const settings = readSettings(flags, config, host.address, bindPort);
+  checkPool(settings, host.address);
   return { host, bindPort, controlPlane: true, settings, runtime, taints, kubeletArgs };
-}
-
-/** A field of the first token that the file has. */
-function configured({ init: fields }: KubeadmConfig, field: string): string | undefined {
-  const [first] = listAt(fields, 'bootstrapTokens').filter(isRecord);
-  return first === undefined ? undefined : textAt(first, field);
 }
 
 function goodbye(kubeconfig: string, forNodes: string, forControlPlanes: string | undefined): string {

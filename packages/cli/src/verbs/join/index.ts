@@ -8,19 +8,26 @@ import { checkEndpoint } from '../../joining/cluster-settings.js';
 import { type KubeadmConfig, listAt, readConfigFile, textAt, valueAt } from '../../joining/config-file.js';
 import { connect, withClient } from '../../machine/api.js';
 import { clockCheck } from '../../machine/clock-check.js';
-import { discoverCluster } from '../../machine/discover.js';
+import { type Discovery, discoverCluster } from '../../machine/discover.js';
+import { discoverByFile } from '../../machine/discover-by-file.js';
+import { dryRunReport } from '../../machine/dry-run.js';
 import { joinAsControlPlane } from '../../machine/join-as-control-plane.js';
 import { joinAsNode } from '../../machine/join-as-node.js';
+import { addKubeadmFlags, readKubeadmFlags } from '../../machine/kubeadm-flags.js';
 import { addMachineFlags, type MachineFlags, readMachineOptions } from '../../machine/machine-options.js';
 import { refuseTakenName } from '../../machine/node-credentials.js';
-import { machineChecks, refuseOtherCluster, runChecks } from '../../machine/preflight.js';
+import { type Check, machineChecks, refuseOtherCluster, runChecks } from '../../machine/preflight.js';
 import { downloadSettings } from '../../machine/publish.js';
+import { storeChecks } from '../../machine/store-checks.js';
 import { StateDir } from '../../state-dir.js';
 import { controlPlaneTaint, type Machine, machineProcesses } from '../../topology/machine.js';
 import type { Verb } from '../verb.js';
 
 type Flags = MachineFlags & {
   readonly token?: string;
+  readonly discoveryToken?: string;
+  readonly tlsBootstrapToken?: string;
+  readonly discoveryFile?: string;
   readonly discoveryTokenCaCertHash: readonly string[];
   readonly discoveryTokenUnsafeSkipCaVerification: boolean;
   readonly controlPlane: boolean;
@@ -29,11 +36,11 @@ type Flags = MachineFlags & {
 
 /** What the command line and a file say, checked before anybody is asked. */
 interface JoinPlan {
-  readonly endpoint: string;
+  /** Where the machine first contacts the cluster, as a URL. */
+  readonly server: string;
+  /** Authenticates the machine until it has a certificate. */
   readonly token: BootstrapToken;
-  readonly pins: readonly string[];
-  /** Makes this machine a control plane. */
-  readonly certificateKey: Buffer | undefined;
+  discover(): Promise<Discovery>;
 }
 
 const nothing: KubeadmConfig = { cluster: {}, init: {}, join: {} };
@@ -47,51 +54,82 @@ export const join: Verb = {
     addMachineFlags(command);
     command
       .option('--token <token>', 'what the cluster knows this machine by until it has a certificate')
+      .option('--discovery-token <token>', "the token that signs the cluster's information (default: --token)")
+      .option('--tls-bootstrap-token <token>', 'the token that requests the certificates (default: --token)')
+      .option('--discovery-file <kubeconfig>', 'a file with the server and its CA, instead of endpoint, discovery token and hash')
       .option('--discovery-token-unsafe-skip-ca-verification', 'trust whoever knows the token', false)
       .option('--control-plane', 'become a control plane', false)
       .option('--certificate-key <key>', 'what the certificates for control planes are encrypted with');
     listFlag(command, 'discovery-token-ca-cert-hash', "what the cluster's authority has to be: sha256:…");
+    addKubeadmFlags(command, 'join');
   },
   async run([endpoint], given) {
     const flags = given as unknown as Flags; // those above
     const state = new StateDir(flags.stateDir);
     const config = flags.config === undefined ? nothing : readConfigFile(flags.config);
-    if (config.kubelet !== undefined)
-      console.error('Warning: the KubeletConfiguration is ignored: nodes use the one that was given to "flotilla init"');
-    const plan = readPlan(endpoint, flags, config);
+    const { dryRun, skipped, warnings } = readKubeadmFlags('join', given, config.join);
+    const documents = {
+      KubeletConfiguration: config.kubelet,
+      KubeProxyConfiguration: config.proxy,
+      ClusterConfiguration: config.cluster['kind'],
+    };
+    const unused = Object.entries(documents).flatMap(([kind, document]) =>
+      document === undefined ? [] : `the ${kind} is ignored: nodes use the one that was given to "flotilla init"`,
+    );
+    for (const warning of [...warnings, ...unused]) console.error(`Warning: ${warning}`);
+    const plan = await readPlan(endpoint, flags, config);
+    const certificateKey = readCertificateKey(flags, config);
     const options = readMachineOptions(flags, config.join);
+    const check = (checks: readonly Check[]) => runChecks(skipped.includes('preflight') ? [] : checks, options.ignored, say);
 
     say('[preflight] Running pre-flight checks');
-    const { info, clusterMs } = await discoverCluster(plan.endpoint, plan.token, plan.pins);
-    await runChecks([clockCheck(systemClock.wallMs(), clusterMs)], options.ignored, say);
+    const { info, clusterMs } = await plan.discover();
+    await check([clockCheck(systemClock.wallMs(), clusterMs)]);
     const { id, secret } = plan.token;
     // The machine can join through any control plane while the cluster's endpoint is down.
-    const servers = [...new Set([info.server, `https://${plan.endpoint}`])];
+    const servers = [...new Set([info.server, plan.server])];
     return withClient(connect({ servers, ca: info.ca, token: `${id}.${secret}` }), async (client) => {
       const settings = await readCluster(client, id);
-      const controlPlane = plan.certificateKey !== undefined;
+      const controlPlane = certificateKey !== undefined;
       const taints = options.taints ?? (controlPlane ? [controlPlaneTaint] : []);
       const { host, bindPort, runtime, kubeletArgs } = options;
       const machine: Machine = { host, bindPort, controlPlane, settings, runtime, taints, kubeletArgs };
       const { pki, data } = state;
       refuseOtherCluster(state, machine);
       if (state.load() === undefined) await refuseTakenName(client, host);
-      await runChecks(machineChecks(state, machine, machineProcesses(machine, { pki, data })), options.ignored, say);
-      if (plan.certificateKey === undefined) await joinAsNode(state, machine, { info, bootstrap: client }, say);
-      else await joinAsControlPlane(state, machine, { bootstrap: client, key: plan.certificateKey }, say);
+      const specs = machineProcesses(machine, { pki, data });
+      await check([...machineChecks(state, machine, specs, dryRun), ...storeChecks(state, machine, false)]);
+      if (dryRun) {
+        say(dryRunReport(state, specs));
+        return 0;
+      }
+      if (certificateKey === undefined) await joinAsNode(state, machine, { info, bootstrap: client }, say);
+      else await joinAsControlPlane(state, machine, { bootstrap: client, key: certificateKey }, say);
       await printWarnings(state, say);
       return 0;
     });
   },
 };
 
-function readPlan(argument: string | undefined, flags: Flags, { join: fields }: KubeadmConfig): JoinPlan {
+async function readPlan(argument: string | undefined, flags: Flags, { join: fields }: KubeadmConfig): Promise<JoinPlan> {
+  const bootstrapToken = flags.tlsBootstrapToken ?? flags.token ?? textAt(fields, 'discovery.tlsBootstrapToken');
+  const file = flags.discoveryFile ?? textAt(fields, 'discovery.file.kubeConfigPath');
+  if (file !== undefined) {
+    const byToken =
+      argument ?? flags.discoveryToken ?? flags.discoveryTokenCaCertHash[0] ?? valueAt(fields, 'discovery.bootstrapToken');
+    if ((byToken ?? undefined) !== undefined)
+      throw new ConfigError('--discovery-file replaces the endpoint, the discovery token and the CA hash; give one or the other');
+    const { info, token: inFile } = await discoverByFile(file);
+    const token = bootstrapToken ?? inFile;
+    if (token === undefined) throw new ConfigError(`--tls-bootstrap-token is required, because ${file} has no token`);
+    return { server: info.server, token: parseToken(token), discover: async () => ({ info, clusterMs: undefined }) };
+  }
   const endpoint = argument ?? textAt(fields, 'discovery.bootstrapToken.apiServerEndpoint');
   if (endpoint === undefined)
     throw new ConfigError(
       'name the cluster to join: "flotilla token create --print-join-command" on a control plane prints the whole command',
     );
-  const text = flags.token ?? textAt(fields, 'discovery.bootstrapToken.token') ?? textAt(fields, 'discovery.tlsBootstrapToken');
+  const text = flags.discoveryToken ?? flags.token ?? textAt(fields, 'discovery.bootstrapToken.token') ?? bootstrapToken;
   if (text === undefined) throw new ConfigError('--token is required; "flotilla token create" on a control plane makes one');
   const hashes = [...flags.discoveryTokenCaCertHash, ...listAt(fields, 'discovery.bootstrapToken.caCertHashes').map(String)];
   const pins = hashes.map((hash) => hash.toLowerCase());
@@ -104,16 +142,21 @@ function readPlan(argument: string | undefined, flags: Flags, { join: fields }: 
     throw new ConfigError(
       '--discovery-token-ca-cert-hash is required, so that nobody can pretend to be the cluster; --discovery-token-unsafe-skip-ca-verification does without',
     );
+  const [address, token] = [checkEndpoint(endpoint, 'endpoint'), parseToken(text)];
+  return {
+    server: `https://${address}`,
+    token: parseToken(bootstrapToken ?? text),
+    discover: () => discoverCluster(address, token, pins),
+  };
+}
+
+/** @returns undefined unless this machine becomes a control plane */
+function readCertificateKey(flags: Flags, { join: fields }: KubeadmConfig): Buffer | undefined {
   const keyText = flags.certificateKey ?? textAt(fields, 'controlPlane.certificateKey');
-  const controlPlane = flags.controlPlane || fields['controlPlane'] !== undefined;
+  const controlPlane = flags.controlPlane || (fields['controlPlane'] ?? undefined) !== undefined;
   if (controlPlane && keyText === undefined)
     throw new ConfigError('--control-plane needs --certificate-key; "flotilla certs upload" on a control plane prints one');
-  return {
-    endpoint: checkEndpoint(endpoint, 'endpoint'),
-    token: parseToken(text),
-    pins,
-    certificateKey: controlPlane && keyText !== undefined ? parseCertificateKey(keyText) : undefined,
-  };
+  return controlPlane && keyText !== undefined ? parseCertificateKey(keyText) : undefined;
 }
 
 async function readCluster(client: ApiClient, tokenId: string) {

@@ -1,6 +1,6 @@
 import { ConfigError } from '@flotilla/process';
 import { startService } from '../../machine/service.js';
-import { StateDir } from '../../state-dir.js';
+import { isMachine, StateDir } from '../../state-dir.js';
 import { ControlClient } from '../../supervisor/control-client.js';
 import type { Verb } from '../verb.js';
 
@@ -21,7 +21,7 @@ function processVerb(name: 'start' | 'stop' | 'restart', description: string): V
 
 /** After `down`, or after a boot where systemd does not start it. */
 async function startMachine(state: StateDir): Promise<number> {
-  if (state.load()?.machine === undefined)
+  if (!isMachine(state.load()))
     throw new ConfigError('name processes as "status" shows them; "flotilla up" starts a whole cluster');
   console.log(`The processes of this machine are run by ${await startService(state)}.`);
   return 0;

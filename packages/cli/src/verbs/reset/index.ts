@@ -8,12 +8,15 @@ import { addonsEverywhere, applyAddons } from '../../addons/addons.js';
 import { flotillaCommand } from '../../checkout.js';
 import { openCluster } from '../../cluster-client.js';
 import { withClient } from '../../machine/api.js';
+import { controlPlaneHosts } from '../../machine/control-planes.js';
+import { removeHostsEntry } from '../../machine/hosts-entry.js';
 import { apiServerAddresses } from '../../machine/join-as-control-plane.js';
 import { removePodCgroups, removeService } from '../../machine/service.js';
 import { StoreMembers } from '../../machine/store-members.js';
-import { StateDir } from '../../state-dir.js';
+import { isMachine, StateDir } from '../../state-dir.js';
 import { ControlClient } from '../../supervisor/control-client.js';
-import { clusterOf, type Machine } from '../../topology/machine.js';
+import { clusterOf, hasStoreMember, type Machine } from '../../topology/machine.js';
+import type { StoreHost } from '../../topology/store-host.js';
 import { wipe } from '../down/index.js';
 import { stopCluster } from '../down/stop-cluster.js';
 import type { Verb } from '../verb.js';
@@ -27,7 +30,7 @@ export const reset: Verb = {
   async run(_, options) {
     const state = new StateDir(String(options['stateDir']));
     const saved = state.load();
-    if (saved !== undefined && saved.machine === undefined)
+    if (saved !== undefined && !isMachine(saved))
       throw new ConfigError(`${state.root} holds a cluster of "flotilla up"; "flotilla down --wipe" deletes it`);
     if (saved === undefined && !existsSync(state.pki)) {
       say(`[reset] Nothing to do: ${state.root} holds no cluster`);
@@ -35,12 +38,14 @@ export const reset: Verb = {
     }
     if (options['force'] !== true && !(await confirmed(state))) return 1;
     if (saved?.machine !== undefined) await leave(state, saved.machine);
+    if (saved?.storeHost !== undefined) await leaveStore(state, saved.storeHost);
     removeService();
     await stopCluster(state, { force: true, remove: true });
     removePodCgroups();
     say('[reset] Stopped all processes and pods');
     const { status } = spawnSync(flotillaCommand[0], [...flotillaCommand.slice(1), 'proxy', '--cleanup'], { stdio: 'ignore' });
     if (status === 0) say('[reset] Removed rules and routes of Services and pods');
+    if (saved?.machine !== undefined) removeHostsEntry();
     await wipe(state);
     say(`[reset] Deleted ${state.root}`);
     return 0;
@@ -62,6 +67,24 @@ async function stopAllButStore(state: StateDir): Promise<void> {
   await Promise.all(others.map(({ name }) => control.act(name, 'stop')));
 }
 
+async function leaveStore({ pki }: StateDir, { host, members }: StoreHost): Promise<void> {
+  // Its own member comes last: it exits when it is removed, possibly before it responds.
+  const others = members.filter(({ address }) => address !== host.address);
+  const store = new StoreMembers(
+    [...others, host].map(({ address }) => address),
+    pki,
+  );
+  try {
+    if (await store.remove(host)) say(`[reset] Removed the member ${host.name} from the store`);
+  } catch (error) {
+    say(
+      `[reset] Failed to remove the member ${host.name} (${errorMessage(error)}); use "etcdctl member remove" on another store host`,
+    );
+  } finally {
+    await store.close();
+  }
+}
+
 /** Tells the others. A cluster that cannot be reached keeps nobody here. */
 async function leave(state: StateDir, machine: Machine): Promise<void> {
   const { host, controlPlane } = machine;
@@ -71,6 +94,14 @@ async function leave(state: StateDir, machine: Machine): Promise<void> {
   }
   try {
     await withClient(openCluster({ stateDir: state.root }), async (client) => {
+      if (!hasStoreMember(machine)) {
+        const others = (await controlPlaneHosts(client, machine, state.pki)).filter(({ name }) => name !== host.name);
+        if (others.length === 0)
+          return say("[reset] The cluster's data stays in the external store; delete it there before reusing the store");
+        await client.resource<Node>(resourceTypes.nodes).delete(host.name);
+        await applyAddons(client, clusterOf(machine), state.pki, addonsEverywhere(others));
+        return say(`[reset] Removed the node ${host.name} from the cluster`);
+      }
       const members = new StoreMembers(await apiServerAddresses(client), state.pki);
       try {
         const left = (await members.hosts()).filter(({ address }) => address !== host.address);

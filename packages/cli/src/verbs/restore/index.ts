@@ -34,6 +34,9 @@ export const restore: Verb = {
       throw new ConfigError('this machine has no member of the store');
     const snapshot = resolve(file);
     flotilla('store', 'snapshot', 'status', snapshot); // a file that is none is found out before anything stops
+    for (const { address } of saved.storeHost?.members ?? [])
+      if (address !== saved.storeHost?.host.address && (await answers(address)))
+        throw new ConfigError(`the store member at ${address} still runs; run "flotilla down" on every store host first`);
     const now = saved.machine === undefined ? saved : await aloneAgain(state, saved, saved.machine);
     if (saved.machine === undefined) await stopCluster(state, { force: options['force'] === true });
     else {
@@ -44,7 +47,8 @@ export const restore: Verb = {
     state.save(now);
     console.log('[restore] The store is what it was; what it held before lies beside it');
     if (now.machine === undefined) {
-      console.log('"flotilla up" starts the cluster.');
+      const onStoreHosts = 'Restore the same file on every other store host, then run "flotilla start" on each.';
+      console.log(now.storeHost === undefined ? '"flotilla up" starts the cluster.' : onStoreHosts);
       return 0;
     }
     console.log(`[restore] Processes run by ${await startService(state)}`);

@@ -1,5 +1,5 @@
 import { warningText } from '../../checks/report.js';
-import { StateDir } from '../../state-dir.js';
+import { isMachine, StateDir } from '../../state-dir.js';
 import { ControlClient } from '../../supervisor/control-client.js';
 import type { ProcessStatus } from '../../supervisor/supervisor.js';
 import { renderColumns } from '../columns.js';
@@ -21,9 +21,8 @@ export const status: Verb = {
     const warnings = warningText(state, checks);
     if (warnings !== undefined && options['output'] !== 'json') console.error(warnings);
     if (running === undefined && processes.length > 0) {
-      const isMachine = state.load()?.machine !== undefined;
       console.error(
-        isMachine
+        isMachine(state.load())
           ? 'This machine is stopped; "flotilla start" starts it.'
           : 'The cluster is not running; "flotilla up" starts it.',
       );

@@ -6,7 +6,7 @@ import { openCluster } from '../../cluster-client.js';
 import { ensureOciRuntime } from '../../hosts/oci-runtime.js';
 import { endsAtLogout } from '../../hosts/own-cgroup.js';
 import { requireLinux } from '../../hosts/platform.js';
-import { type SavedCluster, StateDir } from '../../state-dir.js';
+import { isMachine, type SavedCluster, StateDir } from '../../state-dir.js';
 import { ControlClient } from '../../supervisor/control-client.js';
 import { spawnSupervisor } from '../../supervisor/spawn-supervisor.js';
 import { stopCluster } from '../down/stop-cluster.js';
@@ -39,7 +39,7 @@ export const up: Verb = {
       saved = await startCluster(options, state, progress);
       if (saved === undefined) return interruptedExitCode;
     } else {
-      const finished = saved.machine !== undefined || existsSync(state.upFinished);
+      const finished = isMachine(saved) || existsSync(state.upFinished);
       console.log(finished ? 'The cluster is already up.' : 'The cluster is already up; finishing its setup.');
       if (!finished) await finishSetup(options, state, saved, progress, new AbortController().signal);
     }

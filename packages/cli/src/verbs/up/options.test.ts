@@ -15,7 +15,8 @@ function read(...args: string[]) {
 test('an external etcd takes the place of the store, and then control planes need no majority', () => {
   assert.equal(read().loopbackCluster.externalStore, undefined);
   const given = ['--control-planes=2', '--etcd-servers=https://a:2379,https://b:2379', '--etcd-cafile', file];
-  assert.equal(read(...given).hosts, 'loopback');
+  assert.equal(read(...given).hosts, undefined);
+  assert.deepEqual(read(...given).namespaceCluster.externalStore, read(...given).loopbackCluster.externalStore);
   assert.deepEqual(read(...given).loopbackCluster.externalStore, {
     endpoints: ['https://a:2379', 'https://b:2379'],
     caFile: file,
@@ -59,7 +60,7 @@ test('mistakes are named', () => {
     [['--tracing-endpoint=localhost:99999'], /--tracing-endpoint: want host:port/],
     [['--tracing-endpoint=localhost'], /--tracing-endpoint: want host:port/],
     [['--hosts=vm'], /--hosts: want namespaces or loopback, not "vm"/],
-    [['--hosts=namespaces', '--control-plane-cidr=127.20.0.0/16'], /--hosts=namespaces: goes neither/],
+    [['--hosts=namespaces', '--control-plane-cidr=127.20.0.0/16'], /--hosts=namespaces: cannot be combined/],
   ] as const) {
     assert.throws(() => read(...args), message);
   }

@@ -34,7 +34,7 @@ export function addUpOptions(command: Command): void {
     .option('--nodes <count>', 'hosts that run pods', '3')
     .option('--control-planes <count>', 'hosts with a store member and an API server; odd, so that a majority is clear', '3')
     .option('--etcd-servers <urls>', 'an etcd to keep everything in, instead of store members: https://host:port,…')
-    .option('--etcd-cafile <file>', 'the authority of that etcd')
+    .option('--etcd-cafile <file>', 'CA certificate that verifies the etcd servers')
     .option('--etcd-certfile <file>', 'the client certificate for it')
     .option('--etcd-keyfile <file>', 'the key of --etcd-certfile')
     .option('--api-port <port>', 'where the load balancer listens on 127.0.0.1 (default: 6443, or a free port with --name)')
@@ -98,8 +98,12 @@ export function readUpOptions(flags: VerbOptions, instance?: Instance): UpOption
     const wanted = range(name, otherwise);
     return wanted.startsWith('127.') ? wanted : otherwise;
   };
-  const hosts = readHosts(given, externalStore !== undefined);
-  const common = { ...(instance !== undefined && { instance }), ...readTracingEndpoint(given) };
+  const hosts = readHosts(given);
+  const common = {
+    ...(instance !== undefined && { instance }),
+    ...(externalStore !== undefined && { externalStore }),
+    ...readTracingEndpoint(given),
+  };
   const [loopbackCluster, inNamespaces] = rangesOrError(() => [
     {
       ...localCluster({
@@ -109,7 +113,6 @@ export function readUpOptions(flags: VerbOptions, instance?: Instance): UpOption
         serviceCidr: loopback('serviceClusterIpRange', `${defaults.services}.0.0/16`),
       }),
       ...common,
-      ...(externalStore !== undefined && { externalStore }),
     },
     {
       ...namespaceCluster({
@@ -153,17 +156,16 @@ function readDashboardPort(given: VerbOptions, count: (name: string, min: number
   return next > 65_535 ? undefined : next;
 }
 
-/** A range of loopback addresses asks for hosts that are such, as an etcd outside does, which other hosts would not reach. */
-function readHosts(given: VerbOptions, external: boolean): HostKind | undefined {
+/** A CIDR in 127.0.0.0/8 selects loopback hosts. */
+function readHosts(given: VerbOptions): HostKind | undefined {
   const wanted = given['hosts'];
   if (wanted !== undefined && wanted !== 'namespaces' && wanted !== 'loopback')
     throw new ConfigError(`--hosts: want namespaces or loopback, not "${wanted}"`);
-  const reason = external
-    ? '--etcd-servers'
-    : ['clusterCidr', 'controlPlaneCidr', 'serviceClusterIpRange'].find((name) => String(given[name] ?? '').startsWith('127.'));
+  const reason = ['clusterCidr', 'controlPlaneCidr', 'serviceClusterIpRange'].find((name) =>
+    String(given[name] ?? '').startsWith('127.'),
+  );
   if (reason === undefined) return wanted;
-  if (wanted === 'namespaces')
-    throw new ConfigError('--hosts=namespaces: goes neither with --etcd-servers nor with ranges of 127.0.0.0/8');
+  if (wanted === 'namespaces') throw new ConfigError('--hosts=namespaces: cannot be combined with CIDRs in 127.0.0.0/8');
   return 'loopback';
 }
 
@@ -184,7 +186,7 @@ function readExternalStore(given: VerbOptions): ExternalStore | undefined {
   }
   const endpoints = String(servers).split(',');
   for (const endpoint of endpoints) {
-    if (!/^https?:\/\/[^/]/.test(endpoint))
+    if (!/^https?:\/\/[^/]/.test(endpoint) || !URL.canParse(endpoint))
       throw new ConfigError(`--etcd-servers: invalid URL "${endpoint}", want https://host:port`);
   }
   return {

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { ConfigError, systemClock } from '@flotilla/process';
 import { Internet } from '../../hosts/internet.js';
 import { namespacesProblem } from '../../hosts/probe.js';
-import type { SavedCluster, StateDir } from '../../state-dir.js';
+import { isMachine, type SavedCluster, type StateDir } from '../../state-dir.js';
 import { type Cluster, type Host, outsideAddress } from '../../topology/cluster.js';
 import { localProcesses, namespaceProcesses } from '../../topology/processes.js';
 import type { UpOptions } from './options.js';
@@ -12,7 +12,7 @@ import { prepareTracing } from './tracing.js';
 /** Certificates, kubeconfigs and the saved topology: what is there stays. */
 export async function prepare(options: UpOptions, state: StateDir, progress: Progress): Promise<SavedCluster> {
   const before = state.load();
-  if (before?.machine !== undefined)
+  if (isMachine(before))
     throw new ConfigError(
       `${state.root} makes this machine part of a cluster; give another --state-dir, or "flotilla reset" first`,
     );

@@ -6,11 +6,12 @@ import { buildFacts } from '../../build-facts.js';
 import { openCluster } from '../../cluster-client.js';
 import { withClient } from '../../machine/api.js';
 import { allHealthy } from '../../machine/come-up.js';
+import { controlPlaneHosts } from '../../machine/control-planes.js';
 import { startService, stopService } from '../../machine/service.js';
-import { StoreMembers } from '../../machine/store-members.js';
 import { kubeconfigNames } from '../../pki/cluster-pki.js';
-import { StateDir } from '../../state-dir.js';
+import { isMachine, type SavedCluster, StateDir } from '../../state-dir.js';
 import { clusterOf, type Machine, machineProcesses } from '../../topology/machine.js';
+import { storeHostProcesses } from '../../topology/store-host.js';
 import { stopProcesses } from '../down/stop-cluster.js';
 import type { Verb, VerbGroup } from '../verb.js';
 
@@ -18,9 +19,15 @@ const plan: Verb = {
   name: 'plan',
   description: 'Show what is installed here, what the API server is, and in which order machines are upgraded',
   async run(_, options) {
-    const { state } = openMachine(options['stateDir']);
+    const { state, saved } = openMachine(options['stateDir']);
     const { version, gitCommit, buildDate } = buildFacts();
     console.log(`Installed here   ${version}, built ${buildDate || 'from a checkout'}`);
+    if (saved.storeHost !== undefined) {
+      console.log(
+        '\nOn each store host, one after the other and before the control planes: install the package, then "flotilla upgrade apply".',
+      );
+      return 0;
+    }
     await withClient(openCluster({ stateDir: state.root }), async (client) => {
       const running = await client.request<{ readonly gitCommit: string; readonly buildDate: string }>({
         method: 'GET',
@@ -42,34 +49,37 @@ const apply: Verb = {
   name: 'apply',
   description: 'Restart the processes of this machine as what is installed now; pods run on',
   async run(_, options) {
-    const { state, machine } = openMachine(options['stateDir']);
+    const { state, saved } = openMachine(options['stateDir']);
+    const { machine, storeHost } = saved;
     const { pki, data } = state;
-    const specs = machineProcesses(machine, { pki, data });
-    state.save({ cluster: clusterOf(machine), specs, machine });
+    if (machine !== undefined)
+      state.save({ cluster: clusterOf(machine), specs: machineProcesses(machine, { pki, data }), machine });
+    if (storeHost !== undefined) state.save({ ...saved, specs: storeHostProcesses(storeHost, { pki, data }) });
     stopService();
     await stopProcesses(state);
     console.log(`[upgrade] Processes run by ${await startService(state)}`);
     await allHealthy(state);
-    if (machine.controlPlane) await upgradeAddons(machine, pki);
-    console.log(`[upgrade] ${machine.host.name} runs ${buildFacts().version}`);
+    if (machine?.controlPlane === true) await upgradeAddons(machine, pki);
+    console.log(`[upgrade] ${(machine ?? storeHost)?.host.name} runs ${buildFacts().version}`);
     return 0;
   },
 };
 
 /** Updates the add-ons' permissions and endpoints. Their Services keep the administrator's changes. */
 async function upgradeAddons(machine: Machine, pki: string): Promise<void> {
-  const members = new StoreMembers([machine.host.address], pki);
-  const hosts = addonsEverywhere(await members.hosts().finally(() => members.close()));
   const client = await openCluster({ kubeconfig: join(pki, kubeconfigNames.admin), stateDir: '' });
-  await withClient(client, () => applyAddons(client, clusterOf(machine), pki, hosts, ['ClusterRole', 'EndpointSlice']));
+  await withClient(client, async () => {
+    const hosts = addonsEverywhere(await controlPlaneHosts(client, machine, pki));
+    await applyAddons(client, clusterOf(machine), pki, hosts, ['ClusterRole', 'EndpointSlice']);
+  });
 }
 
-function openMachine(folder: unknown): { readonly state: StateDir; readonly machine: Machine } {
+function openMachine(folder: unknown): { readonly state: StateDir; readonly saved: SavedCluster } {
   const state = new StateDir(String(folder));
-  const machine = state.load()?.machine;
-  if (machine === undefined)
+  const saved = state.load();
+  if (saved === undefined || !isMachine(saved))
     throw new ConfigError(`${state.root} makes this no machine of a cluster; "flotilla down" and "up" upgrade what "up" made`);
-  return { state, machine };
+  return { state, saved };
 }
 
 export const upgrade: VerbGroup = {

@@ -1,0 +1,102 @@
+import { spawn } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { isIP, type Server, type Socket } from 'node:net';
+import { type Clock, ConfigError, urlHost } from '@flotilla/base';
+import { abortSocket, connectTcp, relaySockets } from '@flotilla/process';
+
+const connectTimeoutMs = 3_000;
+
+/** Runs inside a host: listens there, hands the socket to its parent, and exits. */
+const listenScript = `
+const server = require('node:net').createServer().listen(Number(process.argv[2]), process.argv[1], () => {
+  process.send('listening', server, () => process.exit(0));
+});`;
+
+interface Target {
+  readonly host: string;
+  readonly port: number;
+  /** The address that stands for it inside the hosts. */
+  readonly inside: string;
+}
+
+export interface RelayHosts {
+  /** The words before a command that run it on a host. */
+  enter(host: string): readonly string[];
+  run(host: string, command: readonly string[]): Promise<void>;
+}
+
+/**
+ * Lets API servers in namespaces reach an etcd under the same URLs as this machine does, even on its loopback, so that TLS verification is
+ * unchanged. Each endpoint's address is made local to the control planes, where this process listens and relays to the real one.
+ */
+export class EtcdRelay {
+  readonly #targets: readonly Target[];
+  readonly #clock: Clock;
+  readonly #clients = new Set<Socket>();
+  #servers: Server[] = [];
+
+  constructor(endpoints: readonly string[], clock: Clock) {
+    const urls = [...new Set(endpoints)].map((endpoint) => new URL(endpoint));
+    const hosts = urls.map(urlHost);
+    this.#targets = urls.map((url) => {
+      const host = urlHost(url);
+      const inside = isIP(host) !== 0 ? host : host === 'localhost' ? '127.0.0.1' : `127.255.0.${hosts.indexOf(host) + 1}`;
+      return { host, inside, port: Number(url.port || (url.protocol === 'https:' ? 443 : 80)) };
+    });
+    this.#clock = clock;
+  }
+
+  /** Call it again whenever the hosts were recreated. @param hostsFile where to write the hosts' /etc/hosts */
+  async open(hosts: RelayHosts, controlPlanes: readonly string[], hostsFile: string): Promise<void> {
+    this.close();
+    const named = this.#targets.filter(({ inside }) => inside.startsWith('127.255.0.'));
+    if (named.length > 0) {
+      writeFileSync(
+        hostsFile,
+        named.map(({ inside, host }) => `${inside} ${host}\n`).join('') + readFileSync('/etc/hosts', 'utf8'),
+      );
+      await hosts.run(controlPlanes[0] ?? '', ['mount', '--bind', hostsFile, '/etc/hosts']); // all hosts share one mount namespace
+    }
+    const pairs = controlPlanes.flatMap((host) => this.#targets.map((target) => ({ host, target })));
+    await Promise.all(
+      pairs.map(async ({ host, target }) => {
+        if (!/^(127\.|::1$)/.test(target.inside)) await hosts.run(host, ['ip', 'address', 'replace', target.inside, 'dev', 'lo']);
+        const server = await listenInside(hosts.enter(host), target);
+        this.#servers.push(server.on('connection', (client) => this.#relay(client, target)));
+      }),
+    );
+  }
+
+  close(): void {
+    for (const server of this.#servers) server.close();
+    for (const client of this.#clients) abortSocket(client);
+    this.#servers = [];
+  }
+
+  #relay(client: Socket, target: Target): void {
+    client.allowHalfOpen = true;
+    this.#clients.add(client.setNoDelay(true));
+    client.once('close', () => this.#clients.delete(client)).on('error', () => client.destroy());
+    connectTcp(target, connectTimeoutMs, this.#clock).then(
+      (etcd) => (client.destroyed ? etcd.destroy() : relaySockets(client, etcd, this.#clock, () => {})),
+      () => abortSocket(client), // the API server tries another endpoint
+    );
+  }
+}
+
+function listenInside([program = '', ...words]: readonly string[], { host, inside, port }: Target): Promise<Server> {
+  const child = spawn(program, [...words, process.execPath, '-e', listenScript, inside, String(port)], {
+    stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+  });
+  let errors = '';
+  child.stderr?.on('data', (text: Buffer) => {
+    errors += text;
+  });
+  return new Promise((resolve, reject) => {
+    child.once('message', (_, server) => resolve(server as Server)); // the script sends nothing else
+    child.once('error', reject).once('close', () => {
+      const reason = /Error: .*/.exec(errors)?.[0] ?? errors.trim();
+      reject(new ConfigError(`cannot relay to etcd at ${host}:${port} (${reason}); try --hosts=loopback`));
+    });
+  });
+}

@@ -1,0 +1,56 @@
+import { isRecord } from '@flotilla/api';
+import { ConfigError } from '@flotilla/process';
+
+/** Undefined: the value is implemented. */
+export type Verdict = { readonly ignored: string } | { readonly rejected: string } | undefined;
+
+/**
+ * `true`: implemented. A string: ignored with a warning, for this reason. A function decides by the value. Rules apply to an object's fields,
+ * or, in an array, to those of each item. A field without a rule is rejected.
+ */
+type Rule = true | string | ((value: unknown) => Verdict) | FieldRules | readonly [FieldRules];
+export interface FieldRules {
+  readonly [field: string]: Rule;
+}
+
+/** Gives the verdict only to a value that asks for something. */
+export function unlessEmpty(verdict: Verdict): (value: unknown) => Verdict {
+  const isEmpty = (value: unknown): boolean =>
+    typeof value === 'object' ? Object.values(value ?? {}).every(isEmpty) : value === false || value === 'false' || value === '';
+  return (value) => (isEmpty(value) ? undefined : verdict);
+}
+
+/** @param subject the flag or field @returns the warning, if there is one @throws ConfigError for a rejection */
+export function applyVerdict(subject: string, verdict: Verdict): readonly string[] {
+  if (verdict === undefined) return [];
+  if ('rejected' in verdict) throw new ConfigError(`${subject} is not supported: ${verdict.rejected}`);
+  return [`${subject} is ignored: ${verdict.ignored}`];
+}
+
+/** @returns one warning per ignored field @throws ConfigError for a field that is unknown or unsupported */
+export function checkDocument(document: Readonly<Record<string, unknown>>, rules: FieldRules, file: string): readonly string[] {
+  const named = (path: string) => `field "${path}" of ${String(document['kind'])}`;
+  const check = (value: unknown, rule: Rule, path: string): readonly string[] => {
+    const subject = `${file}: ${named(path)}`;
+    if (rule === true || value === null) return [];
+    if (typeof rule === 'string') return applyVerdict(subject, { ignored: rule });
+    if (typeof rule === 'function') return applyVerdict(subject, rule(value));
+    if (isList(rule)) {
+      if (!Array.isArray(value)) throw new ConfigError(`${subject} must be a list`);
+      return value.flatMap((item, i) => check(item, rule[0], `${path}[${i}]`));
+    }
+    if (!isRecord(value)) throw new ConfigError(`${subject} must be an object`);
+    return Object.entries(value).flatMap(([field, inner]) => {
+      const innerPath = path === '' ? field : `${path}.${field}`;
+      const innerRule = Object.hasOwn(rule, field) ? rule[field] : undefined;
+      if (innerRule === undefined)
+        throw new ConfigError(`${file}: unknown ${named(innerPath)}; want ${Object.keys(rule).join(', ')}`);
+      return check(inner, innerRule, innerPath);
+    });
+  };
+  return check(document, { apiVersion: true, kind: true, ...rules }, '');
+}
+
+function isList(rule: FieldRules | readonly [FieldRules]): rule is readonly [FieldRules] {
+  return Array.isArray(rule);
+}

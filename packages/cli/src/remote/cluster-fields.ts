@@ -1,0 +1,66 @@
+import { kubernetesVersionVerdict, noImages } from '../joining/config-fields.js';
+import { type FieldRules, unlessEmpty } from '../joining/field-rules.js';
+
+const each = (rule: FieldRules[string], ...fields: readonly string[]) => Object.fromEntries(fields.map((field) => [field, rule]));
+const ignored = (reason: string) => unlessEmpty({ ignored: reason });
+const rejected = (reason: string) => unlessEmpty({ rejected: reason });
+const notInstalled = ignored('Flotilla installs only itself');
+const builtInNetwork = ignored('the pod network and NetworkPolicies are built in');
+const useInit = rejected('use "flotilla init --config" and "flotilla join" for this');
+
+/** The fields of KubeKey's `Cluster`. */
+export const clusterFields: FieldRules = {
+  metadata: { name: true },
+  spec: {
+    hosts: [
+      {
+        ...each(true, 'name', 'address', 'internalAddress', 'port', 'user', 'password', 'privateKeyPath'),
+        privateKey: rejected('save the key in a file, and set privateKeyPath'),
+        arch: 'the package is copied from this machine',
+        timeout: 'SSH connections time out after 10 s',
+        labels: ignored('use "kubectl label node"'),
+      },
+    ],
+    roleGroups: {
+      ...each(true, 'etcd', 'control-plane', 'master', 'worker'),
+      registry: rejected('Flotilla installs no registry'),
+    },
+    controlPlaneEndpoint: {
+      ...each(true, 'internalLoadbalancer', 'domain', 'externalDNS', 'address', 'port'),
+      kubevip: { mode: (mode) => (mode === 'ARP' ? undefined : { rejected: 'the virtual IP is announced by ARP only' }) },
+    },
+    kubernetes: {
+      version: kubernetesVersionVerdict,
+      ...each(true, 'clusterName', 'dnsDomain', 'maxPods', 'nodeCidrMaskSize', 'apiserverCertExtraSans'),
+      ...each(true, 'apiserverArgs', 'controllerManagerArgs', 'schedulerArgs'),
+      autoRenewCerts: (value) => (value === 'true' ? undefined : { ignored: 'certificates are always renewed' }),
+      ...each(
+        ignored('containerd is used where it runs, and the built-in runtime elsewhere'),
+        'containerManager',
+        'containerRuntimeEndpoint',
+      ),
+      ...each(ignored('the proxy uses nftables with its default settings'), 'proxyMode', 'masqueradeAll'),
+      ...each(notInstalled, 'nodelocaldns', 'nodeFeatureDiscovery', 'kata', 'nvidiaRuntime'),
+      imageRepo: noImages,
+      ...each(useInit, 'featureGates', 'kubeletArgs', 'kubeProxyArgs', 'kubeletConfiguration', 'kubeProxyConfiguration'),
+      ...each(useInit, 'podPidsLimit', 'audit', 'disableKubeProxy'),
+    },
+    etcd: {
+      type: true,
+      external: each(true, 'endpoints', 'caFile', 'certFile', 'keyFile'),
+      ...each(
+        ignored('the store keeps its data and snapshots under /var/lib/flotilla'),
+        'dataDir',
+        'backupDir',
+        'backupPeriod',
+        'keepBackupNumber',
+      ),
+    },
+    network: {
+      ...each(true, 'kubePodsCIDR', 'kubeServiceCIDR', 'loadBalancerAddresses'),
+      ...each(builtInNetwork, 'plugin', 'calico', 'flannel', 'kubeovn', 'hybridnet', 'multusCNI'),
+    },
+    registry: ignored("configure registries in containerd, or with the kubelet's --registries"),
+    ...each(notInstalled, 'addons', 'storage', 'system', 'dns', 'kubesphere'),
+  },
+};

@@ -1,0 +1,137 @@
+import { isIPv4 } from 'node:net';
+import { ConfigError } from '@flotilla/process';
+import { checkEndpoint } from '../joining/cluster-settings.js';
+import { listAt, textAt } from '../joining/config-file.js';
+
+type Fields = Readonly<Record<string, unknown>>;
+
+export interface Endpoint {
+  readonly domain: string | undefined;
+  /** Of a load balancer or a virtual IP. Undefined: the API is reached on the control planes themselves. */
+  readonly address: string | undefined;
+  readonly port: number;
+  readonly isVirtualIp: boolean;
+  /** DNS resolves the domain, so /etc/hosts is left alone. */
+  readonly externalDns: boolean;
+}
+
+/** What a cluster file gives to `flotilla init`. */
+export interface InitPlan {
+  readonly endpoint: Endpoint;
+  /** Without those of the endpoint. */
+  readonly initFlags: readonly string[];
+  /** For `--config`. */
+  readonly initConfig: string;
+  /** An external etcd's files: where they are on this machine, and where on a control plane. */
+  readonly uploads: readonly (readonly [local: string, remote: string])[];
+}
+
+/** @throws ConfigError */
+export function readPort(where: string, text: string): number {
+  if (/^\d+$/.test(text) && Number(text) >= 1 && Number(text) <= 65_535) return Number(text);
+  throw new ConfigError(`${where}: want a port, not "${text}"`);
+}
+
+/** @throws ConfigError naming the field */
+export function readInitPlan(file: Fields, stores: readonly { readonly internalAddress: string }[]): InitPlan {
+  const flags = {
+    'pod-network-cidr': textAt(file, 'spec.network.kubePodsCIDR'),
+    'service-cidr': textAt(file, 'spec.network.kubeServiceCIDR'),
+    'service-dns-domain': textAt(file, 'spec.kubernetes.dnsDomain'),
+    'apiserver-cert-extra-sans': listAt(file, 'spec.kubernetes.apiserverCertExtraSans').join(','),
+    'load-balancer-addresses': listAt(file, 'spec.network.loadBalancerAddresses').join(','),
+    'store-hosts': stores.map(({ internalAddress }) => internalAddress).join(','),
+  };
+  const extraArgs = (field: string, ...more: readonly string[]) => ({
+    extraArgs: [...more, ...listAt(file, `spec.kubernetes.${field}`)].map((arg) => {
+      const [name, value = 'true'] = String(arg).replace(/^--/, '').split(/=(.*)/s);
+      return { name, value };
+    }),
+  });
+  const maskSize = readCount(file, 'spec.kubernetes.nodeCidrMaskSize');
+  const maxPods = readCount(file, 'spec.kubernetes.maxPods');
+  const { external, uploads } = readExternalEtcd(file);
+  const documents = [
+    {
+      ...{
+        apiVersion: 'kubeadm.k8s.io/v1beta4',
+        kind: 'ClusterConfiguration',
+        clusterName: textAt(file, 'spec.kubernetes.clusterName'),
+      },
+      ...{ apiServer: extraArgs('apiserverArgs'), scheduler: extraArgs('schedulerArgs'), etcd: { external } },
+      controllerManager: extraArgs(
+        'controllerManagerArgs',
+        ...(maskSize === undefined ? [] : [`node-cidr-mask-size=${maskSize}`]),
+      ),
+    },
+    ...(maxPods === undefined ? [] : [{ apiVersion: 'kubelet.config.k8s.io/v1beta1', kind: 'KubeletConfiguration', maxPods }]),
+  ];
+  return {
+    endpoint: readEndpoint(file),
+    initFlags: Object.entries(flags).flatMap(([name, value]) => (value ? [`--${name}=${value}`] : [])),
+    initConfig: documents.map((document) => JSON.stringify(document)).join('\n---\n'),
+    uploads,
+  };
+}
+
+function readCount(file: Fields, path: string): number | undefined {
+  const text = textAt(file, path);
+  if (text !== undefined && !/^[1-9]\d*$/.test(text)) throw new ConfigError(`${path}: want a positive integer, not "${text}"`);
+  return text === undefined ? undefined : Number(text);
+}
+
+function readExternalEtcd(file: Fields): Pick<InitPlan, 'uploads'> & { readonly external?: Fields } {
+  const type = textAt(file, 'spec.etcd.type') ?? 'kubekey';
+  if (!['kubekey', 'kubeadm', 'external'].includes(type))
+    throw new ConfigError(`spec.etcd.type: want kubekey, kubeadm or external, not "${type}"`);
+  const endpoints = listAt(file, 'spec.etcd.external.endpoints');
+  if ((type === 'external') !== endpoints.length > 0)
+    throw new ConfigError('spec.etcd: set both "type: external" and external.endpoints, or neither');
+  if (type !== 'external') return { uploads: [] };
+  const files = ['caFile', 'certFile', 'keyFile'].flatMap((field) => {
+    const local = textAt(file, `spec.etcd.external.${field}`);
+    return local === undefined ? [] : [{ field, local, remote: `/var/lib/flotilla/external-etcd/${field}.pem` }];
+  });
+  return {
+    external: { endpoints, ...Object.fromEntries(files.map(({ field, remote }) => [field, remote])) },
+    uploads: files.map(({ local, remote }) => [local, remote]),
+  };
+}
+
+function readEndpoint(file: Fields): Endpoint {
+  const where = 'spec.controlPlaneEndpoint';
+  const [domain, address, balancer, externalDns = 'false'] = ['domain', 'address', 'internalLoadbalancer', 'externalDNS'].map(
+    (field) => textAt(file, `${where}.${field}`),
+  );
+  // `haproxy` is KubeKey's name for a balancer on each node, which nodes run whenever there is no virtual IP.
+  if (balancer !== undefined && balancer !== 'haproxy' && balancer !== 'kube-vip')
+    throw new ConfigError(`${where}.internalLoadbalancer: want haproxy or kube-vip, not "${balancer}"`);
+  if (balancer === 'kube-vip' && !isIPv4(address ?? ''))
+    throw new ConfigError(`${where}.address: kube-vip needs a free IP address`);
+  if (externalDns !== 'true' && externalDns !== 'false') throw new ConfigError(`${where}.externalDNS: want true or false`);
+  const port = readPort(`${where}.port`, textAt(file, `${where}.port`) ?? '6443');
+  for (const [field, host] of Object.entries({ domain, address })) {
+    if (host?.includes(':')) throw new ConfigError(`${where}.${field}: "${host}" must not have a port; set ${where}.port`);
+    if (host !== undefined) checkEndpoint(host, `${where}.${field}`);
+  }
+  return { domain, address, port, isVirtualIp: balancer === 'kube-vip', externalDns: externalDns === 'true' };
+}
+
+/**
+ * The flags of `flotilla init` for an endpoint.
+ * @param existing the `host:port` of the cluster, if it exists. One that was not created with the domain as its endpoint keeps its own.
+ */
+export function endpointFlags(
+  { domain, address, port, isVirtualIp, externalDns }: Endpoint,
+  existing: string | undefined,
+): readonly string[] {
+  const usesDomain = domain !== undefined && (existing?.startsWith(`${domain}:`) ?? true);
+  const host = usesDomain ? domain : address;
+  const listensItself = address === undefined && !externalDns && (existing?.endsWith(`:${port}`) ?? true);
+  return [
+    ...[domain, address].flatMap((name) => (name === undefined || name === host ? [] : [`--apiserver-cert-extra-sans=${name}`])),
+    ...(isVirtualIp ? [`--virtual-ip=${address}`] : []),
+    ...(host === undefined ? [] : [`--control-plane-endpoint=${host}:${port}`]),
+    ...(listensItself && port !== 6443 ? [`--apiserver-bind-port=${port}`] : []),
+  ];
+}

@@ -1,0 +1,40 @@
+import type { Cluster, Host } from './cluster.js';
+import { store, storePeerUrl } from './components.js';
+import { storeSnapshotArgs } from './machine.js';
+import type { ProcessSpec, StatePaths } from './process-spec.js';
+
+/** A machine that runs only a store member. */
+export interface StoreHost {
+  readonly host: Host;
+  /** Including this one. */
+  readonly members: readonly Host[];
+  /** `existing`: it was added to a running store. */
+  readonly state: 'new' | 'existing';
+}
+
+/** A store host knows nothing of the Kubernetes cluster that uses it. As on a control plane, `flotilla env` names only its own member. */
+export function clusterOfStoreHost({ host }: StoreHost): Cluster {
+  return {
+    ...{
+      name: 'flotilla',
+      controlPlanes: [],
+      nodes: [],
+      apiHost: '',
+      apiPort: 0,
+      apiHosts: [],
+      clusterCidr: '',
+      serviceCidr: '',
+    },
+    storeAddresses: [host.address],
+  };
+}
+
+export function storeHostProcesses(storeHost: StoreHost, paths: StatePaths): ProcessSpec[] {
+  const { host, members, state } = storeHost;
+  const initialCluster = members.map(({ name, address }) => `${name}=${storePeerUrl(address)}`).join(',');
+  const spec = store(
+    { cluster: clusterOfStoreHost(storeHost), paths, quiet: false, member: { name: host.name, initialCluster, state } },
+    host,
+  );
+  return [{ ...spec, args: [...spec.args, ...storeSnapshotArgs(paths)] }];
+}

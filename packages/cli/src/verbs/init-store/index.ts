@@ -1,0 +1,108 @@
+import { existsSync } from 'node:fs';
+import { isIPv4 } from 'node:net';
+import { isDeepStrictEqual } from 'node:util';
+import { ConfigError, listFlag, readNetworkFacts, systemClock } from '@flotilla/process';
+import { allHealthy, storeListens } from '../../machine/come-up.js';
+import { portChecks, rootCheck, runChecks } from '../../machine/preflight.js';
+import { startService } from '../../machine/service.js';
+import { StoreMembers } from '../../machine/store-members.js';
+import { certificateNames, ensureStoreHostPki } from '../../pki/cluster-pki.js';
+import { StateDir } from '../../state-dir.js';
+import type { Host } from '../../topology/cluster.js';
+import { key } from '../../topology/component-names.js';
+import { clusterOfStoreHost, type StoreHost, storeHostProcesses } from '../../topology/store-host.js';
+import type { Verb } from '../verb.js';
+
+interface Flags {
+  readonly stateDir: string;
+  readonly members: readonly string[];
+  readonly join: boolean;
+  readonly ignorePreflightErrors: readonly string[];
+}
+
+const say = (line: string) => console.log(line);
+
+export const initStore: Verb = {
+  name: 'init-store',
+  description: 'Make this machine a host that runs only a store member, for "init --store-hosts"',
+  options(command) {
+    listFlag(command, 'members', 'all store hosts, as name=address; the same list on each');
+    listFlag(command, 'ignore-preflight-errors', "checks whose errors become warnings; 'all' ignores every one");
+    command.option('--join', 'add this machine to a running store, replacing a lost member that had its address', false);
+  },
+  async run(_, given) {
+    const flags = given as unknown as Flags; // those above
+    const state = new StateDir(flags.stateDir);
+    const members = readMembers(flags.members);
+    const host = ownMember(members);
+    const saved = state.load();
+    if (saved !== undefined && !isDeepStrictEqual(saved.storeHost?.host, host))
+      throw new ConfigError(`${state.root} already holds part of a cluster; run "flotilla reset" first`);
+    let storeHost: StoreHost = saved?.storeHost ?? { host, members, state: flags.join ? 'existing' : 'new' };
+    const ca = key(state, certificateNames.storeCa);
+    const needsCa = (flags.join || host !== members[0]) && !existsSync(ca);
+    const caCheck = {
+      name: 'StoreCA',
+      problem: () => (needsCa ? `${ca} does not exist; copy store-ca.crt and store-ca.key from another store host` : undefined),
+    };
+    say('[preflight] Running pre-flight checks');
+    await runChecks(
+      [rootCheck, caCheck, ...portChecks(state, storeHostProcesses(storeHost, state))],
+      flags.ignorePreflightErrors,
+      say,
+    );
+    say(
+      `[certs] ${await ensureStoreHostPki(state.pki, host, systemClock.wallMs())} certificates and keys written to "${state.pki}"`,
+    );
+
+    const others = new StoreMembers(
+      members.filter((one) => one !== host).map(({ address }) => address),
+      state.pki,
+    );
+    try {
+      if (saved === undefined) {
+        if (flags.join) {
+          await others.remove(host);
+          storeHost = { ...storeHost, members: readMembers((await others.expect(host)).split(',').map(withoutUrl)) };
+        }
+        const { pki, data } = state;
+        state.save({ cluster: clusterOfStoreHost(storeHost), specs: storeHostProcesses(storeHost, { pki, data }), storeHost });
+      }
+      say(`[etcd] store run by ${await startService(state)}`);
+      await storeListens(state, host);
+      if (storeHost.state === 'existing') {
+        await others.promote(host);
+        await allHealthy(state);
+      }
+    } finally {
+      await others.close();
+    }
+    say(`\nThis machine runs the store member ${host.name}. The store serves clients once a majority of its members run.`);
+    return 0;
+  },
+};
+
+/** `name=https://address:2380` becomes `name=address`. */
+function withoutUrl(entry: string): string {
+  return entry.replace(/=https:\/\/(.*):\d+$/, '=$1');
+}
+
+function readMembers(entries: readonly string[]): readonly Host[] {
+  const members = entries.map((entry) => {
+    const [, name, address = ''] = /^([a-z0-9][a-z0-9.-]*)=(.*)$/.exec(entry) ?? [];
+    if (name === undefined || !isIPv4(address))
+      throw new ConfigError(`--members: want a lower-case name and an IPv4 address, as in etcd1=10.0.0.31, not "${entry}"`);
+    return { name, address };
+  });
+  if (members.length === 0) throw new ConfigError('--members is required: list every store host as name=address');
+  if (new Set(members.flatMap(({ name, address }) => [name, address])).size < 2 * members.length)
+    throw new ConfigError('--members: a name or an address is listed twice');
+  return members;
+}
+
+function ownMember(members: readonly Host[]): Host {
+  const own = Object.values(readNetworkFacts().interfaces).flatMap((addresses = []) => addresses.map(({ address }) => address));
+  const found = members.find(({ address }) => own.includes(address));
+  if (found === undefined) throw new ConfigError(`--members: none has an address of this machine (${own.join(', ')})`);
+  return found;
+}
