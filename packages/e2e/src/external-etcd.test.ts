@@ -7,8 +7,9 @@ import { TestCluster } from './harness/cluster.js';
 import { output } from './harness/command.js';
 import { EtcdCluster } from './harness/etcd-cluster.js';
 import { eventually } from './harness/eventually.js';
+import { namespaceHosts } from './harness/requirements.js';
 
-const { after, before, describe, test } = fileRequires(longRun, program('etcd', 'etcdctl', 'kubectl'));
+const { after, before, describe, test } = fileRequires(longRun, namespaceHosts, program('etcd', 'etcdctl', 'kubectl'));
 
 describe('a cluster on an external etcd', () => {
   let etcd: EtcdCluster;
@@ -20,7 +21,7 @@ describe('a cluster on an external etcd', () => {
     const { ca, cert, key } = etcd.clientFiles;
     const store = [`--etcd-servers=${etcd.endpoints.join(',')}`, `--etcd-cafile=${ca}`];
     const upArgs = [...store, `--etcd-certfile=${cert}`, `--etcd-keyfile=${key}`];
-    cluster = await TestCluster.start({ nodes: 2, controlPlanes: 2, bare: true, upArgs });
+    cluster = await TestCluster.start({ hosts: 'namespaces', nodes: 2, controlPlanes: 2, bare: true, upArgs });
     client = await cluster.client();
   });
   after(async () => {
@@ -28,12 +29,13 @@ describe('a cluster on an external etcd', () => {
     await etcd?.wipe();
   });
 
-  test('no store runs; a Deployment does, and etcdctl lists what the cluster knows', async () => {
+  test('no store runs; a Deployment does, from its image, and etcdctl lists what the cluster knows', async () => {
     const components = new Set((await cluster.processes()).map(({ component }) => component));
     assert.ok(!components.has('store') && components.has('apiserver'));
     await cluster.kubectl(['create', 'deployment', 'web', '--image=flotilla/hello']);
     await cluster.kubectl(['scale', 'deployment', 'web', '--replicas=3']);
     await cluster.kubectl(['rollout', 'status', 'deployment', 'web', '--timeout=30s']);
+    assert.match(await cluster.kubectl(['get', 'nodes', '-o=jsonpath={..containerRuntimeVersion}']), /^builtin:/);
     const env = await cluster.environment();
     assert.equal(env['ETCDCTL_ENDPOINTS'], etcd.endpoints.join(','));
     const keys = await output('etcdctl', ['get', '/registry', '--prefix', '--keys-only'], { env });

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { fileRequires, longRun } from '@flotilla/testing';
+import { eventually } from './harness/eventually.js';
 import { TestMachines } from './harness/machines.js';
 import { machineHosts } from './harness/requirements.js';
 
@@ -13,15 +14,20 @@ nodeRegistration: { taints: null }
 apiVersion: kubeadm.k8s.io/v1beta4
 kind: ClusterConfiguration
 apiServer: ${apiServer}
+clusterName: prod
 dns: {}
 etcd: { local: { dataDir: /var/lib/etcd } }
 ---
 apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
 maxPods: 42
+---
+apiVersion: kubeproxy.config.k8s.io/v1alpha1
+kind: KubeProxyConfiguration
+metricsBindAddress: 127.0.0.1:10300
 `;
 
-test('init applies a corrected kubeadm file, and nodes that join get its KubeletConfiguration', async (t) => {
+test('init applies a corrected kubeadm file, and nodes that join get its kubelet and proxy configurations', async (t) => {
   const machines = await TestMachines.start('cp1', 'n1');
   t.after(() => machines.end());
   const script = 'echo "$0" >/run/config && flotilla init --config /run/config --image-repository registry.example.com';
@@ -32,9 +38,35 @@ test('init applies a corrected kubeadm file, and nodes that join get its Kubelet
   assert.match(stderr, /"etcd.local.dataDir" of ClusterConfiguration is ignored: .*\nWarning: --image-repository is ignored/);
   const join = stdout.trim().split('\n').at(-1)!;
   assert.match(join, /flotilla join 10\.77\.0\.11:7443 /);
+  const pod = {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name: 'static' },
+    spec: { containers: [{ name: 'c', image: 'flotilla/hello' }] },
+  };
+  await machines.useOwnEtc('n1');
+  await machines.output(
+    'n1',
+    'sh',
+    '-ec',
+    'mkdir -p /etc/kubernetes/manifests; echo "$0" >/etc/kubernetes/manifests/a.json',
+    JSON.stringify(pod),
+  );
+  assert.match(
+    await machines.output('n1', 'sh', '-c', `${join} --dry-run && ls /var/lib`),
+    /flotilla kubelet .*Nothing was changed\n$/s,
+  );
   await machines.output('n1', 'sh', '-c', join);
-  const get = (path: string) =>
-    machines.output('cp1', 'kubectl', '--kubeconfig=/var/lib/flotilla/kubeconfig', 'get', 'nodes', '-o', `jsonpath={${path}}`);
+  const kubectl = (...args: readonly string[]) =>
+    machines.output('cp1', 'kubectl', '--kubeconfig=/var/lib/flotilla/kubeconfig', ...args);
+  const get = (path: string) => kubectl('get', 'nodes', '-o', `jsonpath={${path}}`);
+  assert.equal(await kubectl('config', 'current-context'), 'kubernetes-admin@prod\n');
+  await eventually(
+    'the static pod runs',
+    async () => assert.match(await kubectl('get', 'pods'), /static-n1 +1\/1 +Running/),
+    120_000,
+  );
+  assert.match(await machines.output('n1', 'curl', '-sS', 'http://127.0.0.1:10300/metrics'), /^process_/m);
   assert.equal(await get('..capacity.pods'), '42 42');
   assert.match(await get('.items[0].spec.taints'), /control-plane/);
 });

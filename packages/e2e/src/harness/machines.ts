@@ -94,10 +94,10 @@ export class TestMachines {
     writeFileSync(passwd, readFileSync('/etc/passwd', 'utf8').replace(/^(root:.*:)[^:]*(:[^:]*)$/m, `$1${home}$2`));
     const script = `mount --make-rprivate /; mount --bind ${passwd} /etc/passwd; exec "$@"`;
     const inBridge = [`--target=${this.#bridge.pid}`, '--net', '--', 'unshare', '--mount', 'sh', '-ec', script, 'sh'];
-    return run('nsenter', [...inBridge, flotilla, ...command], { cwd: home, env: { HOME: home }, timeoutMs: 200_000 });
+    return run('nsenter', [...inBridge, flotilla, ...command], { cwd: home, env: { HOME: home }, timeoutMs: 900_000 });
   }
 
-  /** Starts a real sshd on a machine, with a `/usr/local` of its own to install in. @returns the private key that opens it */
+  /** Starts a real sshd on a machine, with a `/usr/local` and an `/etc` of its own. @returns the private key that opens it */
   async startSsh(name: string): Promise<string> {
     const folder = join(this.#folder, 'ssh');
     const [key, passwd] = [join(folder, 'key'), join(folder, 'passwd')];
@@ -121,9 +121,15 @@ export class TestMachines {
           .join(''),
       );
     }
+    await this.useOwnEtc(name);
     const mounts = `mkdir -p /run/sshd /var/lib/local; mount --bind /var/lib/local /usr/local; mount --bind ${passwd} /etc/passwd`;
     await this.output(name, 'sh', '-ec', `${mounts}; exec "$(command -v sshd)" -f ${join(folder, 'config')}`);
     return key;
+  }
+
+  /** Gives a machine a copy of `/etc` that it may change, until it reboots. */
+  async useOwnEtc(name: string): Promise<void> {
+    await this.output(name, 'sh', '-ec', 'cp -a /etc /run/etc; mount --bind /run/etc /etc');
   }
 
   /**
@@ -209,6 +215,12 @@ export class TestMachines {
 
   get #inBridge(): readonly string[] {
     return ['nsenter', `--target=${this.#bridge.pid}`, '--net', '--'];
+  }
+
+  /** Cuts the network first, so that no peer gets a RST. */
+  async powerOff(name: string): Promise<void> {
+    await this.connected(name, false);
+    await kill(this.#find(name).holder);
   }
 
   /** Pulls the plug and switches it on again: all that ran is gone, and so is what lay in `/run`. @param address a new one */

@@ -1,0 +1,195 @@
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileRequires, longRun, program } from '@flotilla/testing';
+import { eventually } from './harness/eventually.js';
+import { TestMachines } from './harness/machines.js';
+import { machineHosts } from './harness/requirements.js';
+
+const { after, before, describe, test } = fileRequires(longRun, machineHosts, program('ssh', 'sshd', 'curl', 'pidof'));
+
+const virtualIp = '10.77.0.100';
+const serviceIp = '10.77.0.200';
+const balancers = ['lb1', 'lb2'];
+const stores = ['etcd1', 'etcd2', 'etcd3'];
+const controlPlanes = ['cp1', 'cp2', 'cp3'];
+const nodes = ['n1', 'n2'];
+const hangMs = 240_000;
+
+describe('two balancers, three control planes, three store hosts and two nodes', () => {
+  let machines: TestMachines;
+  let directory: string;
+  before(async () => {
+    directory = await mkdtemp(join(tmpdir(), 'flotilla-ha-'));
+    machines = await TestMachines.start(...balancers, ...stores, ...controlPlanes, ...nodes, 'client');
+  });
+  after(async () => {
+    await machines?.end();
+    await rm(directory, { recursive: true, force: true });
+  });
+
+  const until = <T>(what: string, check: () => Promise<T>) => eventually(what, check, hangMs);
+  const kubectl = (...args: readonly string[]) =>
+    machines.output(
+      'client',
+      'kubectl',
+      `--kubeconfig=${directory}/kubeconfig`,
+      '--request-timeout=10s',
+      '--cache-dir=/run/cache',
+      ...args,
+    );
+  const curl = (...args: readonly string[]) => machines.output('client', 'curl', '-sS', '--max-time', '3', ...args);
+  const write = (name: string, text: string) => {
+    writeFileSync(join(directory, name), text);
+    return join(directory, name);
+  };
+  /** Waits until exactly one of the machines has the address. */
+  const holderOf = (address: string, names: readonly string[]) =>
+    until(`one machine has ${address}`, async () => {
+      const found = await Promise.all(names.map((name) => machines.output(name, 'ip', '-o', 'address')));
+      const holders = names.filter((_, i) => found[i]?.includes(` ${address}/`));
+      assert.equal(holders.length, 1, holders.join());
+      return holders[0]!;
+    });
+  const startBalancer = (name: string, id: string, flags: string) =>
+    machines.output(
+      name,
+      'sh',
+      '-c',
+      `setsid flotilla loadbalancer ${flags} </dev/null >/run/${id}.log 2>&1 & echo $! >/run/${id}.pid`,
+    );
+
+  const haproxyConfig = () => `global
+    log /dev/log local0
+    daemon
+defaults
+    mode http
+    option httplog
+    timeout connect 5s
+    timeout client 20s
+    timeout check 5s
+frontend api
+    bind *:6443
+    mode tcp
+    default_backend api
+backend api
+    mode tcp
+    option httpchk GET /readyz
+    http-check expect status 200
+    balance roundrobin
+    default-server inter 1s rise 1 fall 2
+${controlPlanes.map((name) => `    server ${name} ${machines.address(name)}:6443 check check-ssl verify none`).join('\n')}
+listen stats
+    bind *:1080
+    stats uri /stats
+    stats auth admin:secret
+`;
+  const keepalivedConfig = (own: string, peer: string, priority: number) => `vrrp_script haproxy_runs {
+  script "pidof haproxy"
+  interval 0.5
+  timeout 30
+  weight 2
+}
+vrrp_instance api {
+  state BACKUP
+  priority ${priority}
+  interface eth0
+  virtual_router_id 60
+  advert_int 0.5
+  authentication {
+    auth_type PASS
+    auth_pass 1111
+  }
+  unicast_src_ip ${machines.address(own)}
+  unicast_peer {
+    ${machines.address(peer)}
+  }
+  virtual_ipaddress {
+    ${virtualIp}/24
+  }
+  track_script {
+    haproxy_runs
+  }
+}
+`;
+
+  test('the tracked script decides which balancer has the virtual IP', async () => {
+    const haproxy = `-f ${write('haproxy.cfg', haproxyConfig())}`;
+    await startBalancer('lb1', 'keepalived', `--keepalived-config ${write('lb1.conf', keepalivedConfig('lb1', 'lb2', 101))}`);
+    await startBalancer(
+      'lb2',
+      'both',
+      `${haproxy} --keepalived-config ${write('lb2.conf', keepalivedConfig('lb2', 'lb1', 100))}`,
+    );
+    await until('lb2 has it', async () => assert.equal(await holderOf(virtualIp, balancers), 'lb2'));
+    await startBalancer('lb1', 'haproxy', haproxy);
+    await until('lb1 takes it', async () => assert.equal(await holderOf(virtualIp, balancers), 'lb1'));
+  });
+
+  test('one file creates the cluster behind them', async () => {
+    const hosts = [];
+    for (const name of [...stores, ...controlPlanes, ...nodes])
+      hosts.push({ name, address: machines.address(name), privateKeyPath: await machines.startSsh(name) });
+    const spec = {
+      hosts,
+      roleGroups: { etcd: ['etcd[1:3]'], 'control-plane': controlPlanes, worker: nodes },
+      controlPlaneEndpoint: { domain: 'api.example.test', address: virtualIp, port: 6443 },
+      network: { loadBalancerAddresses: [`${serviceIp}/30`] },
+    };
+    const file = write('cluster.yaml', JSON.stringify({ kind: 'Cluster', spec }));
+    const { code, stdout, stderr } = await machines.fromLaptop(
+      'create',
+      'cluster',
+      '-f',
+      file,
+      `--kubeconfig=${directory}/kubeconfig`,
+    );
+    assert.equal(code, 0, stdout + stderr);
+    assert.match(stdout, /^etcd3 +\[etcd\] store run by/m);
+    assert.match(stdout, /^cp3 +\[control-plane\] apiserver, controller-manager, cloud-controller-manager,/m);
+    assert.match(
+      await machines.output('cp2', 'cat', '/var/lib/flotilla/kubeconfig'),
+      /server: https:\/\/api\.example\.test:6443/,
+    );
+    await until('the example is applied', () => kubectl('apply', '-f', `${machines.package}/packages/examples/hello.yaml`));
+    await until('it has a load balancer', () => kubectl('patch', 'service', 'hello', '-p', '{"spec":{"type":"LoadBalancer"}}'));
+    for (const name of nodes)
+      await until(`a pod on ${name} responds`, async () =>
+        assert.match(await curl(`http://${serviceIp}/`), new RegExp(`on ${name},`)),
+      );
+    await until('all API servers are up', async () =>
+      assert.equal((await curl('-u', 'admin:secret', `http://${virtualIp}:1080/stats`)).match(/class="up"/g)?.length, 3),
+    );
+  });
+
+  test('it survives the loss of one of each, with the active ones lost together', async () => {
+    await until('a write before', () => kubectl('annotate', '--overwrite', 'service', 'hello', 'written=before'));
+    const storeLeader = await until('the store has a leader', async () => {
+      const metrics = await Promise.all(stores.map((name) => curl(`http://${machines.address(name)}:2381/metrics`)));
+      return stores.find((_, i) => /^etcd_server_is_leader 1/m.test(metrics[i]!)) ?? assert.fail('none');
+    });
+    const lost = [await holderOf(virtualIp, balancers), await holderOf(serviceIp, controlPlanes), storeLeader, 'n1'];
+    await Promise.all(lost.map((name) => machines.powerOff(name)));
+
+    await until('the write is there', async () =>
+      assert.match(await kubectl('get', 'service', 'hello', '-o=yaml'), /written: before/),
+    );
+    // A new pod needs the store, an API server, the controller manager, the scheduler and a kubelet.
+    const patch = {
+      spec: {
+        replicas: 1,
+        strategy: { rollingUpdate: { maxSurge: 1 } },
+        template: { spec: { nodeSelector: { 'kubernetes.io/hostname': 'n2' } } },
+      },
+    };
+    const names = async () => (await kubectl('get', 'pods', '-o=jsonpath={..metadata.name}')).split(' ');
+    const old = await until('pods are listed', names);
+    await until('a write after', () => kubectl('patch', 'deployment', 'hello', '-p', JSON.stringify(patch)));
+    await until('a new pod responds at the load balancer address', async () => {
+      const pod = /hello-\w+-\w+/.exec(await curl(`http://${serviceIp}/`))?.[0];
+      assert.ok(pod !== undefined && !old.includes(pod), pod);
+    });
+  });
+});
