@@ -50,6 +50,12 @@ test('ufw and firewalld get their own commands', options, async () => {
   );
   assert.match(
     (await problemAfter(nftables('firewalld')))?.fix ?? '',
-    /--add-port=10250\/tcp.*address=10.244.0.0\/16.*firewall-cmd --reload/,
+    /--add-port=10250\/tcp.*--zone=trusted --add-source=10.244.0.0\/16.*address=10.244.0.0\/16.*firewall-cmd --reload/,
   );
+});
+
+test('each firewall-cmd call makes one kind of change, because it rejects a mix', options, async () => {
+  const calls = (await problemAfter(nftables('firewalld')))?.fix?.split(';') ?? [];
+  assert.ok(calls.length > 1);
+  for (const call of calls) assert.ok(new Set(call.match(/--(add|new)-[\w-]+/g)).size <= 1, call);
 });

@@ -64,17 +64,23 @@ function accepts(rule: string, { protocol, port }: Port, { podCidr, serviceCidr 
 }
 
 function firewalldCommands(ports: readonly Port[], forwarding: boolean, { nodeCidr, podCidr }: Needs): readonly string[] {
-  // Policies apply whichever zone the interface is in.
+  // Policies apply whichever zone the interface is in. firewall-cmd takes one kind of change per call.
   const policy = (name: string, egress: string, rules: readonly string[]) => [
     `--new-policy=${name}`,
-    `--policy=${name} --add-ingress-zone=ANY --add-egress-zone=${egress} ${rules.map((rule) => `--add-rich-rule='rule family=ipv4 ${rule} accept'`).join(' ')}`,
+    `--policy=${name} --add-ingress-zone=ANY`,
+    `--policy=${name} --add-egress-zone=${egress}`,
+    `--policy=${name} ${rules.map((rule) => `--add-rich-rule='rule family=ipv4 ${rule} accept'`).join(' ')}`,
   ];
   const openPorts = [
     '--new-service=flotilla',
     `--service=flotilla ${ports.map(({ port, protocol }) => `--add-port=${port}/${protocol}`).join(' ')}`,
     ...policy('flotilla-in', 'HOST', [`source address=${nodeCidr} service name=flotilla`]),
   ];
-  const forward = policy('flotilla-pods', 'ANY', [`source address=${podCidr}`, `destination address=${podCidr}`]);
+  // firewalld applies a forwarding policy only between zones that have an interface or a source.
+  const forward = [
+    `--zone=trusted --add-source=${podCidr}`,
+    ...policy('flotilla-pods', 'ANY', [`source address=${podCidr}`, `destination address=${podCidr}`]),
+  ];
   const changes = [...(ports.length > 0 ? openPorts : []), ...(forwarding ? forward : [])];
   return [...changes.map((args) => `firewall-cmd --permanent ${args}`), 'firewall-cmd --reload'];
 }
