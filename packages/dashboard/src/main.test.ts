@@ -96,6 +96,17 @@ test('findings and capacity need a user, and the text route still returns lines'
   assert.equal((await get('/findings/core/v1/services/default')).status, 404);
 });
 
+test('capacity sums the requests of the pods on each node', async () => {
+  const { storage } = cluster;
+  const node = storage.create(kinds.nodes, '', { metadata: { name: 'n' } });
+  storage.update(kinds.nodes, '', 'n', { ...node, status: { allocatable: { cpu: '2', memory: '1Ki' } } }, true);
+  const containers = [{ name: 'c', image: 'app', resources: { requests: { cpu: '250m', memory: '100' } } }];
+  for (const [name, nodeName] of Object.entries({ a: 'n', b: 'n', waiting: '' }))
+    storage.create(kinds.pods, 'default', { metadata: { name }, spec: { nodeName, containers } });
+  const response = await fetch(`${url}/capacity`, { headers: { authorization: 'Bearer mine' } });
+  assert.deepEqual(await response.json(), { n: { cpu: [0.5, 2], memory: [200, 1_024] } });
+});
+
 test('the page may load its own files only, and every place in it is the page', async () => {
   for (const path of ['/', '/list/core/v1/pods', '/object/core/v1/pods/default/web.1']) {
     const answer = await fetch(url + path);

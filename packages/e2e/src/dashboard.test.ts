@@ -441,6 +441,24 @@ describe('the dashboard in a real browser', () => {
     await page.getByRole('link', { name: 'YAML' }).waitFor();
   });
 
+  test('without the fault lab the map shows store members, and a chart shows the value under the pointer', async () => {
+    await page.route('**/lab/*', (route) => route.fulfill({ status: 404 }));
+    await page.getByRole('link', { name: 'Overview' }).click();
+    await page.getByLabel('Store members').getByText('Raft leader').first().waitFor();
+    assert.equal(await page.getByRole('button', { name: /^Cut off/ }).count(), 0);
+    await page.unroute('**/lab/*');
+    const chart = page.getByRole('figure').filter({ hasText: 'Memory' }).first();
+    await eventually(
+      'the caption has a time',
+      async () => {
+        await chart.getByRole('img').hover();
+        assert.match((await chart.locator('figcaption').textContent()) ?? '', /^Memory [\d.]+ [MG]iB at \d+:\d+/);
+      },
+      120_000,
+      500,
+    );
+  });
+
   test('the map stays usable with 500 nodes', async () => {
     const nodes = (await cluster.client()).resource(resourceTypes.nodes);
     for (let first = 0; first < 500; first += 50) {

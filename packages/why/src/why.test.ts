@@ -102,6 +102,39 @@ test('an undeclared targetPort is accepted only if the pod listens on it', () =>
   );
 });
 
+test('causes that only conditions and status show', () => {
+  const condition = (type: string, status: string, reason = type) => ({
+    conditions: [{ type, status, reason, message: 'details' }],
+  });
+  const target = { scaleTargetRef: { kind: 'Custom', name: 'x' }, maxReplicas: 3 };
+  const cases: readonly (readonly [Persisted, string])[] = [
+    [
+      make('Node', 'n', {
+        status: { conditions: [...ready('True').conditions, ...condition('DiskPressure', 'True').conditions] },
+      }),
+      'Node n has DiskPressure',
+    ],
+    [
+      make('ResourceQuota', 'q', { status: { hard: { pods: '2', secrets: '0' }, used: { pods: '2' } } }),
+      'ResourceQuota q is used up: pods 2 of 2',
+    ],
+    [
+      make('HorizontalPodAutoscaler', 'h', { spec: target, status: condition('ScalingLimited', 'True', 'TooManyReplicas') }),
+      'HorizontalPodAutoscaler h needs more than its maxReplicas of 3',
+    ],
+    [
+      make('HTTPRoute', 'r', { status: { parents: [condition('Accepted', 'False', 'NotAllowedByListeners')] } }),
+      'The Gateway rejects HTTPRoute r (NotAllowedByListeners): details',
+    ],
+    [make('Deployment', 'd', { status: condition('Progressing', 'False') }), 'The rollout of Deployment d has stalled: details'],
+    [
+      make('Pod', 'p', { spec: { containers: [] }, status: { phase: 'Failed', reason: 'Evicted', message: 'details' } }),
+      'Pod p failed (Evicted): details',
+    ],
+  ];
+  for (const [object, cause] of cases) assert.deepEqual(causes(viewOf([object])), [cause]);
+});
+
 test('a Secret that is optional or unreadable is not reported as missing', () => {
   const waiting = (optional: boolean) => pod('a', {}, { envFrom: [{ secretRef: { name: 'db', optional } }] }, {}, 'Pending');
   assert.equal(causes(viewOf([node, waiting(false)])).length, 1);
