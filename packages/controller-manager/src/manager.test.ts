@@ -14,7 +14,7 @@ const settings: ManagerSettings = {
   nodeCidrMaskSize: 24,
   allocateNodeCidrs: true,
   nodeMonitorPeriodMs: 50,
-  nodeMonitorGracePeriodMs: 300,
+  nodeMonitorGracePeriodMs: 1_500,
   terminatedPodsMax: 100,
   rootCa: 'PEM',
   signing: undefined,
