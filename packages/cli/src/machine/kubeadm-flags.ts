@@ -21,7 +21,7 @@ interface KubeadmFlag {
 
 const ignored = (reason: string) => ({ help: `ignored: ${reason}`, verdict: () => ({ ignored: reason }) });
 const rejected = (reason: string) => ({ help: `not supported: ${reason}`, verdict: () => ({ rejected: reason }) });
-const verbosity = ignored('every step is printed; "flotilla logs" shows the daemons\' logs');
+const verbosity = ignored('every step is printed; the daemons log to the journal, and to logs/ in --state-dir');
 
 /** The flags of `kubeadm init` and `kubeadm join` that have no effect here. */
 const table: readonly KubeadmFlag[] = [

@@ -37,15 +37,15 @@ export function addMachineFlags(command: Command): void {
     .option('--node-name <name>', "the node's name (default: the host's name)")
     .option(
       '--apiserver-advertise-address <ip>',
-      "this machine's address, as others reach it (default: that of the interface with the default route)",
+      'the address at which other machines reach this one (default: that of the interface with the default route)',
     )
     .option('--apiserver-bind-port <port>', "the API server's port on a control plane (default: 6443)")
     .option(
       '--cri-socket <path>',
-      'the container runtime: a socket, such as /run/containerd/containerd.sock, or builtin:// (default: containerd if it is there, else built in)',
+      'the container runtime: a socket, such as /run/containerd/containerd.sock, or builtin:// (default: containerd if it is running, else built in)',
     )
-    .option('--schedulable', "let everybody's pods run on this control plane: for small clusters", false)
-    .option('--config <file>', 'a kubeadm configuration file, v1beta3 or v1beta4; flags win');
+    .option('--schedulable', 'do not taint this control plane, so that it runs pods', false)
+    .option('--config <file>', 'a kubeadm configuration file, v1beta3 or v1beta4; flags take precedence');
   listFlag(command, 'ignore-preflight-errors', "checks whose errors become warnings; 'all' ignores every one");
 }
 

@@ -22,7 +22,7 @@ export function addClusterFlags(command: Command): void {
   const flag = (flags: string, description: string) =>
     new Option(flags, description).env(`FLOTILLA_${flags.slice(2).replace(/ .*$/, '').replaceAll('-', '_').toUpperCase()}`);
   command
-    .addOption(flag('--pki-dir <folder>', 'certificates and kubeconfigs').makeOptionMandatory())
+    .addOption(flag('--pki-dir <directory>', 'certificates and kubeconfigs').makeOptionMandatory())
     .addOption(
       flag(
         '--control-planes <name=address,...>',
@@ -33,12 +33,15 @@ export function addClusterFlags(command: Command): void {
     .addOption(
       flag('--api-server <host:port>', 'where the load balancer listens, as the cluster itself reaches it').makeOptionMandatory(),
     )
-    .addOption(flag('--api-hosts <list>', 'further names and addresses of the load balancer').default(''))
+    .addOption(flag('--api-hosts <list>', 'additional names and addresses of the load balancer').default(''))
     .addOption(flag('--admin-server <url>', "the API as the administrator's kubeconfig names it (default: the load balancer)"))
-    .addOption(flag('--cluster-cidr <range>', 'addresses of pods').default('10.244.0.0/16'))
-    .addOption(flag('--service-cluster-ip-range <range>', 'addresses of Services').default('10.96.0.0/16'))
+    .addOption(flag('--cluster-cidr <range>', 'pod CIDR').default('10.244.0.0/16'))
+    .addOption(flag('--service-cluster-ip-range <range>', 'Service CIDR').default('10.96.0.0/16'))
     .addOption(
-      flag('--cluster-dns <address>', 'address of the cluster DNS, which control planes then run; usually the tenth of Services'),
+      flag(
+        '--cluster-dns <address>',
+        'address of the cluster DNS, which control planes then run; usually the tenth IP of the Service CIDR',
+      ),
     );
 }
 

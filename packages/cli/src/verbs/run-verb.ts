@@ -18,28 +18,14 @@ const helpGroups: Readonly<Record<string, readonly string[]>> = {
 export async function runVerb(argv: readonly string[]): Promise<never> {
   // Containers' users must be able to read what is created for them, whatever the caller's umask. Secrets get explicit modes.
   process.umask(0o022);
-  const program = new Command('flotilla')
-    .description('A small Kubernetes from scratch')
-    .exitOverride()
-    .addHelpText('after', `\nDaemons (each with its own --help): ${daemonNames.join(', ')}`);
-  let exitCode = 0;
-  const add = (parent: Command, verb: Verb) =>
-    addVerb(parent, verb, async (positional, options) => {
-      exitCode = await verb.run(positional, options, program);
-    });
   const [given = '', ...rest] = argv;
   const first = given === '--version' ? 'version' : given;
   // Help, completion and the suggestion for a mistyped command need all commands.
   const wanted = Object.hasOwn(verbs, first) && first !== 'completion' ? verbs[first] : undefined;
-  for (const verb of await Promise.all((wanted === undefined ? Object.values(verbs) : [wanted]).map((load) => load()))) {
-    program.commandsGroup(Object.entries(helpGroups).find(([, names]) => names.includes(verb.name))?.[0] ?? 'Other:');
-    if ('run' in verb) add(program, verb);
-    else {
-      const group = program.command(verb.name).description(verb.description);
-      for (const inner of verb.verbs) add(group, inner);
-    }
-  }
-  program.commandsGroup('Other:').helpCommand(true);
+  let exitCode = 0;
+  const program = await createProgram(wanted === undefined ? Object.values(verbs) : [wanted], (code) => {
+    exitCode = code;
+  });
   try {
     await program.parseAsync(first === given ? argv : [first, ...rest], { from: 'user' });
   } catch (error) {
@@ -48,6 +34,28 @@ export async function runVerb(argv: readonly string[]): Promise<never> {
     process.exit(1);
   }
   process.exit(exitCode);
+}
+
+/** @param onExit receives the exit code of the command that ran */
+export async function createProgram(
+  loaders: readonly (typeof verbs)[string][],
+  onExit: (code: number) => void,
+): Promise<Command> {
+  const program = new Command('flotilla')
+    .description('A small Kubernetes from scratch')
+    .exitOverride()
+    .addHelpText('after', `\nDaemons (each with its own --help): ${daemonNames.join(', ')}`);
+  const add = (parent: Command, verb: Verb) =>
+    addVerb(parent, verb, async (positional, options) => onExit(await verb.run(positional, options, program)));
+  for (const verb of await Promise.all(loaders.map((load) => load()))) {
+    program.commandsGroup(Object.entries(helpGroups).find(([, names]) => names.includes(verb.name))?.[0] ?? 'Other:');
+    if ('run' in verb) add(program, verb);
+    else {
+      const group = program.command(verb.name).description(verb.description);
+      for (const inner of verb.verbs) add(group, inner);
+    }
+  }
+  return program.commandsGroup('Other:').helpCommand(true);
 }
 
 function addVerb(

@@ -15,7 +15,7 @@ const dayMs = 86_400_000;
 
 const checkExpiration: Verb = {
   name: 'check-expiration',
-  description: 'Show when each certificate of this machine ends',
+  description: 'Show when each certificate of this machine expires',
   async run(_, options) {
     const state = openState(options['stateDir']);
     const rows = readCertificates(state.pki).map(({ name, issuer, isAuthority, validUntilMs }) => ({
@@ -32,8 +32,7 @@ const checkExpiration: Verb = {
 const renew: Verb = {
   name: 'renew',
   arguments: '[all]',
-  description:
-    'Make anew what ends soon, or all; a running cluster does so by itself, and its processes take the new ones at once',
+  description: 'Renew certificates that expire soon, or all; a running cluster does this automatically, without restarts',
   async run([which], options) {
     if (which !== undefined && which !== 'all') throw new ConfigError(`want "all" or nothing, not "${which}"`);
     const written = await renewCertificates(openState(options['stateDir']), systemClock.wallMs(), which === 'all');
@@ -53,8 +52,8 @@ const certificateKey: Verb = {
 
 const upload: Verb = {
   name: 'upload',
-  description: 'Let further control planes join for two hours, and print their command',
-  options: (command) => void command.option('--certificate-key <key>', 'what encrypts the certificates (default: a new one)'),
+  description: 'Upload the certificates for two hours, and print the join command for control planes',
+  options: (command) => void command.option('--certificate-key <key>', 'key that encrypts the certificates (default: a new one)'),
   async run(_, options) {
     const state = openState(options['stateDir']);
     if (state.load()?.machine?.controlPlane !== true)

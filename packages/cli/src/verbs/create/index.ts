@@ -11,11 +11,11 @@ import type { Verb, VerbGroup } from '../verb.js';
 
 const cluster: Verb = {
   name: 'cluster',
-  description: 'Make machines a cluster over SSH; run again, it adds those that are missing',
+  description: 'Create a cluster over SSH; run it again to add missing machines',
   options: (command) =>
     void command
-      .requiredOption('-f, --filename <file>', "hosts, roleGroups and controlPlaneEndpoint, in KubeKey's shape")
-      .option('--kubeconfig <file>', "where the administrator's kubeconfig is to be written (default: NAME.kubeconfig here)"),
+      .requiredOption('-f, --filename <file>', "hosts, roleGroups and controlPlaneEndpoint, in KubeKey's format")
+      .option('--kubeconfig <file>', "where to write the administrator's kubeconfig (default: NAME.kubeconfig here)"),
   async run(_, options) {
     const path = String(options['filename']);
     let text: string;

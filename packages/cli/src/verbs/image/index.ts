@@ -25,13 +25,13 @@ export const image: VerbGroup = {
     imageVerb('list', {
       description: 'List images',
       options: (command: Command) =>
-        void command.option('-o, --output <format>', 'json').option('-q, --quiet', 'only their ids', false),
+        void command.option('-o, --output <format>', 'json').option('-q, --quiet', 'print only image IDs', false),
     }),
     imageVerb('load', {
       description:
         'Add the images of a file that "docker save", "podman save" or skopeo wrote, or of an OCI layout; - reads standard input',
       arguments: '<file>',
-      options: (command: Command) => void command.option('--name <name>', 'for an image that the file does not name'),
+      options: (command: Command) => void command.option('--name <name>', 'name for an image that has none in the file'),
     }),
     imageVerb('pull', {
       description: 'Pull an image from its registry',

@@ -49,29 +49,32 @@ const say = (line: string) => console.log(line);
 
 export const init: Verb = {
   name: 'init',
-  description: 'Make this machine the first control plane of a new cluster; run again, it goes on where it was interrupted',
+  description: 'Make this machine the first control plane of a new cluster; run it again to resume after an interruption',
   options(command) {
     addMachineFlags(command);
     command
       .option(
         '--control-plane-endpoint <host:port>',
-        'where all machines reach the API, now and later: a load balancer, a virtual address or a DNS name (default: this machine)',
+        'the permanent API endpoint: a load balancer, a virtual IP or a DNS name (default: this machine)',
       )
       .option(
         '--virtual-ip <address>',
-        'a free address of this network that one of the control planes has at any time; the endpoint, if none is named',
+        'a free address in this subnet that fails over between the control planes; also the default endpoint',
       )
-      .option('--pod-network-cidr <range>', 'addresses of pods (default: 10.244.0.0/16)')
-      .option('--service-cidr <range>', 'addresses of Services (default: 10.96.0.0/16)')
+      .option('--pod-network-cidr <range>', 'pod CIDR (default: 10.244.0.0/16)')
+      .option('--service-cidr <range>', 'Service CIDR (default: 10.96.0.0/16)')
       .option('--service-dns-domain <domain>', 'the domain of Service names (default: cluster.local)')
       .option('--skip-token-print', 'keep the token out of the output', false)
       .option('--skip-certificate-key-print', 'keep the certificate key out of the output', false)
-      .option('--token-ttl <duration>', 'how long it is good for; 0: for ever (default: 24h)')
+      .option('--token-ttl <duration>', 'token lifetime; 0 never expires (default: 24h)')
       .option('--token <token>', 'the token that machines join with (default: a new one)')
-      .option('--certificate-key <key>', 'what encrypts the certificates for further control planes (default: a new one)')
-      .option('--no-upload-certs', 'keep the certificates on this machine: then no other can become a control plane')
-      .option('--upload-certs', 'the default, for those who are used to it');
-    listFlag(command, 'apiserver-cert-extra-sans', "further names and addresses in the API server's certificate");
+      .option(
+        '--certificate-key <key>',
+        'key that encrypts the uploaded certificates for additional control planes (default: a new one)',
+      )
+      .option('--no-upload-certs', 'do not upload the certificates; no other control plane can join until "certs upload"')
+      .option('--upload-certs', 'upload the certificates, which is the default');
+    listFlag(command, 'apiserver-cert-extra-sans', "additional names and addresses in the API server's certificate");
     listFlag(command, 'store-hosts', 'addresses of the hosts that "init-store" set up; control planes then run no store member');
     listFlag(
       command,

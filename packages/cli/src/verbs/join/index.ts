@@ -49,18 +49,18 @@ const say = (line: string) => console.log(line);
 export const join: Verb = {
   name: 'join',
   arguments: '[api-server-endpoint]',
-  description: 'Make this machine a node, or a further control plane, of a cluster; "flotilla init" prints the command',
+  description: 'Make this machine a node, or an additional control plane, of a cluster; "flotilla init" prints the command',
   options(command) {
     addMachineFlags(command);
     command
-      .option('--token <token>', 'what the cluster knows this machine by until it has a certificate')
+      .option('--token <token>', 'bootstrap token that authenticates this machine until it has a certificate')
       .option('--discovery-token <token>', "the token that signs the cluster's information (default: --token)")
       .option('--tls-bootstrap-token <token>', 'the token that requests the certificates (default: --token)')
       .option('--discovery-file <kubeconfig>', 'a file with the server and its CA, instead of endpoint, discovery token and hash')
-      .option('--discovery-token-unsafe-skip-ca-verification', 'trust whoever knows the token', false)
+      .option('--discovery-token-unsafe-skip-ca-verification', 'trust any server that knows the token, without a CA hash', false)
       .option('--control-plane', 'become a control plane', false)
-      .option('--certificate-key <key>', 'what the certificates for control planes are encrypted with');
-    listFlag(command, 'discovery-token-ca-cert-hash', "what the cluster's authority has to be: sha256:…");
+      .option('--certificate-key <key>', 'key that decrypts the uploaded control plane certificates');
+    listFlag(command, 'discovery-token-ca-cert-hash', 'expected hash of the cluster CA: sha256:…');
     addKubeadmFlags(command, 'join');
   },
   async run([endpoint], given) {

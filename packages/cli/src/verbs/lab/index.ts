@@ -7,11 +7,11 @@ import type { Verb, VerbGroup, VerbOptions } from '../verb.js';
 const control = (options: VerbOptions) => new ControlClient(new StateDir(String(options['stateDir'])));
 
 const descriptions = {
-  kill: 'End processes at once, as a crash would; they start again by themselves',
-  pause: 'Make processes stand still: they keep their connections, and say nothing',
-  resume: 'Let paused and slow processes go on',
-  cut: 'Cut hosts off from all others',
-  join: 'Join hosts that were cut off, and make their network quick again',
+  kill: 'Kill processes, as in a crash; the supervisor restarts them',
+  pause: 'Freeze processes: they keep their connections, but do not respond',
+  resume: 'Resume paused and slowed processes',
+  cut: 'Partition hosts from all others',
+  join: 'Reconnect partitioned hosts, and remove their network delay',
 } as const;
 
 const isNotSlow = <T extends string>(fault: T): fault is Exclude<T, 'slow'> => fault !== 'slow';
@@ -42,7 +42,7 @@ const ofHosts = hostFaults.filter(isNotSlow).map(
 
 const slow: Verb = {
   name: 'slow',
-  description: 'Let processes run for a tenth of the time only, or make the network of hosts slow',
+  description: 'Throttle processes to a tenth of their time, or slow down the network of hosts',
   arguments: '<processes-or-hosts...>',
   async run(names, options) {
     const client = control(options);
@@ -54,7 +54,7 @@ const slow: Verb = {
 
 const undo: Verb = {
   name: 'undo',
-  description: 'Undo all of it: paused and slow processes go on, stopped ones start, hosts are joined',
+  description: 'Undo all faults: resume and start processes, and reconnect hosts',
   async run(_, options) {
     await control(options).undo();
     return 0;
@@ -63,7 +63,7 @@ const undo: Verb = {
 
 const hosts: Verb = {
   name: 'hosts',
-  description: 'List the hosts that have a network of their own',
+  description: 'List the hosts that have their own network namespace',
   async run(_, options) {
     const rows = ((await control(options).hosts()) ?? []).map(({ name, cut, slow: isSlow }) => ({
       HOST: name,
@@ -77,6 +77,6 @@ const hosts: Verb = {
 /** Faults on purpose, in a cluster of `flotilla up`. */
 export const lab: VerbGroup = {
   name: 'lab',
-  description: 'Break parts of the local cluster on purpose, and watch it heal',
+  description: 'Inject faults into the local cluster',
   verbs: [...ofProcesses, ...ofHosts, slow, hosts, undo],
 };

@@ -24,17 +24,17 @@ export const logs: Verb = {
   name: 'logs',
   arguments: '[pod]',
   description:
-    "Print a container's output, or search those of many pods, gone ones too: flotilla logs -l app=web --since 1h --grep TEXT",
+    "Print a container's output, or search those of many pods, including deleted ones: flotilla logs -l app=web --since 1h --grep TEXT",
   options(command) {
     addKubeconfigFlag(command);
     command
-      .option('-n, --namespace <name>', 'the namespace it is in')
-      .option('-c, --container <name>', 'which container, when there are several')
-      .option('-l, --selector <labels>', 'of all pods with these labels')
-      .option('--since <duration>', 'only what is not older: 90s, 1h')
-      .option('--grep <text>', 'only lines with this text, in whatever case')
-      .option('-f, --follow', 'go on as it writes', false)
-      .option('-p, --previous', 'of the container that ran before', false)
+      .option('-n, --namespace <name>', "namespace (default: the context's)")
+      .option('-c, --container <name>', 'container name, if the pod has several')
+      .option('-l, --selector <labels>', 'label selector: search the logs of all matching pods')
+      .option('--since <duration>', 'only lines newer than this: 90s, 1h')
+      .option('--grep <text>', 'only lines that contain this text, ignoring case')
+      .option('-f, --follow', 'stream new lines', false)
+      .option('-p, --previous', 'the log of the previous container instance', false)
       .option('--tail <lines>', 'only the last lines');
   },
   async run([pod], options) {

@@ -25,8 +25,8 @@ const say = (line: string) => console.log(line);
 
 export const reset: Verb = {
   name: 'reset',
-  description: 'Take this machine out of its cluster, and delete everything that "init" or "join" made here',
-  options: (command) => void command.option('-f, --force', 'do not ask', false),
+  description: 'Remove this machine from its cluster, and delete everything that "init" or "join" created',
+  options: (command) => void command.option('-f, --force', 'do not prompt for confirmation', false),
   async run(_, options) {
     const state = new StateDir(String(options['stateDir']));
     const saved = state.load();

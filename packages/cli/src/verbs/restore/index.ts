@@ -24,7 +24,7 @@ export const restore: Verb = {
   name: 'restore',
   named: true,
   arguments: '<snapshot>',
-  description: 'Make the cluster what it was when a snapshot was saved; what the store holds now is set aside',
+  description: 'Restore the store from a snapshot, and keep its current data beside it',
   options: (command) => void command.option('--force', `${forceHelp} (on a machine, pods keep running)`, false),
   async run([file = ''], options) {
     const state = new StateDir(String(options['stateDir']));

@@ -9,7 +9,7 @@ export const status: Verb = {
   name: 'status',
   named: true,
   description: 'Show every process of the cluster with its role, health, memory and restarts, and any degraded modes',
-  options: (command) => void command.option('-o, --output <format>', 'json for machines'),
+  options: (command) => void command.option('-o, --output <format>', 'output format: json'),
   async run(_, options) {
     const state = new StateDir(String(options['stateDir']));
     const control = new ControlClient(state);

@@ -8,7 +8,7 @@ import type { Verb } from '../verb.js';
 export const supervise: Verb = {
   name: 'supervise',
   description: 'Run the processes of a cluster that "up", "init" or "join" prepared, in the foreground',
-  options: (command) => void command.option('--keep-pods', 'leave pods running when this ends', false),
+  options: (command) => void command.option('--keep-pods', 'leave pods running when the supervisor exits', false),
   async run(_, options) {
     const state = new StateDir(String(options['stateDir']));
     const saved = state.load();

@@ -24,16 +24,16 @@ import type { Verb, VerbGroup } from '../verb.js';
 const create: Verb = {
   name: 'create',
   arguments: '[token]',
-  description: 'Make a token that machines can join with, and print it',
+  description: 'Create and print a bootstrap token',
   options(command) {
     addKubeconfigFlag(command);
     command
       .option('--print-join-command', 'print the whole command for the new machine', false)
-      .option('--certificate-key <key>', 'with --print-join-command: that of a further control plane')
-      .option('--ttl <duration>', 'how long it is good for; 0: for ever (default: 24h)')
-      .option('--description <text>', 'what it is for', '');
-    listFlag(command, 'usages', 'what it is good for', tokenUsages);
-    listFlag(command, 'groups', 'groups of who shows it', [nodeTokenGroup]);
+      .option('--certificate-key <key>', 'with --print-join-command: print the command for a control plane')
+      .option('--ttl <duration>', 'token lifetime; 0 never expires (default: 24h)')
+      .option('--description <text>', 'description of the token', '');
+    listFlag(command, 'usages', 'allowed usages', tokenUsages);
+    listFlag(command, 'groups', 'groups that the token authenticates as', [nodeTokenGroup]);
   },
   async run([text], options) {
     const given = {
@@ -61,7 +61,7 @@ const create: Verb = {
 
 const list: Verb = {
   name: 'list',
-  description: 'Show the tokens that the cluster knows',
+  description: 'List bootstrap tokens',
   options: addKubeconfigFlag,
   async run(_, options) {
     return withClient(openCluster(options), async (client) => {
@@ -102,7 +102,7 @@ function leftText(leftMs: number): string {
 const remove: Verb = {
   name: 'delete',
   arguments: '<tokens...>',
-  description: 'Delete tokens, named whole or by their first six letters',
+  description: 'Delete bootstrap tokens, by value or by ID',
   options: addKubeconfigFlag,
   async run(tokens, options) {
     const ids = tokens.map((token) => (/^[a-z0-9]{6}$/.test(token) ? token : parseToken(token).id));
@@ -123,7 +123,7 @@ const remove: Verb = {
 
 const generate: Verb = {
   name: 'generate',
-  description: 'Print a token that no cluster knows yet, for "init --token" or "token create"',
+  description: 'Generate a token without creating it, for "init --token" or "token create"',
   async run() {
     console.log(generateToken(randomBytes(64)));
     return 0;
@@ -132,6 +132,6 @@ const generate: Verb = {
 
 export const token: VerbGroup = {
   name: 'token',
-  description: 'Tokens that machines join with: create, list, delete, generate',
+  description: 'Manage bootstrap tokens: create, list, delete, generate',
   verbs: [create, list, remove, generate],
 };

@@ -30,30 +30,27 @@ const nodesMax = 200;
 
 export function addUpOptions(command: Command): void {
   command
-    .option('--bare', 'leave the example application out', false)
-    .option('--nodes <count>', 'hosts that run pods', '3')
-    .option('--control-planes <count>', 'hosts with a store member and an API server; odd, so that a majority is clear', '3')
-    .option('--etcd-servers <urls>', 'an etcd to keep everything in, instead of store members: https://host:port,…')
+    .option('--bare', 'do not deploy the example application', false)
+    .option('--nodes <count>', 'number of nodes', '3')
+    .option('--control-planes <count>', 'number of control planes, each with a store member; must be odd', '3')
+    .option('--etcd-servers <urls>', 'an external etcd to use instead of store members: https://host:port,…')
     .option('--etcd-cafile <file>', 'CA certificate that verifies the etcd servers')
-    .option('--etcd-certfile <file>', 'the client certificate for it')
+    .option('--etcd-certfile <file>', 'client certificate for the etcd servers')
     .option('--etcd-keyfile <file>', 'the key of --etcd-certfile')
-    .option('--api-port <port>', 'where the load balancer listens on 127.0.0.1 (default: 6443, or a free port with --name)')
+    .option('--api-port <port>', 'port of the API on 127.0.0.1 (default: 6443, or a free port with --name)')
     .option('--stats-port <port>', "the load balancer's statistics page (default: 8404, or a free port with --name)")
-    .option(
-      '--dashboard-port <port>',
-      'where browsers reach the dashboard on 127.0.0.1 (default: 76 after --stats-port, so 8480)',
-    )
-    .option('--no-dashboard', 'leave the dashboard out')
+    .option('--dashboard-port <port>', 'port of the dashboard on 127.0.0.1 (default: 76 after --stats-port, so 8480)')
+    .option('--no-dashboard', 'do not run the dashboard')
     .option(
       '--hosts <kind>',
-      'namespaces: each host has a network of its own, and pods run images; loopback: hosts are addresses, and pods are plain processes',
+      'namespaces: each host has its own network namespace, and pods run images; loopback: hosts are addresses, and pods are plain processes',
     )
     .option(
       '--outside-cidr <range>',
       "loopback addresses at which this machine's programs reach nodes (first half) and control planes (second half) (default: 127.10.0.0/15)",
     )
-    .option('--cluster-cidr <range>', 'addresses of pods (default: 10.244.0.0/16)')
-    .option('--service-cluster-ip-range <range>', 'addresses of Services (default: 10.96.0.0/16)')
+    .option('--cluster-cidr <range>', 'pod CIDR (default: 10.244.0.0/16)')
+    .option('--service-cluster-ip-range <range>', 'Service CIDR (default: 10.96.0.0/16)')
     .option(
       '--control-plane-cidr <range>',
       'loopback addresses of control planes; this or another range of 127.0.0.0/8 makes hosts loopback addresses and pods plain processes',
@@ -64,11 +61,11 @@ export function addUpOptions(command: Command): void {
     )
     .option(
       '--tracing-endpoint <host:port>',
-      'an OpenTelemetry collector, such as Jaeger, that is sent the traces of all requests and pod starts',
+      'an OpenTelemetry collector, such as Jaeger, that receives the traces of all requests and pod starts',
     )
     .option(
       '--component-arg <component:flag>',
-      'a further flag for every process of a component: controller-manager:--v=4',
+      'an additional flag for every process of a component: controller-manager:--v=4',
       collect,
       [],
     )

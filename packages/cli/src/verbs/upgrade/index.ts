@@ -17,7 +17,7 @@ import type { Verb, VerbGroup } from '../verb.js';
 
 const plan: Verb = {
   name: 'plan',
-  description: 'Show what is installed here, what the API server is, and in which order machines are upgraded',
+  description: 'Show the installed and running versions, and the order in which to upgrade machines',
   async run(_, options) {
     const { state, saved } = openMachine(options['stateDir']);
     const { version, gitCommit, buildDate } = buildFacts();
@@ -47,7 +47,7 @@ const plan: Verb = {
 
 const apply: Verb = {
   name: 'apply',
-  description: 'Restart the processes of this machine as what is installed now; pods run on',
+  description: 'Restart the daemons of this machine with the installed version; pods keep running',
   async run(_, options) {
     const { state, saved } = openMachine(options['stateDir']);
     const { machine, storeHost } = saved;
@@ -84,6 +84,6 @@ function openMachine(folder: unknown): { readonly state: StateDir; readonly save
 
 export const upgrade: VerbGroup = {
   name: 'upgrade',
-  description: 'Another version on the machines of a cluster: plan, apply',
+  description: 'Upgrade the machines of a cluster: plan, apply',
   verbs: [plan, apply],
 };
