@@ -75,7 +75,7 @@ async function run(options: Options, context: DaemonContext, isGiven?: (option: 
   if (options.haproxyConfig !== undefined) process.title = 'haproxy';
   const check = { path: options.healthCheckPath, timeoutMs: options.healthCheckTimeout, ca: config.healthCheckCa };
   const proxies = new Proxies(config.proxies, check, context);
-  if (bindsVirtualIp(config)) allowNonlocalBind();
+  if (options.virtualIp !== undefined || bindsVirtualIp(config)) allowNonlocalBind();
   const stats = await serveAllStats(config, proxies, context);
   await proxies.start();
   const follow = followFiles(options, proxies, log);

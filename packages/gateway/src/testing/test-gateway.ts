@@ -48,11 +48,14 @@ export class TestGateway {
   }
 
   /** @param prepare what is in the cluster before the daemon is */
-  static async start(prepare: (cluster: FakeCluster) => void = () => {}): Promise<TestGateway> {
+  static async start(
+    prepare: (cluster: FakeCluster) => void = () => {},
+    publishAddresses?: readonly string[],
+  ): Promise<TestGateway> {
     const cluster = await FakeCluster.start();
     prepare(cluster);
     const gateway = new TestGateway(cluster);
-    const running = gateway.run(gateway.options, gateway.#stop.signal);
+    const running = gateway.run({ ...gateway.options, ...(publishAddresses && { publishAddresses }) }, gateway.#stop.signal);
     gateway.stops.push(
       () => running,
       () => cluster.stop(),
