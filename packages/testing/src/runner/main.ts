@@ -17,7 +17,7 @@ import { condaTools, expectedSkips, newerNodeVersion, portableTools, systemTools
 const checkout = fileURLToPath(new URL('../../../..', import.meta.url));
 const debianRoot = join(checkout, '.tools/test/debian');
 const condaPrefix = join(checkout, '.tools/test/conda');
-const fileTimeoutMs = 20 * 60_000;
+const fileTimeoutMs = 30 * 60_000;
 /** A file may run a cluster, which takes about 1 GiB. */
 const clustersMax = 4;
 

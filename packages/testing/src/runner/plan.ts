@@ -27,7 +27,8 @@ const versionSensitive =
   /^packages\/(apiserver|cli|client|dashboard|dns|gateway|grpc|images|loadbalancer|metrics|process|store|testing)\/(?!src\/simulation\/)/;
 
 /** These start first, because at the end they would run alone. */
-const longest = /\/(simulation|systemd|soak|compose|up|containers|machine-faults|images|faults|machines)\.test\.ts$/;
+const longest =
+  /\/(simulation|systemd|soak|compose|up|containers|machine-faults|images|faults|machines|high-availability|why|dashboard)\.test\.ts$/;
 
 const buildOutput = ['node_modules', 'dist', 'bundle', 'generated'];
 
