@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
-import { program, requires } from '@flotilla/testing';
+import { longRun, program, requires } from '@flotilla/testing';
 import { flotillaCommand } from '../checkout.js';
 import { daemonNames } from '../daemons.js';
 import { verbs } from './index.js';
@@ -42,7 +42,7 @@ test('bash completes commands, subcommands and flags', requires(program('bash'))
   assert.equal(complete('apply', '-f', ''), '');
 });
 
-test('no flag prints two defaults', () => {
+test('no flag prints two defaults', requires(longRun), () => {
   for (const name of ['up', ...daemonNames])
     assert.doesNotMatch(flotilla(name, '--help').replace(/\s+/g, ' '), /\(default[^)]*\) \(default:/, name);
 });
