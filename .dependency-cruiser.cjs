@@ -1,4 +1,6 @@
-// The layer walls of the architecture, checked on every build: who may import whom, no cycles, nothing undeclared.
+// Import rules, checked by `scripts/pnpm lint`.
+
+/** The packages that each package may import. */
 const allowed = {
   base: [],
   testing: [],
@@ -33,13 +35,14 @@ const allowed = {
   dns: ['base', 'controller-kit', 'client', 'api', 'process'],
   why: ['base', 'client', 'api'],
   cli: ['base', 'client', 'api', 'process', 'pki', 'images', 'why', 'http'],
-  e2e: ['base', 'api', 'client', 'images', 'kubelet', 'mvcc', 'process', 'scheduler', 'sim', 'store-client', 'tracing'],
+  e2e: ['base', 'api', 'client', 'images', 'kubelet', 'mvcc', 'process', 'sim', 'store-client', 'tracing'],
+  bench: ['base', 'api', 'apiserver', 'cel', 'client', 'e2e', 'images', 'kubelet', 'process', 'scheduler', 'store-client'],
 };
 
-const walls = Object.entries(allowed).map(([name, others]) => ({
+const packageRules = Object.entries(allowed).map(([name, others]) => ({
   name: `layers-${name}`,
   severity: 'error',
-  comment: `${name} may import ${others.join(', ') || 'nothing'} of ours`,
+  comment: `${name} may import ${others.join(', ') || 'no other package'}`,
   from: {
     path: `^packages/${name}/src/`,
     ...(['raft', 'mvcc'].includes(name) ? { pathNot: '\\.test\\.ts$' } : {}),
@@ -51,43 +54,103 @@ const walls = Object.entries(allowed).map(([name, others]) => ({
   },
 }));
 
-// The API server's folders, lowest first: each knows those of the rows above it.
-const apiserverRows = [
-  ['catalogue', 'storage'],
-  ['requests'],
-  ['services', 'webhooks'],
-  ['http'],
-  ['auth'],
-  ['admission', 'aggregation', 'audit', 'bootstrap', 'crd'],
-  ['flow-control', 'registry'],
-  ['component-statuses', 'serving', 'subresources'],
-];
+/**
+ * The directories below each package's src/, lowest layer first. A directory may import only those of lower layers, so one that is
+ * not listed imports no other and is imported by none. Tests, testing/ and generated/ are exempt.
+ */
+const directoryLayers = {
+  api: [
+    ['values'],
+    ['errors', 'schema'],
+    ['apply', 'patch', 'validation'],
+    ['selectors', 'structural'],
+    ['columns', 'openapi', 'pods'],
+    ['pod-security', 'warnings'],
+    ['kinds'],
+    ['custom', 'quota'],
+    ['strategy'],
+  ],
 
-const apiserverWalls = apiserverRows.map((row, index) => ({
-  name: `apiserver-${row.join('-')}`,
-  severity: 'error',
-  from: { path: `^packages/apiserver/src/(${row.join('|')})/`, pathNot: '\\.test\\.ts$' },
-  to: {
-    path: `^packages/apiserver/src/(${apiserverRows.slice(index).flat().join('|')})/`,
-    pathNot: '^packages/apiserver/src/$1/',
-  },
-}));
+  apiserver: [
+    ['catalogue', 'storage'],
+    ['requests'],
+    ['services', 'webhooks'],
+    ['http'],
+    ['auth', 'tracing'],
+    ['admission', 'aggregation', 'audit', 'bootstrap', 'crd'],
+    ['flow-control', 'registry'],
+    ['component-statuses', 'serving', 'subresources'],
+  ],
+
+  bench: [['fuzz', 'servers'], ['api-comparison', 'comparison'], ['benchmarks']],
+
+  cel: [['libraries'], ['estimate']],
+
+  cli: null,
+
+  'controller-manager': [['accounts', 'shared'], ['controllers']],
+
+  dns: [['wire'], ['cluster', 'forward', 'server']],
+
+  e2e: [['harness'], ['soak', 'systemd']],
+
+  gateway: null,
+
+  images: null,
+
+  kubelet: null,
+
+  loadbalancer: [['haproxy', 'virtual-address'], ['keepalived']],
+
+  mvcc: null,
+
+  proxy: null,
+
+  runtimes: [['local'], ['builtin', 'cri', 'process']],
+
+  scheduler: [['cache', 'storage'], ['framework'], ['plugins', 'queue'], ['config']],
+
+  sim: [['checkers'], ['raft']],
+
+  store: [['node'], ['corruption', 'snapshot'], ['server'], ['simulation']],
+
+  'store-client': [['contract', 'failover', 'local'], ['etcd', 'native'], ['detect']],
+
+  why: null,
+};
+
+const directoryRules = Object.keys(allowed).flatMap((name) => {
+  if (directoryLayers[name] === null) return [];
+  const layers = directoryLayers[name] ?? [];
+  const src = `^packages/${name}/src/`;
+  const rule = (from, lower) => ({
+    name: `directory-layers-${name}`,
+    severity: 'error',
+    comment: 'a directory imports only lower layers; see directoryLayers',
+    from: { path: `${src}${from}/`, pathNot: '\\.test\\.ts$|/testing/' },
+    to: { path: `${src}[^/]+/`, pathNot: `${src}(${['$1', 'testing', ...lower].join('|')})/` },
+  });
+  return [
+    ...layers.map((layer, index) => rule(`(${layer.join('|')})`, layers.slice(0, index).flat())),
+    rule(`(?!(?:${layers.flat().join('|')})/)([^/]+)`, []),
+  ];
+});
 
 module.exports = {
   forbidden: [
-    ...walls,
-    ...apiserverWalls,
+    ...packageRules,
+    ...directoryRules,
     {
       name: 'layers-store-simulation',
       severity: 'error',
-      comment: 'the simulation of the store is made of the store, and of the tools in sim',
+      comment: 'the simulation imports only the packages of the store, and sim',
       from: { path: '^packages/store/src/simulation/' },
       to: { path: '^packages/', pathNot: '^packages/(store|base|raft|mvcc|store-client|process|sim|testing)/' },
     },
     {
       name: 'no-simulation-imports',
       severity: 'error',
-      comment: 'production code knows nothing of its simulation',
+      comment: 'production code does not import its simulation',
       from: { pathNot: '^packages/store/src/simulation/' },
       to: { path: '^packages/store/src/simulation/' },
     },
@@ -112,7 +175,7 @@ module.exports = {
     {
       name: 'pure-packages',
       severity: 'error',
-      comment: 'pure packages see no Node.js module',
+      comment: 'pure packages import no Node.js module',
       from: {
         path: '^packages/(base|api|cel|raft|mvcc)/src/',
         pathNot: '\\.test\\.ts$',
@@ -123,16 +186,16 @@ module.exports = {
       name: 'no-test-imports',
       severity: 'error',
       comment: 'production code imports no test',
-      from: { pathNot: '\\.test\\.ts$|^packages/e2e/' },
+      from: { pathNot: '\\.test\\.ts$' },
       to: { path: '\\.test\\.ts$' },
     },
     {
       name: 'no-testing-imports',
       severity: 'error',
-      comment: 'what tests are made with stays with them',
+      comment: 'production code imports no test utilities',
       from: {
         path: '^packages/',
-        pathNot: '\\.test\\.ts$|/testing/|/simulation/|/contract/|^packages/e2e/|^packages/sim/|/trials/',
+        pathNot: '\\.test\\.ts$|/testing/|/simulation/|/contract/|^packages/(e2e|sim|bench)/',
       },
       to: { path: '^packages/[^/]+/src/.*testing/|^packages/testing/' },
     },

@@ -126,6 +126,58 @@ importers:
         specifier: 4.10.2
         version: 4.10.2
 
+  packages/bench:
+    dependencies:
+      '@flotilla/api':
+        specifier: workspace:*
+        version: link:../api
+      '@flotilla/apiserver':
+        specifier: workspace:*
+        version: link:../apiserver
+      '@flotilla/base':
+        specifier: workspace:*
+        version: link:../base
+      '@flotilla/cel':
+        specifier: workspace:*
+        version: link:../cel
+      '@flotilla/client':
+        specifier: workspace:*
+        version: link:../client
+      '@flotilla/e2e':
+        specifier: workspace:*
+        version: link:../e2e
+      '@flotilla/images':
+        specifier: workspace:*
+        version: link:../images
+      '@flotilla/kubelet':
+        specifier: workspace:*
+        version: link:../kubelet
+      '@flotilla/process':
+        specifier: workspace:*
+        version: link:../process
+      '@flotilla/scheduler':
+        specifier: workspace:*
+        version: link:../scheduler
+      '@flotilla/store-client':
+        specifier: workspace:*
+        version: link:../store-client
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../testing
+      undici:
+        specifier: 7.30.2
+        version: 7.30.2
+      yaml:
+        specifier: 2.9.1
+        version: 2.9.1
+    devDependencies:
+      '@types/node':
+        specifier: 20.19.43
+        version: 20.19.43
+      playwright-core:
+        specifier: 1.66.1
+        version: 1.66.1
+
   packages/cel:
     dependencies:
       '@flotilla/api':
@@ -509,9 +561,6 @@ importers:
       '@flotilla/process':
         specifier: workspace:*
         version: link:../process
-      '@flotilla/scheduler':
-        specifier: workspace:*
-        version: link:../scheduler
       '@flotilla/sim':
         specifier: workspace:*
         version: link:../sim

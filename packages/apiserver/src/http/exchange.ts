@@ -3,7 +3,6 @@ import type { Duplex } from 'node:stream';
 import type { Draft, KubernetesObject } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
 import { anonymousUser, type UserInfo } from '../requests/user-info.js';
-import type { RequestTrace } from '../tracing/request-trace.js';
 import type { Request, Response } from './message.js';
 import { parseRequestInfo, type RequestInfo } from './request-info.js';
 
@@ -29,6 +28,14 @@ export interface RequestRecord {
   completed(isLongRunning: boolean): void;
 }
 
+/** A request's span; see tracing/request-trace.ts. */
+export interface ExchangeTrace {
+  headers(): { readonly traceparent?: string };
+  run<T>(work: () => T): T;
+  uidFor(object: Draft<KubernetesObject>): string;
+  end(code: number): void;
+}
+
 /** One request on its way through the pipeline, with what the steps have found out so far. */
 export class Exchange {
   readonly request: Request;
@@ -46,7 +53,7 @@ export class Exchange {
   /** Set once the sender is known, when something is recorded of the request. */
   audit: RequestRecord | undefined;
   /** Set once the sender is known, when the request is traced. */
-  trace: RequestTrace | undefined;
+  trace: ExchangeTrace | undefined;
   /** Set by the pipeline: what is to be done when an answer that lasts has begun. */
   onStarted: (() => void) | undefined;
   /** Set by routing: the resource is one that is served. */

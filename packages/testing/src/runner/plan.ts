@@ -24,7 +24,7 @@ export interface Plan {
 
 /** Node.js versions differ in servers, clients, TLS, compression, child processes and native addons. */
 const versionSensitive =
-  /^packages\/(apiserver|cli|client|dashboard|dns|gateway|grpc|images|loadbalancer|metrics|process|store|testing)\/(?!src\/simulation\/)/;
+  /^packages\/(apiserver|bench\/src\/fuzz|cli|client|dashboard|dns|gateway|grpc|images|loadbalancer|metrics|process|store|testing)\/(?!src\/simulation\/)/;
 
 /** These start first, because at the end they would run alone. */
 const longest =
@@ -59,7 +59,7 @@ export function planRun(args: readonly string[], checkout: string, cwd: string):
     return tests.map((file) => relative(checkout, file));
   });
   const files = [...new Set(found)].sort((a, b) => Number(longest.test(b)) - Number(longest.test(a)));
-  const isE2e = (file: string): boolean => file.startsWith('packages/e2e/');
+  const isE2e = (file: string): boolean => /^packages\/(e2e|bench\/src\/benchmarks)\//.test(file);
   return {
     mode,
     lint: mode !== 'e2e' && mode !== 'paths',

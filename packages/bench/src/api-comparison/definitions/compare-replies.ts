@@ -1,0 +1,40 @@
+import type { Reply } from '@flotilla/apiserver/internal/testing/https-call.js';
+import { differencesOf } from '../differences.js';
+
+interface Cause {
+  readonly field: string;
+  readonly message: string;
+}
+
+/** What only one of the servers says, a line each; Kubernetes goes through members in another order each time, so none matters. */
+export function compareReplies(ours: Reply, theirs: Reply): string[] {
+  if (theirs.code === 0) return []; // Kubernetes breaks off at selectable fields of a schema that it cannot read
+  if (ours.code !== theirs.code || ours.code >= 300) {
+    const [own, other] = [saidBy(ours), saidBy(theirs)];
+    return [...missing(own, other).map((line) => `- ${line}`), ...missing(other, own).map((line) => `+ ${line}`)];
+  }
+  const [own, other] = [ours, theirs].map(({ headers, json }) => ({ warnings: sortedWarnings(headers['warning']), body: json }));
+  // Go writes lists that nobody has set as null.
+  const known = differencesOf(own, other).filter(({ path }) => path !== '.body.status.conditions');
+  return known.map(({ path, ours: a, theirs: b }) => `${path}: ${JSON.stringify(a)} | ${JSON.stringify(b)}`);
+}
+
+function saidBy({ code, json, text }: Reply): readonly string[] {
+  const causes: readonly Cause[] = json?.details?.causes ?? [];
+  if (code < 300) return [String(code)];
+  return causes.length === 0
+    ? [`${code} ${json?.message ?? text}`]
+    : causes.map(({ field, message }) => `${code} ${field}: ${message}`);
+}
+
+function missing(lines: readonly string[], from: readonly string[]): readonly string[] {
+  return [...new Set(lines)].filter((line) => !from.includes(line));
+}
+
+function sortedWarnings(warnings: string | string[] | undefined): readonly string[] {
+  return [warnings ?? []]
+    .flat()
+    .join(', ')
+    .split(/, (?=299 )/)
+    .sort();
+}

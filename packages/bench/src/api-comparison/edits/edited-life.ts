@@ -1,0 +1,122 @@
+import type { Ask } from '@flotilla/apiserver/internal/testing/ask.js';
+import type { Reply } from '@flotilla/apiserver/internal/testing/https-call.js';
+import type { Servers } from '../comparison.js';
+import { type Difference, differencesOf } from '../differences.js';
+import type { EditedKind } from './edited-objects.js';
+import type { Edit } from './random-edits.js';
+
+type Json = Record<string, unknown>;
+
+export interface EditDisagreement extends Difference {
+  readonly step: number;
+}
+
+const contentTypes = {
+  apply: 'application/apply-patch+yaml',
+  merge: 'application/merge-patch+json',
+  strategic: 'application/strategic-merge-patch+json',
+  json: 'application/json-patch+json',
+  replace: 'application/json',
+} as const;
+
+/** Writes to one object in turn, on both servers. @returns what the first write that they answer differently shows; nothing is left of the object */
+export async function compareEdits(
+  servers: Servers,
+  kind: EditedKind,
+  name: string,
+  edits: readonly Edit[],
+  pauseMs = 0,
+): Promise<EditDisagreement[]> {
+  const one = `${kind.path}/${name}`;
+  const versions = { ours: '', theirs: '' };
+  try {
+    for (const [step, edit] of edits.entries()) {
+      const [ours, theirs] = await Promise.all([
+        ask(servers.ours, kind, name, edit),
+        ask(servers.theirs, kind, name, edit).catch(() => undefined), // it has crashed
+      ]);
+      if (theirs === undefined || theirs.code >= 500) return []; // the other one blames itself for what its client has done wrong
+      const written = { ours: versionOf(ours) !== versions.ours, theirs: versionOf(theirs) !== versions.theirs };
+      const found = differencesOf(outcomeOf(ours), outcomeOf(theirs));
+      if (found.length === 0 && ours.code < 300) {
+        found.push(...differencesOf(stateOf(ours, pauseMs), stateOf(theirs, pauseMs)));
+        if (written.ours !== written.theirs) found.push({ path: '.written', ...written });
+        Object.assign(versions, { ours: versionOf(ours), theirs: versionOf(theirs) });
+      }
+      if (found.length > 0) return found.map((difference) => ({ step, ...difference }));
+      if (pauseMs > 0) await new Promise((resolve) => setTimeout(resolve, pauseMs));
+    }
+    return [];
+  } finally {
+    await Promise.all([remove(servers.ours, one), remove(servers.theirs, one)]);
+  }
+}
+
+async function ask(server: Ask, kind: EditedKind, name: string, edit: Edit): Promise<Reply> {
+  const { how, manager, force, subresource, body } = edit;
+  const apiVersion = subresource === 'scale' ? 'autoscaling/v1' : kind.apiVersion;
+  const typed = { apiVersion, kind: subresource === 'scale' ? 'Scale' : kind.kind };
+  const one = `${kind.path}/${name}${subresource === undefined ? '' : `/${subresource}`}`;
+  const url = `${one}?fieldManager=${manager}${force === true ? '&force=true' : ''}`;
+  const headers = { 'content-type': contentTypes[how] };
+  const named = (object: unknown) => ({
+    ...typed,
+    ...(object as Json),
+    metadata: { ...((object as Json | null)?.['metadata'] as Json | undefined), name },
+  });
+  if (how === 'apply') return server(url, { method: 'PATCH', headers, body: JSON.stringify(named(body)) });
+  if (how !== 'replace') return server(url, { method: 'PATCH', headers, body: JSON.stringify(body) });
+  const { code, json } = await server(one);
+  if (code === 404) return server(`${kind.path}?fieldManager=${manager}`, { method: 'POST', body: named(body) });
+  return server(url, { method: 'PUT', body: merged(json, body) });
+}
+
+/** As a client changes what it has read. */
+function merged(target: unknown, change: unknown): unknown {
+  if (!isObject(change)) return change;
+  const result: Json = isObject(target) ? { ...target } : {};
+  for (const [name, value] of Object.entries(change)) {
+    if (value === null) delete result[name];
+    else result[name] = merged(result[name], value);
+  }
+  return result;
+}
+
+function outcomeOf({ code, json }: Reply): string {
+  // A patched object is shown with its members in whatever order.
+  return json?.kind === 'Status'
+    ? (`${code} ${json.message}`.replace(/"\{\\".*\}":/s, '…').split('\n@@')[0] ?? '')
+    : String(code);
+}
+
+function versionOf({ json }: Reply): string {
+  return json?.metadata?.resourceVersion ?? '';
+}
+
+/** The object, and its owners by who they are: their order depends on the second in which each has written. */
+function stateOf({ json }: Reply, pauseMs: number): Json {
+  const { managedFields = [], ...metadata } = (json?.metadata ?? {}) as Json & { managedFields?: readonly Json[] };
+  const owners = managedFields.map(({ manager, operation, subresource, apiVersion, time, ...rest }) => {
+    if (subresource === 'scale') return [`${manager} scale`, rest]; // Kubernetes does not say since when
+    const seconds = pauseMs > 0 && typeof time === 'string' ? Math.round((Date.now() - Date.parse(time)) / pauseMs) : typeof time;
+    return [[manager, operation, subresource, apiVersion].join(' '), { ...rest, time: seconds }];
+  });
+  const object = JSON.parse(JSON.stringify(json), (_, value) => value ?? undefined); // the other comparison sees to nulls
+  return { ...object, metadata, owners: { ...Object.fromEntries(owners), count: managedFields.length } };
+}
+
+const removeTriesMax = 20;
+
+async function remove(server: Ask, path: string): Promise<void> {
+  for (let tries = 0; tries < removeTriesMax; tries++) {
+    const { code, json } = await server(path, { method: 'DELETE', body: { gracePeriodSeconds: 0 } });
+    if (code === 404) return;
+    if ((json?.metadata?.finalizers ?? []).length === 0) continue;
+    const patch = JSON.stringify({ metadata: { finalizers: null } });
+    await server(path, { method: 'PATCH', headers: { 'content-type': contentTypes.merge }, body: patch });
+  }
+}
+
+function isObject(value: unknown): value is Json {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}

@@ -1,0 +1,109 @@
+import { type Definition, definitions } from '@flotilla/api';
+import { sampleNames, sampleObjects } from '@flotilla/apiserver/internal/testing/sample-objects.js';
+import { pick, type Random, randomInt } from '@flotilla/base';
+import type { Comparison, Run, Servers } from '../comparison.js';
+import { shown } from '../differences.js';
+import { shrink } from '../shrink.js';
+import { compareLife, type Disagreement, type ObjectLife } from './object-life.js';
+import { type OpenApiV2, PublishedSchemas } from './published-schemas.js';
+
+type Json = Record<string, unknown>;
+
+export const objects: Comparison = {
+  what: 'objects of every kind are created, shown, replaced, told their status and deleted',
+  flags: {
+    only: 'kinds, as pods,apps/deployments',
+    enforce: 'the Pod Security Standard that pods are held to: baseline or restricted',
+  },
+  cases: 1_000,
+
+  async compare({ servers, flags, random, name, cases, print }: Run) {
+    const makeLife = await lifeMaker(servers, random, name);
+    await prepareNamespace(servers, flags['enforce']);
+    const only = flags['only']?.split(',');
+    const compared = definitions.filter(
+      ({ group, plural }) =>
+        sampleObjects[`${group}/${plural}`] !== undefined &&
+        (only?.includes(group === '' ? plural : `${group}/${plural}`) ?? true),
+    );
+    const known = new Set<string>();
+    for (let i = 0; i < cases; i++) {
+      const life = makeLife(pick(random, compared));
+      for (const disagreement of await compareLife(servers, life)) {
+        const sort = sortOf(life, disagreement);
+        if (known.has(sort)) continue;
+        known.add(sort);
+        print(reportOf(...(await smallest(servers, life, disagreement))));
+      }
+    }
+    return known.size;
+  },
+};
+
+async function prepareNamespace(servers: Servers, enforce: string | undefined): Promise<void> {
+  const patch = JSON.stringify({ metadata: { labels: { 'pod-security.kubernetes.io/enforce': enforce ?? null } } });
+  const headers = { 'content-type': 'application/merge-patch+json' };
+  for (const ask of [servers.ours, servers.theirs]) {
+    await ask('/api/v1/namespaces', { method: 'POST', body: { metadata: { name: 'compared' } } });
+    await ask('/api/v1/namespaces/compared', { method: 'PATCH', headers, body: patch });
+  }
+}
+
+/** Makes objects by the schemas that the other server publishes. */
+async function lifeMaker({ theirs }: Servers, random: Random, run: string): Promise<(definition: Definition) => ObjectLife> {
+  const schemas = new PublishedSchemas((await theirs('/openapi/v2')).json as OpenApiV2, random);
+  let names = 0;
+  return (definition) => {
+    const { group, version, kind, plural } = definition;
+    const model = schemas.nameOf(group, version, kind);
+    const vary = (value: Json) => {
+      for (let times = randomInt(random, 0, 4); times > 0 && model !== undefined; times--) schemas.change(value, model);
+      return value;
+    };
+    const created = vary(structuredClone({ metadata: {}, ...sampleObjects[`${group}/${plural}`] }) as Json);
+    // It is not the creator's to say, though there are ways to slip something in: a pod's quality of service.
+    if (definition.statusOnCreate !== true) delete created['status'];
+    const newName = () => sampleNames[`${group}/${plural}`] ?? `${run}-${++names}`;
+    const replaced = vary(structuredClone(created));
+    // Some kinds judge it again as a name, most do not, and nobody changes it.
+    delete (replaced['metadata'] as Json | undefined)?.['generateName'];
+    return { definition, newName, created, replaced };
+  };
+}
+
+/** @returns the smallest objects that still show a difference, and how they show it */
+async function smallest(servers: Servers, life: ObjectLife, disagreement: Disagreement): Promise<[ObjectLife, Disagreement]> {
+  const { step } = disagreement;
+  const sort = sortOf(life, disagreement);
+  const find = async (smaller: ObjectLife) =>
+    (await compareLife(servers, smaller, step)).find((other) => sortOf(life, other) === sort);
+  const created = await shrink(life.created, async (smaller) => (await find({ ...life, created: smaller })) !== undefined);
+  const replaced =
+    step === 'create' || step === 'table'
+      ? life.replaced
+      : await shrink(life.replaced, async (smaller) => (await find({ ...life, created, replaced: smaller })) !== undefined);
+  const result = { ...life, created, replaced };
+  return [result, (await find(result)) ?? disagreement];
+}
+
+/**
+ * Of the same sort are differences of one kind and place, at whichever step; numbers, quoted values and what the names of objects are do not
+ * matter. All kinds share their metadata.
+ */
+function sortOf({ definition }: ObjectLife, { path, ours, theirs }: Disagreement): string {
+  const place = path.replace('.body.rows[0].object', '.body').replace(/(k:\{|v:).*/, '*');
+  const [here, there] = [ours, theirs].map((value) => shown(value).replace(/\d+|\\"[^"]*"/g, '*'));
+  const isShared =
+    /^\.body\.metadata\b(?!.*f:)/.test(place) || [here, there].some((text) => / is invalid: \[?metadata\./.test(text ?? ''));
+  return isShared
+    ? [place, here, there].join(' ').replace(/"\d* ?\S+ \* is invalid/g, '')
+    : [definition.kind, place, here, there].join(' ');
+}
+
+function reportOf({ definition, created, replaced }: ObjectLife, { step, path, ours, theirs }: Disagreement): string {
+  return [
+    `\n== ${definition.kind}: ${step}: ${path}\n  ours   ${shown(ours)}\n  theirs ${shown(theirs)}`,
+    `  created  ${JSON.stringify(created)}`,
+    ...(step === 'create' ? [] : [`  replaced ${JSON.stringify(replaced)}`]),
+  ].join('\n');
+}

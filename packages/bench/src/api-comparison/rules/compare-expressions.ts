@@ -1,0 +1,112 @@
+import type { Ask } from '@flotilla/apiserver/internal/testing/ask.js';
+import type { Reply } from '@flotilla/apiserver/internal/testing/https-call.js';
+import type { Servers } from '../comparison.js';
+import { definitionWith, indexOfMember, memberOfRule, sample } from './rule-schema.js';
+
+export interface ToldApart {
+  readonly expression: string;
+  readonly ours: string;
+  readonly theirs: string;
+}
+
+interface Cause {
+  readonly field: string;
+  readonly message: string;
+}
+
+const definitions = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
+
+/** @param group of the definition that is made for them, and deleted again */
+export async function compareExpressions(
+  servers: Servers,
+  group: string,
+  expressions: readonly string[],
+): Promise<readonly ToldApart[]> {
+  const apart = await compareTogether(servers, group, expressions);
+  if (apart !== undefined) return apart;
+  const half = Math.ceil(expressions.length / 2);
+  const [only = ''] = expressions;
+  if (half === expressions.length) return [{ expression: only, ours: 'no answer, or none', theirs: 'from the other' }];
+  return [
+    ...(await compareExpressions(servers, `a${group}`, expressions.slice(0, half))),
+    ...(await compareExpressions(servers, `b${group}`, expressions.slice(half))),
+  ];
+}
+
+/** @returns undefined when a server breaks off, or refuses them together */
+async function compareTogether(
+  { ours, theirs }: Servers,
+  group: string,
+  expressions: readonly string[],
+): Promise<readonly ToldApart[] | undefined> {
+  const rules = expressions.map(ruleOf);
+  const [ourErrors, theirErrors] = await Promise.all([ours, theirs].map((ask) => compile(ask, group, rules)));
+  if (ourErrors === undefined || theirErrors === undefined) return undefined;
+  const apart = expressions.flatMap((expression, i) => told(expression, ourErrors.get(i), theirErrors.get(i)));
+  const good = [...expressions.keys()].filter((i) => !ourErrors.has(i) && !theirErrors.has(i));
+  if (good.length === 0) return apart;
+  const goodRules = good.map((i) => ruleOf(expressions[i] ?? '', i));
+  const [ourAnswers, theirAnswers] = await Promise.all([ours, theirs].map((ask) => evaluate(ask, group, goodRules)));
+  if (ourAnswers === undefined || theirAnswers === undefined) return undefined;
+  for (const i of good) apart.push(...told(expressions[i] ?? '', ourAnswers.get(i), theirAnswers.get(i)));
+  return apart;
+}
+
+function told(expression: string, ours = 'nothing', theirs = 'nothing'): ToldApart[] {
+  return ours === theirs ? [] : [{ expression, ours, theirs }];
+}
+
+/** A rule that no value keeps, and whose message tells the value. */
+function ruleOf(expression: string, index: number) {
+  const value = `"%s".format([${expression}])`;
+  return { rule: `${value} == "\\x00"`, message: `#${index}#`, messageExpression: value, fieldPath: `.${memberOfRule(index)}` };
+}
+
+async function compile(
+  ask: Ask,
+  group: string,
+  rules: readonly ReturnType<typeof ruleOf>[],
+): Promise<Map<number, string> | undefined> {
+  const bare = rules.map(({ rule }) => ({ rule }));
+  const request = { method: 'POST', body: definitionWith(group, bare) };
+  const reply = await ask(`${definitions}?dryRun=All`, request).catch(() => undefined);
+  if (reply === undefined) return undefined;
+  return byRule(reply, ({ field }) => Number(/x-kubernetes-validations\[(\d+)\]/.exec(field)?.[1] ?? -1));
+}
+
+async function evaluate(
+  ask: Ask,
+  group: string,
+  rules: readonly ReturnType<typeof ruleOf>[],
+): Promise<Map<number, string> | undefined> {
+  const created = await ask(definitions, { method: 'POST', body: definitionWith(group, rules) });
+  if (created.code !== 201) return undefined;
+  try {
+    const object = { apiVersion: `${group}/v1`, kind: 'Ruled', metadata: { name: 'x' }, spec: sample };
+    const reply = await whenServed(() => ask(`/apis/${group}/v1/ruleds`, { method: 'POST', body: object }));
+    return byRule(reply, ({ field, message }) => indexOfMember(field) ?? Number(/#(\d+)#/.exec(message)?.[1] ?? -1));
+  } finally {
+    await ask(`${definitions}/ruleds.${group}`, { method: 'DELETE' });
+  }
+}
+
+const triesMax = 100;
+const retryMs = 50;
+
+async function whenServed(call: () => Promise<Reply>): Promise<Reply> {
+  for (let tries = 1; ; tries++) {
+    const reply = await call();
+    if (reply.code !== 404 || tries === triesMax) return reply;
+    await new Promise((resolve) => setTimeout(resolve, retryMs));
+  }
+}
+
+function byRule({ code, json, text }: Reply, indexOf: (cause: Cause) => number): Map<number, string> {
+  const byIndex = new Map<number, string>();
+  const causes: readonly Cause[] = json?.details?.causes ?? (code < 300 ? [] : [{ field: '', message: text }]);
+  for (const cause of causes) {
+    const index = indexOf(cause);
+    byIndex.set(index, [byIndex.get(index) ?? [], cause.message].flat().join('\n'));
+  }
+  return byIndex;
+}

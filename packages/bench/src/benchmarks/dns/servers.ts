@@ -1,0 +1,67 @@
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { Resolver } from 'node:dns/promises';
+import { closeSync, openSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { checkout, type TestCluster } from '@flotilla/e2e/harness/cluster.js';
+import { eventually } from '@flotilla/e2e/harness/eventually.js';
+import type { Target } from './specs.js';
+
+const port = 5_300;
+
+export interface ServerUnderTest extends Target {
+  readonly name: string;
+  stop(): void;
+}
+
+export function isInstalled(coredns: string): boolean {
+  return spawnSync(coredns, ['-version']).status === 0;
+}
+
+/** `flotilla dns` of the cluster. @param upstream `address:port` */
+export function startOurs(cluster: TestCluster, address: string, upstream: string): Promise<ServerUnderTest> {
+  const flags = [`--kubeconfig=${cluster.kubeconfig}`, `--bind-address=${address}`, `--port=${port}`, `--upstream=${upstream}`];
+  const program = join(checkout, 'packages/cli/bundle/main.js');
+  return start('flotilla', process.execPath, [program, 'dns', ...flags], address, cluster);
+}
+
+/** CoreDNS as kubeadm sets it up. */
+export function startCoredns(program: string, cluster: TestCluster, address: string, upstream: string): Promise<ServerUnderTest> {
+  const file = join(cluster.stateDir, 'Corefile');
+  writeFileSync(
+    file,
+    `.:${port} {
+      bind ${address}
+      errors
+      kubernetes cluster.local in-addr.arpa ip6.arpa {
+        kubeconfig ${cluster.kubeconfig}
+        pods insecure
+        fallthrough in-addr.arpa ip6.arpa
+        ttl 30
+      }
+      prometheus ${address}:9153
+      forward . ${upstream} {
+        max_concurrent 1000
+      }
+      cache 30
+      loadbalance
+    }\n`,
+  );
+  return start('CoreDNS', program, ['-conf', file], address, cluster);
+}
+
+async function start(
+  name: string,
+  program: string,
+  args: readonly string[],
+  address: string,
+  cluster: TestCluster,
+): Promise<ServerUnderTest> {
+  const log = openSync(join(cluster.stateDir, 'logs', `bench-${name}.log`), 'a');
+  const child: ChildProcess = spawn(program, args, { stdio: ['ignore', log, log] });
+  closeSync(log);
+  process.once('exit', () => child.kill('SIGKILL'));
+  const resolver = new Resolver({ timeout: 500, tries: 1 });
+  resolver.setServers([`${address}:${port}`]);
+  await eventually(`${name} answers`, () => resolver.resolve4('kubernetes.default.svc.cluster.local'));
+  return { name, address, port, pids: child.pid === undefined ? [] : [child.pid], stop: () => child.kill() };
+}

@@ -1,0 +1,102 @@
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { connect } from 'node:net';
+import { join } from 'node:path';
+import { kinds } from '@flotilla/api';
+import { FakeCluster } from '@flotilla/client/testing';
+import { checkout } from '@flotilla/e2e/harness/cluster.js';
+import { eventually } from '@flotilla/e2e/harness/eventually.js';
+import type { TestPair } from '@flotilla/process/testing';
+
+const backend = { host: '127.200.0.1', port: 8_000 } as const;
+const port = 8_443;
+
+export interface Peer {
+  readonly name: string;
+  readonly host: string;
+  readonly port: number;
+  readonly pids: readonly number[];
+}
+
+export const hasNginx = spawnSync('nginx', ['-v']).status === 0;
+
+/** The pod behind both: nginx with a page of 200 bytes, and one of 64 KiB. */
+export async function startBackend(folder: string): Promise<void> {
+  writeFileSync(join(folder, 'small'), 'x'.repeat(200));
+  writeFileSync(join(folder, 'large'), 'x'.repeat(65_536));
+  const server = `server { listen ${backend.host}:${backend.port} reuseport; root ${folder}; }`;
+  await startNginx(folder, 'backend', server, backend.host, backend.port);
+}
+
+export async function startProxy(folder: string, { certFile, keyFile }: TestPair): Promise<Peer> {
+  const host = '127.200.0.3';
+  const upstream = `upstream pods { server ${backend.host}:${backend.port}; keepalive 64; }`;
+  const tls = `listen ${host}:${port} ssl; ssl_certificate ${certFile}; ssl_certificate_key ${keyFile};`;
+  const forward = 'location / { proxy_pass http://pods; proxy_http_version 1.1; proxy_set_header Connection ""; }';
+  return {
+    name: 'nginx',
+    host,
+    port,
+    pids: await startNginx(folder, 'proxy', `${upstream} server { ${tls} ${forward} }`, host, port),
+  };
+}
+
+/** `flotilla gateway` with an API server of this process's own, which has the one Ingress. */
+export async function startGateway(folder: string, { certFile, keyFile }: TestPair): Promise<Peer> {
+  const cluster = await FakeCluster.start();
+  const { storage } = cluster;
+  storage.create(kinds.ingressClasses, '', { metadata: { name: 'flotilla' }, spec: { controller: 'flotilla.local/gateway' } });
+  storage.create(kinds.services, 'default', { metadata: { name: 'web' }, spec: { ports: [{ port: 80 }] } });
+  storage.create(kinds.endpointSlices, 'default', {
+    metadata: { name: 'web', labels: { 'kubernetes.io/service-name': 'web' } },
+    ...{ addressType: 'IPv4', ports: [{ name: '', port: backend.port }], endpoints: [{ addresses: [backend.host] }] },
+  });
+  const defaultBackend = { service: { name: 'web', port: { number: 80 } } };
+  storage.create(kinds.ingresses, 'default', {
+    metadata: { name: 'web' },
+    spec: { ingressClassName: 'flotilla', defaultBackend },
+  });
+  const kubeconfig = cluster.writeKubeconfig(folder);
+  const host = '127.200.0.2';
+  const flags = [`--kubeconfig=${kubeconfig}`, `--bind-address=${host}`, '--http-port=8080', `--https-port=${port}`];
+  const tls = [`--tls-cert-file=${certFile}`, `--tls-private-key-file=${keyFile}`];
+  const child = start(process.execPath, [join(checkout, 'packages/cli/bundle/main.js'), 'gateway', ...flags, ...tls]);
+  await listening(host, port);
+  return { name: 'flotilla', host, port, pids: [child.pid ?? 0] };
+}
+
+/** @returns its workers */
+async function startNginx(folder: string, name: string, http: string, host: string, at: number): Promise<readonly number[]> {
+  const own = join(folder, name);
+  mkdirSync(own);
+  const paths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((kind) => `${kind}_temp_path ${own}/${kind};`).join(' ');
+  const events = 'events { worker_connections 1024; }';
+  const quiet = `access_log off; keepalive_requests 1000000000; ${paths}`;
+  writeFileSync(
+    join(own, 'nginx.conf'),
+    `daemon off; worker_processes 2; pid ${own}/pid; error_log ${own}/error; ${events} http { ${quiet} ${http} }`,
+  );
+  const { pid = 0 } = start('nginx', ['-e', join(own, 'error'), '-c', join(own, 'nginx.conf')]);
+  await listening(host, at);
+  return readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim().split(' ').map(Number);
+}
+
+function start(program: string, args: readonly string[]): ChildProcess {
+  const child = spawn(program, args, { stdio: 'ignore' });
+  process.once('exit', () => child.kill());
+  return child;
+}
+
+function listening(host: string, at: number): Promise<void> {
+  return eventually(
+    `${host}:${at} accepts`,
+    () =>
+      new Promise((resolve, reject) => {
+        const socket = connect(at, host, () => {
+          socket.destroy();
+          resolve();
+        });
+        socket.once('error', reject);
+      }),
+  );
+}

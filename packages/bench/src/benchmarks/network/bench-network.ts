@@ -1,0 +1,244 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { connect, createServer, type Server } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+import { kinds } from '@flotilla/api';
+import { silentLogger } from '@flotilla/base';
+import { ApiClient, loadKubeconfig } from '@flotilla/client';
+import { output } from '@flotilla/e2e/harness/command.js';
+import { systemClock, systemRandom } from '@flotilla/process';
+import { ServerUnderTest } from '../../servers/server-under-test.js';
+import { benchNamespace } from '../apiserver/bench-pod.js';
+import { Report } from '../measuring/report.js';
+import { Latencies } from '../measuring/statistics.js';
+import { mebibyte } from '../measuring/units.js';
+import { KernelWatch } from './kernel-watch.js';
+import * as objects from './objects.js';
+import { ProxyUnderTest } from './proxy-under-test.js';
+
+const fewServices = 10;
+const connections = 5_000;
+/** A lost SYN is sent again after a second: whoever waits for it learns late that a Service answers. */
+const attemptMs = 100;
+const requestsAtOnce = 32;
+/** The proxy gathers what comes within 100 ms, and each change is to be seen by itself. */
+const changePauseMs = 150;
+const insideVariable = 'FLOTILLA_BENCH_NETWORK';
+
+const usage = `usage: pnpm bench network [options]   (as root: in a network namespace of its own)
+  --services 5000   with ${objects.endpointsPerService} endpoints each
+  --policies 200    over five times as many pods
+  --changes 200     of an endpoint, and of a policy
+  -o json           for programs`;
+
+interface Sizes {
+  readonly services: number;
+  readonly policies: number;
+  readonly changes: number;
+}
+
+/** Services and policies in the kernel: a proxy and an API server in a network namespace of their own. */
+export async function benchNetwork(args: readonly string[]): Promise<void> {
+  const text = { type: 'string' } as const;
+  const options = {
+    services: text,
+    policies: text,
+    changes: text,
+    output: { ...text, short: 'o' },
+    help: { type: 'boolean' },
+  } as const;
+  const { values } = parseArgs({ args: [...args], options });
+  if (values.help === true) console.log(usage);
+  else if (process.env[insideVariable] === undefined) process.exitCode = await runInside(args);
+  else {
+    const { services = 5_000, policies = 200, changes = 200 } = values;
+    const sizes = { services: Number(services), policies: Number(policies), changes: Number(changes) };
+    const report = new Report(values.output === 'json');
+    await measure(sizes, report);
+    report.end();
+  }
+}
+
+async function runInside(args: readonly string[]): Promise<number> {
+  const again = [process.execPath, ...process.argv.slice(1, 2), 'network', ...args];
+  const child = spawn('unshare', ['--net', ...again], { stdio: 'inherit', env: { ...process.env, [insideVariable]: '1' } });
+  const [code] = await once(child, 'exit');
+  return code ?? 1;
+}
+
+async function measure(sizes: Sizes, report: Report): Promise<void> {
+  await makeNetwork();
+  const pods = createServer((socket) => socket.end().on('error', () => {}));
+  pods.listen(objects.podPort, '0.0.0.0');
+  await once(pods, 'listening');
+  const server = await ServerUnderTest.start();
+  const proxy = new ProxyUnderTest(server.target);
+  const kernel = new KernelWatch();
+  const connection = await loadKubeconfig(proxy.kubeconfig);
+  const client = new ApiClient({ connection, clock: systemClock, random: systemRandom, log: silentLogger, userAgent: 'bench' });
+  try {
+    await prepare(client);
+    await benchServices(client, proxy, kernel, sizes, report);
+    await benchPolicies(client, proxy, kernel, sizes, report);
+  } finally {
+    kernel.close();
+    await client.close();
+    await proxy.wipe();
+    await server.wipe();
+    await end(pods);
+  }
+}
+
+/** Every endpoint is an address of this host, so that one server answers for all. */
+async function makeNetwork(): Promise<void> {
+  const commands = [
+    'link set lo up',
+    'link add eth0 type veth peer name eth1',
+    'addr add 192.0.2.1/24 dev eth0',
+    'link set eth0 up',
+    'link set eth1 up',
+    'route add default via 192.0.2.2',
+    `route add local ${objects.podRange} dev lo`,
+  ];
+  await output('ip', ['-batch', '-'], { stdin: commands.join('\n') });
+}
+
+async function prepare(client: ApiClient): Promise<void> {
+  await client
+    .resource(kinds.namespaces)
+    .create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: benchNamespace }, spec: {} });
+  const account = { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { namespace: benchNamespace, name: 'default' } };
+  await client.resource(kinds.serviceAccounts).create(account);
+}
+
+async function benchServices(
+  client: ApiClient,
+  proxy: ProxyUnderTest,
+  kernel: KernelWatch,
+  { services, changes }: Sizes,
+  report: Report,
+): Promise<void> {
+  const create = (first: number, last: number) =>
+    each(last - first, async (i) => {
+      await client.resource(kinds.services).create(objects.benchService(first + i));
+      await client.resource(kinds.endpointSlices).create(objects.benchSlice(first + i));
+    });
+  await create(0, fewServices);
+  proxy.start();
+  await answered(fewServices - 1);
+  report.add(await firstPackets(fewServices));
+  await proxy.stop();
+
+  await create(fewServices, services);
+  await output('nft', ['flush', 'ruleset']);
+  const beganMs = performance.now();
+  proxy.start();
+  await answered(services - 1);
+  const readyMs = Math.round(performance.now() - beganMs);
+  report.add(await firstPackets(services));
+  const subject = `${services} Services`;
+  report.add({
+    measure: 'proxy started, all answer',
+    subject,
+    figures: { ms: readyMs, 'proxy MiB': Math.round(proxy.rssBytes / mebibyte) },
+  });
+  const slices = client.resource(kinds.endpointSlices);
+  const change = (i: number) => slices.update(objects.benchSlice((i * 7) % services, i + 1));
+  report.add({ measure: 'an endpoint changed', subject, figures: await timeChanges(changes, change, kernel) });
+}
+
+async function benchPolicies(
+  client: ApiClient,
+  proxy: ProxyUnderTest,
+  kernel: KernelWatch,
+  { policies, changes }: Sizes,
+  report: Report,
+): Promise<void> {
+  const pods = policies * 5;
+  await each(pods, async (i) => {
+    const pod = await client.resource(kinds.pods).create(objects.benchPeer(i));
+    await client.resource(kinds.pods).updateStatus({ ...pod, status: objects.peerStatus(i) });
+  });
+  const inForce = kernel.next();
+  const resource = client.resource(kinds.networkPolicies);
+  await each(policies, (i) => resource.create(objects.benchPolicy(i)));
+  await inForce;
+  await sleep(2_000); // the last of them are in force, and nothing else is under way
+  const subject = `${policies} over ${pods} pods`;
+  // Those of even numbers are for a pod of this node.
+  const change = (i: number) => resource.update(objects.benchPolicy((i * 2) % policies, 9_000 + i));
+  const figures = await timeChanges(changes, change, kernel);
+  report.add({
+    measure: 'a policy changed',
+    subject,
+    figures: { ...figures, 'proxy MiB': Math.round(proxy.rssBytes / mebibyte) },
+  });
+}
+
+/** From the moment when the API server is asked to change something until the kernel does it. */
+async function timeChanges(
+  changes: number,
+  change: (index: number) => Promise<unknown>,
+  kernel: KernelWatch,
+): Promise<Record<string, number>> {
+  const latencies = new Latencies();
+  for (let i = 0; i < changes; i++) {
+    await sleep(changePauseMs);
+    const inForce = kernel.next();
+    const beganMs = performance.now();
+    await change(i);
+    latencies.add((await inForce) - beganMs);
+  }
+  const { p50Ms, p99Ms } = latencies.quantiles();
+  return { 'p50 ms': p50Ms, 'p99 ms': p99Ms };
+}
+
+/**
+ * One connection after the other, in turns to one of the same few Services and straight to one of their pods: only a connection's first packet
+ * is looked up, and what the machine does besides meets both alike.
+ */
+async function firstPackets(services: number) {
+  const [toService, toPod] = [new Latencies(), new Latencies()];
+  for (let i = 0; i < connections; i++) {
+    toService.add(await timeConnect(objects.serviceAddress(i % fewServices), 80));
+    toPod.add(await timeConnect(objects.podAddress(i % fewServices), objects.podPort));
+  }
+  const micros = (latencies: Latencies) => Math.round(latencies.quantiles().p50Ms * 1_000);
+  const figures = { 'p50 µs': micros(toService), 'to a pod, p50 µs': micros(toPod) };
+  return { measure: 'connect to a Service', subject: `among ${services}`, figures };
+}
+
+async function answered(service: number): Promise<void> {
+  for (;;) {
+    const isOpen = await timeConnect(objects.serviceAddress(service), 80, attemptMs).then(
+      () => true,
+      () => false,
+    );
+    if (isOpen) return;
+    await sleep(5);
+  }
+}
+
+async function timeConnect(host: string, port: number, timeout = 1_000): Promise<number> {
+  const beganMs = performance.now();
+  const socket = connect({ host, port, timeout });
+  socket.once('timeout', () => socket.destroy(new Error('timeout')));
+  await once(socket, 'connect');
+  const tookMs = performance.now() - beganMs;
+  socket.resume().end();
+  return tookMs;
+}
+
+async function each(count: number, run: (index: number) => Promise<unknown>): Promise<void> {
+  let next = 0;
+  const worker = async () => {
+    while (next < count) await run(next++);
+  };
+  await Promise.all(Array.from({ length: requestsAtOnce }, worker));
+}
+
+async function end(server: Server): Promise<void> {
+  server.close();
+  await once(server, 'close');
+}

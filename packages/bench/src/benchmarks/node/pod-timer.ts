@@ -1,0 +1,84 @@
+import { kinds, type Pod } from '@flotilla/api';
+import { type ApiClient, InformerFactory } from '@flotilla/client';
+import { eventually } from '@flotilla/e2e/harness/eventually.js';
+
+const timeoutMs = 180_000;
+
+/** Makes pods that only wait, and takes them away again. */
+export class PodTimer {
+  readonly #client: ApiClient;
+  readonly #image: string;
+  readonly #stop = new AbortController();
+  readonly #running = new Map<string, number>();
+  readonly #gone = new Set<string>();
+  #next = 0;
+
+  constructor(client: ApiClient, image = 'flotilla/pause') {
+    this.#image = image;
+    this.#client = client;
+  }
+
+  async start(): Promise<void> {
+    const factory = new InformerFactory(this.#client);
+    const pods = factory.informer(kinds.pods);
+    const see = ({ metadata: { name = '' }, status }: Pod) => {
+      if (status?.phase === 'Running' && !this.#running.has(name)) this.#running.set(name, performance.now());
+    };
+    pods.addHandler({
+      added: see,
+      updated: (_before, pod) => see(pod),
+      deleted: ({ metadata }) => void this.#gone.add(metadata.name ?? ''),
+    });
+    void factory.run(this.#stop.signal).catch(() => {});
+    await pods.synced(this.#stop.signal);
+  }
+
+  stop(): void {
+    this.#stop.abort();
+  }
+
+  /** Makes so many pods at once, and takes them away again. @returns how long each took, in milliseconds */
+  async run(count: number): Promise<number[]> {
+    const { names, beganMs } = await this.#create(count);
+    const tookMs = names.map((name) => (this.#running.get(name) ?? Number.NaN) - beganMs);
+    await this.#delete(names);
+    return tookMs;
+  }
+
+  /** Takes a measurement while that many pods run. */
+  async whileRunning<T>(count: number, measure: () => T): Promise<T> {
+    const { names } = await this.#create(count);
+    const result = measure();
+    await this.#delete(names);
+    return result;
+  }
+
+  async #create(count: number): Promise<{ names: readonly string[]; beganMs: number }> {
+    const names = Array.from({ length: count }, () => `bench-${this.#next++}`);
+    const beganMs = performance.now();
+    await Promise.all(
+      names.map((name) =>
+        this.#client.resource(kinds.pods).create({
+          apiVersion: 'v1',
+          kind: 'Pod',
+          metadata: { name, namespace: 'default' },
+          spec: {
+            terminationGracePeriodSeconds: 1,
+            containers: [{ name: 'pause', image: this.#image, imagePullPolicy: 'IfNotPresent' }],
+          },
+        } as Pod),
+      ),
+    );
+    await eventually('all run', () => check(names.every((name) => this.#running.has(name))), timeoutMs);
+    return { names, beganMs };
+  }
+
+  async #delete(names: readonly string[]): Promise<void> {
+    await Promise.all(names.map((name) => this.#client.resource(kinds.pods).delete(name, { namespace: 'default' })));
+    await eventually('all are gone', () => check(names.every((name) => this.#gone.has(name))), timeoutMs);
+  }
+}
+
+function check(condition: boolean): void {
+  if (!condition) throw new Error('not yet');
+}

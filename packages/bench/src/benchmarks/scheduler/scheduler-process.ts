@@ -1,0 +1,48 @@
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { defined } from '@flotilla/base';
+import { checkout } from '@flotilla/e2e/harness/cluster.js';
+
+/** A scheduler as a process of its own: ours, or a kube-scheduler that somebody has built. */
+export class SchedulerProcess {
+  readonly #child: ChildProcess;
+  readonly #kill = () => void this.#child.kill('SIGKILL');
+  /** Nobody would bind the pods that the bench waits for. */
+  readonly #ended = (code: number | null) => {
+    throw new Error(`${this.#child.spawnfile} ended by itself with ${code}`);
+  };
+
+  /** @param peer path of a kube-scheduler; undefined: ours */
+  constructor(kubeconfig: string, peer: string | undefined) {
+    const common = [`--kubeconfig=${kubeconfig}`, '--leader-elect=false'];
+    // It limits its own requests to 50 a second otherwise.
+    const limits = ['--kube-api-qps=5000', '--kube-api-burst=5000', ...(peer === undefined ? [] : flagsOfOld(peer))];
+    const ours = [join(checkout, 'packages/cli/bundle/main.js'), 'scheduler', ...common, '--secure-port=0', '--log-level=warn'];
+    const args = peer === undefined ? ours : [...common, ...limits, '--secure-port=0'];
+    this.#child = spawn(peer ?? process.execPath, args, {
+      stdio: ['ignore', 'ignore', peer === undefined ? 'inherit' : 'ignore'],
+    });
+    process.once('exit', this.#kill);
+    this.#child.once('exit', this.#ended);
+  }
+
+  get pid(): number {
+    return defined(this.#child.pid, 'it was started');
+  }
+
+  async stop(): Promise<void> {
+    process.off('exit', this.#kill);
+    this.#child.off('exit', this.#ended);
+    if (this.#child.exitCode !== null || this.#child.signalCode !== null) return;
+    const exited = once(this.#child, 'exit');
+    this.#child.kill('SIGTERM');
+    await exited;
+  }
+}
+
+/** Those before 1.23 also serve without TLS, and the oldest look for disruption budgets where they are no more. */
+function flagsOfOld(peer: string): readonly string[] {
+  const minor = Number(/v1\.(\d+)/.exec(execFileSync(peer, ['--version'], { encoding: 'utf8' }))?.[1]);
+  return minor < 23 ? ['--feature-gates=PodDisruptionBudget=false', '--port=0'] : [];
+}

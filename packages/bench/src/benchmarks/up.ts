@@ -1,0 +1,54 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { TestCluster } from '@flotilla/e2e/harness/cluster.js';
+import { clusterUsage } from './measuring/cluster-usage.js';
+import { ticksPerSecond } from './measuring/process-usage.js';
+
+/** Until code is compiled and caches are as large as they get. */
+const settleMs = 60_000;
+const idleMs = 30_000;
+
+/**
+ * How long a new cluster takes from `up` to the example's answer, on a built tree, and what the whole of it uses when nobody
+ * asks anything of it: CPU of one core, and memory, pods and their shims included.
+ * @param args the number of runs, 5 by default
+ */
+export async function benchUp([runs = '5']: readonly string[]): Promise<void> {
+  const seconds: number[] = [];
+  for (let run = 1; run <= Number(runs); run++) {
+    const beganMs = performance.now();
+    const cluster = await TestCluster.start({ hosts: 'namespaces' });
+    seconds.push((performance.now() - beganMs) / 1_000);
+    console.log(`run ${run}: ${seconds.at(-1)?.toFixed(1)} s`);
+    try {
+      if (run === Number(runs)) await measureIdle(cluster);
+    } finally {
+      await cluster.wipe();
+    }
+  }
+  seconds.sort((a, b) => a - b);
+  const median = seconds[Math.floor(seconds.length / 2)] ?? Number.NaN;
+  console.log(
+    `up to the example's answer: median ${median.toFixed(1)} s, ${seconds[0]?.toFixed(1)}–${seconds.at(-1)?.toFixed(1)} s`,
+  );
+}
+
+async function measureIdle(cluster: TestCluster): Promise<void> {
+  await sleep(settleMs);
+  const before = clusterUsage(cluster.stateDir);
+  await sleep(idleMs);
+  const after = clusterUsage(cluster.stateDir);
+  const rows = [...after].map(([pid, { name, ticks, rssBytes }]) => {
+    const percent = (((ticks - (before.get(pid)?.ticks ?? 0)) / ticksPerSecond) * 100_000) / idleMs;
+    return { name, percent, rssBytes };
+  });
+  for (const { name, percent, rssBytes } of rows.sort((a, b) => b.percent - a.percent)) {
+    console.log(`${name.padEnd(24)} ${percent.toFixed(2).padStart(6)} % ${(rssBytes / 1_048_576).toFixed(0).padStart(5)} MiB`);
+  }
+  const total = rows.reduce((sum, row) => ({ percent: sum.percent + row.percent, rss: sum.rss + row.rssBytes }), {
+    percent: 0,
+    rss: 0,
+  });
+  console.log(
+    `idle: ${total.percent.toFixed(1)} % of one core, ${(total.rss / 1_048_576).toFixed(0)} MiB in ${rows.length} processes`,
+  );
+}

@@ -1,0 +1,193 @@
+import { renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import {
+  type Container,
+  type ContainerStatus,
+  type Event,
+  type KubernetesObject,
+  kinds,
+  type Persisted,
+  type Pod,
+  type PodSpec,
+  type PodStatus,
+} from '@flotilla/api';
+import { errorMessage } from '@flotilla/base';
+import { output, run } from '@flotilla/e2e/harness/command.js';
+import type { ObservedCluster } from '../observed-cluster.js';
+import { Teller } from '../story.js';
+import { nodeName } from './node-under-test.js';
+
+/** A pod after which all events have come. */
+const lastPod = /^last-\d+$/;
+
+export type PodStory = (teller: PodTeller) => Promise<void>;
+
+type Seen = Persisted<KubernetesObject>;
+
+/** Where stories are told. */
+export interface PodPlace {
+  /** `127.0.0.1:40123`: where images come from. */
+  readonly registry: string;
+  readonly kubeconfig: string;
+  /** Of static pods. */
+  readonly manifests: string;
+}
+
+/** Tells of pods that a kubelet runs. */
+export class PodTeller extends Teller {
+  readonly #place: PodPlace;
+  #answers: object[] = [];
+  #lastPods = 0;
+  /** All that pods were since the last look. */
+  #states: Persisted<Pod>[] = [];
+  /** Pods as they were when something had come true that passes again. */
+  readonly #kept = new Map<string, Seen>();
+
+  constructor(cluster: ObservedCluster, namespace: string, place: PodPlace) {
+    super(cluster, namespace);
+    this.#place = place;
+    this.pods.lifeOf = () => 'nothing'; // the kubelet tells
+    this.pods.lingering = true;
+    cluster.follow(namespace, (object) => {
+      if (object.kind === 'Pod') this.#states.push(object as Persisted<Pod>); // of that kind
+    });
+  }
+
+  get registry(): string {
+    return this.#place.registry;
+  }
+
+  /** A container that runs a script. */
+  sh(script: string, more: Partial<Container> = {}): Container {
+    return { name: 'c', image: `${this.registry}/busybox:1`, command: ['sh', '-c', script], ...more };
+  }
+
+  /** Creates a pod that is the node's from the beginning, and that ends soon when it is deleted. */
+  async pod(name: string, spec: PodSpec, metadata: object = {}): Promise<void> {
+    await this.create(kinds.pods, name, { metadata, spec: { nodeName, terminationGracePeriodSeconds: 1, ...spec } });
+    await this.until(`${name} is seen`, () => this.podsNow().some((pod) => pod.metadata.name === name));
+  }
+
+  /** Writes the manifest of a static pod, or removes it. */
+  manifest(name: string, spec?: PodSpec): void {
+    const [file, hidden] = ['', '.'].map((dot) => join(this.#place.manifests, `${dot}${this.namespace}-${name}.json`)) as [
+      string,
+      string,
+    ];
+    if (spec === undefined) {
+      rmSync(file);
+      return;
+    }
+    const metadata = { name, namespace: this.namespace };
+    writeFileSync(hidden, JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata, spec }));
+    renameSync(hidden, file);
+  }
+
+  /** Runs kubectl, whose answer the next look has as well. */
+  async kubectl(args: readonly string[], stdin = ''): Promise<void> {
+    const { kubeconfig } = this.#place;
+    const answer = await run('kubectl', [`--kubeconfig=${kubeconfig}`, `--namespace=${this.namespace}`, ...args], { stdin });
+    this.#answers.push({ kind: 'Answer', metadata: { name: `kubectl:${args.join('_').replaceAll(' ', '_')}` }, ...answer });
+  }
+
+  /** Adds each line of a text to the next look as an object of its own, so that a difference shows just that line. */
+  lines(subject: string, text: string): void {
+    for (const line of new Set(text.trim().split('\n')))
+      this.#answers.push({ kind: 'Answer', metadata: { name: `${subject}:${line.trim().replaceAll(/\s+/g, '_')}` } });
+  }
+
+  /** The standard output of a command in a pod. @throws Error if it fails */
+  exec(pod: string, ...command: readonly string[]): Promise<string> {
+    return output('kubectl', [
+      `--kubeconfig=${this.#place.kubeconfig}`,
+      `--namespace=${this.namespace}`,
+      'exec',
+      pod,
+      '--',
+      ...command,
+    ]);
+  }
+
+  statusOf(name: string): PodStatus {
+    return this.podsNow().find((pod) => pod.metadata.name === name)?.status ?? {};
+  }
+
+  /** Waits for what is to become of a pod; if it does not, that is to be seen in what comes. */
+  async when(name: string, isSo: (status: PodStatus) => boolean, withinMs = 40_000): Promise<void> {
+    await this.until(name, () => isSo(this.statusOf(name)), withinMs).catch(() => {});
+  }
+
+  /** Waits until each of these pods, or all, has ended. */
+  async ended(...names: readonly string[]): Promise<void> {
+    const all = names.length > 0 ? names : this.podsNow().map(({ metadata }) => metadata.name);
+    for (const name of all) await this.when(name, ({ phase }) => phase === 'Succeeded' || phase === 'Failed');
+  }
+
+  async ready(name: string): Promise<void> {
+    await this.when(
+      name,
+      ({ conditions }) => conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true,
+    );
+  }
+
+  /** Waits until a container that was restarted so often waits for such a reason; the next look has the pod as it was then. */
+  waits(name: string, reason: RegExp, restarts = 0): Promise<void> {
+    return this.passes(name, ({ state, restartCount }) => restartCount >= restarts && reason.test(state?.waiting?.reason ?? ''));
+  }
+
+  /** Waits until this is so of a container, if only for a moment; the next look has the pod as it was then. */
+  async passes(name: string, isSo: (container: ContainerStatus) => boolean): Promise<void> {
+    const find = () =>
+      [...this.#states, ...this.podsNow()].find(
+        ({ metadata, status: { containerStatuses = [], initContainerStatuses = [] } = {} }) =>
+          metadata.name === name && [...containerStatuses, ...initContainerStatuses].some(isSo),
+      );
+    await this.when(name, () => find() !== undefined);
+    const pod = find();
+    if (pod !== undefined) this.#kept.set(name, pod);
+  }
+
+  /** Also lets go of pods that a finalizer holds. */
+  override async leave(): Promise<void> {
+    for (const { metadata } of this.podsNow())
+      if (metadata.finalizers !== undefined) await this.patch(kinds.pods, metadata.name, { metadata: { finalizers: null } });
+    await super.leave();
+  }
+
+  /** Also remembers what containers wrote. */
+  override async look(name: string, forMs = 3_000): Promise<void> {
+    await super.look(name, forMs);
+    await this.#allEvents();
+    const events = this.objects<Event>('Event').filter(({ involvedObject }) => !lastPod.test(involvedObject.name ?? ''));
+    const others = (this.seen[name] ?? []).filter(({ kind }) => kind !== 'Event');
+    const asKept = others.map((object) => (object.kind === 'Pod' && this.#kept.get(object.metadata.name)) || object);
+    const logs = await Promise.all(this.podsNow().flatMap((pod) => namesOf(pod).map((container) => this.#log(pod, container))));
+    const said = [...logs, ...this.#answers] as unknown as Seen[]; // it is compared like objects
+    this.seen[name] = [...asKept, ...events, ...said];
+    this.#answers = [];
+    this.#states = [];
+    this.#kept.clear();
+  }
+
+  /** Kubelets send events one after the other: once there is one about a later pod, which is refused, all before it are there. */
+  async #allEvents(): Promise<void> {
+    const name = `last-${++this.#lastPods}`;
+    await this.pod(name, { nodeSelector: { no: 'such-node' }, containers: [this.sh('')] });
+    const isTold = () => this.objects<Event>('Event').some(({ involvedObject }) => involvedObject.name === name);
+    await this.until(`the events before ${name}`, isTold);
+    await this.delete(kinds.pods, name, { gracePeriodSeconds: 0 });
+    await this.until(`${name} is gone`, () => !this.podsNow().some(({ metadata }) => metadata.name === name));
+  }
+
+  async #log({ metadata: { name } }: Persisted<Pod>, container: string): Promise<object> {
+    const path = `/api/v1/namespaces/${this.namespace}/pods/${name}/log`;
+    const text = await this.cluster.client
+      .requestText({ method: 'GET', path, query: { container } })
+      .catch((error: unknown) => errorMessage(error));
+    return { kind: 'Log', metadata: { name: `${name}/${container}` }, text };
+  }
+}
+
+function namesOf({ spec }: Pod): readonly string[] {
+  return [...(spec.initContainers ?? []), ...spec.containers, ...(spec.ephemeralContainers ?? [])].map(({ name }) => name);
+}

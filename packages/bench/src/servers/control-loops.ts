@@ -1,0 +1,60 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { closeSync, openSync } from 'node:fs';
+import { join } from 'node:path';
+import { checkout } from '@flotilla/e2e/harness/cluster.js';
+
+/** Who acts on a cluster: paths of Kubernetes' own programs, or ours where there is none. */
+export interface Programs {
+  readonly controllerManager?: string;
+  readonly scheduler?: string;
+}
+
+interface Files {
+  readonly kubeconfig: string;
+  readonly folder: string;
+  readonly serviceAccountKey: string;
+  readonly authority: string;
+}
+
+/** A controller manager and a scheduler, as processes that nobody competes with. */
+export class ControlLoops {
+  readonly #children: readonly ChildProcess[];
+  readonly #kill = () => {
+    for (const child of this.#children) child.kill('SIGKILL');
+  };
+
+  constructor({ controllerManager, scheduler }: Programs, files: Files) {
+    const { kubeconfig, folder, serviceAccountKey, authority } = files;
+    const common = [`--kubeconfig=${kubeconfig}`, '--leader-elect=false'];
+    const managing = [
+      ...['--controllers=*', '--horizontal-pod-autoscaler-sync-period=2s'],
+      ...[`--service-account-private-key-file=${serviceAccountKey}`, `--root-ca-file=${authority}`],
+    ];
+    const start = (name: string, path: string | undefined, more: readonly string[]) => {
+      const log = openSync(join(folder, `${name}.log`), 'a');
+      const ours = [join(checkout, 'packages/cli/bundle/main.js'), name, '--secure-port=0', '--log-level=info'];
+      const theirs = ['--secure-port=0', '--kube-api-qps=1000', '--kube-api-burst=1000'];
+      const args = [...(path === undefined ? ours : theirs), ...common, ...more];
+      const child = spawn(path ?? process.execPath, args, { stdio: ['ignore', log, log] });
+      closeSync(log);
+      return child;
+    };
+    this.#children = [start('controller-manager', controllerManager, managing), start('scheduler', scheduler, [])];
+    process.once('exit', this.#kill);
+  }
+
+  /** @throws Error when one of them has ended by itself */
+  check(): void {
+    for (const { exitCode, spawnargs } of this.#children)
+      if (exitCode !== null) throw new Error(`${spawnargs.join(' ')} exited with ${exitCode}`);
+  }
+
+  async stop(): Promise<void> {
+    process.off('exit', this.#kill);
+    const running = this.#children.filter(({ exitCode, signalCode }) => exitCode === null && signalCode === null);
+    const exited = running.map((child) => once(child, 'exit'));
+    this.#kill();
+    await Promise.all(exited);
+  }
+}
