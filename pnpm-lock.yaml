@@ -33,6 +33,9 @@ importers:
       '@flotilla/base':
         specifier: workspace:*
         version: link:../base
+      '@flotilla/protobuf':
+        specifier: workspace:*
+        version: link:../protobuf
       re2js:
         specifier: 2.10.0
         version: 2.10.0
@@ -67,6 +70,9 @@ importers:
       '@flotilla/process':
         specifier: workspace:*
         version: link:../process
+      '@flotilla/protobuf':
+        specifier: workspace:*
+        version: link:../protobuf
       '@flotilla/store-client':
         specifier: workspace:*
         version: link:../store-client
@@ -652,6 +658,9 @@ importers:
       '@flotilla/base':
         specifier: workspace:*
         version: link:../base
+      '@flotilla/protobuf':
+        specifier: workspace:*
+        version: link:../protobuf
     devDependencies:
       '@types/node':
         specifier: 20.19.43
@@ -857,6 +866,16 @@ importers:
         specifier: 20.19.43
         version: 20.19.43
 
+  packages/protobuf:
+    dependencies:
+      protobufjs:
+        specifier: 8.8.1
+        version: 8.8.1
+    devDependencies:
+      '@types/node':
+        specifier: 20.19.43
+        version: 20.19.43
+
   packages/proxy:
     dependencies:
       '@flotilla/api':
@@ -987,6 +1006,9 @@ importers:
       '@flotilla/process':
         specifier: workspace:*
         version: link:../process
+      '@flotilla/protobuf':
+        specifier: workspace:*
+        version: link:../protobuf
       '@flotilla/raft':
         specifier: workspace:*
         version: link:../raft
@@ -1008,6 +1030,9 @@ importers:
       prom-client:
         specifier: 15.1.3
         version: 15.1.3
+      protobufjs:
+        specifier: 8.8.1
+        version: 8.8.1
       ws:
         specifier: 8.23.0
         version: 8.23.0
@@ -2673,6 +2698,10 @@ packages:
 
   protobufjs@7.6.6:
     resolution: {integrity: sha512-dYDWdjSl5RNb7SgPxGQcRU+GtvP7s2fpkrY0r432PcOIaZ0/rBcxEZnQN67iJhFuQiVw754JDoPruPCNdGsbjg==}
+    engines: {node: '>=12.0.0'}
+
+  protobufjs@8.8.1:
+    resolution: {integrity: sha512-d9e9179bjXSJdpJ3+R9fP8hzXsnKLyxTjHLG1dUzje8a27pPyXCe6PrcRtgx2rjoM3IZzHd2vAs+6J/BsO1k7Q==}
     engines: {node: '>=12.0.0'}
 
   pump@3.0.4:
@@ -4411,6 +4440,10 @@ snapshots:
       '@protobufjs/pool': 1.1.0
       '@protobufjs/utf8': 1.1.2
       '@types/node': 20.19.43
+      long: 5.3.2
+
+  protobufjs@8.8.1:
+    dependencies:
       long: 5.3.2
 
   pump@3.0.4:

@@ -1,8 +1,8 @@
 import type { ClientHttp2Session } from 'node:http2';
 import { timerMsMax } from '@flotilla/base';
+import type { Decoded, Encodable, Fields, Message } from '@flotilla/protobuf';
 import { openConnection, type Target } from './connection.js';
 import { exchange } from './exchange.js';
-import type { Decoded, Encodable, Fields, Message } from './message.js';
 import { GrpcError } from './status.js';
 
 /** One method of a service: `/runtime.v1.RuntimeService/Version`, with what it is asked and what it answers. */

@@ -4,7 +4,6 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { GrpcClient } from './client.js';
 import {
   bytes,
   choice,
@@ -19,7 +18,8 @@ import {
   text,
   textMap,
   texts,
-} from './message.js';
+} from '@flotilla/protobuf';
+import { GrpcClient } from './client.js';
 import { GrpcError } from './status.js';
 import { TestService } from './testing/test-service.js';
 

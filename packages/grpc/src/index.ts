@@ -1,5 +1,3 @@
-export { type CallOptions, GrpcClient, type Method } from './client.js';
-export type { Target } from './connection.js';
 export {
   bytes,
   choice,
@@ -18,6 +16,10 @@ export {
   text,
   textMap,
   texts,
-} from './message.js';
+  WireError,
+  WireReader,
+  wireTypes,
+} from '@flotilla/protobuf';
+export { type CallOptions, GrpcClient, type Method } from './client.js';
+export type { Target } from './connection.js';
 export { GrpcError, type StatusCode } from './status.js';
-export { WireError, WireReader, wireTypes } from './wire-reader.js';

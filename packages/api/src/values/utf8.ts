@@ -15,7 +15,7 @@ export function utf8Length(text: string): number {
 }
 
 /** @returns the offset after the text */
-export function writeUtf8(text: string, target: Uint8Array, offset: number): number {
+function writeUtf8(text: string, target: Uint8Array, offset: number): number {
   let at = offset;
   for (let index = 0; index < text.length; index++) {
     const unit = text.charCodeAt(index);

@@ -1,8 +1,8 @@
 import { createServer, type IncomingHttpHeaders, type ServerHttp2Session, type ServerHttp2Stream } from 'node:http2';
 import type { AddressInfo } from 'node:net';
+import type { Decoded, Encodable, Fields, Message } from '@flotilla/protobuf';
 import type { Method } from '../client.js';
 import { Deframer, frame } from '../frames.js';
-import type { Decoded, Encodable, Fields, Message } from '../message.js';
 import { GrpcError, numberOf } from '../status.js';
 
 type Answer = (message: Buffer, send: (answer: Buffer) => void) => Promise<void>;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { definitions, modelSchema, type Schema } from '@flotilla/api';
-import { WireError } from '@flotilla/grpc';
+import { WireError } from '@flotilla/protobuf';
 import { decodeProtobuf, openEnvelope } from './decode-protobuf.js';
 import { messageOf } from './messages.js';
 

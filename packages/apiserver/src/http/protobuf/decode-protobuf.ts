@@ -1,5 +1,5 @@
 import { microTimeText, parseJson, type Schema, setMember, timeText, wholeNumber } from '@flotilla/api';
-import { WireError, WireReader, wireTypes } from '@flotilla/grpc';
+import { WireError, WireReader, wireTypes } from '@flotilla/protobuf';
 import { bodyDepthMax } from '../../limits.js';
 import { type Message, type MessageField, messageOf } from './messages.js';
 

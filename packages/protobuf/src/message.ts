@@ -1,13 +1,13 @@
 import { WireReader } from './wire-reader.js';
 import { WireWriter } from './wire-writer.js';
 
-/** One field of a message: its number, and how a value of it travels. `In` is what may be written, `Out` what is read. */
+/** A message field: its number and its codec. `In` is the type that it encodes, `Out` the type that it decodes to. */
 export interface Field<Out, In = Out> {
   readonly number: number;
-  /** What a message says that leaves the field out; made anew for each message. */
+  /** The default value, created once per decoded message. */
   absent(): Out;
   write(writer: WireWriter, value: In): void;
-  /** @param before what the message has said of the field so far; may be added to */
+  /** @param before the value decoded so far, which may be extended in place */
   read(reader: WireReader, before: Out): Out;
 }
 
@@ -15,12 +15,12 @@ export type Fields = Readonly<Record<string, Field<unknown>>>;
 type OutOf<F> = F extends Field<infer Out, infer _In> ? Out : never;
 type InOf<F> = F extends Field<infer _Out, infer In> ? In : never;
 
-/** What is read of a message: every field is there. */
+/** A decoded message: every field is present. */
 export type Decoded<M> = M extends Message<infer F> ? { readonly [K in keyof F]: OutOf<F[K]> } : never;
-/** What may be written into a message: fields may be left out. */
+/** The input of `encode`: every field is optional. */
 export type Encodable<M> = M extends Message<infer F> ? { readonly [K in keyof F]?: InOf<F[K]> | undefined } : never;
 
-/** A protobuf message, described by its fields. Those that it does not name are skipped when it is read. */
+/** A protobuf message, described by its fields. Unknown fields are skipped. */
 export class Message<F extends Fields> {
   readonly #fields: readonly (readonly [string, Field<unknown>])[];
   readonly #byNumber: ReadonlyMap<number, readonly [string, Field<unknown>]>;
@@ -50,7 +50,7 @@ export class Message<F extends Fields> {
   }
 }
 
-/** What is not said is empty, zero or false: such values are not written. */
+/** A proto3 scalar: the default value is not encoded. */
 function plain<T>(
   number: number,
   empty: T,
@@ -85,7 +85,7 @@ export function flag(number: number): Field<boolean> {
   );
 }
 
-/** Any of protobuf's integers but those of fixed width and zigzag. */
+/** An int32, int64, uint32 or uint64. */
 export function integer(number: number): Field<number> {
   return plain(
     number,
@@ -105,7 +105,7 @@ export function fixed64(number: number): Field<bigint> {
   );
 }
 
-/** A text, integer or flag of which it matters whether it is there: written even when it is empty, zero or false. */
+/** A scalar with explicit presence: encoded even if it is empty, zero or false. */
 export function optional<T extends string | number | boolean>(field: Field<T>): Field<T | undefined> {
   return {
     number: field.number,
@@ -130,7 +130,7 @@ export function bytes(number: number): Field<Buffer, Uint8Array> {
   };
 }
 
-/** An enum, by the names of its values from 0 on. A value that has no name here is read as the first. */
+/** An enum, by the names of its values from 0 on. An unknown value decodes to the first name. */
 export function choice<const Names extends readonly [string, ...string[]]>(number: number, names: Names): Field<Names[number]> {
   const first: Names[number] = names[0];
   return plain<Names[number]>(
@@ -141,7 +141,7 @@ export function choice<const Names extends readonly [string, ...string[]]>(numbe
   );
 }
 
-/** A message within the message; undefined where there is none. */
+/** A nested message; undefined if absent. */
 export function one<F extends Fields>(
   number: number,
   message: Message<F>,
@@ -190,7 +190,7 @@ export function integers(number: number): Field<readonly number[]> {
   };
 }
 
-/** Lists are read-only for those who get them, not while they are read. */
+/** Lists are read-only for callers, but mutable during decoding. */
 function added<T>(list: readonly T[], ...values: readonly T[]): readonly T[] {
   (list as T[]).push(...values);
   return list;
@@ -198,7 +198,7 @@ function added<T>(list: readonly T[], ...values: readonly T[]): readonly T[] {
 
 const entry = new Message({ key: text(1), value: text(2) });
 
-/** A map from texts to texts. */
+/** A `map<string, string>`. */
 export function textMap(number: number): Field<Readonly<Record<string, string>>> {
   return {
     number,

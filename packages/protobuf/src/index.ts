@@ -1,0 +1,21 @@
+export {
+  bytes,
+  choice,
+  type Decoded,
+  type Encodable,
+  type Field,
+  type Fields,
+  fixed64,
+  flag,
+  integer,
+  integers,
+  Message,
+  many,
+  one,
+  optional,
+  text,
+  textMap,
+  texts,
+} from './message.js';
+export { WireError, WireReader, wireTypes } from './wire-reader.js';
+export { WireWriter } from './wire-writer.js';

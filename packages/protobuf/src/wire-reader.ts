@@ -1,0 +1,119 @@
+import protobuf from 'protobufjs/minimal.js';
+
+/** The bytes are not valid protobuf. */
+export class WireError extends Error {
+  override readonly name = 'WireError';
+}
+
+export const wireTypes = { varint: 0, fixed64: 1, bytes: 2, startGroup: 3, endGroup: 4, fixed32: 5 } as const;
+
+/**
+ * Reads the fields of one protobuf message in order. Unlike the decoders of protobufjs, which skip a field with the wrong wire
+ * type, it rejects the field as Kubernetes and etcd do. Every method throws `WireError` on malformed input.
+ */
+export class WireReader {
+  readonly #reader: protobuf.BufferReader;
+  /** The number and wire type of the current field. */
+  number = 0;
+  type = 0;
+
+  constructor(bytes: Buffer) {
+    this.#reader = new protobuf.BufferReader(bytes);
+  }
+
+  /** Moves to the next field; false at the end. Read or skip its value before the next call. */
+  next(): boolean {
+    if (this.#reader.pos >= this.#reader.len) return false;
+    try {
+      const tag = this.#reader.tag();
+      this.type = tag & 7;
+      this.number = tag >>> 3;
+    } catch (error) {
+      throw wireError(error);
+    }
+    if (this.number === 0) throw new WireError('illegal tag 0');
+    return true;
+  }
+
+  /** A signed 64-bit integer. Beyond 2^53 it loses precision: see `exactInteger`. */
+  integer(): number {
+    return toNumber(this.#varint());
+  }
+
+  /** A signed 64-bit integer without loss of precision. */
+  exactInteger(): bigint {
+    return toBigInt(this.#varint());
+  }
+
+  /** A signed 64-bit integer: a number if that is exact, otherwise a bigint. */
+  safeInteger(): number | bigint {
+    const long = this.#varint();
+    const value = toNumber(long);
+    return Number.isSafeInteger(value) ? value : toBigInt(long);
+  }
+
+  /** The values of a repeated integer field, packed or not. */
+  integers(): number[] {
+    if (this.type === wireTypes.varint) return [this.integer()];
+    const longs = this.#read(wireTypes.bytes, (reader) => reader.int64s()) as protobuf.Long[]; // `long` is always installed
+    return longs.map(toNumber);
+  }
+
+  double(): number {
+    return this.#read(wireTypes.fixed64, (reader) => reader.double());
+  }
+
+  fixed64(): bigint {
+    return BigInt.asUintN(64, toBigInt(this.#read(wireTypes.fixed64, (reader) => reader.fixed64())));
+  }
+
+  /** A view of the input, not a copy. */
+  bytes(): Buffer {
+    return this.#read(wireTypes.bytes, readBytes);
+  }
+
+  /** Invalid UTF-8 becomes U+FFFD. */
+  text(): string {
+    return this.#read(wireTypes.bytes, readString);
+  }
+
+  skip(): void {
+    const { type, number } = this;
+    if (type === wireTypes.endGroup || type > wireTypes.fixed32) throw new WireError(`unknown wire type ${type}`);
+    // skipType would accept a varint of any length.
+    if (type === wireTypes.varint) this.#varint();
+    else this.#read(type, (reader) => reader.skipType(type, 0, number));
+  }
+
+  #varint(): protobuf.Long {
+    return this.#read(wireTypes.varint, readInt64);
+  }
+
+  #read<T>(type: number, read: (reader: protobuf.BufferReader) => T): T {
+    if (this.type !== type) throw new WireError(`wrong wire type ${this.type} for field ${this.number}`);
+    try {
+      return read(this.#reader);
+    } catch (error) {
+      throw wireError(error);
+    }
+  }
+}
+
+const readInt64 = (reader: protobuf.BufferReader): protobuf.Long => reader.int64();
+const readBytes = (reader: protobuf.BufferReader): Buffer => reader.bytes() as Buffer; // a view of a Buffer
+const readString = (reader: protobuf.BufferReader): string => reader.string();
+
+function toNumber({ high, low }: protobuf.Long): number {
+  return high * 2 ** 32 + (low >>> 0);
+}
+
+function toBigInt({ high, low }: protobuf.Long): bigint {
+  return (BigInt(high) << 32n) | BigInt(low >>> 0);
+}
+
+/** Translates an error of protobufjs to the message of Go's decoders. */
+function wireError(error: unknown): WireError {
+  const { message } = error as Error; // protobufjs throws nothing else
+  if (error instanceof RangeError || message === 'invalid length encoding') return new WireError('unexpected EOF');
+  return new WireError(/^invalid (varint|tag) encoding$/.test(message) ? 'integer overflow' : message);
+}

@@ -1,0 +1,59 @@
+import protobuf from 'protobufjs/minimal.js';
+import { wireTypes } from './wire-reader.js';
+
+/** Writes the fields of one protobuf message in the order of the calls. */
+export class WireWriter {
+  readonly #writer: protobuf.Writer = new protobuf.BufferWriter();
+
+  /** @throws RangeError if the value is not an integer */
+  integer(number: number, value: number | bigint): void {
+    this.#tag(number, wireTypes.varint).int64(toLong(value));
+  }
+
+  integers(number: number, values: readonly number[]): void {
+    this.#tag(number, wireTypes.bytes).int64s(values.map(toLong));
+  }
+
+  fixed64(number: number, value: bigint): void {
+    this.#tag(number, wireTypes.fixed64).fixed64(toLong(value));
+  }
+
+  bytes(number: number, value: Uint8Array): void {
+    this.#tag(number, wireTypes.bytes).bytes(value);
+  }
+
+  text(number: number, value: string): void {
+    // protobufjs would encode an unpaired surrogate in a short string as invalid UTF-8, which Go rejects.
+    this.#tag(number, wireTypes.bytes).string(value.replace(/\p{Surrogate}/gu, '\ufffd'));
+  }
+
+  /** Starts a nested message: the following fields belong to it until `end`. */
+  begin(number: number): void {
+    this.#tag(number, wireTypes.bytes).fork();
+  }
+
+  end(): void {
+    this.#writer.ldelim();
+  }
+
+  /** Appends bytes that are already encoded. */
+  raw(bytes: Uint8Array): void {
+    this.#writer.raw(bytes);
+  }
+
+  /** The writer must not be used afterwards: the result is a view of its buffer. */
+  finish(): Buffer {
+    return this.#writer.finish(true) as Buffer; // a BufferWriter allocates Buffers
+  }
+
+  #tag(number: number, type: number): protobuf.Writer {
+    return this.#writer.uint32((number << 3) | type);
+  }
+}
+
+/** protobufjs would write a bigint as 0 and truncate a fraction. */
+function toLong(value: number | bigint): number | protobuf.Long {
+  if (typeof value === 'number' && Number.isSafeInteger(value)) return value;
+  const exact = BigInt(value);
+  return { low: Number(BigInt.asIntN(32, exact)), high: Number(BigInt.asIntN(32, exact >> 32n)), unsigned: false };
+}
