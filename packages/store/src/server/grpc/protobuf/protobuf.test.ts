@@ -207,12 +207,14 @@ test('a large message does not stay in memory', () => {
   assert.deepEqual(Buffer.from(decodeMessage(type, encode(type, { value }))['value'] as Buffer), value);
 });
 
-test('what is not proto3 as we know it is refused', () => {
+test('syntax errors and unsupported field types are rejected', () => {
   const cases = [
     'message A {',
     'message A { map<string, string> a = 1; }',
     'message A { B b = 1; }',
-    'extend A {}',
+    'extend A { string b = 1; }',
+    'message A { double a = 1; }',
+    'message A { repeated int64 a = 1; }',
     'service S { stream }',
     '~',
   ];
