@@ -35,9 +35,12 @@ const allowed = {
   doors: ['base', 'client', 'api', 'process'],
   dns: ['base', 'controller-kit', 'client', 'api', 'process'],
   why: ['base', 'client', 'api'],
-  cli: ['base', 'client', 'api', 'process', 'pki', 'images', 'why', 'http'],
   e2e: ['base', 'api', 'client', 'images', 'kubelet', 'mvcc', 'process', 'sim', 'store-client', 'tracing'],
   bench: ['base', 'api', 'apiserver', 'cel', 'client', 'e2e', 'images', 'kubelet', 'process', 'scheduler', 'store-client'],
+  cluster: ['base', 'api', 'client', 'process', 'pki'],
+  supervisor: ['base', 'cluster', 'http', 'images', 'process', 'runtimes'],
+  machine: ['base', 'api', 'client', 'cluster', 'pki', 'process', 'runtimes', 'supervisor'],
+  cli: ['base', 'api', 'client', 'cluster', 'images', 'machine', 'process', 'runtimes', 'supervisor', 'why'],
 };
 
 const packageRules = Object.entries(allowed).map(([name, others]) => ({
@@ -87,7 +90,13 @@ const directoryLayers = {
 
   cel: [['libraries'], ['estimate']],
 
-  cli: null,
+  cli: [['verbs']],
+
+  cluster: [['topology'], ['addons', 'pki']],
+
+  machine: [['joining', 'preflight'], ['bootstrap'], ['remote']],
+
+  supervisor: [['processes', 'system'], ['hosts'], ['checks'], ['control']],
 
   'controller-manager': [['accounts', 'shared'], ['controllers']],
 

@@ -214,6 +214,9 @@ importers:
       '@flotilla/cloud-controller-manager':
         specifier: workspace:*
         version: link:../cloud-controller-manager
+      '@flotilla/cluster':
+        specifier: workspace:*
+        version: link:../cluster
       '@flotilla/controller-manager':
         specifier: workspace:*
         version: link:../controller-manager
@@ -229,9 +232,6 @@ importers:
       '@flotilla/gateway':
         specifier: workspace:*
         version: link:../gateway
-      '@flotilla/http':
-        specifier: workspace:*
-        version: link:../http
       '@flotilla/images':
         specifier: workspace:*
         version: link:../images
@@ -241,12 +241,12 @@ importers:
       '@flotilla/loadbalancer':
         specifier: workspace:*
         version: link:../loadbalancer
+      '@flotilla/machine':
+        specifier: workspace:*
+        version: link:../machine
       '@flotilla/metrics':
         specifier: workspace:*
         version: link:../metrics
-      '@flotilla/pki':
-        specifier: workspace:*
-        version: link:../pki
       '@flotilla/process':
         specifier: workspace:*
         version: link:../process
@@ -262,6 +262,9 @@ importers:
       '@flotilla/store':
         specifier: workspace:*
         version: link:../store
+      '@flotilla/supervisor':
+        specifier: workspace:*
+        version: link:../supervisor
       '@flotilla/why':
         specifier: workspace:*
         version: link:../why
@@ -355,6 +358,34 @@ importers:
       '@flotilla/controller-kit':
         specifier: workspace:*
         version: link:../controller-kit
+      '@flotilla/process':
+        specifier: workspace:*
+        version: link:../process
+      yaml:
+        specifier: 2.9.1
+        version: 2.9.1
+    devDependencies:
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../testing
+      '@types/node':
+        specifier: 20.19.43
+        version: 20.19.43
+
+  packages/cluster:
+    dependencies:
+      '@flotilla/api':
+        specifier: workspace:*
+        version: link:../api
+      '@flotilla/base':
+        specifier: workspace:*
+        version: link:../base
+      '@flotilla/client':
+        specifier: workspace:*
+        version: link:../client
+      '@flotilla/pki':
+        specifier: workspace:*
+        version: link:../pki
       '@flotilla/process':
         specifier: workspace:*
         version: link:../process
@@ -772,6 +803,49 @@ importers:
         specifier: 20.19.43
         version: 20.19.43
 
+  packages/machine:
+    dependencies:
+      '@flotilla/api':
+        specifier: workspace:*
+        version: link:../api
+      '@flotilla/base':
+        specifier: workspace:*
+        version: link:../base
+      '@flotilla/client':
+        specifier: workspace:*
+        version: link:../client
+      '@flotilla/cluster':
+        specifier: workspace:*
+        version: link:../cluster
+      '@flotilla/pki':
+        specifier: workspace:*
+        version: link:../pki
+      '@flotilla/process':
+        specifier: workspace:*
+        version: link:../process
+      '@flotilla/runtimes':
+        specifier: workspace:*
+        version: link:../runtimes
+      '@flotilla/supervisor':
+        specifier: workspace:*
+        version: link:../supervisor
+      commander:
+        specifier: 14.0.3
+        version: 14.0.3
+      undici:
+        specifier: 7.30.2
+        version: 7.30.2
+      yaml:
+        specifier: 2.9.1
+        version: 2.9.1
+    devDependencies:
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../testing
+      '@types/node':
+        specifier: 20.19.43
+        version: 20.19.43
+
   packages/metrics:
     dependencies:
       '@flotilla/api':
@@ -1083,6 +1157,37 @@ importers:
       '@types/ws':
         specifier: 8.18.2
         version: 8.18.2
+
+  packages/supervisor:
+    dependencies:
+      '@flotilla/base':
+        specifier: workspace:*
+        version: link:../base
+      '@flotilla/cluster':
+        specifier: workspace:*
+        version: link:../cluster
+      '@flotilla/http':
+        specifier: workspace:*
+        version: link:../http
+      '@flotilla/images':
+        specifier: workspace:*
+        version: link:../images
+      '@flotilla/process':
+        specifier: workspace:*
+        version: link:../process
+      '@flotilla/runtimes':
+        specifier: workspace:*
+        version: link:../runtimes
+      fastify:
+        specifier: 5.12.8
+        version: 5.12.8
+    devDependencies:
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../testing
+      '@types/node':
+        specifier: 20.19.43
+        version: 20.19.43
 
   packages/testing:
     devDependencies:

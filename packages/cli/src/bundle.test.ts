@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { checkoutRoot } from './checkout.js';
+import { checkoutRoot } from '@flotilla/cluster';
 import { daemonNames } from './daemons.js';
 
 const bundle = join(checkoutRoot, 'packages/cli/bundle/main.js');

@@ -1,5 +1,5 @@
+import { defaultStateDir } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
-import { defaultStateDir } from './checkout.js';
 
 /** The state directory of `--name NAME`: beside the default one, so that wiping either leaves the other. @throws ConfigError */
 export function namedStateDir(name: string): string {

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { checkoutRoot } from './checkout.js';
+import { checkoutRoot } from '@flotilla/cluster';
 
 const bundle = join(checkoutRoot, 'packages/cli/bundle');
 

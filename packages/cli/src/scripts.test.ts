@@ -4,7 +4,7 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { checkoutRoot } from './checkout.js';
+import { checkoutRoot } from '@flotilla/cluster';
 
 /** A checkout that has only the scripts. */
 function setUp(t: TestContext) {

@@ -8,11 +8,11 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { kinds } from '@flotilla/api';
 import { silentLogger } from '@flotilla/base';
+import { createSignInLink } from '@flotilla/client/sign-in-link';
 import { eventually, FakeCluster, testClock, testRandom } from '@flotilla/client/testing';
 import { createMetrics } from '@flotilla/process';
 import { daemon } from './main.js';
 import { stateOf } from './raft.js';
-import { createSignInLink } from './sign-in-link.js';
 
 const host = `127.5.${(process.pid >> 8) & 255}.${process.pid & 255 || 1}`;
 const url = `http://${host}:8480`;

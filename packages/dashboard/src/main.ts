@@ -17,7 +17,7 @@ export interface Options {
   readonly tlsPrivateKeyFile?: string;
 }
 
-export { createSignInLink } from './sign-in-link.js';
+export { createSignInLink } from '@flotilla/client/sign-in-link';
 
 const pageFolder = fileURLToPath(new URL('../page/bundle', import.meta.url));
 

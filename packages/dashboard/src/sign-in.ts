@@ -1,14 +1,6 @@
-import { createHash } from 'node:crypto';
 import { hasReason, resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
-
-/** Where sign-in links wait, each as a Secret that is deleted when it is used. */
-export const signInNamespace = 'flotilla-dashboard';
-
-/** A link's Secret does not tell its code. */
-export function signInSecretName(code: string): string {
-  return `sign-in-${createHash('sha256').update(code).digest('hex').slice(0, 40)}`;
-}
+import { signInNamespace, signInSecretName } from '@flotilla/client/sign-in-link';
 
 /**
  * Takes the token that a link stands for. It works once: of two browsers that come with the same link, one gets it.

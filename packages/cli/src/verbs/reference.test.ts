@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { checkoutRoot } from '@flotilla/cluster';
 import type { Command } from 'commander';
-import { checkoutRoot } from '../checkout.js';
 import { verbs } from './index.js';
 import { createProgram } from './run-verb.js';
 

@@ -1,6 +1,6 @@
+import { defaultStateDir } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { Command, CommanderError } from 'commander';
-import { defaultStateDir } from '../checkout.js';
 import { namedStateDir } from '../cluster-name.js';
 import { daemonNames } from '../daemons.js';
 import { verbs } from './index.js';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
+import { flotillaCommand } from '@flotilla/cluster';
 import { longRun, program, requires } from '@flotilla/testing';
-import { flotillaCommand } from '../checkout.js';
 import { daemonNames } from '../daemons.js';
 import { verbs } from './index.js';
 

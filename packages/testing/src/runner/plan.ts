@@ -24,7 +24,7 @@ export interface Plan {
 
 /** Node.js versions differ in servers, clients, TLS, compression, child processes and native addons. */
 const versionSensitive =
-  /^packages\/(apiserver|bench\/src\/fuzz|cli|client|dashboard|dns|gateway|grpc|images|loadbalancer|metrics|process|store|testing)\/(?!src\/simulation\/)/;
+  /^packages\/(apiserver|bench\/src\/fuzz|cli|client|cluster|dashboard|dns|gateway|grpc|images|loadbalancer|machine|metrics|process|store|supervisor|testing)\/(?!src\/simulation\/)/;
 
 /** These start first, because at the end they would run alone. */
 const longest =

@@ -1,9 +1,9 @@
 import { hasReason, type KubernetesObject } from '@flotilla/api';
 import type { ApiClient, ServedResource } from '@flotilla/client';
+import { checkAppliedName, openCluster, readManifests } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
-import { addKubeconfigFlag, openCluster } from '../../cluster-client.js';
-import { checkAppliedName, readManifests } from '../../manifests.js';
 import { displayName, resourceOf } from '../../served-kinds.js';
+import { addKubeconfigFlag } from '../kubeconfig-flag.js';
 import type { Verb } from '../verb.js';
 
 export const apply: Verb = {

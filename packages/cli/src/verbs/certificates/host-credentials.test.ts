@@ -3,8 +3,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { ensureClusterPki } from '../../pki/cluster-pki.js';
-import { readClusterFlags } from '../../topology/cluster-flags.js';
+import { ensureClusterPki } from '@flotilla/cluster/generate-pki';
+import { readClusterFlags } from '../cluster-flags.js';
 import { distributeCredentials } from './host-credentials.js';
 
 const cluster = readClusterFlags({

@@ -1,9 +1,13 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { certificateNames, kubeconfigNames } from '../../pki/cluster-pki.js';
-import { writePrivate } from '../../pki/write-private.js';
-import { type Cluster, loadbalancerHost } from '../../topology/cluster.js';
-import { hostProcesses } from '../../topology/processes.js';
+import {
+  type Cluster,
+  certificateNames,
+  hostProcesses,
+  kubeconfigNames,
+  loadbalancerHost,
+  writePrivate,
+} from '@flotilla/cluster';
 
 const pair = (name: string): string[] => [`${name}.crt`, `${name}.key`];
 

@@ -1,5 +1,5 @@
 import { systemClock } from '@flotilla/process';
-import { addClusterFlags, readClusterFlags } from '../../topology/cluster-flags.js';
+import { addClusterFlags, readClusterFlags } from '../cluster-flags.js';
 import type { Verb } from '../verb.js';
 
 export const certificates: Verb = {
@@ -13,7 +13,7 @@ export const certificates: Verb = {
     );
   },
   async run(_, options) {
-    const { ensureClusterPki } = await import('../../pki/cluster-pki.js');
+    const { ensureClusterPki } = await import('@flotilla/cluster/generate-pki');
     const { distributeCredentials } = await import('./host-credentials.js');
     const [pkiDir, hostsDir] = [String(options['pkiDir']), options['hostsDir']];
     const cluster = readClusterFlags(options);

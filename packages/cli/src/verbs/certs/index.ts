@@ -1,13 +1,18 @@
 import { randomBytes } from 'node:crypto';
+import { readCertificates, StateDir } from '@flotilla/cluster';
+import {
+  connectAsAdmin,
+  createToken,
+  joinCommand,
+  nodeToken,
+  parseCertificateKey,
+  readClusterInfo,
+  renewCertificates,
+  tokenTtlMs,
+  uploadCertificates,
+  withClient,
+} from '@flotilla/machine';
 import { ConfigError, systemClock } from '@flotilla/process';
-import { parseCertificateKey } from '../../joining/certificate-key.js';
-import { connectAsAdmin, withClient } from '../../machine/api.js';
-import { joinCommand } from '../../machine/join-command.js';
-import { tokenTtlMs } from '../../machine/limits.js';
-import { createToken, nodeToken, readClusterInfo, uploadCertificates } from '../../machine/publish.js';
-import { renewCertificates } from '../../machine/renew-certificates.js';
-import { readCertificates } from '../../pki/expiry.js';
-import { StateDir } from '../../state-dir.js';
 import { renderColumns } from '../columns.js';
 import type { Verb, VerbGroup } from '../verb.js';
 

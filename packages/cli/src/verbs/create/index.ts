@@ -1,12 +1,9 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { errorMessage } from '@flotilla/base';
+import { shellQuote, writePrivate } from '@flotilla/cluster';
+import { createCluster, parseClusterFile, sampleConfig } from '@flotilla/machine';
 import { ConfigError } from '@flotilla/process';
-import { writePrivate } from '../../pki/write-private.js';
-import { parseClusterFile } from '../../remote/cluster-file.js';
-import { createCluster } from '../../remote/create-cluster.js';
-import { sampleConfig } from '../../remote/sample-config.js';
-import { shellQuote } from '../env/index.js';
 import type { Verb, VerbGroup } from '../verb.js';
 
 const cluster: Verb = {

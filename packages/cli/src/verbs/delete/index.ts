@@ -1,7 +1,7 @@
+import { openCluster, readManifests } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
-import { addKubeconfigFlag, openCluster } from '../../cluster-client.js';
-import { readManifests } from '../../manifests.js';
 import { displayName, findResources, resourceOf } from '../../served-kinds.js';
+import { addKubeconfigFlag } from '../kubeconfig-flag.js';
 import type { Verb } from '../verb.js';
 
 export const deleteVerb: Verb = {

@@ -4,9 +4,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { flotillaCommand } from '@flotilla/cluster';
+import type { CheckResult } from '@flotilla/supervisor';
 import { privileged, program, requires } from '@flotilla/testing';
-import { flotillaCommand } from '../../checkout.js';
-import type { CheckResult } from '../../checks/check.js';
 
 /** Runs `doctor` on a machine where these programs are installed but fail. */
 function doctor(t: TestContext, broken: readonly string[], ...flags: string[]) {

@@ -1,16 +1,19 @@
 import { spawnSync } from 'node:child_process';
+import { flotillaCommand, StateDir } from '@flotilla/cluster';
+import {
+  type CheckContext,
+  type CheckResult,
+  ControlClient,
+  namespacesProblem,
+  nodeSetup,
+  ownCgroup,
+  type ProxyReport,
+  requireLinux,
+  startChecks,
+  tryProxy,
+  warningLines,
+} from '@flotilla/supervisor';
 import { Option } from 'commander';
-import { flotillaCommand } from '../../checkout.js';
-import type { CheckContext, CheckResult, ProxyReport } from '../../checks/check.js';
-import { nodeSetup } from '../../checks/context.js';
-import { startChecks } from '../../checks/index.js';
-import { tryProxy } from '../../checks/network-checks.js';
-import { warningLines } from '../../checks/report.js';
-import { ownCgroup } from '../../hosts/own-cgroup.js';
-import { requireLinux } from '../../hosts/platform.js';
-import { namespacesProblem } from '../../hosts/probe.js';
-import { StateDir } from '../../state-dir.js';
-import { ControlClient } from '../../supervisor/control-client.js';
 import type { Verb } from '../verb.js';
 
 export const doctor: Verb = {

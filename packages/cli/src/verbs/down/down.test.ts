@@ -5,12 +5,9 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { flotillaCommand } from '../../checkout.js';
-import { ensureClusterPki } from '../../pki/cluster-pki.js';
-import { StateDir } from '../../state-dir.js';
-import { ControlClient } from '../../supervisor/control-client.js';
-import { identify } from '../../supervisor/process-identity.js';
-import { localCluster } from '../../topology/cluster.js';
+import { flotillaCommand, identify, localCluster, StateDir } from '@flotilla/cluster';
+import { ensureClusterPki } from '@flotilla/cluster/generate-pki';
+import { ControlClient } from '@flotilla/supervisor';
 import { stopCluster } from './stop-cluster.js';
 
 const timeout = 60_000;

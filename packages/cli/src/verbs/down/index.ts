@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { isMachine, StateDir } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
-import { removeTree } from '../../hosts/remove-tree.js';
-import { isMachine, StateDir } from '../../state-dir.js';
+import { removeTree } from '@flotilla/supervisor';
 import type { Verb } from '../verb.js';
 import { forceHelp, stopCluster } from './stop-cluster.js';
 

@@ -1,19 +1,8 @@
-import { existsSync } from 'node:fs';
-import { sleep } from '@flotilla/base';
-import { ConfigError, systemClock } from '@flotilla/process';
-import { flotillaCommand } from '../../checkout.js';
-import { Namespaces } from '../../hosts/namespaces.js';
-import { stopService } from '../../machine/service.js';
-import { isMachine, type StateDir } from '../../state-dir.js';
-import { ControlClient } from '../../supervisor/control-client.js';
-import { endLeftovers } from '../../supervisor/leftovers.js';
-import { terminationSlackMs } from '../../supervisor/limits.js';
-import { isAlive, signalProcess } from '../../supervisor/process-identity.js';
-import { stopPods } from '../../supervisor/stop-pods.js';
-import { longestGraceMs, terminatingPods } from '../../supervisor/terminating-pods.js';
+import { flotillaCommand, isMachine, type StateDir } from '@flotilla/cluster';
+import { stopService } from '@flotilla/machine';
+import { systemClock } from '@flotilla/process';
+import { ControlClient, longestGraceMs, Namespaces, stopPods, stopProcesses, terminatingPods } from '@flotilla/supervisor';
 
-const supervisorGraceMs = 60_000;
-const pollMs = 50;
 const progressMs = 1_000;
 const podsNamedMax = 5;
 
@@ -51,26 +40,6 @@ export async function stopCluster(state: StateDir, { force = false, remove = fal
   } finally {
     clearInterval(progress);
   }
-}
-
-/** Stops the supervisor and its processes; a machine's pods keep running. @returns whether anything was running */
-export async function stopProcesses(state: StateDir): Promise<boolean> {
-  // The socket is outside the state directory, so it responds even if the directory or the pid file is gone.
-  const supervisor = state.loadSupervisor() ?? (await new ControlClient(state).supervisor());
-  if (supervisor !== undefined && signalProcess(supervisor, 'SIGTERM')) {
-    const specs = state.load()?.specs ?? [];
-    const deadlineMs = systemClock.monotonicMs() + supervisorGraceMs + terminationSlackMs;
-    let graceMs = 0;
-    while (isAlive(supervisor)) {
-      graceMs = Math.max(graceMs, longestGraceMs(terminatingPods(specs)));
-      if (systemClock.monotonicMs() > deadlineMs + graceMs)
-        throw new ConfigError(`the supervisor (pid ${supervisor.pid}) does not stop; see ${state.logs}`);
-      await sleep(systemClock, pollMs);
-    }
-  }
-  // A supervisor that was killed leaves its processes, and pods, running.
-  const left = existsSync(state.pids) ? await endLeftovers(state.pids, systemClock) : 0;
-  return supervisor !== undefined || left > 0;
 }
 
 /** @returns a function that names the pods that are still terminating, if they changed since its last call */

@@ -1,7 +1,5 @@
+import { certificateNames, StateDir, shellQuote, storeOf } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
-import { certificateNames } from '../../pki/cluster-pki.js';
-import { StateDir } from '../../state-dir.js';
-import { storeOf } from '../../topology/components.js';
 import type { Verb } from '../verb.js';
 
 export const env: Verb = {
@@ -28,8 +26,3 @@ export const env: Verb = {
     return 0;
   },
 };
-
-/** As one word for any POSIX shell. */
-export function shellQuote(text: string): string {
-  return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
-}

@@ -1,10 +1,11 @@
 import { jsonText, type PartialObjectMetadata, type Table } from '@flotilla/api';
 import { type ApiClient, resourcePath, type ServedResource } from '@flotilla/client';
+import { openCluster } from '@flotilla/cluster';
 import { Option } from 'commander';
 import { stringify } from 'yaml';
-import { addKubeconfigFlag, openCluster } from '../../cluster-client.js';
 import { displayName, findResources } from '../../served-kinds.js';
 import { renderColumns } from '../columns.js';
+import { addKubeconfigFlag } from '../kubeconfig-flag.js';
 import type { Verb } from '../verb.js';
 
 interface Options {

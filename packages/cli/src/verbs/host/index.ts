@@ -1,11 +1,8 @@
+import { hostProcesses, introduceAddons, type ProcessSpec, StateDir } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
+import { runSupervisor } from '@flotilla/supervisor';
 import { Option } from 'commander';
-import { introduceAddons } from '../../addons/addons.js';
-import { StateDir } from '../../state-dir.js';
-import { runSupervisor } from '../../supervisor/run.js';
-import { addClusterFlags, readClusterFlags } from '../../topology/cluster-flags.js';
-import type { ProcessSpec } from '../../topology/process-spec.js';
-import { hostProcesses } from '../../topology/processes.js';
+import { addClusterFlags, readClusterFlags } from '../cluster-flags.js';
 import type { Verb } from '../verb.js';
 
 /** What runs on each machine (or container) of a cluster of several hosts. */
@@ -39,7 +36,7 @@ export const host: Verb = {
     state.save({ cluster, specs });
     // One host tells the cluster of its own services; that it does so again at each start mends what somebody deleted.
     if (name === cluster.controlPlanes[0]?.name) void introduceAddons(cluster, state.pki);
-    await runSupervisor(state, { cluster, specs }, 'inherit');
+    await runSupervisor(state, { cluster, specs }, { output: 'inherit' });
     return 0;
   },
 };

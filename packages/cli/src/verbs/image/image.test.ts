@@ -4,9 +4,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { flotillaCommand } from '@flotilla/cluster';
 import { pushImage, startRegistry } from '@flotilla/images/testing';
 import { program, requires } from '@flotilla/testing';
-import { flotillaCommand } from '../../checkout.js';
 
 test('images are pulled, listed and removed by the command line', requires(program('docker-registry')), async (t) => {
   const dir = mkdtempSync(join(tmpdir(), 'flotilla-cli-image-'));

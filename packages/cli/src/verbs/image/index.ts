@@ -1,5 +1,5 @@
+import { needsOwnRoot, rerunAsOwnRoot } from '@flotilla/supervisor';
 import type { Command } from 'commander';
-import { needsOwnRoot, rerunAsOwnRoot } from '../../hosts/as-own-root.js';
 import type { Verb, VerbGroup } from '../verb.js';
 import { type ImageAction, runImageAction } from './run-image-action.js';
 

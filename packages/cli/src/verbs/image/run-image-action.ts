@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { errorMessage, type Logger, silentLogger } from '@flotilla/base';
+import { StateDir } from '@flotilla/cluster';
 import type { ImageStore, StoredImage } from '@flotilla/images';
 import { ConfigError, systemClock } from '@flotilla/process';
 import type { CriNodeImages } from '@flotilla/runtimes/cri';
-import { StateDir } from '../../state-dir.js';
 import { renderColumns } from '../columns.js';
 import type { VerbOptions } from '../verb.js';
 

@@ -1,16 +1,17 @@
 import { existsSync } from 'node:fs';
 import { isIPv4 } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
+import {
+  certificateNames,
+  clusterOfStoreHost,
+  type Host,
+  key,
+  StateDir,
+  type StoreHost,
+  storeHostProcesses,
+} from '@flotilla/cluster';
+import { allHealthy, portChecks, rootCheck, runChecks, StoreMembers, startService, storeListens } from '@flotilla/machine';
 import { ConfigError, listFlag, readNetworkFacts, systemClock } from '@flotilla/process';
-import { allHealthy, storeListens } from '../../machine/come-up.js';
-import { portChecks, rootCheck, runChecks } from '../../machine/preflight.js';
-import { startService } from '../../machine/service.js';
-import { StoreMembers } from '../../machine/store-members.js';
-import { certificateNames, ensureStoreHostPki } from '../../pki/cluster-pki.js';
-import { StateDir } from '../../state-dir.js';
-import type { Host } from '../../topology/cluster.js';
-import { key } from '../../topology/component-names.js';
-import { clusterOfStoreHost, type StoreHost, storeHostProcesses } from '../../topology/store-host.js';
 import type { Verb } from '../verb.js';
 
 interface Flags {
@@ -51,6 +52,7 @@ export const initStore: Verb = {
       flags.ignorePreflightErrors,
       say,
     );
+    const { ensureStoreHostPki } = await import('@flotilla/cluster/generate-pki');
     say(
       `[certs] ${await ensureStoreHostPki(state.pki, host, systemClock.wallMs())} certificates and keys written to "${state.pki}"`,
     );

@@ -1,36 +1,54 @@
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { listFlag, systemClock } from '@flotilla/process';
-import { addonsEverywhere, applyAddons } from '../../addons/addons.js';
-import { printWarnings } from '../../checks/report.js';
-import { parseCertificateKey } from '../../joining/certificate-key.js';
-import { checkPool, readSettings, type SettingsFlags } from '../../joining/cluster-settings.js';
-import { type KubeadmConfig, readConfigFile, textAt } from '../../joining/config-file.js';
-import { readTokens } from '../../joining/configured-tokens.js';
-import { connectAsAdmin, withClient } from '../../machine/api.js';
-import { controlPlaneReady, nodeReady } from '../../machine/come-up.js';
-import { configureMachine } from '../../machine/configure-machine.js';
-import { controlPlaneHosts } from '../../machine/control-planes.js';
-import { dryRunReport } from '../../machine/dry-run.js';
-import { joinCommand } from '../../machine/join-command.js';
-import { addKubeadmFlags, readKubeadmFlags } from '../../machine/kubeadm-flags.js';
-import { tokenTtlMs } from '../../machine/limits.js';
-import { addMachineFlags, type MachineFlags, type MachineOptions, readMachineOptions } from '../../machine/machine-options.js';
-import { machineChecks, refuseOtherCluster, runChecks } from '../../machine/preflight.js';
 import {
+  addonsEverywhere,
+  applyAddons,
+  certificateNames,
+  clusterOf,
+  controlPlaneTaint,
+  type Machine,
+  machineProcesses,
+  StateDir,
+} from '@flotilla/cluster';
+import {
+  addKubeadmFlags,
+  addMachineFlags,
+  checkPool,
+  configureMachine,
+  connectAsAdmin,
+  controlPlaneHosts,
+  controlPlaneReady,
   createToken,
+  dryRunReport,
+  joinCommand,
+  type KubeadmConfig,
+  type MachineFlags,
+  type MachineOptions,
+  machineChecks,
   markControlPlane,
+  nodeReady,
   nodeToken,
   openForMachines,
+  parseCertificateKey,
+  readConfigFile,
+  readKubeadmFlags,
+  readMachineOptions,
+  readSettings,
+  readTokens,
+  refuseOtherCluster,
+  runChecks,
+  type SettingsFlags,
+  startService,
+  storeChecks,
+  textAt,
+  tokenTtlMs,
   uploadCertificates,
   uploadSettings,
-} from '../../machine/publish.js';
-import { startService } from '../../machine/service.js';
-import { storeChecks } from '../../machine/store-checks.js';
-import { certificateNames } from '../../pki/cluster-pki.js';
-import { StateDir } from '../../state-dir.js';
-import { clusterOf, controlPlaneTaint, type Machine, machineProcesses } from '../../topology/machine.js';
+  withClient,
+} from '@flotilla/machine';
+import { listFlag, systemClock } from '@flotilla/process';
+import { printWarnings } from '@flotilla/supervisor';
 import type { Verb } from '../verb.js';
 
 type Flags = MachineFlags &
@@ -108,7 +126,7 @@ export const init: Verb = {
       return 0;
     }
     const cluster = clusterOf(machine);
-    const { ensureStatePki } = await import('../../pki/ensure-state-pki.js');
+    const { ensureStatePki } = await import('@flotilla/cluster/generate-pki');
     const written = await ensureStatePki(state, cluster, systemClock.wallMs());
     say(`[certs] ${written} certificates, keys and kubeconfig files written to "${pki}"; what was there and good stays`);
     await configureMachine(state, machine);

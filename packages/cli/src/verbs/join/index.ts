@@ -1,26 +1,40 @@
 import { hasReason } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
+import { controlPlaneTaint, type Machine, machineProcesses, StateDir } from '@flotilla/cluster';
+import {
+  addKubeadmFlags,
+  addMachineFlags,
+  type BootstrapToken,
+  type Check,
+  checkEndpoint,
+  clockCheck,
+  connect,
+  type Discovery,
+  discoverByFile,
+  discoverCluster,
+  downloadSettings,
+  dryRunReport,
+  joinAsControlPlane,
+  joinAsNode,
+  type KubeadmConfig,
+  listAt,
+  type MachineFlags,
+  machineChecks,
+  parseCertificateKey,
+  parseToken,
+  readConfigFile,
+  readKubeadmFlags,
+  readMachineOptions,
+  refuseOtherCluster,
+  refuseTakenName,
+  runChecks,
+  storeChecks,
+  textAt,
+  valueAt,
+  withClient,
+} from '@flotilla/machine';
 import { ConfigError, listFlag, systemClock } from '@flotilla/process';
-import { printWarnings } from '../../checks/report.js';
-import { type BootstrapToken, parseToken } from '../../joining/bootstrap-token.js';
-import { parseCertificateKey } from '../../joining/certificate-key.js';
-import { checkEndpoint } from '../../joining/cluster-settings.js';
-import { type KubeadmConfig, listAt, readConfigFile, textAt, valueAt } from '../../joining/config-file.js';
-import { connect, withClient } from '../../machine/api.js';
-import { clockCheck } from '../../machine/clock-check.js';
-import { type Discovery, discoverCluster } from '../../machine/discover.js';
-import { discoverByFile } from '../../machine/discover-by-file.js';
-import { dryRunReport } from '../../machine/dry-run.js';
-import { joinAsControlPlane } from '../../machine/join-as-control-plane.js';
-import { joinAsNode } from '../../machine/join-as-node.js';
-import { addKubeadmFlags, readKubeadmFlags } from '../../machine/kubeadm-flags.js';
-import { addMachineFlags, type MachineFlags, readMachineOptions } from '../../machine/machine-options.js';
-import { refuseTakenName } from '../../machine/node-credentials.js';
-import { type Check, machineChecks, refuseOtherCluster, runChecks } from '../../machine/preflight.js';
-import { downloadSettings } from '../../machine/publish.js';
-import { storeChecks } from '../../machine/store-checks.js';
-import { StateDir } from '../../state-dir.js';
-import { controlPlaneTaint, type Machine, machineProcesses } from '../../topology/machine.js';
+import { printWarnings } from '@flotilla/supervisor';
 import type { Verb } from '../verb.js';
 
 type Flags = MachineFlags & {

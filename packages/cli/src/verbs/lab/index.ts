@@ -1,6 +1,5 @@
-import { StateDir } from '../../state-dir.js';
-import { ControlClient } from '../../supervisor/control-client.js';
-import { hostFaults, processFaults } from '../../supervisor/fault-lab.js';
+import { StateDir } from '@flotilla/cluster';
+import { ControlClient, hostFaults, processFaults } from '@flotilla/supervisor';
 import { renderColumns } from '../columns.js';
 import type { Verb, VerbGroup, VerbOptions } from '../verb.js';
 

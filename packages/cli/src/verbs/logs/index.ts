@@ -2,9 +2,10 @@ import { pipeline } from 'node:stream/promises';
 import { hasReason } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { type ApiClient, resourcePath } from '@flotilla/client';
+import { openCluster } from '@flotilla/cluster';
 import { ConfigError, parseDuration } from '@flotilla/process';
-import { addKubeconfigFlag, openCluster } from '../../cluster-client.js';
 import { findKind } from '../../kinds.js';
+import { addKubeconfigFlag } from '../kubeconfig-flag.js';
 import type { Verb } from '../verb.js';
 import { type LogSearch, searchLogs } from './search-logs.js';
 

@@ -1,7 +1,7 @@
+import { isMachine, StateDir } from '@flotilla/cluster';
+import { startService } from '@flotilla/machine';
 import { ConfigError } from '@flotilla/process';
-import { startService } from '../../machine/service.js';
-import { isMachine, StateDir } from '../../state-dir.js';
-import { ControlClient } from '../../supervisor/control-client.js';
+import { ControlClient } from '@flotilla/supervisor';
 import type { Verb } from '../verb.js';
 
 function processVerb(name: 'start' | 'stop' | 'restart', description: string): Verb {

@@ -3,20 +3,29 @@ import { existsSync } from 'node:fs';
 import { createInterface } from 'node:readline/promises';
 import { type Node, resourceTypes } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
+import {
+  addonsEverywhere,
+  applyAddons,
+  clusterOf,
+  flotillaCommand,
+  hasStoreMember,
+  isMachine,
+  type Machine,
+  openCluster,
+  StateDir,
+  type StoreHost,
+} from '@flotilla/cluster';
+import {
+  apiServerAddresses,
+  controlPlaneHosts,
+  removeHostsEntry,
+  removePodCgroups,
+  removeService,
+  StoreMembers,
+  withClient,
+} from '@flotilla/machine';
 import { ConfigError } from '@flotilla/process';
-import { addonsEverywhere, applyAddons } from '../../addons/addons.js';
-import { flotillaCommand } from '../../checkout.js';
-import { openCluster } from '../../cluster-client.js';
-import { withClient } from '../../machine/api.js';
-import { controlPlaneHosts } from '../../machine/control-planes.js';
-import { removeHostsEntry } from '../../machine/hosts-entry.js';
-import { apiServerAddresses } from '../../machine/join-as-control-plane.js';
-import { removePodCgroups, removeService } from '../../machine/service.js';
-import { StoreMembers } from '../../machine/store-members.js';
-import { isMachine, StateDir } from '../../state-dir.js';
-import { ControlClient } from '../../supervisor/control-client.js';
-import { clusterOf, hasStoreMember, type Machine } from '../../topology/machine.js';
-import type { StoreHost } from '../../topology/store-host.js';
+import { ControlClient } from '@flotilla/supervisor';
 import { wipe } from '../down/index.js';
 import { stopCluster } from '../down/stop-cluster.js';
 import type { Verb } from '../verb.js';

@@ -2,16 +2,27 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, renameSync } from 'node:fs';
 import { connect } from 'node:net';
 import { resolve } from 'node:path';
+import {
+  flagOf,
+  flotillaCommand,
+  type Machine,
+  machineProcesses,
+  type ProcessSpec,
+  type SavedCluster,
+  StateDir,
+} from '@flotilla/cluster';
+import {
+  allHealthy,
+  connectAsAdmin,
+  controlPlaneReady,
+  StoreMembers,
+  startService,
+  stopService,
+  withClient,
+} from '@flotilla/machine';
 import { ConfigError, systemClock } from '@flotilla/process';
-import { flotillaCommand } from '../../checkout.js';
-import { connectAsAdmin, withClient } from '../../machine/api.js';
-import { allHealthy, controlPlaneReady } from '../../machine/come-up.js';
-import { startService, stopService } from '../../machine/service.js';
-import { StoreMembers } from '../../machine/store-members.js';
-import { type SavedCluster, StateDir } from '../../state-dir.js';
-import { type Machine, machineProcesses } from '../../topology/machine.js';
-import { flagOf, type ProcessSpec } from '../../topology/process-spec.js';
-import { forceHelp, stopCluster, stopProcesses } from '../down/stop-cluster.js';
+import { stopProcesses } from '@flotilla/supervisor';
+import { forceHelp, stopCluster } from '../down/stop-cluster.js';
 import type { Verb } from '../verb.js';
 
 /** What tells the store of a member who it is in its new cluster. */

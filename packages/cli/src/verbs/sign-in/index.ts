@@ -1,6 +1,6 @@
-import { addKubeconfigFlag, openCluster } from '../../cluster-client.js';
-import { StateDir } from '../../state-dir.js';
-import { createLink } from '../up/sign-in-link.js';
+import { createSignInLink } from '@flotilla/client/sign-in-link';
+import { openCluster, StateDir } from '@flotilla/cluster';
+import { addKubeconfigFlag } from '../kubeconfig-flag.js';
 import type { Verb } from '../verb.js';
 
 const defaultUrl = 'http://127.0.0.1:8480';
@@ -19,7 +19,7 @@ export const signIn: Verb = {
     const url = String(options['url'] ?? (dashboard === undefined ? defaultUrl : `http://${dashboard.address}`));
     const client = await openCluster(options);
     try {
-      console.log(await createLink(client, url.replace(/\/+$/, '')));
+      console.log(await createSignInLink(client, url.replace(/\/+$/, '')));
       return 0;
     } finally {
       await client.close();

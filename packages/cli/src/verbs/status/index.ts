@@ -1,7 +1,5 @@
-import { warningText } from '../../checks/report.js';
-import { isMachine, StateDir } from '../../state-dir.js';
-import { ControlClient } from '../../supervisor/control-client.js';
-import type { ProcessStatus } from '../../supervisor/supervisor.js';
+import { isMachine, StateDir } from '@flotilla/cluster';
+import { ControlClient, type ProcessStatus, warningText } from '@flotilla/supervisor';
 import { renderColumns } from '../columns.js';
 import type { Verb } from '../verb.js';
 

@@ -1,7 +1,7 @@
+import { StateDir } from '@flotilla/cluster';
+import { followAddress, isShuttingDown, supervisorHooks } from '@flotilla/machine';
 import { ConfigError } from '@flotilla/process';
-import { followAddress } from '../../machine/new-address.js';
-import { StateDir } from '../../state-dir.js';
-import { runSupervisor } from '../../supervisor/run.js';
+import { runSupervisor } from '@flotilla/supervisor';
 import type { Verb } from '../verb.js';
 
 /** The process that `up` leaves running. */
@@ -13,7 +13,12 @@ export const supervise: Verb = {
     const state = new StateDir(String(options['stateDir']));
     const saved = state.load();
     if (saved === undefined) throw new ConfigError(`${state.root} holds no cluster; "flotilla up" makes one`);
-    await runSupervisor(state, followAddress(state, saved), 'files', options['keepPods'] === true);
+    const current = followAddress(state, saved);
+    await runSupervisor(state, current, {
+      output: 'files',
+      keepPods: () => options['keepPods'] === true && !isShuttingDown(),
+      machine: current.machine && supervisorHooks(state, current.machine),
+    });
     return 0;
   },
 };

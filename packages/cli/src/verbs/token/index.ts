@@ -1,24 +1,26 @@
 import { randomBytes } from 'node:crypto';
 import { hasReason, resourceTypes, type Secret } from '@flotilla/api';
-import { ConfigError, listFlag, systemClock } from '@flotilla/process';
-import { addKubeconfigFlag, openCluster } from '../../cluster-client.js';
+import { openCluster } from '@flotilla/cluster';
 import {
   checkTokenOptions,
+  createToken,
   describeToken,
   generateToken,
+  joinCommand,
   nodeTokenGroup,
   parseToken,
+  readClusterInfo,
   readTtl,
   tokenNamespace,
   tokenSecretName,
   tokenSecretType,
+  tokenTtlMs,
   tokenUsages,
-} from '../../joining/bootstrap-token.js';
-import { withClient } from '../../machine/api.js';
-import { joinCommand } from '../../machine/join-command.js';
-import { tokenTtlMs } from '../../machine/limits.js';
-import { createToken, readClusterInfo } from '../../machine/publish.js';
+  withClient,
+} from '@flotilla/machine';
+import { ConfigError, listFlag, systemClock } from '@flotilla/process';
 import { renderColumns } from '../columns.js';
+import { addKubeconfigFlag } from '../kubeconfig-flag.js';
 import type { Verb, VerbGroup } from '../verb.js';
 
 const create: Verb = {

@@ -1,8 +1,7 @@
 import type { Node } from '@flotilla/api';
 import { resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
-import { openCluster } from '../../cluster-client.js';
-import { adminUrl, type Cluster } from '../../topology/cluster.js';
+import { adminUrl, type Cluster, openCluster } from '@flotilla/cluster';
 import type { Progress } from './progress.js';
 import { processesOf, until, type WaitContext } from './wait.js';
 

@@ -1,9 +1,7 @@
 import { join, relative } from 'node:path';
 import type { ApiClient } from '@flotilla/client';
+import { applyObject, type Cluster, checkoutRoot, outsideAddress, readManifests } from '@flotilla/cluster';
 import { request } from 'undici';
-import { checkoutRoot } from '../../checkout.js';
-import { applyObject, readManifests } from '../../manifests.js';
-import { type Cluster, outsideAddress } from '../../topology/cluster.js';
 import type { Progress } from './progress.js';
 import { until, type WaitContext } from './wait.js';
 

@@ -1,14 +1,14 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { applyAddons, isMachine, openCluster, type SavedCluster, StateDir } from '@flotilla/cluster';
 import { ConfigError, systemClock } from '@flotilla/process';
-import { applyAddons } from '../../addons/addons.js';
-import { printWarnings } from '../../checks/report.js';
-import { openCluster } from '../../cluster-client.js';
-import { ensureOciRuntime } from '../../hosts/oci-runtime.js';
-import { endsAtLogout } from '../../hosts/own-cgroup.js';
-import { requireLinux } from '../../hosts/platform.js';
-import { isMachine, type SavedCluster, StateDir } from '../../state-dir.js';
-import { ControlClient } from '../../supervisor/control-client.js';
-import { spawnSupervisor } from '../../supervisor/spawn-supervisor.js';
+import {
+  ControlClient,
+  endsAtLogout,
+  ensureOciRuntime,
+  printWarnings,
+  requireLinux,
+  spawnSupervisor,
+} from '@flotilla/supervisor';
 import { stopCluster } from '../down/stop-cluster.js';
 import type { Verb } from '../verb.js';
 import { bringUp, nodesReady, pageReady } from './bring-up.js';

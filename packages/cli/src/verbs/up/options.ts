@@ -1,9 +1,15 @@
 import { accessSync, constants } from 'node:fs';
 import { resolve } from 'node:path';
+import {
+  type Cluster,
+  type ExternalStore,
+  type ExtraArgs,
+  type Instance,
+  localCluster,
+  namespaceCluster,
+} from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import type { Command } from 'commander';
-import { type Cluster, type ExternalStore, type Instance, localCluster, namespaceCluster } from '../../topology/cluster.js';
-import type { ExtraArgs } from '../../topology/process-spec.js';
 import type { VerbOptions } from '../verb.js';
 import { dashboardPortOffset, slotDefaults } from './slots.js';
 

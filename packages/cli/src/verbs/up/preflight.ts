@@ -1,8 +1,7 @@
 import { accessSync, constants, mkdirSync } from 'node:fs';
 import { errorMessage } from '@flotilla/base';
+import { type ProcessSpec, tryListen } from '@flotilla/cluster';
 import { ConfigError, listenError } from '@flotilla/process';
-import type { ProcessSpec } from '../../topology/process-spec.js';
-import { tryListen } from '../../try-listen.js';
 
 /** @throws ConfigError when the folder cannot be made or written */
 export function checkWritable(folder: string): void {

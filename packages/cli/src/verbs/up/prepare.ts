@@ -1,10 +1,16 @@
 import { writeFileSync } from 'node:fs';
+import {
+  type Cluster,
+  type Host,
+  isMachine,
+  localProcesses,
+  namespaceProcesses,
+  outsideAddress,
+  type SavedCluster,
+  type StateDir,
+} from '@flotilla/cluster';
 import { ConfigError, systemClock } from '@flotilla/process';
-import { Internet } from '../../hosts/internet.js';
-import { namespacesProblem } from '../../hosts/probe.js';
-import { isMachine, type SavedCluster, type StateDir } from '../../state-dir.js';
-import { type Cluster, type Host, outsideAddress } from '../../topology/cluster.js';
-import { localProcesses, namespaceProcesses } from '../../topology/processes.js';
+import { Internet, namespacesProblem } from '@flotilla/supervisor';
 import type { UpOptions } from './options.js';
 import type { Progress } from './progress.js';
 import { prepareTracing } from './tracing.js';
@@ -20,7 +26,7 @@ export async function prepare(options: UpOptions, state: StateDir, progress: Pro
   // A new name, as for a copy that is to run beside its original, changes the published addresses and so the certificates.
   const renamed = before !== undefined && before.cluster.instance?.name !== cluster.instance?.name;
   if (before !== undefined) refuseOtherShape(before, cluster, options.stateDir, renamed);
-  const { ensureStatePki } = await import('../../pki/ensure-state-pki.js');
+  const { ensureStatePki } = await import('@flotilla/cluster/generate-pki');
   const saved = { cluster, specs: processesOf(cluster, options, state) };
   const written = await ensureStatePki(state, cluster, systemClock.wallMs(), renamed);
   state.save(saved);

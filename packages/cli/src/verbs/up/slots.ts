@@ -1,10 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { defaultStateDir, type Instance, StateDir, tryListen } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
-import { defaultStateDir } from '../../checkout.js';
-import { StateDir } from '../../state-dir.js';
-import type { Instance } from '../../topology/cluster.js';
-import { tryListen } from '../../try-listen.js';
 
 /** Keeps named clusters' loopback ranges below 127.96.0.0/16, the default cluster's Service CIDR. */
 const slotsMax = 20;

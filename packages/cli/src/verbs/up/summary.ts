@@ -1,7 +1,4 @@
-import { defaultStateDir, ownName } from '../../checkout.js';
-import { StateDir } from '../../state-dir.js';
-import { adminUrl, type Cluster, outsideAddress } from '../../topology/cluster.js';
-import { shellQuote } from '../env/index.js';
+import { adminUrl, type Cluster, defaultStateDir, outsideAddress, ownName, StateDir, shellQuote } from '@flotilla/cluster';
 import { helloNodePort } from './example.js';
 
 /** The block that `up` ends with. */

@@ -1,8 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { StateDir } from '../../state-dir.js';
-import type { Cluster } from '../../topology/cluster.js';
-import type { Tracing } from '../../topology/process-spec.js';
+import type { Cluster, StateDir, Tracing } from '@flotilla/cluster';
 
 /** A laptop's cluster is small enough for all of it. */
 const samplingRatePerMillion = 1_000_000;

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { ConfigError } from '@flotilla/base';
-import { StateDir } from '../../state-dir.js';
-import { ControlClient } from '../../supervisor/control-client.js';
+import { StateDir } from '@flotilla/cluster';
+import { ControlClient } from '@flotilla/supervisor';
 import { until } from './wait.js';
 
 test('waiting ends at once when the supervisor has ended, with its last words and not those of an earlier run', async (t) => {

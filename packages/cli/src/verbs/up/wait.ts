@@ -1,16 +1,11 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { sleep } from '@flotilla/base';
+import type { StateDir } from '@flotilla/cluster';
 import { ConfigError, systemClock } from '@flotilla/process';
-import type { StateDir } from '../../state-dir.js';
-import type { ControlClient } from '../../supervisor/control-client.js';
-import type { ProcessStatus } from '../../supervisor/supervisor.js';
+import { type ControlClient, lastLogLine, type ProcessStatus } from '@flotilla/supervisor';
 
 const pollMs = 100;
 /** A process that died this often while the cluster came up will not mend itself. */
 const hopelessRestarts = 4;
-/** Errors further up in a log are of an earlier run. */
-const lastLines = 10;
 
 export interface WaitContext {
   readonly state: StateDir;
@@ -51,26 +46,18 @@ async function failOnHopeless(context: WaitContext): Promise<void> {
   const processes = await context.control.processes();
   if (processes === undefined && context.state.loadSupervisor() === undefined)
     throw new ConfigError(
-      `the supervisor has ended; was the cluster stopped meanwhile?\n  ${lastWords(context.state, 'supervisor')}`,
+      `the supervisor has ended; was the cluster stopped meanwhile?\n  ${lastLogLine(context.state, 'supervisor')}`,
     );
   const hopeless = processes?.find(({ restarts, healthy }) => restarts >= hopelessRestarts && !healthy);
   if (hopeless === undefined) return;
-  throw new ConfigError(`${hopeless.name} keeps failing: ${lastWords(context.state, hopeless.name)}`);
+  throw new ConfigError(`${hopeless.name} keeps failing: ${lastLogLine(context.state, hopeless.name)}`);
 }
 
 async function explain(text: string, context: WaitContext): Promise<string> {
   const processes = await context.control.processes();
-  if (processes === undefined) return `${text}\n  supervisor: ${lastWords(context.state, 'supervisor')}`;
-  const unhealthy = processes.filter(({ healthy }) => !healthy).map(({ name }) => `  ${name}: ${lastWords(context.state, name)}`);
+  if (processes === undefined) return `${text}\n  supervisor: ${lastLogLine(context.state, 'supervisor')}`;
+  const unhealthy = processes
+    .filter(({ healthy }) => !healthy)
+    .map(({ name }) => `  ${name}: ${lastLogLine(context.state, name)}`);
   return [text, ...unhealthy, `  logs: ${context.state.logs}`].join('\n');
-}
-
-/** The last line of a process's log that is worth reading. */
-export function lastWords(state: StateDir, name: string): string {
-  const file = join(state.logs, `${name}.log`);
-  if (!existsSync(file)) return 'no log';
-  const lines = readFileSync(file, 'utf8').trimEnd().split('\n').slice(-lastLines);
-  const plain = lines.findLast((line) => line.startsWith('Error: '));
-  if (plain !== undefined) return plain;
-  return lines.at(-1) ?? 'an empty log';
 }

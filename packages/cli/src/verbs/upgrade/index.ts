@@ -1,18 +1,22 @@
 import { join } from 'node:path';
 import { type Node, resourceTypes } from '@flotilla/api';
+import {
+  addonsEverywhere,
+  applyAddons,
+  clusterOf,
+  isMachine,
+  kubeconfigNames,
+  type Machine,
+  machineProcesses,
+  openCluster,
+  type SavedCluster,
+  StateDir,
+  storeHostProcesses,
+} from '@flotilla/cluster';
+import { allHealthy, controlPlaneHosts, startService, stopService, withClient } from '@flotilla/machine';
 import { ConfigError } from '@flotilla/process';
-import { addonsEverywhere, applyAddons } from '../../addons/addons.js';
-import { buildFacts } from '../../build-facts.js';
-import { openCluster } from '../../cluster-client.js';
-import { withClient } from '../../machine/api.js';
-import { allHealthy } from '../../machine/come-up.js';
-import { controlPlaneHosts } from '../../machine/control-planes.js';
-import { startService, stopService } from '../../machine/service.js';
-import { kubeconfigNames } from '../../pki/cluster-pki.js';
-import { isMachine, type SavedCluster, StateDir } from '../../state-dir.js';
-import { clusterOf, type Machine, machineProcesses } from '../../topology/machine.js';
-import { storeHostProcesses } from '../../topology/store-host.js';
-import { stopProcesses } from '../down/stop-cluster.js';
+import { stopProcesses } from '@flotilla/supervisor';
+import { buildFacts } from '../../build-info.js';
 import type { Verb, VerbGroup } from '../verb.js';
 
 const plan: Verb = {

@@ -1,5 +1,5 @@
 import { kubernetesVersion } from '@flotilla/process';
-import { buildFacts } from '../../build-facts.js';
+import { buildFacts } from '../../build-info.js';
 import type { Verb } from '../verb.js';
 
 export const version: Verb = {

@@ -1,10 +1,11 @@
 import { hasReason, type Persisted, type ResourceNames, resourceTypes } from '@flotilla/api';
 import { type ApiClient, discover } from '@flotilla/client';
+import { openCluster } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { diagnose, diagnoseCluster, diagnoseConnection, type Report, renderReport } from '@flotilla/why';
-import { addKubeconfigFlag, openCluster } from '../../cluster-client.js';
 import { findKind } from '../../kinds.js';
 import { renderColumns } from '../columns.js';
+import { addKubeconfigFlag } from '../kubeconfig-flag.js';
 import type { Verb } from '../verb.js';
 
 interface Flags {

@@ -1,0 +1,22 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { checkoutRoot } from '@flotilla/cluster';
+
+interface Build {
+  readonly gitCommit: string;
+  readonly buildDate: string;
+}
+
+/** The bundler writes it; see `scripts/bundle.mjs`. */
+const build = (globalThis as { readonly flotillaBuild?: Build }).flotillaBuild;
+
+export interface BuildFacts extends Build {
+  /** Of the package. */
+  readonly version: string;
+}
+
+/** Which Flotilla this is. */
+export function buildFacts(): BuildFacts {
+  const { version } = JSON.parse(readFileSync(join(checkoutRoot, 'package.json'), 'utf8')) as { readonly version: string };
+  return { version, gitCommit: build?.gitCommit ?? '', buildDate: build?.buildDate ?? '' };
+}

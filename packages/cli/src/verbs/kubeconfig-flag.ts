@@ -1,0 +1,6 @@
+import type { Command } from 'commander';
+
+/** The flag of every command that calls the API. */
+export function addKubeconfigFlag(command: Command): void {
+  command.option('--kubeconfig <file>', "kubeconfig file (default: the state directory's, then $KUBECONFIG)");
+}

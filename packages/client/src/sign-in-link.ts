@@ -1,0 +1,47 @@
+import { createHash, randomBytes } from 'node:crypto';
+import { resourceTypes, type Secret } from '@flotilla/api';
+import type { ApiClient } from './api-client.js';
+
+/** Holds one Secret per unused sign-in link. The CLI creates them, and the dashboard redeems them. */
+export const signInNamespace = 'flotilla-dashboard';
+/** How long a dashboard session lasts. */
+const sessionSeconds = 12 * 3_600;
+const linkLifetimeMs = 24 * 3_600_000;
+const serviceAccount = 'administrator';
+const label = { 'flotilla.local/sign-in': 'link' } as const;
+
+/** A hash, so that the Secret does not reveal the link's code. */
+export function signInSecretName(code: string): string {
+  return `sign-in-${createHash('sha256').update(code).digest('hex').slice(0, 40)}`;
+}
+
+/**
+ * Creates a dashboard link that signs one browser in as the cluster's administrator, once.
+ * @param client must be allowed to create tokens for the dashboard's service accounts
+ * @param url where browsers reach the dashboard
+ * @throws StatusError
+ */
+export async function createSignInLink(client: ApiClient, url: string): Promise<string> {
+  const names = { namespace: signInNamespace };
+  const { status } = await client.request<{ readonly status: { readonly token: string } }>({
+    method: 'POST',
+    path: `/api/v1/namespaces/${signInNamespace}/serviceaccounts/${serviceAccount}/token`,
+    body: { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenRequest', spec: { expirationSeconds: sessionSeconds } },
+  });
+  const code = randomBytes(24).toString('base64url');
+  const secrets = client.resource(resourceTypes.secrets);
+  const untilMs = client.clock.wallMs() + linkLifetimeMs;
+  const base64 = (text: string) => Buffer.from(text).toString('base64');
+  await secrets.create({
+    apiVersion: 'v1',
+    kind: 'Secret',
+    metadata: { name: signInSecretName(code), ...names, labels: label },
+    data: { token: base64(status.token), until: base64(String(untilMs)) },
+  } as Secret);
+  const { items } = await secrets.list({ ...names, labelSelector: 'flotilla.local/sign-in=link' });
+  for (const { metadata } of items) {
+    const ageMs = client.clock.wallMs() - Date.parse(metadata.creationTimestamp ?? '');
+    if (ageMs > linkLifetimeMs) await secrets.delete(metadata.name, names).catch(() => {}); // the next one tries again
+  }
+  return `${url}/login/${code}`;
+}

@@ -1,0 +1,55 @@
+export { addonsEverywhere, applyAddons, introduceAddons, put } from './addons/addons.js';
+export { applyObject, checkAppliedName, readManifests } from './addons/manifests.js';
+export { checkoutRoot, defaultStateDir, flotillaCommand, ownName } from './checkout.js';
+export { openCluster } from './cluster-client.js';
+export { inKubeconfig, isDue, readCertificates } from './pki/expiry.js';
+export { kubeconfig } from './pki/kubeconfig.js';
+export { writePrivate } from './pki/write-private.js';
+export {
+  childOf,
+  cpuSeconds,
+  identify,
+  isAlive,
+  type ProcessIdentity,
+  parseIdentity,
+  readIdentity,
+  residentBytes,
+  signalProcess,
+} from './process-identity.js';
+export { shellQuote } from './shell-quote.js';
+export { isMachine, type SavedCluster, StateDir } from './state-dir.js';
+export { parseCidr } from './topology/addresses.js';
+export {
+  adminUrl,
+  type Cluster,
+  defaultDnsDomain,
+  type ExternalStore,
+  type Host,
+  type Instance,
+  loadbalancerHost,
+  localCluster,
+  namespaceCluster,
+  outsideAddress,
+} from './topology/cluster.js';
+export { cert, key } from './topology/component-names.js';
+export { storeOf, storePeerUrl } from './topology/components.js';
+export { certificateNames, kubeconfigNames } from './topology/credential-names.js';
+export {
+  type ClusterSettings,
+  clusterOf,
+  controlPlaneTaint,
+  dnsAddressOf,
+  hasNodeBalancer,
+  hasStoreMember,
+  kubeletConfigFile,
+  type Machine,
+  machineProcesses,
+  proxyConfigFile,
+  splitEndpoint,
+  staticPodPath,
+} from './topology/machine.js';
+export { apiServersFile, nodeBalancerUrl } from './topology/node-balancer.js';
+export { type ExtraArgs, flagOf, type Plan, type ProcessSpec, type Tracing } from './topology/process-spec.js';
+export { hostProcesses, localProcesses, namespaceProcesses } from './topology/processes.js';
+export { clusterOfStoreHost, type StoreHost, storeHostProcesses } from './topology/store-host.js';
+export { tryListen } from './try-listen.js';

@@ -1,0 +1,254 @@
+import { X509Certificate } from 'node:crypto';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { isIP } from 'node:net';
+import { join } from 'node:path';
+import { Authority, type CertificateRequest, createSigningKey, type KeyPair } from '@flotilla/pki';
+import { ConfigError } from '@flotilla/process';
+import { addressAt, parseCidr } from '../topology/addresses.js';
+import { apiUrl, type Cluster, defaultDnsDomain, type Host } from '../topology/cluster.js';
+import { certificateNames, kubeconfigNames } from '../topology/credential-names.js';
+import { inKubeconfig, isDue } from './expiry.js';
+import { kubeconfig, valueInKubeconfig } from './kubeconfig.js';
+import { writePrivate } from './write-private.js';
+
+const authorityDays = 3_650;
+/** Half of its time is left when an authority gets a new certificate: nobody who copied the old one is left behind. */
+const authorityRenewWithinDays = authorityDays / 2;
+const certificateDays = 365;
+
+/**
+ * Makes what is missing of a cluster's certificates, keys and kubeconfigs in `folder`, and makes anew what ends
+ * soon, or is not valid yet because the clock was ahead when it was made. What is there and good stays as it is, so that a second run changes nothing.
+ * @param all makes anew what is good, too, but for the authorities
+ * @returns how many files were written
+ * @throws ConfigError when an authority of somebody else is there without its key
+ */
+export async function ensureClusterPki(folder: string, cluster: Cluster, nowMs: number, all = false): Promise<number> {
+  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  const writer = new Writer(folder, nowMs, all, cluster);
+  const ca = await writer.authority(certificateNames.ca, 'flotilla-ca');
+  const storeCa = await writer.authority(certificateNames.storeCa, 'flotilla-store-ca');
+  for (const [name, request] of storeCertificates(cluster.controlPlanes)) await writer.certificate(storeCa, name, request);
+  for (const [name, request] of clusterCertificates(cluster)) await writer.certificate(ca, name, request);
+  if (cluster.dnsAddress !== undefined) {
+    const frontProxyCa = await writer.authority(certificateNames.frontProxyCa, 'flotilla-front-proxy-ca');
+    await writer.certificate(frontProxyCa, certificateNames.frontProxyClient, client('front-proxy-client'));
+  }
+  for (const [name, request] of kubeconfigs(cluster)) await writer.kubeconfig(ca, name, request, apiUrl(cluster));
+  if (cluster.adminUrl !== undefined) await writer.kubeconfig(ca, kubeconfigNames.adminExternal, administrator, cluster.adminUrl);
+  await writer.signingKey('sa');
+  return writer.written;
+}
+
+/** `ensureClusterPki` for a host that runs only a store member. */
+export async function ensureStoreHostPki(folder: string, host: Host, nowMs: number, all = false): Promise<number> {
+  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  const writer = new Writer(folder, nowMs, all, {});
+  const storeCa = await writer.authority(certificateNames.storeCa, 'flotilla-store-ca');
+  for (const [name, request] of storeCertificates([host])) await writer.certificate(storeCa, name, request);
+  return writer.written;
+}
+
+type Named = readonly [name: string, request: CertificateRequest];
+
+function storeCertificates(members: readonly Host[]): Named[] {
+  const named: Named[] = [
+    [certificateNames.apiserverStoreClient, client('kube-apiserver-etcd-client')],
+    [certificateNames.storeClient, client('root')],
+  ];
+  for (const { name, address, outside = address } of members) {
+    const hosts = [...new Set([name, 'localhost', address, outside, '127.0.0.1'])];
+    named.push([certificateNames.store(name), both(name, hosts)], [certificateNames.storePeer(name), both(name, hosts)]);
+  }
+  return named;
+}
+
+function clusterCertificates(cluster: Cluster): Named[] {
+  const named: Named[] = [
+    [certificateNames.apiserverKubeletClient, client('kube-apiserver-kubelet-client', 'system:masters')],
+    [certificateNames.healthClient, client('flotilla-health')],
+  ];
+  const serviceNames = [
+    'kubernetes',
+    'kubernetes.default',
+    'kubernetes.default.svc',
+    `kubernetes.default.svc.${cluster.dnsDomain ?? defaultDnsDomain}`,
+  ];
+  const shared = [
+    ...serviceNames,
+    addressAt(parseCidr(cluster.serviceCidr), 1),
+    cluster.apiHost,
+    ...cluster.apiHosts,
+    'localhost',
+    '127.0.0.1',
+  ];
+  for (const { name, address, outside = address } of cluster.controlPlanes) {
+    const own = [...new Set([name, address, outside, 'localhost', '127.0.0.1'])];
+    named.push(
+      [certificateNames.apiserver(name), server('kube-apiserver', [...new Set([...shared, name, address, outside])])],
+      [certificateNames.scheduler(name), server(name, own)],
+      [certificateNames.controllerManager(name), server(name, own)],
+    );
+  }
+  if (cluster.dnsAddress !== undefined)
+    named.push(
+      [
+        certificateNames.metrics,
+        server('metrics-server', [
+          ...metricsServiceNames,
+          ...cluster.controlPlanes.flatMap(({ address, outside = address }) => [...new Set([address, outside])]),
+        ]),
+      ],
+      [certificateNames.metricsClient, client('system:metrics-server')],
+      [
+        certificateNames.gateway,
+        server('gateway', ['localhost', '*.localhost', '127.0.0.1', ...cluster.nodes.map(({ address }) => address)]),
+      ],
+    );
+  for (const { name, address, outside = address } of cluster.nodes) {
+    named.push([certificateNames.kubelet(name), server(`system:node:${name}`, [...new Set([name, address, outside])])]);
+  }
+  return named;
+}
+
+function kubeconfigs(cluster: Cluster): Named[] {
+  return [
+    [kubeconfigNames.admin, administrator],
+    [kubeconfigNames.dashboard, client('system:flotilla-dashboard')],
+    [kubeconfigNames.scheduler, client('system:kube-scheduler')],
+    [kubeconfigNames.controllerManager, client('system:kube-controller-manager')],
+    ...(cluster.hasCloudController === true ? [cloudControllerKubeconfig] : []),
+    ...(cluster.dnsAddress === undefined ? [] : addonKubeconfigs),
+    ...cluster.nodes.flatMap(({ name }): Named[] => [
+      [kubeconfigNames.kubelet(name), client(`system:node:${name}`, 'system:nodes')],
+      [kubeconfigNames.proxy(name), client('system:kube-proxy')],
+    ]),
+  ];
+}
+
+const metricsServiceNames = ['metrics-server.kube-system.svc', 'metrics-server.kube-system.svc.cluster.local'] as const;
+
+function client(commonName: string, ...organizations: string[]): CertificateRequest {
+  return { commonName, organizations, usages: ['client'], validDays: certificateDays };
+}
+
+const addonKubeconfigs: readonly Named[] = [
+  [kubeconfigNames.dns, client('system:kube-dns')],
+  [kubeconfigNames.metrics, client('system:metrics-server')],
+  [kubeconfigNames.gateway, client('flotilla:gateway')],
+];
+
+const cloudControllerKubeconfig: Named = [kubeconfigNames.cloudControllerManager, client('system:cloud-controller-manager')];
+
+const administrator = client('kubernetes-admin', 'system:masters');
+
+function server(commonName: string, hosts: readonly string[]): CertificateRequest {
+  return { commonName, hosts, usages: ['server'], validDays: certificateDays };
+}
+
+function both(commonName: string, hosts: readonly string[]): CertificateRequest {
+  return { ...server(commonName, hosts), usages: ['server', 'client'] };
+}
+
+/** Whether a certificate has every name that is wanted now; a corrected configuration may have added one. */
+function covers(cert: string, { hosts = [] }: CertificateRequest): boolean {
+  const parsed = new X509Certificate(cert);
+  const names = (parsed.subjectAltName ?? '').split(', ');
+  return hosts.every((host) => (isIP(host) === 0 ? names.includes(`DNS:${host}`) : parsed.checkIP(host) !== undefined));
+}
+
+/** Writes files that are missing or about to end, each whole or not at all. */
+class Writer {
+  written = 0;
+  readonly #folder: string;
+  readonly #nowMs: number;
+  readonly #all: boolean;
+  /** Makes the names in kubeconfigs unique, so that those of several clusters can be merged. */
+  readonly #suffix: string;
+  readonly #clusterName: string | undefined;
+
+  constructor(folder: string, nowMs: number, all: boolean, { instance, clusterName }: Pick<Cluster, 'instance' | 'clusterName'>) {
+    this.#folder = folder;
+    this.#nowMs = nowMs;
+    this.#all = all;
+    this.#suffix = instance === undefined ? '' : `-${instance.name}`;
+    this.#clusterName = clusterName;
+  }
+
+  async authority(name: string, commonName: string): Promise<Authority> {
+    const existing = this.#readPair(name);
+    if (existing === undefined && this.#read(`${name}.crt`) !== undefined)
+      throw new ConfigError(
+        `${join(this.#folder, name)}.crt has no ${name}.key beside it, which signs the cluster's certificates`,
+      );
+    const known = existing === undefined ? undefined : await Authority.load(existing);
+    if (known === undefined || known.validFromMs > this.#nowMs) {
+      const { authority, pair } = await Authority.create(commonName, authorityDays, this.#nowMs);
+      this.#writePair(name, pair);
+      return authority;
+    }
+    // How long another's authority lasts is not ours to say.
+    const isOurs = known.commonName === commonName;
+    if (!isOurs || known.validToMs - this.#nowMs > authorityRenewWithinDays * 86_400_000) return known;
+    const { authority, pair } = await known.renew(authorityDays, this.#nowMs);
+    this.#writePair(name, pair);
+    return authority;
+  }
+
+  async certificate(authority: Authority, name: string, request: CertificateRequest): Promise<void> {
+    const existing = this.#readPair(name);
+    if (existing !== undefined && (await this.#lasts(authority, existing.cert)) && covers(existing.cert, request)) return;
+    this.#writePair(name, await authority.issue(request, this.#nowMs));
+  }
+
+  async kubeconfig(authority: Authority, name: string, request: CertificateRequest, serverUrl: string): Promise<void> {
+    const isForPeople = name.startsWith('admin');
+    const userName = isForPeople ? `${administrator.commonName}${this.#suffix}` : name.replace(/\.conf$/, '');
+    const caCert = readFileSync(join(this.#folder, `${certificateNames.ca}.crt`), 'utf8');
+    const existing = this.#read(name) ?? '';
+    const cert = inKubeconfig(existing);
+    const cluster = this.#clusterName;
+    const context = cluster === undefined ? `flotilla${this.#suffix}` : `${userName}@${cluster}`;
+    const isCurrent =
+      valueInKubeconfig(existing, 'current-context') === context &&
+      valueInKubeconfig(existing, 'server') === serverUrl &&
+      valueInKubeconfig(existing, 'certificate-authority-data') === Buffer.from(caCert).toString('base64');
+    if (cert !== '' && isCurrent && (await this.#lasts(authority, cert))) return;
+    const pair = await authority.issue(request, this.#nowMs);
+    this.#write(name, kubeconfig({ serverUrl, userName, context, cluster, caCert, pair, json: !isForPeople }));
+  }
+
+  async signingKey(name: string): Promise<void> {
+    if (existsSync(join(this.#folder, `${name}.key`)) && existsSync(join(this.#folder, `${name}.pub`))) return;
+    const pair = await createSigningKey();
+    this.#write(`${name}.key`, pair.privateKey);
+    this.#write(`${name}.pub`, pair.publicKey);
+  }
+
+  async #lasts(authority: Authority, cert: string): Promise<boolean> {
+    if (this.#all || (await authority.validUntilMs(cert, this.#nowMs)) === undefined) return false;
+    const { validFrom, validTo } = new X509Certificate(cert);
+    return !isDue({ validFromMs: Date.parse(validFrom), validUntilMs: Date.parse(validTo) }, this.#nowMs);
+  }
+
+  #readPair(name: string): KeyPair | undefined {
+    const cert = this.#read(`${name}.crt`);
+    const key = this.#read(`${name}.key`);
+    return cert === undefined || key === undefined ? undefined : { cert, key };
+  }
+
+  #read(name: string): string | undefined {
+    const path = join(this.#folder, name);
+    return existsSync(path) ? readFileSync(path, 'utf8') : undefined;
+  }
+
+  #writePair(name: string, pair: KeyPair): void {
+    this.#write(`${name}.key`, pair.key);
+    this.#write(`${name}.crt`, pair.cert);
+  }
+
+  #write(name: string, text: string): void {
+    writePrivate(join(this.#folder, name), text);
+    this.written++;
+  }
+}

@@ -1,0 +1,166 @@
+import { createHash } from 'node:crypto';
+import { existsSync, lstatSync, mkdirSync, readFileSync, realpathSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join, resolve } from 'node:path';
+import { ConfigError, writeFileAtomic } from '@flotilla/process';
+import { identify, isAlive, type ProcessIdentity, readIdentity } from './process-identity.js';
+import type { Cluster } from './topology/cluster.js';
+import type { Machine } from './topology/machine.js';
+import type { ProcessSpec } from './topology/process-spec.js';
+import type { StoreHost } from './topology/store-host.js';
+
+const supervisorSocket = 'supervisor.sock';
+
+/** What `up` decided, kept so that later commands, and the next `up`, find the same cluster. */
+export interface SavedCluster {
+  readonly cluster: Cluster;
+  readonly specs: readonly ProcessSpec[];
+  /** What `init` and `join` made of this machine. */
+  readonly machine?: Machine;
+  /** Set by `init-store`, instead of `machine`. */
+  readonly storeHost?: StoreHost;
+}
+
+/** Whether `init`, `join` or `init-store` created it, as opposed to `up`. */
+export function isMachine(saved: SavedCluster | undefined): boolean {
+  return saved?.machine !== undefined || saved?.storeHost !== undefined;
+}
+
+/** The folder of one cluster, `.flotilla/` unless told otherwise: everything it is lies in here. */
+export class StateDir {
+  readonly root: string;
+  readonly pki: string;
+  readonly data: string;
+  readonly logs: string;
+  readonly pids: string;
+  readonly kubeconfig: string;
+  readonly #saved: string;
+  readonly #supervisor: string;
+
+  constructor(root: string, pki = join(root, 'pki')) {
+    this.root = resolve(root);
+    this.pki = resolve(pki);
+    this.data = join(this.root, 'data');
+    this.logs = join(this.root, 'logs');
+    this.pids = join(this.root, 'pids');
+    this.kubeconfig = join(this.root, 'kubeconfig');
+    this.#saved = join(this.root, 'cluster.json');
+    this.#supervisor = join(this.root, 'supervisor.pid');
+  }
+
+  /**
+   * A folder of this user's for Unix sockets, whose paths may have no more than 107 bytes: too few for a deep checkout.
+   * It is there while a supervisor runs. Where it lies depends on no session: services have none, and what belongs to one goes with it.
+   */
+  get sockets(): string {
+    if (process.platform !== 'linux') return join(tmpdir(), this.#socketsName);
+    return join(process.getuid?.() === 0 && existsSync('/run') ? '/run' : '/tmp', this.#socketsName);
+  }
+
+  /** Where the supervisor listens. */
+  get controlSocket(): string {
+    return join(this.sockets, supervisorSocket);
+  }
+
+  /** Where a supervisor that runs is to be asked: those of older versions listen in a folder of the session that started them. */
+  get answeringSocket(): string {
+    const ofSession = join(process.env['XDG_RUNTIME_DIR'] ?? tmpdir(), this.#socketsName, supervisorSocket);
+    return !existsSync(this.controlSocket) && existsSync(ofSession) ? ofSession : this.controlSocket;
+  }
+
+  /** @throws ConfigError when somebody else has made the folder: he would hear what is said there */
+  makeSockets(): void {
+    mkdirSync(this.sockets, { recursive: true, mode: 0o700 });
+    const { uid, mode } = lstatSync(this.sockets);
+    if (uid !== process.getuid?.() || (mode & 0o077) !== 0)
+      throw new ConfigError(`${this.sockets} has to be a folder that only this user can open: remove it`);
+  }
+
+  get #socketsName(): string {
+    return `flotilla-${process.getuid?.() ?? 0}-${createHash('sha256').update(this.root).digest('hex').slice(0, 12)}`;
+  }
+
+  /** Reaches the network of this machine from hosts that are made of namespaces. */
+  get wayOut(): string {
+    return join(this.sockets, 'way-out.sock');
+  }
+
+  /** Leads to the trace collector from such hosts. */
+  get collectorSocket(): string {
+    return join(this.sockets, 'collector.sock');
+  }
+
+  /** What holds the hosts, where they are made of namespaces. */
+  get hosts(): string {
+    return join(this.root, 'hosts');
+  }
+
+  get resolvConf(): string {
+    return join(this.root, 'resolv.conf');
+  }
+
+  /** Exists once `up` has finished starting the running cluster. */
+  get upFinished(): string {
+    return join(this.pids, 'up-finished');
+  }
+
+  /** The saved cluster. If the directory was moved or copied, the paths in it point to the new location. */
+  load(): SavedCluster | undefined {
+    const saved = this.#read();
+    const origin = this.#originOf(saved);
+    if (saved === undefined || origin === undefined) return saved;
+    const relocate = (text: string) =>
+      text.replace(`=${origin.root}/`, () => `=${this.root}/`).replace(origin.sockets, this.sockets);
+    const specs = saved.specs.map((spec) => ({
+      ...spec,
+      args: spec.args.map(relocate),
+      ...(spec.podsRootDir !== undefined && { podsRootDir: join(this.data, basename(spec.podsRootDir)) }),
+    }));
+    return { ...saved, specs };
+  }
+
+  /** Where the cluster was last started, if that was under another path. */
+  get origin(): StateDir | undefined {
+    return this.#originOf(this.#read());
+  }
+
+  /** @throws ConfigError for a copy whose pid files name the processes of the original, which still runs */
+  refuseLiveCopy(): void {
+    const { origin } = this;
+    const pid = origin?.loadSupervisor()?.pid;
+    if (origin === undefined || pid === undefined || pid !== this.loadSupervisor()?.pid) return;
+    if (realpathSync(origin.root) === realpathSync(this.root)) return;
+    throw new ConfigError(
+      `${this.root} was copied from the running cluster in ${origin.root}. Stop that cluster, then copy it again.`,
+    );
+  }
+
+  #read(): SavedCluster | undefined {
+    if (!existsSync(this.#saved)) return undefined;
+    return JSON.parse(readFileSync(this.#saved, 'utf8')) as SavedCluster; // written by `save` alone
+  }
+
+  /** A kubelet's root directory is always `<state directory>/data/<name>`. */
+  #originOf(saved: SavedCluster | undefined): StateDir | undefined {
+    const kubeletRoot = saved?.specs.find(({ podsRootDir }) => podsRootDir !== undefined)?.podsRootDir;
+    const root = kubeletRoot === undefined ? this.root : resolve(kubeletRoot, '../..');
+    return root === this.root ? undefined : new StateDir(root);
+  }
+
+  save(saved: SavedCluster): void {
+    writeFileAtomic(this.#saved, `${JSON.stringify(saved, null, 2)}\n`, { directoryMode: 0o700 });
+  }
+
+  /** Leaves word of which process supervises this cluster; one that is gone already is not worth a word. */
+  saveSupervisor(pid: number): void {
+    const identity = identify(pid);
+    if (identity === undefined) return;
+    writeFileAtomic(this.#supervisor, JSON.stringify(identity), { durable: false });
+  }
+
+  /** @returns undefined when no supervisor runs */
+  loadSupervisor(): ProcessIdentity | undefined {
+    const identity = readIdentity(this.#supervisor);
+    return identity !== undefined && isAlive(identity) ? identity : undefined;
+  }
+}

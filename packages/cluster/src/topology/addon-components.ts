@@ -1,0 +1,104 @@
+import { join } from 'node:path';
+import { anyNodeAddress, type Host, loadbalancerHost } from './cluster.js';
+import { cert, key, numbered, storeMetricsPort } from './component-names.js';
+import { certificateNames, kubeconfigNames } from './credential-names.js';
+import { type Plan, type ProcessSpec, stages } from './process-spec.js';
+
+/** Cluster DNS, on hosts of control planes; pods reach it by a Service. */
+export function dns({ cluster, paths }: Plan, host: Host, index?: number): ProcessSpec {
+  const healthPort = 9_153;
+  const address = `${host.address}:53`;
+  const args = [
+    `--kubeconfig=${join(paths.pki, kubeconfigNames.dns)}`,
+    `--bind-address=${host.address}`,
+    `--healthz-port=${healthPort}`,
+    ...(cluster.dnsDomain === undefined ? [] : [`--cluster-domain=${cluster.dnsDomain}`]),
+    ...(paths.resolvConf === undefined ? [] : [`--resolv-conf=${paths.resolvConf}`]),
+  ];
+  const health = { url: `http://${host.address}:${healthPort}`, path: '/health' };
+  return { name: numbered('dns', index), component: 'dns', host: host.name, args, address, health, stage: stages.helpers };
+}
+
+/** Metrics for `kubectl top` and autoscalers, which API servers reach by a Service. */
+export function metrics({ paths }: Plan, host: Host): ProcessSpec {
+  const address = `${host.address}:4443`;
+  const args = [
+    `--kubeconfig=${join(paths.pki, kubeconfigNames.metrics)}`,
+    `--bind-address=${host.address}`,
+    '--secure-port=4443',
+    `--tls-cert-file=${cert(paths, certificateNames.metrics)}`,
+    `--tls-private-key-file=${key(paths, certificateNames.metrics)}`,
+    `--requestheader-client-ca-file=${cert(paths, certificateNames.frontProxyCa)}`,
+    '--requestheader-allowed-names=front-proxy-client',
+    `--kubelet-certificate-authority=${cert(paths, certificateNames.ca)}`,
+    `--kubelet-client-certificate=${cert(paths, certificateNames.metricsClient)}`,
+    `--kubelet-client-key=${key(paths, certificateNames.metricsClient)}`,
+  ];
+  const health = { url: `https://${address}`, path: '/livez' };
+  return { name: 'metrics', component: 'metrics', host: host.name, args, address, health, stage: stages.views };
+}
+
+/** Ingress, on nodes; clients reach it by node ports. */
+export function gateway({ cluster, paths }: Plan, host: Host, index?: number): ProcessSpec {
+  const [port, healthPort] = [10_080, 10_252];
+  const published =
+    cluster.ingressAddresses ??
+    (cluster.bridge === undefined ? cluster.nodes.map(({ address }) => address) : [anyNodeAddress(cluster)]);
+  const args = [
+    `--kubeconfig=${join(paths.pki, kubeconfigNames.gateway)}`,
+    `--bind-address=${host.address}`,
+    `--http-port=${port}`,
+    '--https-port=10443',
+    `--healthz-port=${healthPort}`,
+    `--publish-addresses=${published.join(',')}`,
+    `--tls-cert-file=${cert(paths, certificateNames.gateway)}`,
+    `--tls-private-key-file=${key(paths, certificateNames.gateway)}`,
+  ];
+  const health = { url: `http://${host.address}:${healthPort}`, path: '/healthz' };
+  const address = `${host.address}:${port}`;
+  return { name: numbered('gateway', index), component: 'gateway', host: host.name, args, address, health, stage: stages.views };
+}
+
+/** The cluster in a browser, beside the load balancer: there is one, and it reaches every API server. */
+export function dashboard({ cluster, paths, dashboardAddress: address }: Plan): ProcessSpec {
+  const [host, port] = address.split(':');
+  const members = cluster.externalStore === undefined ? cluster.controlPlanes : [];
+  const args = [
+    `--kubeconfig=${join(paths.pki, kubeconfigNames.dashboard)}`,
+    `--bind-address=${host}`,
+    `--port=${port}`,
+    ...(members.length === 0
+      ? []
+      : [`--store-metrics-urls=${members.map((member) => `http://${member.address}:${storeMetricsPort}`).join(',')}`]),
+  ];
+  if (paths.controlSocket !== undefined) args.push(`--supervisor-socket=${paths.controlSocket}`);
+  const health = { url: `http://${address}`, path: '/healthz' };
+  return { name: 'dashboard', component: 'dashboard', host: loadbalancerHost, args, address, health, stage: stages.views };
+}
+
+/** Lets programs of this machine into hosts that are made of namespaces; it lives between them. */
+export function doors({ cluster, paths }: Plan, always: readonly string[]): ProcessSpec {
+  const { nodes, bridge } = cluster;
+  const port = 10_254;
+  const [node] = nodes;
+  const args = [
+    `--kubeconfig=${join(paths.pki, kubeconfigNames.proxy(node?.name ?? ''))}`,
+    `--bind-address=${bridge?.address}`,
+    `--healthz-port=${port}`,
+    `--any-node-address=${anyNodeAddress(cluster)}`,
+    `--doors=${always.join(',')}`,
+    `--nodes=${nodes.map(({ address, outside }) => `${outside}=${address}`).join(',')}`,
+  ];
+  const address = `${bridge?.address}:${port}`;
+  const health = { url: `http://${address}`, path: '/healthz' };
+  return {
+    name: 'doors',
+    component: 'doors',
+    host: bridge?.name ?? '',
+    args,
+    address,
+    health,
+    stage: stages.store,
+    opensDoors: true,
+  };
+}

@@ -1,0 +1,337 @@
+import { join } from 'node:path';
+import { type Cluster, defaultDnsDomain, type ExternalStore, type Host, loadbalancerHost, outsideAddress } from './cluster.js';
+import { cert, key, numbered, storeMetricsPort } from './component-names.js';
+import { certificateNames, kubeconfigNames } from './credential-names.js';
+import { type Plan, type ProcessSpec, type StatePaths, stages } from './process-spec.js';
+
+const storeClientPort = 2379;
+const storePeerPort = 2380;
+export const apiserverPort = 6443;
+
+/**
+ * Heartbeats are most of what an idle cluster costs a laptop. Fewer of them delay no failover here: a member that dies
+ * breaks its connections, and that is seen at once.
+ */
+const quietElection = ['--heartbeat-interval=250', '--election-timeout=1250'] as const;
+/** What the dashboard looks back at; a laptop's cluster changes little in that time. */
+const historyKept = '1h';
+/**
+ * What the members' log and the API servers' watch caches hold in memory after busy times. Who has been away for longer gets the whole
+ * state, or the history of the store: on one machine that is a matter of moments.
+ */
+const entriesRemembered = 1_000;
+const eventsRemembered = 512;
+
+export function store(
+  { cluster, paths, quiet, member }: Pick<Plan, 'cluster' | 'paths' | 'quiet' | 'member'>,
+  host: Host,
+  index?: number,
+): ProcessSpec {
+  const name = numbered('store', index);
+  const clientUrl = `https://${host.address}:${storeClientPort}`;
+  const peerUrl = storePeerUrl(host.address);
+  const metricsUrl = `http://${host.address}:${storeMetricsPort}`;
+  const members = cluster.controlPlanes.map(({ address }, i) => `store-${i + 1}=${storePeerUrl(address)}`);
+  const certName = certificateNames.store(host.name);
+  const peerName = certificateNames.storePeer(host.name);
+  const args = [
+    `--name=${member?.name ?? name}`,
+    `--data-dir=${join(paths.data, name)}`,
+    `--listen-client-urls=${clientUrl}`,
+    // For `etcdctl --cluster` on this machine. API servers get the members' addresses by flag.
+    `--advertise-client-urls=https://${outsideAddress(host)}:${storeClientPort}`,
+    `--listen-peer-urls=${peerUrl}`,
+    `--initial-advertise-peer-urls=${peerUrl}`,
+    `--initial-cluster=${member?.initialCluster ?? members.join(',')}`,
+    ...(member?.state === 'existing' ? ['--initial-cluster-state=existing'] : []),
+    `--initial-cluster-token=${member?.token ?? cluster.name}`,
+    `--listen-metrics-urls=${metricsUrl}`,
+    `--cert-file=${cert(paths, certName)}`,
+    `--key-file=${key(paths, certName)}`,
+    `--trusted-ca-file=${cert(paths, certificateNames.storeCa)}`,
+    '--client-cert-auth=true',
+    `--peer-cert-file=${cert(paths, peerName)}`,
+    `--peer-key-file=${key(paths, peerName)}`,
+    `--peer-trusted-ca-file=${cert(paths, certificateNames.storeCa)}`,
+    '--peer-client-cert-auth=true',
+    ...(quiet ? [...quietElection, `--snapshot-count=${entriesRemembered}`] : []),
+    ...storeTracingArgs(paths, name),
+  ];
+  const address = `${host.address}:${storeClientPort}`;
+  return {
+    name,
+    component: 'store',
+    host: host.name,
+    args,
+    address,
+    health: { url: metricsUrl, path: '/health' },
+    stage: stages.store,
+  };
+}
+
+/** Members add to traces that API servers have begun, and begin none. */
+function storeTracingArgs({ tracing }: StatePaths, name: string): string[] {
+  if (tracing === undefined) return [];
+  const flags = { address: tracing.endpoint, 'instance-id': name };
+  return [
+    '--enable-distributed-tracing=true',
+    ...Object.entries(flags).map(([flag, value]) => `--distributed-tracing-${flag}=${value}`),
+  ];
+}
+
+function tracingArgs({ tracing }: StatePaths): string[] {
+  return tracing === undefined ? [] : [`--tracing-config-file=${tracing.tracingConfig}`];
+}
+
+/** Where members of the store reach the one on a host. */
+export function storePeerUrl(address: string): string {
+  return `https://${address}:${storePeerPort}`;
+}
+
+/**
+ * Where the store of the cluster is, and with which certificate a client of it comes.
+ * @param from `outside` for programs of the machine that runs a cluster made of namespaces
+ */
+export function storeOf(
+  cluster: Cluster,
+  paths: Pick<StatePaths, 'pki'>,
+  certificateName: string,
+  from: 'inside' | 'outside' = 'inside',
+): ExternalStore {
+  const addressOf = ({ address, outside }: Host) => (from === 'outside' ? (outside ?? address) : address);
+  return (
+    cluster.externalStore ?? {
+      endpoints: (cluster.storeAddresses ?? cluster.controlPlanes.map(addressOf)).map(
+        (address) => `https://${address}:${storeClientPort}`,
+      ),
+      caFile: cert(paths, certificateNames.storeCa),
+      certFile: cert(paths, certificateName),
+      keyFile: key(paths, certificateName),
+    }
+  );
+}
+
+function storeArgs({ endpoints, caFile, certFile, keyFile }: ExternalStore): string[] {
+  const flags = {
+    'etcd-servers': endpoints.join(','),
+    'etcd-cafile': caFile,
+    'etcd-certfile': certFile,
+    'etcd-keyfile': keyFile,
+  };
+  return Object.entries(flags).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}=${value}`]));
+}
+
+export function apiserver({ cluster, paths, quiet, bindPort = apiserverPort }: Plan, host: Host, index?: number): ProcessSpec {
+  const certName = certificateNames.apiserver(host.name);
+  const args = [
+    `--bind-address=${host.address}`,
+    `--advertise-address=${host.address}`,
+    `--secure-port=${bindPort}`,
+    ...storeArgs(storeOf(cluster, paths, certificateNames.apiserverStoreClient)),
+    `--client-ca-file=${cert(paths, certificateNames.ca)}`,
+    `--tls-cert-file=${cert(paths, certName)}`,
+    `--tls-private-key-file=${key(paths, certName)}`,
+    `--service-account-key-file=${join(paths.pki, 'sa.pub')}`,
+    `--service-account-signing-key-file=${join(paths.pki, 'sa.key')}`,
+    `--service-account-issuer=https://kubernetes.default.svc.${cluster.dnsDomain ?? defaultDnsDomain}`,
+    `--service-cluster-ip-range=${cluster.serviceCidr}`,
+    `--kubelet-client-certificate=${cert(paths, certificateNames.apiserverKubeletClient)}`,
+    `--kubelet-client-key=${key(paths, certificateNames.apiserverKubeletClient)}`,
+    `--kubelet-certificate-authority=${cert(paths, certificateNames.ca)}`,
+    ...(cluster.dnsAddress === undefined ? [] : frontProxyArgs(paths)),
+    ...(quiet ? [`--etcd-compaction-interval=${historyKept}`, `--default-watch-cache-size=${eventsRemembered}`] : []),
+    ...tracingArgs(paths),
+  ];
+  const address = `${host.address}:${bindPort}`;
+  return {
+    name: numbered('apiserver', index),
+    component: 'apiserver',
+    host: host.name,
+    args,
+    address,
+    health: { url: `https://${address}`, path: '/readyz' },
+    stage: stages.api,
+  };
+}
+
+/** As kubeadm sets them: extension API servers take an API server's word for who asks. */
+function frontProxyArgs(paths: StatePaths): string[] {
+  return [
+    `--requestheader-client-ca-file=${cert(paths, certificateNames.frontProxyCa)}`,
+    '--requestheader-allowed-names=front-proxy-client',
+    '--requestheader-username-headers=X-Remote-User',
+    '--requestheader-group-headers=X-Remote-Group',
+    '--requestheader-extra-headers-prefix=X-Remote-Extra-',
+    `--proxy-client-cert-file=${cert(paths, certificateNames.frontProxyClient)}`,
+    `--proxy-client-key-file=${key(paths, certificateNames.frontProxyClient)}`,
+  ];
+}
+
+export function loadbalancer({ cluster, paths, statsAddress, bindPort = apiserverPort }: Plan): ProcessSpec {
+  const args = [
+    `--bind-address=${cluster.apiHost}`,
+    `--port=${cluster.apiPort}`,
+    `--backends=${cluster.controlPlanes.map((host) => `${host.address}:${bindPort}`).join(',')}`,
+    `--health-check-ca=${cert(paths, certificateNames.ca)}`,
+    `--stats-address=${statsAddress}`,
+  ];
+  const address = `${cluster.apiHost}:${cluster.apiPort}`;
+  return {
+    name: 'loadbalancer',
+    component: 'loadbalancer',
+    host: loadbalancerHost,
+    args,
+    address,
+    health: { url: `http://${statsAddress}`, path: '/readyz' },
+    stage: stages.api,
+  };
+}
+
+function electedArgs(paths: StatePaths, host: Host, port: number, certName: string, kubeconfigName: string): string[] {
+  return [
+    `--kubeconfig=${join(paths.pki, kubeconfigName)}`,
+    `--bind-address=${host.address}`,
+    `--secure-port=${port}`,
+    `--tls-cert-file=${cert(paths, certName)}`,
+    `--tls-private-key-file=${key(paths, certName)}`,
+    `--client-ca-file=${cert(paths, certificateNames.ca)}`,
+    '--leader-elect=true',
+  ];
+}
+
+/** Pods need one that leads; the others wait for it to fail. */
+function electedStage(index = 0): number {
+  return index === 0 ? stages.pods : stages.helpers;
+}
+
+export function scheduler({ paths }: Plan, host: Host, index?: number): ProcessSpec {
+  const port = 10_259;
+  const certName = certificateNames.scheduler(host.name);
+  const args = [...electedArgs(paths, host, port, certName, kubeconfigNames.scheduler), ...tracingArgs(paths)];
+  const address = `${host.address}:${port}`;
+  return {
+    name: numbered('scheduler', index),
+    component: 'scheduler',
+    host: host.name,
+    args,
+    address,
+    health: { url: `https://${address}`, path: '/healthz' },
+    stage: electedStage(index),
+  };
+}
+
+/** On this machine addresses of its own, elsewhere those of the nodes. */
+function loadBalancerAddresses({ loadBalancerAddresses: own, nodes }: Cluster): readonly string[] {
+  return own ?? nodes.map(({ address }) => address);
+}
+
+export function controllerManager({ cluster, paths }: Plan, host: Host, index?: number): ProcessSpec {
+  const port = 10_257;
+  const args = [
+    ...electedArgs(paths, host, port, certificateNames.controllerManager(host.name), kubeconfigNames.controllerManager),
+    '--allocate-node-cidrs=true',
+    `--cluster-cidr=${cluster.clusterCidr}`,
+    '--node-cidr-mask-size=24',
+    ...(cluster.dnsAddress === undefined || loadBalancerAddresses(cluster).length === 0
+      ? []
+      : [`--load-balancer-addresses=${loadBalancerAddresses(cluster).join(',')}`]),
+    `--root-ca-file=${cert(paths, certificateNames.ca)}`,
+    `--cluster-signing-cert-file=${cert(paths, certificateNames.ca)}`,
+    `--cluster-signing-key-file=${key(paths, certificateNames.ca)}`,
+    `--service-account-private-key-file=${join(paths.pki, 'sa.key')}`,
+  ];
+  const name = numbered('controller-manager', index);
+  const address = `${host.address}:${port}`;
+  return {
+    name,
+    component: 'controller-manager',
+    host: host.name,
+    args,
+    address,
+    health: { url: `https://${address}`, path: '/healthz' },
+    stage: electedStage(index),
+  };
+}
+
+/** Assigns addresses of a pool to LoadBalancer Services; the leader announces them. */
+export function cloudControllerManager({ paths }: Plan, host: Host, pool: readonly string[]): ProcessSpec {
+  const port = 10_258;
+  const name = 'cloud-controller-manager';
+  const args = [
+    ...electedArgs(paths, host, port, certificateNames.controllerManager(host.name), kubeconfigNames.cloudControllerManager),
+    '--cloud-provider=local',
+    `--load-balancer-addresses=${pool.join(',')}`,
+    '--announce-addresses=true',
+  ];
+  const address = `${host.address}:${port}`;
+  const health = { url: `https://${address}`, path: '/healthz' };
+  return { name, component: name, host: host.name, args, address, health, stage: stages.helpers };
+}
+
+export function kubelet({ cluster, paths, podNetwork, runtime, member }: Plan, host: Host, index?: number): ProcessSpec {
+  const port = 10_250;
+  const name = numbered('kubelet', index);
+  const podsRootDir = join(paths.data, name);
+  const certName = certificateNames.kubelet(host.name);
+  const args = [
+    `--kubeconfig=${join(paths.pki, kubeconfigNames.kubelet(host.name))}`,
+    `--hostname-override=${host.name}`,
+    `--node-ip=${host.address}`,
+    `--address=${host.address}`,
+    `--port=${port}`,
+    `--tls-cert-file=${cert(paths, certName)}`,
+    `--tls-private-key-file=${key(paths, certName)}`,
+    `--client-ca-file=${cert(paths, certificateNames.ca)}`,
+    `--root-dir=${podsRootDir}`,
+    ...(runtime === 'process'
+      ? [`--pod-network=${podNetwork}`]
+      : [
+          `--container-runtime-endpoint=${runtime === 'builtin' ? 'builtin://' : runtime}`,
+          `--image-dir=${join(paths.data, 'images')}`,
+        ]),
+    // /var/log belongs to the node that is installed in the machine's standard directory.
+    ...(member !== undefined && paths.data === '/var/lib/flotilla/data' ? ['--pod-logs-dir=/var/log/pods'] : []),
+    // On a laptop the disk is the whole machine's: its other users may fill it.
+    ...(member === undefined ? ['--eviction-hard=memory.available<100Mi'] : []),
+    ...(paths.wayOut === undefined ? [] : [`--image-proxy=unix://${paths.wayOut}`]),
+    ...(cluster.dnsAddress === undefined ? [] : [`--cluster-dns=${cluster.dnsAddress}`]),
+    ...(cluster.dnsDomain === undefined ? [] : [`--cluster-domain=${cluster.dnsDomain}`]),
+    ...(paths.resolvConf === undefined ? [] : [`--resolv-conf=${paths.resolvConf}`]),
+    ...(paths.tracing === undefined ? [] : [`--config=${paths.tracing.kubeletConfig}`]),
+  ];
+  const address = `${host.address}:${port}`;
+  return {
+    name,
+    component: 'kubelet',
+    host: host.name,
+    args,
+    address,
+    health: { url: `https://${address}`, path: '/healthz' },
+    stage: stages.pods,
+    podsRootDir,
+  };
+}
+
+export function proxy({ cluster, paths }: Plan, host: Host, index?: number): ProcessSpec {
+  const port = 10_256;
+  const args = [
+    `--kubeconfig=${join(paths.pki, kubeconfigNames.proxy(host.name))}`,
+    `--hostname-override=${host.name}`,
+    `--bind-address=${host.address}`,
+    `--healthz-port=${port}`,
+    '--proxy-mode=auto',
+    `--cluster-cidr=${cluster.clusterCidr}`,
+    `--service-cluster-ip-range=${cluster.serviceCidr}`,
+    `--nodeport-addresses=${host.address}/32`,
+  ];
+  const address = `${host.address}:${port}`;
+  return {
+    name: numbered('proxy', index),
+    component: 'proxy',
+    host: host.name,
+    args,
+    address,
+    health: { url: `http://${address}`, path: '/healthz' },
+    stage: stages.pods,
+  };
+}

@@ -1,0 +1,37 @@
+/** File names in the PKI directory, without `.crt` and `.key`. */
+export const certificateNames = {
+  ca: 'ca',
+  storeCa: 'store-ca',
+  apiserver: (host: string) => `apiserver-${host}`,
+  apiserverStoreClient: 'apiserver-store-client',
+  apiserverKubeletClient: 'apiserver-kubelet-client',
+  store: (host: string) => `store-${host}`,
+  storePeer: (host: string) => `store-peer-${host}`,
+  storeClient: 'store-client',
+  scheduler: (host: string) => `scheduler-${host}`,
+  controllerManager: (host: string) => `controller-manager-${host}`,
+  kubelet: (host: string) => `kubelet-${host}`,
+  healthClient: 'health-client',
+  /** The front-proxy CA, and the client certificate that API servers present to extension API servers. */
+  frontProxyCa: 'front-proxy-ca',
+  frontProxyClient: 'front-proxy-client',
+  metrics: 'metrics-server',
+  metricsClient: 'metrics-client',
+  gateway: 'gateway',
+} as const;
+
+/** kubeconfig file names in the PKI directory. */
+export const kubeconfigNames = {
+  admin: 'admin.conf',
+  /** The administrator's, for a machine that reaches the API under another URL. */
+  adminExternal: 'admin-external.conf',
+  scheduler: 'scheduler.conf',
+  controllerManager: 'controller-manager.conf',
+  cloudControllerManager: 'cloud-controller-manager.conf',
+  dns: 'dns.conf',
+  metrics: 'metrics.conf',
+  gateway: 'gateway.conf',
+  dashboard: 'dashboard.conf',
+  kubelet: (host: string) => `kubelet-${host}.conf`,
+  proxy: (host: string) => `proxy-${host}.conf`,
+} as const;

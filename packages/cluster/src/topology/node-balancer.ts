@@ -1,0 +1,38 @@
+import { join } from 'node:path';
+import type { Host } from './cluster.js';
+import { cert } from './component-names.js';
+import { certificateNames } from './credential-names.js';
+import { type Plan, type ProcessSpec, type StatePaths, stages } from './process-spec.js';
+
+/** Below Linux's ephemeral ports, and clear of those of named local clusters. */
+const port = 16_443;
+const statsAddress = '127.0.0.1:16404';
+/** Every API server's certificate is valid for 127.0.0.1. */
+export const nodeBalancerUrl = `https://127.0.0.1:${port}`;
+
+/** The balancer's backends, which the supervisor keeps current. */
+export function apiServersFile({ data }: Pick<StatePaths, 'data'>): string {
+  return join(data, 'api-servers.cfg');
+}
+
+/** Balances one node's API connections over all control planes. */
+export function nodeBalancer({ paths }: Plan, host: Host): ProcessSpec {
+  return {
+    name: 'loadbalancer',
+    component: 'loadbalancer',
+    host: host.name,
+    args: [
+      '--bind-address=127.0.0.1',
+      `--port=${port}`,
+      `--backend-file=${apiServersFile(paths)}`,
+      `--health-check-ca=${cert(paths, certificateNames.ca)}`,
+      // Long enough for a TLS handshake on a busy node, and still well within the node lease.
+      '--health-check-timeout=5s',
+      '--health-check-fall=2',
+      `--stats-address=${statsAddress}`,
+    ],
+    address: `127.0.0.1:${port}`,
+    health: { url: `http://${statsAddress}`, path: '/readyz' },
+    stage: stages.pods, // static pods must not wait for the API
+  };
+}

@@ -1,0 +1,24 @@
+import { join } from 'node:path';
+import { silentLogger } from '@flotilla/base';
+import { ApiClient, type ConnectionConfig, loadKubeconfig } from '@flotilla/client';
+import { kubeconfigNames } from '@flotilla/cluster';
+import { systemClock, systemRandom } from '@flotilla/process';
+
+export function connect(connection: ConnectionConfig): ApiClient {
+  return new ApiClient({ connection, clock: systemClock, random: systemRandom, log: silentLogger, userAgent: 'flotilla/0.1.0' });
+}
+
+/** As administrator, through the API server of this very machine. @param pki of a control plane */
+export async function connectAsAdmin(pki: string): Promise<ApiClient> {
+  return connect(await loadKubeconfig(join(pki, kubeconfigNames.admin)));
+}
+
+/** Lends a connection for as long as `use` takes. */
+export async function withClient<T>(opening: ApiClient | Promise<ApiClient>, use: (client: ApiClient) => Promise<T>): Promise<T> {
+  const client = await opening;
+  try {
+    return await use(client);
+  } finally {
+    await client.close();
+  }
+}

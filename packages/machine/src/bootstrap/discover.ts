@@ -1,0 +1,71 @@
+import { errorMessage, sleep } from '@flotilla/base';
+import { ConfigError, systemClock } from '@flotilla/process';
+import { Agent, request } from 'undici';
+import type { BootstrapToken } from '../joining/bootstrap-token.js';
+import { type ClusterInfo, signatureBy, verifyClusterInfo } from '../joining/cluster-info.js';
+import { discoveryTimeoutMs, pollMs, signatureWaitMs } from '../limits.js';
+
+const path = '/api/v1/namespaces/kube-public/configmaps/cluster-info';
+
+export interface Discovery {
+  readonly info: ClusterInfo;
+  /** What time it is there; undefined where the answer does not tell. Nobody vouches for it. */
+  readonly clusterMs: number | undefined;
+}
+
+interface Answer {
+  readonly data: Readonly<Record<string, string>>;
+  readonly clusterMs: number | undefined;
+}
+
+/**
+ * Finds out whom to trust. Nobody is trusted while it asks: the answer proves itself.
+ * @param endpoint `host:port`
+ * @throws ConfigError when nobody answers, the token is not known, or the answer is not to be trusted
+ */
+export async function discoverCluster(endpoint: string, token: BootstrapToken, pins: readonly string[]): Promise<Discovery> {
+  const agent = new Agent({
+    connect: { rejectUnauthorized: false, timeout: discoveryTimeoutMs },
+    headersTimeout: discoveryTimeoutMs,
+  });
+  const deadlineMs = systemClock.monotonicMs() + signatureWaitMs;
+  try {
+    for (;;) {
+      const { data, clusterMs } = await readClusterInfo(endpoint, agent);
+      if (signatureBy(token, data) !== undefined) return { info: verifyClusterInfo(data, token, pins), clusterMs };
+      if (systemClock.monotonicMs() > deadlineMs)
+        throw new ConfigError(
+          `the cluster at ${endpoint} does not know the token "${token.id}": it has ended, or is another cluster's; ` +
+            '"flotilla token create --print-join-command" on a control plane prints a new command',
+        );
+      await sleep(systemClock, pollMs);
+    }
+  } finally {
+    await agent.destroy();
+  }
+}
+
+async function readClusterInfo(endpoint: string, dispatcher: Agent): Promise<Answer> {
+  const url = `https://${endpoint}${path}`;
+  let code: number;
+  let text: string;
+  let date: string;
+  try {
+    const response = await request(url, { dispatcher });
+    code = response.statusCode;
+    date = String(response.headers['date']);
+    text = await response.body.text();
+  } catch (error) {
+    throw new ConfigError(
+      `no API server answers at ${endpoint}: ${errorMessage(error)}; is the address right, and does the way there let TCP port ${endpoint.split(':').at(-1)} pass?`,
+    );
+  }
+  if (code === 200) {
+    const { data = {} } = JSON.parse(text) as { readonly data?: Readonly<Record<string, string>> }; // a ConfigMap
+    const clusterMs = Date.parse(date);
+    return { data, clusterMs: Number.isNaN(clusterMs) ? undefined : clusterMs };
+  }
+  throw new ConfigError(
+    `${url} answers ${code}: this is no cluster that machines can join; "flotilla init" makes one, and "flotilla up" does not`,
+  );
+}

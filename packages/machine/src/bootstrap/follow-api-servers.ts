@@ -1,0 +1,37 @@
+import { join } from 'node:path';
+import { type EndpointSlice, resourceTypes } from '@flotilla/api';
+import type { Logger } from '@flotilla/base';
+import { InformerFactory, loadKubeconfig } from '@flotilla/client';
+import { kubeconfigNames, type Machine, nodeBalancerUrl, type StateDir } from '@flotilla/cluster';
+import { connect, withClient } from './api-clients.js';
+import { knownApiServers, recordApiServers } from './known-api-servers.js';
+
+/** Keeps the backends of a node's balancer equal to the endpoints of the `kubernetes` Service, until the signal aborts. */
+export async function followApiServers(
+  state: StateDir,
+  { host, settings }: Machine,
+  log: Logger,
+  signal: AbortSignal,
+): Promise<void> {
+  const record = (servers: readonly string[]): void => {
+    try {
+      recordApiServers(state, settings.controlPlaneEndpoint, servers);
+    } catch (err) {
+      log.error({ err, servers }, 'failed to record the API servers; the previous list stays in use');
+    }
+  };
+  if (knownApiServers(state).length === 0) record([]);
+  const connection = await loadKubeconfig(join(state.pki, kubeconfigNames.kubelet(host.name)), { servers: [nodeBalancerUrl] });
+  await withClient(connect(connection), (client) => {
+    const factory = new InformerFactory(client);
+    factory
+      .informer(resourceTypes.endpointSlices, { fieldSelector: 'metadata.namespace=default,metadata.name=kubernetes' })
+      .addHandler({ added: (slice) => record(serversOf(slice)), updated: (_, slice) => record(serversOf(slice)) });
+    return factory.run(signal);
+  });
+}
+
+function serversOf({ endpoints, ports }: EndpointSlice): readonly string[] {
+  const port = ports?.[0]?.port;
+  return port === undefined ? [] : (endpoints ?? []).flatMap(({ addresses }) => addresses.map((address) => `${address}:${port}`));
+}

@@ -1,0 +1,87 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { type EndpointSlice, resourceTypes } from '@flotilla/api';
+import { type ApiClient, loadKubeconfig } from '@flotilla/client';
+import {
+  addonsEverywhere,
+  applyAddons,
+  certificateNames,
+  clusterOf,
+  type Host,
+  hasStoreMember,
+  type Machine,
+  type StateDir,
+} from '@flotilla/cluster';
+import { systemClock } from '@flotilla/process';
+import { connect, connectAsAdmin, withClient } from './api-clients.js';
+import { configureMachine } from './configure-machine.js';
+import { controlPlaneHosts } from './control-planes.js';
+import { downloadCertificates, markControlPlane } from './publish-cluster-config.js';
+import { controlPlaneReady, nodeReady } from './readiness.js';
+import { startService } from './service.js';
+import { StoreMembers } from './store-members.js';
+
+/** Makes this machine a further control plane; what an interrupted attempt has done is not done again. */
+export async function joinAsControlPlane(
+  state: StateDir,
+  machine: Machine,
+  { bootstrap, key }: { readonly bootstrap: ApiClient; readonly key: Buffer },
+  say: (line: string) => void,
+): Promise<void> {
+  const { pki } = state;
+  const { host, taints } = machine;
+  if (!existsSync(join(pki, `${certificateNames.storeCa}.key`)))
+    await downloadCertificates(bootstrap, pki, key, machine.settings.externalStore);
+  say(`[download-certs] The cluster's authorities are in "${pki}"`);
+  const cluster = clusterOf(machine);
+  const { ensureStatePki } = await import('@flotilla/cluster/generate-pki');
+  const written = await ensureStatePki(state, cluster, systemClock.wallMs());
+  say(`[certs] ${written} certificates, keys and kubeconfig files written to "${pki}"`);
+
+  const start = async (configured: Machine) => {
+    const specs = await configureMachine(state, configured);
+    say(`[control-plane] ${specs.map(({ name }) => name).join(', ')} run by ${await startService(state)}`);
+  };
+  if (hasStoreMember(machine)) {
+    const others = await withClient(
+      connect(await loadKubeconfig(state.kubeconfig, { servers: [bootstrap.transport.server] })),
+      apiServerAddresses,
+    );
+    const members = new StoreMembers(
+      others.filter((address) => address !== host.address),
+      pki,
+    );
+    try {
+      await start({ ...machine, member: { name: host.name, initialCluster: await members.expect(host), state: 'existing' } });
+      say('[etcd] Waiting for the new store member to catch up');
+      await members.promote(host);
+    } finally {
+      await members.close();
+    }
+  } else await start(machine);
+  await withClient(connectAsAdmin(pki), async (client) => {
+    await controlPlaneReady(state, client);
+    await nodeReady(state, client, host.name);
+    await markControlPlane(client, host.name, taints);
+    await applyAddonsOnAllControlPlanes(client, machine, pki);
+  });
+  say(
+    `\nThis machine is the control plane ${host.name} now. To use the cluster from here:\n\n  export KUBECONFIG=${state.kubeconfig}`,
+  );
+}
+
+/** Machines that join at once have to find each other: whoever is last knows of all. */
+async function applyAddonsOnAllControlPlanes(client: ApiClient, machine: Machine, pki: string): Promise<void> {
+  let hosts: readonly Host[];
+  do {
+    hosts = await controlPlaneHosts(client, machine, pki);
+    await applyAddons(client, clusterOf(machine), pki, addonsEverywhere(hosts));
+  } while (!isDeepStrictEqual(hosts, await controlPlaneHosts(client, machine, pki)));
+}
+
+/** Each has a store member beside it. */
+export async function apiServerAddresses(client: ApiClient): Promise<readonly string[]> {
+  const slice = await client.resource<EndpointSlice>(resourceTypes.endpointSlices).get('kubernetes', { namespace: 'default' });
+  return slice.endpoints?.flatMap(({ addresses }) => addresses) ?? [];
+}

@@ -1,0 +1,106 @@
+import { isIP } from 'node:net';
+import { hostname } from 'node:os';
+import { isRecord } from '@flotilla/api';
+import type { Host, Plan } from '@flotilla/cluster';
+import { ConfigError, listFlag, ownAddress, readNetworkFacts } from '@flotilla/process';
+import type { Command } from 'commander';
+import { argsAt, listAt, textAt, valueAt } from '../joining/config-file.js';
+
+/** Flags that `init` and `join` share, with kubeadm's names. */
+export interface MachineFlags {
+  readonly stateDir: string;
+  readonly nodeName?: string;
+  readonly apiserverAdvertiseAddress?: string;
+  readonly apiserverBindPort?: string;
+  readonly criSocket?: string;
+  readonly config?: string;
+  readonly ignorePreflightErrors: readonly string[];
+  readonly schedulable: boolean;
+}
+
+export interface MachineOptions {
+  readonly host: Host;
+  readonly bindPort: number | undefined;
+  readonly runtime: Plan['runtime'];
+  /** Undefined: nobody said. */
+  readonly taints: readonly string[] | undefined;
+  readonly kubeletArgs: readonly string[];
+  readonly ignored: readonly string[];
+}
+
+/** What `kubeadm config print init-defaults` prints for the user to replace. */
+const placeholderAddress = '1.2.3.4';
+
+export function addMachineFlags(command: Command): void {
+  command
+    .option('--node-name <name>', "the node's name (default: the host's name)")
+    .option(
+      '--apiserver-advertise-address <ip>',
+      'the address at which other machines reach this one (default: that of the interface with the default route)',
+    )
+    .option('--apiserver-bind-port <port>', "the API server's port on a control plane (default: 6443)")
+    .option(
+      '--cri-socket <path>',
+      'the container runtime: a socket, such as /run/containerd/containerd.sock, or builtin:// (default: containerd if it is running, else built in)',
+    )
+    .option('--schedulable', 'do not taint this control plane, so that it runs pods', false)
+    .option('--config <file>', 'a kubeadm configuration file, v1beta3 or v1beta4; flags take precedence');
+  listFlag(command, 'ignore-preflight-errors', "checks whose errors become warnings; 'all' ignores every one");
+}
+
+/** @param config the InitConfiguration or JoinConfiguration @throws ConfigError naming the flag */
+export function readMachineOptions(flags: MachineFlags, config: Readonly<Record<string, unknown>>): MachineOptions {
+  const found = ownAddress(readNetworkFacts());
+  const configured =
+    textAt(config, 'localAPIEndpoint.advertiseAddress') ?? textAt(config, 'controlPlane.localAPIEndpoint.advertiseAddress');
+  if (configured === placeholderAddress)
+    console.error(`Warning: advertiseAddress ${configured} is kubeadm's placeholder; using this machine's address`);
+  const wanted = flags.apiserverAdvertiseAddress ?? (configured === placeholderAddress ? undefined : configured);
+  const address = wanted === undefined || wanted === '0.0.0.0' ? found : wanted;
+  if (address === undefined)
+    throw new ConfigError('this machine has no address that others could reach; name one with --apiserver-advertise-address');
+  if (isIP(address) !== 4) throw new ConfigError(`--apiserver-advertise-address: "${address}" is not an IPv4 address`);
+  const name = (flags.nodeName ?? textAt(config, 'nodeRegistration.name') ?? hostname()).toLowerCase();
+  return {
+    host: { name, address },
+    bindPort: readBindPort(flags, config),
+    runtime: readRuntime(flags.criSocket ?? textAt(config, 'nodeRegistration.criSocket')),
+    taints: flags.schedulable
+      ? []
+      : (valueAt(config, 'nodeRegistration.taints') ?? undefined) === undefined
+        ? undefined
+        : readTaints(config),
+    kubeletArgs: argsAt(config, 'nodeRegistration.kubeletExtraArgs'),
+    ignored: [...flags.ignorePreflightErrors, ...listAt(config, 'nodeRegistration.ignorePreflightErrors').map(String)],
+  };
+}
+
+function readBindPort(flags: MachineFlags, config: Readonly<Record<string, unknown>>): number | undefined {
+  const text =
+    flags.apiserverBindPort ??
+    textAt(config, 'localAPIEndpoint.bindPort') ??
+    textAt(config, 'controlPlane.localAPIEndpoint.bindPort') ??
+    '0';
+  if (!/^\d+$/.test(text) || Number(text) > 65_535)
+    throw new ConfigError(
+      `${flags.apiserverBindPort === undefined ? 'localAPIEndpoint.bindPort' : '--apiserver-bind-port'}: want a port, not "${text}"`,
+    );
+  return Number(text) || undefined;
+}
+
+function readRuntime(text: string | undefined): Plan['runtime'] {
+  if (text === undefined) return 'auto';
+  if (text === 'builtin://') return 'builtin';
+  const path = text.replace(/^unix:\/\//, '');
+  if (!path.startsWith('/')) throw new ConfigError(`--cri-socket: want the path of a socket or builtin://, not "${text}"`);
+  return `unix://${path}`;
+}
+
+function readTaints(config: Readonly<Record<string, unknown>>): readonly string[] {
+  return listAt(config, 'nodeRegistration.taints')
+    .filter(isRecord)
+    .map(
+      ({ key, value, effect }) =>
+        `${String(key)}${value === undefined || value === '' ? '' : `=${String(value)}`}:${String(effect)}`,
+    );
+}

@@ -1,0 +1,71 @@
+import assert from 'node:assert/strict';
+import { createServer } from 'node:net';
+import { describe, test } from 'node:test';
+import type { Machine } from '@flotilla/cluster';
+import { ownAddress } from '@flotilla/process';
+import { portHolder } from '../preflight/port-owner.js';
+import { runChecks } from '../preflight/preflight.js';
+import { movedTo } from './address-change.js';
+import { unitText } from './service.js';
+
+test('a machine is known by the address of its default route, or else by its first', () => {
+  const at = (address: string, internal = false) => [{ address, family: 'IPv4', internal }];
+  const interfaces = { lo: at('127.0.0.1', true), docker0: at('172.17.0.1'), eth0: at('10.0.0.5'), eth1: at('10.1.0.5') };
+  const line = (name: string, destination: string, metric: number) =>
+    `${name}\t${destination}\t0100000A\t0003\t0\t0\t${metric}\t${destination === '00000000' ? '00000000' : '00FFFFFF'}\t0\t0\t0`;
+  const routes = [
+    'Iface\tDestination',
+    line('docker0', '000011AC', 0),
+    line('eth0', '00000000', 200),
+    line('eth1', '00000000', 100),
+  ];
+  assert.equal(ownAddress({ routes: routes.join('\n'), interfaces }), '10.1.0.5');
+  assert.equal(ownAddress({ routes: '', interfaces }), '172.17.0.1');
+  assert.equal(ownAddress({ routes: '', interfaces: { lo: interfaces.lo, eth0: at('169.254.1.1') } }), undefined);
+});
+
+test('a node follows its address, a control plane does not', () => {
+  const settings = { controlPlaneEndpoint: 'a:1', podSubnet: '', serviceSubnet: '', certSANs: [], extraArgs: {} };
+  const node: Machine = {
+    ...{ host: { name: 'n', address: '10.0.0.5' }, controlPlane: false, settings, runtime: 'auto', taints: [], kubeletArgs: [] },
+  };
+  const at = (address: string) => ({ routes: '', interfaces: { eth0: [{ address, family: 'IPv4', internal: false }] } });
+  assert.equal(movedTo(node, at('10.0.0.5')), undefined);
+  assert.equal(movedTo(node, at('10.0.0.6')), '10.0.0.6');
+  assert.equal(movedTo({ ...node, controlPlane: true }, at('10.0.0.6')), undefined);
+  assert.equal(movedTo(node, { routes: '', interfaces: {} }), undefined);
+});
+
+test('who holds a port is named', async (t) => {
+  const server = createServer();
+  t.after(() => server.close());
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  const { port } = server.address() as { port: number };
+  assert.match(portHolder(port) ?? '', new RegExp(`\\(pid ${process.pid}\\)$`));
+});
+
+describe('checks before anything is changed', () => {
+  const wrong = (name: string, warning = false) => ({ name, warning, problem: () => `${name} is wrong` });
+
+  test('tell everything that is wrong at once', async () => {
+    const told: string[] = [];
+    const all = [wrong('A'), { name: 'B', problem: () => undefined }, wrong('C', true), wrong('D'), wrong('E')];
+    await assert.rejects(
+      runChecks(all, ['d'], (line) => told.push(line)),
+      (error: Error) => {
+        assert.match(error.message, /\[ERROR A\]: A is wrong\n\t\[ERROR E\]: E is wrong\n/);
+        assert.doesNotMatch(error.message, /\[ERROR [BCD]\]/);
+        return true;
+      },
+    );
+    assert.deepEqual(told, ['\t[WARNING C]: C is wrong', '\t[WARNING D]: D is wrong']);
+  });
+
+  test('can all be made warnings', () => runChecks([wrong('A')], ['ALL'], () => {}));
+});
+
+test('the unit starts the supervisor, however its path is written, and leaves pods alone', () => {
+  const text = unitText(['/usr/bin/node', '/opt/a b/main.js'], '/var/lib/100%');
+  assert.match(text, /^ExecStart=\/usr\/bin\/node "\/opt\/a b\/main.js" supervise --state-dir \/var\/lib\/100%% --keep-pods$/m);
+  assert.match(text, /^KillMode=process$/m);
+});

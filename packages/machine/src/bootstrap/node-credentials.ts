@@ -1,0 +1,80 @@
+import { join } from 'node:path';
+import { hasReason, type Node, resourceTypes } from '@flotilla/api';
+import type { ApiClient } from '@flotilla/client';
+import { certificateNames, type Host, kubeconfig, kubeconfigNames, writePrivate } from '@flotilla/cluster';
+import type { KeyPair } from '@flotilla/pki';
+import { ConfigError } from '@flotilla/process';
+import type { ClusterInfo } from '../joining/cluster-info.js';
+import { connect, withClient } from './api-clients.js';
+import { nodeClient, nodeServer, requestCertificate } from './request-certificate.js';
+
+/** Writes who the cluster's authority is, and who this node is to it. @param server `https://host:port` */
+export function writeNodeClient(pki: string, node: string, { server, ca }: ClusterInfo, pair: KeyPair): void {
+  writePrivate(join(pki, `${certificateNames.ca}.crt`), ca);
+  const text = kubeconfig({ serverUrl: server, userName: `system:node:${node}`, caCert: ca, pair, json: true });
+  // The proxy is known as its node. Whoever asks processes how they are shows the same certificate.
+  for (const name of [kubeconfigNames.kubelet(node), kubeconfigNames.proxy(node)]) writePrivate(join(pki, name), text);
+  writePair(pki, certificateNames.healthClient, pair);
+}
+
+export function writePair(pki: string, name: string, { cert, key }: KeyPair): void {
+  writePrivate(join(pki, `${name}.key`), key);
+  writePrivate(join(pki, `${name}.crt`), cert);
+}
+
+/**
+ * Becomes a node of the cluster: a certificate to ask with, the Node, and a certificate to serve with, in this order, since the cluster
+ * signs the latter for the addresses of the Node.
+ * @param bootstrap shows a token
+ * @param begunBefore an earlier attempt of this machine may have made the Node
+ * @throws ConfigError when the name is taken
+ */
+export async function becomeNode(
+  pki: string,
+  host: Host,
+  info: ClusterInfo,
+  bootstrap: ApiClient,
+  begunBefore: boolean,
+): Promise<void> {
+  const pair = await requestCertificate(bootstrap, nodeClient(host.name));
+  const own = connect({ servers: [bootstrap.transport.server], ca: info.ca, cert: pair.cert, key: pair.key });
+  const serving = await withClient(own, async (client) => {
+    await createNode(client, host, begunBefore);
+    return requestCertificate(client, nodeServer(host.name, host.address));
+  });
+  writePair(pki, certificateNames.kubelet(host.name), serving);
+  writeNodeClient(pki, host.name, info, pair);
+}
+
+async function createNode(client: ApiClient, { name, address }: Host, mayExist: boolean): Promise<void> {
+  const addresses = [
+    { type: 'InternalIP', address },
+    { type: 'Hostname', address: name },
+  ];
+  try {
+    await client
+      .resource<Node>(resourceTypes.nodes)
+      .create({ apiVersion: 'v1', kind: 'Node', metadata: { name }, spec: {}, status: { addresses } });
+  } catch (error) {
+    if (!hasReason(error, 'AlreadyExists')) throw error;
+    if (!mayExist) throw nameTaken(name);
+  }
+}
+
+/** @throws ConfigError when the cluster has a node of that name */
+export async function refuseTakenName(client: ApiClient, { name }: Host): Promise<void> {
+  const existing = await client
+    .resource<Node>(resourceTypes.nodes)
+    .get(name)
+    .catch((error: unknown) => {
+      if (hasReason(error, 'NotFound')) return undefined;
+      throw error;
+    });
+  if (existing !== undefined) throw nameTaken(name);
+}
+
+function nameTaken(name: string): ConfigError {
+  return new ConfigError(
+    `the cluster has a node "${name}" already: give this machine another name with --node-name, or, if that node is gone for good, "kubectl delete node ${name}" first`,
+  );
+}

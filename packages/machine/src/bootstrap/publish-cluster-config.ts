@@ -1,0 +1,209 @@
+import { randomBytes } from 'node:crypto';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type ConfigMap, hasReason, type Node, type Persisted, resourceTypes, type Secret } from '@flotilla/api';
+import type { ApiClient } from '@flotilla/client';
+import {
+  applyObject,
+  type ClusterSettings,
+  certificateNames,
+  checkoutRoot,
+  dnsAddressOf,
+  type ExternalStore,
+  put,
+  readManifests,
+  writePrivate,
+} from '@flotilla/cluster';
+import { ConfigError, systemClock } from '@flotilla/process';
+import { stringify } from 'yaml';
+import {
+  generateToken,
+  nodeTokenGroup,
+  parseToken,
+  type TokenOptions,
+  tokenNamespace,
+  tokenSecret,
+  tokenSecretName,
+  tokenUsages,
+} from '../joining/bootstrap-token.js';
+import { decrypt, encrypt } from '../joining/certificate-key.js';
+import { type ClusterInfo, parseClusterInfo } from '../joining/cluster-info.js';
+import { parseSettings, writeSettings } from '../joining/cluster-settings.js';
+import { kubeletSettings } from '../joining/kubelet-settings.js';
+import { certificateKeyTtlMs } from '../limits.js';
+
+const configMap = { name: 'kubeadm-config', namespace: 'kube-system' } as const;
+const infoMap = { name: 'cluster-info', namespace: 'kube-public' } as const;
+const kubeletMap = { name: 'kubelet-config', namespace: 'kube-system' } as const;
+const certsSecret = { name: 'kubeadm-certs', namespace: 'kube-system' } as const;
+const manifest = join(checkoutRoot, 'packages', 'machine', 'manifests', 'joining.yaml');
+
+/** What a further control plane needs to be one: the cluster's authorities, and the keys that sign tokens of service accounts. */
+const sharedFiles = [
+  ...[certificateNames.ca, certificateNames.storeCa, certificateNames.frontProxyCa].flatMap((name) => [
+    `${name}.crt`,
+    `${name}.key`,
+  ]),
+  ...['sa.pub', 'sa.key'],
+];
+
+/** The files of an external etcd, by kubeadm's keys in the Secret. Every control plane has them at the same paths. */
+function externalFiles(store: ExternalStore | undefined): readonly (readonly [key: string, path: string])[] {
+  const files = {
+    'external-etcd-ca.crt': store?.caFile,
+    'external-etcd.crt': store?.certFile,
+    'external-etcd.key': store?.keyFile,
+  };
+  return Object.entries(files).flatMap(([name, path]) => (path === undefined ? [] : [[name, path] as const]));
+}
+
+/** Leaves word of what machines that join have to know. */
+export async function uploadSettings(client: ApiClient, settings: ClusterSettings): Promise<void> {
+  const { virtualIp, kubeletConfiguration = '', proxyConfiguration = '', storeHosts = [], loadBalancerAddresses = [] } = settings;
+  const data = {
+    ClusterConfiguration: writeSettings(settings),
+    KubeletConfiguration: kubeletConfiguration,
+    KubeProxyConfiguration: proxyConfiguration,
+    StoreHosts: storeHosts.join(','),
+    LoadBalancerAddresses: loadBalancerAddresses.join(','),
+    ...(virtualIp !== undefined && { VirtualIP: virtualIp }),
+  };
+  await applyObject(client, { apiVersion: 'v1', kind: 'ConfigMap', metadata: configMap, data } as ConfigMap);
+}
+
+/** @throws ConfigError when the cluster was not made by `init` */
+export async function downloadSettings(client: ApiClient): Promise<ClusterSettings> {
+  const { name, namespace } = configMap;
+  const map = await client.resource<ConfigMap>(resourceTypes.configMaps).get(name, { namespace });
+  const { ClusterConfiguration, KubeletConfiguration, KubeProxyConfiguration, VirtualIP, StoreHosts, LoadBalancerAddresses } =
+    map.data ?? {};
+  const list = (text = '') => text.split(',').filter((item) => item !== '');
+  return parseSettings([ClusterConfiguration, KubeletConfiguration, KubeProxyConfiguration].join('\n---\n'), {
+    ...(VirtualIP !== undefined && { virtualIp: VirtualIP }),
+    storeHosts: list(StoreHosts),
+    loadBalancerAddresses: list(LoadBalancerAddresses),
+  });
+}
+
+/** Tells anybody where the cluster is and who its authority is, and lets those in who hold a token. */
+export async function openForMachines(client: ApiClient, settings: ClusterSettings, pki: string): Promise<void> {
+  for (const object of readManifests(manifest)) await put(client, object);
+  const authority = readFileSync(join(pki, `${certificateNames.ca}.crt`)).toString('base64');
+  const cluster = { server: `https://${settings.controlPlaneEndpoint}`, 'certificate-authority-data': authority };
+  const kubeconfig = stringify(
+    { apiVersion: 'v1', kind: 'Config', clusters: [{ name: '', cluster }], contexts: [], users: [], preferences: {} },
+    { lineWidth: 0 },
+  );
+  await applyObject(client, { apiVersion: 'v1', kind: 'ConfigMap', metadata: infoMap, data: { kubeconfig } } as ConfigMap);
+  const kubelet = kubeletSettings(dnsAddressOf(settings), settings.dnsDomain);
+  await applyObject(client, { apiVersion: 'v1', kind: 'ConfigMap', metadata: kubeletMap, data: { kubelet } } as ConfigMap);
+}
+
+/** @throws ConfigError when the cluster was not made by `init` */
+export async function readClusterInfo(client: ApiClient): Promise<ClusterInfo> {
+  const { name, namespace } = infoMap;
+  try {
+    return parseClusterInfo((await client.resource<ConfigMap>(resourceTypes.configMaps).get(name, { namespace })).data ?? {});
+  } catch (error) {
+    if (!hasReason(error, 'NotFound')) throw error;
+    throw new ConfigError('machines cannot join this cluster: "flotilla init" makes clusters that they can join');
+  }
+}
+
+/**
+ * Makes a token known; one that is there already stays as it is.
+ * @param text `id.secret`; a new one without it
+ */
+export async function createToken(client: ApiClient, text: string | undefined, options: TokenOptions): Promise<string> {
+  const token = text ?? generateToken(randomBytes(64));
+  const secrets = client.resource<Secret>(resourceTypes.secrets);
+  try {
+    await secrets.create(tokenSecret(parseToken(token), options));
+  } catch (error) {
+    if (!hasReason(error, 'AlreadyExists')) throw error;
+    const { id, secret } = parseToken(token);
+    const existing = await secrets.get(tokenSecretName(id), { namespace: tokenNamespace });
+    if (Buffer.from(existing.data?.['token-secret'] ?? '', 'base64').toString() !== secret)
+      throw new ConfigError(`a token with id "${id}" already exists; "flotilla token delete ${id}" deletes it`);
+  }
+  return token;
+}
+
+export function nodeToken(description: string, ttlMs: number): TokenOptions {
+  return {
+    ...{ description, usages: tokenUsages, groups: [nodeTokenGroup] },
+    expiresMs: ttlMs === 0 ? undefined : systemClock.wallMs() + ttlMs,
+  };
+}
+
+/** Keeps the cluster's authorities in it, encrypted, until a token ends that is there only for that. */
+export async function uploadCertificates(
+  client: ApiClient,
+  pki: string,
+  key: Buffer,
+  store: ExternalStore | undefined,
+): Promise<void> {
+  const ending = await createToken(client, undefined, {
+    ...{ description: 'Proxy for managing TTL for the kubeadm-certs secret', usages: [], groups: [] },
+    expiresMs: systemClock.wallMs() + certificateKeyTtlMs,
+  });
+  const secrets = client.resource<Secret>(resourceTypes.secrets);
+  const owner = await secrets.get(tokenSecretName(parseToken(ending).id), { namespace: tokenNamespace });
+  const data = [...sharedFiles.map((file) => [file, join(pki, file)] as const), ...externalFiles(store)]
+    .filter(([, path]) => existsSync(path))
+    .map(([file, path]) => [file, encrypt(readFileSync(path, 'utf8'), key, randomBytes(12)).toString('base64')]);
+  await put(client, {
+    apiVersion: 'v1',
+    kind: 'Secret',
+    metadata: { ...certsSecret, ownerReferences: [ownerReference(owner)] },
+    data: Object.fromEntries(data),
+  } as Secret);
+}
+
+function ownerReference({ metadata: { name, uid } }: Persisted<Secret>) {
+  return { apiVersion: 'v1', kind: 'Secret', name, uid, controller: true, blockOwnerDeletion: true };
+}
+
+/**
+ * Reads the cluster's authorities; nothing is written unless all can be decrypted.
+ * @throws ConfigError
+ */
+export async function downloadCertificates(
+  client: ApiClient,
+  pki: string,
+  key: Buffer,
+  store: ExternalStore | undefined,
+): Promise<void> {
+  const { name, namespace } = certsSecret;
+  const secret = await client
+    .resource<Secret>(resourceTypes.secrets)
+    .get(name, { namespace })
+    .catch((error: unknown) => {
+      if (!hasReason(error, 'NotFound')) throw error;
+      throw new ConfigError(
+        `the cluster keeps its certificates for two hours only, and these are over: run "flotilla certs upload" on a control plane, and join with the key that it prints`,
+      );
+    });
+  // A machine may have its own client certificate for etcd.
+  const missing = externalFiles(store).filter(([, path]) => !existsSync(path));
+  const files = [...missing, ...sharedFiles.map((file) => [file, join(pki, file)] as const)].flatMap(([file, path]) => {
+    const data = secret.data?.[file];
+    return data === undefined ? [] : [[path, decrypt(Buffer.from(data, 'base64'), key)] as const];
+  });
+  for (const [path, text] of files) writePrivate(path, text);
+}
+
+/** Says that a node is a control plane, and keeps pods from it that do not ask for such. */
+export async function markControlPlane(client: ApiClient, name: string, taints: readonly string[]): Promise<void> {
+  const nodes = client.resource<Node>(resourceTypes.nodes);
+  const labels = {
+    'node-role.kubernetes.io/control-plane': '',
+    'node.kubernetes.io/exclude-from-external-load-balancers': '',
+  };
+  const { spec } = await nodes.patch(name, { metadata: { labels } });
+  const missing = taints
+    .map((taint) => /^([^=:]+)(?:=([^:]*))?:(.+)$/.exec(taint))
+    .map((match) => ({ key: match?.[1] ?? '', ...(match?.[2] && { value: match[2] }), effect: match?.[3] ?? '' }))
+    .filter(({ key, effect }) => spec?.taints?.some((taint) => taint.key === key && taint.effect === effect) !== true);
+  if (missing.length > 0) await nodes.patch(name, { spec: { taints: [...(spec?.taints ?? []), ...missing] } }, { type: 'merge' });
+}

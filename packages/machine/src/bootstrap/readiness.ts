@@ -1,0 +1,86 @@
+import { type Node, resourceTypes } from '@flotilla/api';
+import type { ApiClient } from '@flotilla/client';
+import { cpuSeconds, type Host, type StateDir } from '@flotilla/cluster';
+import { ConfigError, connectTcp, systemClock } from '@flotilla/process';
+import { ControlClient, lastLogLine, type ProcessStatus } from '@flotilla/supervisor';
+import { controlPlaneWaitMs, discoveryTimeoutMs, nodeWaitMs } from '../limits.js';
+import { type Reached, waitFor } from '../wait-for.js';
+
+/** A process that died this often will not mend itself. */
+const hopelessRestarts = 6;
+/** More than a process that only retries uses within a timeout. */
+const workingCpuSeconds = 5;
+
+/** Waits until the API server of this machine is ready. @throws ConfigError with the last words of what keeps failing */
+export async function controlPlaneReady(state: StateDir, client: ApiClient): Promise<void> {
+  await withReasons(state, () =>
+    waitFor('the API server of this machine', controlPlaneWaitMs, async (reached) => {
+      await observe(state, reached);
+      await client.requestText({ method: 'GET', path: '/readyz' });
+      return true;
+    }),
+  );
+}
+
+/** Waits until the node of this machine is Ready and its proxy is healthy. @throws ConfigError */
+export async function nodeReady(state: StateDir, client: ApiClient, name: string): Promise<void> {
+  await withReasons(state, () =>
+    waitFor(`the node ${name} to be Ready`, nodeWaitMs, async (reached) => {
+      const processes = await observe(state, reached);
+      const { status } = await client.resource<Node>(resourceTypes.nodes).get(name);
+      const ready = status?.conditions?.find(({ type }) => type === 'Ready');
+      reached(`node ${ready?.status} ${ready?.message}`);
+      if (ready?.status !== 'True') throw new Error(ready?.message ?? 'the kubelet has not reported yet');
+      return processes?.find(({ component, healthy }) => component === 'proxy' && healthy);
+    }),
+  );
+}
+
+/** Waits until each process of this machine says that it is well. @throws ConfigError */
+export async function allHealthy(state: StateDir): Promise<void> {
+  await withReasons(state, () =>
+    waitFor('the processes of this machine', controlPlaneWaitMs, async (reached) => {
+      const processes = await observe(state, reached);
+      return processes?.every(({ healthy }) => healthy) === true ? true : undefined;
+    }),
+  );
+}
+
+/** Waits until this machine's store member accepts its peers; it is healthy only once a majority runs. @throws ConfigError */
+export async function storeListens(state: StateDir, { address }: Host): Promise<void> {
+  await withReasons(state, () =>
+    waitFor('the store member of this machine', controlPlaneWaitMs, async (reached) => {
+      await observe(state, reached);
+      return (await connectTcp({ host: address, port: 2380 }, discoveryTimeoutMs, systemClock)).destroy();
+    }),
+  );
+}
+
+/** Reports the progress of this machine's processes. @throws ConfigError if one keeps failing */
+async function observe(state: StateDir, reached: Reached): Promise<readonly ProcessStatus[] | undefined> {
+  const processes = await new ControlClient(state).processes();
+  const hopeless = processes?.find(({ restarts, healthy }) => restarts >= hopelessRestarts && !healthy);
+  if (hopeless !== undefined) throw new ConfigError(`${hopeless.name} keeps failing: ${lastLogLine(state, hopeless.name)}`);
+  // Until a process responds, the CPU time that it uses is the only sign that it is still starting.
+  for (const { name, healthy, pid } of processes ?? [])
+    reached(`${name} ${healthy ? 'healthy' : Math.floor(cpuSeconds(pid) / workingCpuSeconds)}`);
+  return processes;
+}
+
+/** What did not come up in time is told with what it said last, and that nothing is lost. */
+async function withReasons(state: StateDir, wait: () => Promise<unknown>): Promise<void> {
+  try {
+    await wait();
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error;
+    const processes = (await new ControlClient(state).processes()) ?? [];
+    const sick = processes.filter(({ healthy }) => !healthy).map(({ name }) => `  ${name}: ${lastLogLine(state, name)}`);
+    throw new ConfigError(
+      [
+        error.message,
+        ...sick,
+        `Logs are in ${state.logs}. Run the same command again to go on, or "flotilla reset" to begin anew.`,
+      ].join('\n'),
+    );
+  }
+}

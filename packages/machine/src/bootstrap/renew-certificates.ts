@@ -1,0 +1,53 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { loadKubeconfig } from '@flotilla/client';
+import { certificateNames, isDue, kubeconfigNames, type Machine, readCertificates, type StateDir } from '@flotilla/cluster';
+import { ConfigError } from '@flotilla/process';
+import { servesForOldAddress } from './address-change.js';
+import { connect, connectAsAdmin, withClient } from './api-clients.js';
+import { knownApiServers } from './known-api-servers.js';
+import { writeNodeClient, writePair } from './node-credentials.js';
+import { openForMachines, readClusterInfo } from './publish-cluster-config.js';
+import { nodeClient, nodeServer, requestCertificate } from './request-certificate.js';
+
+/**
+ * Makes anew what ends soon of the certificates in a state folder; running processes take it from there.
+ * @param all what is good, too
+ * @returns how many files were written
+ */
+export async function renewCertificates(state: StateDir, nowMs: number, all: boolean): Promise<number> {
+  const saved = state.load();
+  if (saved === undefined) throw new ConfigError(`${state.root} holds no cluster`);
+  const { cluster, machine, storeHost } = saved;
+  if (storeHost !== undefined)
+    return (await import('@flotilla/cluster/generate-pki')).ensureStoreHostPki(state.pki, storeHost.host, nowMs, all);
+  if (machine?.controlPlane === false) return renewNode(state, machine, nowMs, all);
+  const authority = join(state.pki, `${certificateNames.ca}.crt`);
+  const before = readFileSync(authority, 'utf8');
+  const { ensureStatePki } = await import('@flotilla/cluster/generate-pki');
+  const written = await ensureStatePki(state, cluster, nowMs, all);
+  if (machine !== undefined && readFileSync(authority, 'utf8') !== before)
+    await withClient(connectAsAdmin(state.pki), (client) => openForMachines(client, machine.settings, state.pki));
+  return written;
+}
+
+/** A node asks the cluster, as itself. */
+async function renewNode(state: StateDir, machine: Machine, nowMs: number, all: boolean): Promise<number> {
+  const { pki } = state;
+  const { host } = machine;
+  const servers = knownApiServers(state).map((server) => `https://${server}`);
+  const connection = await loadKubeconfig(join(pki, kubeconfigNames.kubelet(host.name)), servers.length > 0 ? { servers } : {});
+  return withClient(connect(connection), async (client) => {
+    const info = await readClusterInfo(client);
+    const due = readCertificates(pki).filter((certificate) => all || isDue(certificate, nowMs));
+    const isServing = ({ name }: { readonly name: string }) => name === `${certificateNames.kubelet(host.name)}.crt`;
+    const hasMoved = servesForOldAddress(state, machine);
+    if (due.some(isServing) || hasMoved) {
+      writePair(pki, certificateNames.kubelet(host.name), await requestCertificate(client, nodeServer(host.name, host.address)));
+    }
+    const others = due.filter((certificate) => !isServing(certificate) && !certificate.isAuthority);
+    if (others.length === 0 && info.ca === connection.ca) return Math.max(due.length, Number(hasMoved));
+    writeNodeClient(pki, host.name, info, await requestCertificate(client, nodeClient(host.name)));
+    return due.length;
+  });
+}

@@ -1,0 +1,59 @@
+import { type CertificateSigningRequest, resourceTypes } from '@flotilla/api';
+import type { ApiClient } from '@flotilla/client';
+import type { KeyPair } from '@flotilla/pki';
+import { ConfigError } from '@flotilla/process';
+import { certificateWaitMs } from '../limits.js';
+import { waitFor } from '../wait-for.js';
+
+export interface Wanted {
+  readonly commonName: string;
+  readonly organizations: readonly string[];
+  readonly hosts: readonly string[];
+  readonly signerName: string;
+  readonly usages: readonly string[];
+}
+
+/** Who a node's kubelet is to API servers. */
+export function nodeClient(node: string): Wanted {
+  return {
+    ...{ commonName: `system:node:${node}`, organizations: ['system:nodes'], hosts: [] },
+    ...{ signerName: 'kubernetes.io/kube-apiserver-client-kubelet', usages: ['client auth', 'digital signature'] },
+  };
+}
+
+/** What a kubelet serves with; only itself may ask for it. */
+export function nodeServer(node: string, address: string): Wanted {
+  return {
+    ...{ commonName: `system:node:${node}`, organizations: ['system:nodes'], hosts: [node, address] },
+    ...{ signerName: 'kubernetes.io/kubelet-serving', usages: ['digital signature', 'server auth'] },
+  };
+}
+
+/**
+ * Makes a key, which stays here, and has the cluster sign a certificate for it.
+ * @throws ConfigError when nobody signs it in time, or it is refused
+ */
+export async function requestCertificate(client: ApiClient, wanted: Wanted): Promise<KeyPair> {
+  const { askForCertificate } = await import('@flotilla/pki');
+  const { request, key } = await askForCertificate(wanted);
+  const { signerName, usages } = wanted;
+  const requests = client.resource<CertificateSigningRequest>(resourceTypes.certificateSigningRequests);
+  const { metadata } = await requests.create({
+    apiVersion: 'certificates.k8s.io/v1',
+    kind: 'CertificateSigningRequest',
+    metadata: { generateName: 'node-csr-' },
+    spec: { request: Buffer.from(request).toString('base64'), signerName, usages },
+  });
+  const cert = await waitFor(
+    `the certificate of ${wanted.commonName}; "kubectl get csr ${metadata.name}" tells who has to approve it`,
+    certificateWaitMs,
+    async () => {
+      const { status } = await requests.get(metadata.name);
+      const refusal = status?.conditions?.find(({ type }) => type === 'Denied' || type === 'Failed');
+      if (refusal !== undefined)
+        throw new ConfigError(`the cluster refuses a certificate for ${wanted.commonName}: ${refusal.message || refusal.reason}`);
+      return status?.certificate === undefined ? undefined : Buffer.from(status.certificate, 'base64').toString();
+    },
+  );
+  return { cert, key };
+}

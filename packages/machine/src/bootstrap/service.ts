@@ -1,0 +1,105 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { flotillaCommand, type StateDir } from '@flotilla/cluster';
+import { ConfigError, unitPodsCgroup, writeFileAtomic } from '@flotilla/process';
+import { ControlClient, ensureOciRuntime, spawnSupervisor } from '@flotilla/supervisor';
+
+const unitFile = '/etc/systemd/system/flotilla.service';
+const unit = 'flotilla.service';
+/** The service of a machine. Pods outlive it: they end by `flotilla down` and `reset`, or with the machine. */
+export function unitText(command: readonly string[], stateDir: string): string {
+  const words = [...command, 'supervise', '--state-dir', stateDir, '--keep-pods'];
+  return `[Unit]
+Description=Flotilla: the Kubernetes processes of this machine
+Wants=network-online.target
+# At shutdown these outlive the unit, which needs them to terminate pods.
+After=network-online.target remote-fs.target dbus.service containerd.service
+# However often it has failed, for want of room on the disk, say.
+StartLimitIntervalSec=0
+
+[Service]
+ExecStart=${words.map(quote).join(' ')}
+SyslogIdentifier=flotilla
+Restart=always
+RestartSec=1
+KillMode=process
+# Keeps the controllers on that limit pods.
+Delegate=yes
+# The most that pods' grace periods can delay a shutdown.
+TimeoutStopSec=10min
+LimitNOFILE=1048576
+TasksMax=infinity
+OOMScoreAdjust=-999
+
+[Install]
+WantedBy=multi-user.target
+`;
+}
+
+/** systemd reads `%` and `$` in a command as its own. */
+function quote(word: string): string {
+  const escaped = word.replaceAll('%', '%%').replaceAll('$', '$$$$');
+  return /^[\w@%+=:,./-]+$/.test(escaped) ? escaped : `"${escaped.replaceAll(/["\\]/g, '\\$&')}"`;
+}
+
+/** Whether systemd is stopping this machine, as opposed to only this unit. */
+export function isShuttingDown(): boolean {
+  return hasSystemd() && spawnSync('systemctl', ['is-system-running'], { encoding: 'utf8' }).stdout?.trim() === 'stopping';
+}
+
+/** Removes the cgroups of the unit's pods, which must have exited. */
+export function removePodCgroups(): void {
+  const top = join('/sys/fs/cgroup', unitPodsCgroup);
+  if (!hasSystemd() || !existsSync(top)) return;
+  const { status, stderr } = spawnSync('find', [top, '-depth', '-type', 'd', '-delete'], { encoding: 'utf8' });
+  if (status !== 0) console.error(`Warning: failed to remove ${top}; it disappears at the next boot. ${stderr}`);
+}
+
+/** Whether systemd runs this machine, as sd_booted(3) finds out. */
+function hasSystemd(): boolean {
+  return existsSync('/run/systemd/system');
+}
+
+/**
+ * Runs the processes of this machine, now and after each boot; without systemd, in the background and until the next boot.
+ * @returns who does it, for people
+ */
+export async function startService(state: StateDir): Promise<string> {
+  const control = new ControlClient(state);
+  const processes = await control.processes();
+  const running = processes !== undefined;
+  // An interrupted `down` leaves the supervisor running without its kubelet.
+  for (const { name, component, wanted } of processes ?? [])
+    if (component === 'kubelet' && !wanted) await control.act(name, 'start');
+  if (!running) await ensureOciRuntime(state.load(), (line) => console.log(`[runtime] ${line}`));
+  if (!hasSystemd()) {
+    if (!running) spawnSupervisor(state, '--keep-pods'); // who stops pods says so
+    return 'a supervisor in the background';
+  }
+  const text = unitText(flotillaCommand, state.root);
+  if (!existsSync(unitFile) || readFileSync(unitFile, 'utf8') !== text) {
+    writeFileAtomic(unitFile, text, { mode: 0o644 });
+    systemctl('daemon-reload');
+  }
+  systemctl('enable', '--now', unit);
+  return `the systemd unit ${unit}`;
+}
+
+/** Until somebody starts it, or the next boot. What runs under no systemd is left to whoever knows its supervisor. */
+export function stopService(): void {
+  if (hasSystemd() && existsSync(unitFile)) systemctl('stop', unit);
+}
+
+/** Ends it for good, where systemd runs it. */
+export function removeService(): void {
+  if (!hasSystemd() || !existsSync(unitFile)) return;
+  systemctl('disable', '--now', unit);
+  rmSync(unitFile, { force: true });
+  systemctl('daemon-reload');
+}
+
+function systemctl(...args: readonly string[]): void {
+  const { status, stderr } = spawnSync('systemctl', args, { encoding: 'utf8' });
+  if (status !== 0) throw new ConfigError(`systemctl ${args.join(' ')} failed: ${stderr.trim()}`);
+}

@@ -1,0 +1,18 @@
+import { hasNodeBalancer, type Machine, type StateDir } from '@flotilla/cluster';
+import type { MachineHooks } from '@flotilla/supervisor';
+import { allowForwarding } from '../preflight/preflight.js';
+import { servesForOldAddress } from './address-change.js';
+
+export function supervisorHooks(state: StateDir, machine: Machine): MachineHooks {
+  return {
+    async start(log, signal) {
+      allowForwarding();
+      if (!hasNodeBalancer(machine)) return;
+      const { followApiServers } = await import('./follow-api-servers.js'); // the API client is large
+      followApiServers(state, machine, log, signal).catch((err: unknown) =>
+        log.error({ err }, 'failed to watch the API servers; keeping the current list'),
+      );
+    },
+    needsCertificates: () => servesForOldAddress(state, machine),
+  };
+}

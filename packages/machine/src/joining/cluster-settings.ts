@@ -1,0 +1,146 @@
+import { isIP } from 'node:net';
+import { errorMessage, expandIpv4Pool } from '@flotilla/base';
+import { type ClusterSettings, defaultDnsDomain, type ExtraArgs, parseCidr, splitEndpoint } from '@flotilla/cluster';
+import { ConfigError } from '@flotilla/process';
+import { stringify } from 'yaml';
+import { argsAt, type KubeadmConfig, listAt, parseConfig, textAt } from './config-file.js';
+import { readStoreSettings } from './external-store.js';
+
+/** kubeadm's names of the components that take further flags, and ours. */
+const components = { apiServer: 'apiserver', controllerManager: 'controller-manager', scheduler: 'scheduler' } as const;
+const defaults = { podSubnet: '10.244.0.0/16', serviceSubnet: '10.96.0.0/16' } as const;
+const kubernetesVersion = 'v1.34.0';
+
+/** What the command line says; it counts more than a file. */
+export interface SettingsFlags {
+  readonly controlPlaneEndpoint?: string;
+  readonly podNetworkCidr?: string;
+  readonly serviceCidr?: string;
+  readonly apiserverCertExtraSans?: readonly string[];
+  readonly virtualIp?: string;
+  readonly serviceDnsDomain?: string;
+  readonly storeHosts?: readonly string[];
+  readonly loadBalancerAddresses?: readonly string[];
+}
+
+/**
+ * @param ownEndpoint what the endpoint is when nobody names one
+ * @param bindPort the port of an endpoint that has none, as in kubeadm
+ * @throws ConfigError naming the flag or field
+ */
+export function readSettings(
+  flags: SettingsFlags,
+  { cluster, kubelet, proxy }: KubeadmConfig,
+  ownEndpoint: string,
+  bindPort?: number,
+): ClusterSettings {
+  const podSubnet = flags.podNetworkCidr ?? textAt(cluster, 'networking.podSubnet') ?? defaults.podSubnet;
+  const serviceSubnet = flags.serviceCidr ?? textAt(cluster, 'networking.serviceSubnet') ?? defaults.serviceSubnet;
+  checkRange('--pod-network-cidr', podSubnet);
+  checkRange('--service-cidr', serviceSubnet);
+  const dnsDomain = flags.serviceDnsDomain ?? textAt(cluster, 'networking.dnsDomain') ?? defaultDnsDomain;
+  if (!/^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/.test(dnsDomain))
+    throw new ConfigError(`--service-dns-domain: want a lower-case DNS name, not "${dnsDomain}"`);
+  const healthz = textAt(proxy ?? {}, 'healthzBindAddress');
+  if (healthz !== undefined && !/^0\.0\.0\.0(:10256)?$/.test(healthz))
+    throw new ConfigError(`healthzBindAddress: the proxy's health is checked on port 10256 of the node; remove "${healthz}"`);
+  const clusterName = textAt(cluster, 'clusterName');
+  if (clusterName !== undefined && !/^[\w.:@/-]+$/.test(clusterName))
+    throw new ConfigError(`clusterName: want letters, digits and "._-:@/", not "${clusterName}"`);
+  const extraArgs: ExtraArgs = Object.fromEntries(
+    Object.entries({ ...components, 'etcd.local': 'store' })
+      .map(([field, component]) => [component, argsAt(cluster, `${field}.extraArgs`)] as const)
+      .filter(([, args]) => args.length > 0),
+  );
+  const { virtualIp } = flags;
+  if (virtualIp !== undefined && isIP(virtualIp) !== 4)
+    throw new ConfigError(`--virtual-ip: "${virtualIp}" is not an IPv4 address`);
+  const { loadBalancerAddresses = [] } = flags;
+  return {
+    ...readStoreSettings(cluster, flags.storeHosts),
+    ...(dnsDomain !== defaultDnsDomain && { dnsDomain }),
+    ...(clusterName !== undefined && { clusterName }),
+    ...(loadBalancerAddresses.length > 0 && { loadBalancerAddresses }),
+    ...(proxy !== undefined && { proxyConfiguration: JSON.stringify(proxy) }),
+    ...(virtualIp !== undefined && { virtualIp }),
+    ...(kubelet !== undefined && { kubeletConfiguration: JSON.stringify(kubelet) }),
+    controlPlaneEndpoint: checkEndpoint(
+      flags.controlPlaneEndpoint ?? textAt(cluster, 'controlPlaneEndpoint') ?? virtualIp ?? ownEndpoint,
+      '--control-plane-endpoint',
+      bindPort,
+    ),
+    podSubnet,
+    serviceSubnet,
+    certSANs: [...new Set([...listAt(cluster, 'apiServer.certSANs').map(String), ...(flags.apiserverCertExtraSans ?? [])])],
+    extraArgs,
+  };
+}
+
+/** @param own this machine's address @throws ConfigError if the pool is malformed, or has an address that is in use */
+export function checkPool(
+  { loadBalancerAddresses = [], virtualIp, controlPlaneEndpoint, storeHosts = [] }: ClusterSettings,
+  own: string,
+): void {
+  const used = [own, virtualIp, splitEndpoint(controlPlaneEndpoint).host, ...storeHosts];
+  try {
+    const taken = expandIpv4Pool(loadBalancerAddresses).find((address) => used.includes(address));
+    if (taken !== undefined)
+      throw new RangeError(`${taken} belongs to a machine or to the API endpoint; list only free addresses`);
+  } catch (error) {
+    throw new ConfigError(`--load-balancer-addresses: ${errorMessage(error)}`);
+  }
+}
+
+/** @returns it with its port @throws ConfigError */
+export function checkEndpoint(text: string, flag: string, defaultPort?: number): string {
+  const { host, port } = splitEndpoint(text, defaultPort);
+  const isName = /^(?=.*[a-z])[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/i.test(host);
+  if ((isIP(host) !== 4 && !isName) || !Number.isInteger(port) || port < 1 || port > 65_535)
+    throw new ConfigError(`${flag}: want an IPv4 address or a DNS name, and a port if it is not 6443, not "${text}"`);
+  return `${host}:${port}`;
+}
+
+function checkRange(flag: string, text: string): void {
+  try {
+    parseCidr(text);
+  } catch (error) {
+    throw error instanceof RangeError ? new ConfigError(`${flag}: ${error.message}`) : error;
+  }
+}
+
+/** As the ConfigMap `kubeadm-config` keeps them for machines that join, and for people. */
+export function writeSettings(settings: ClusterSettings): string {
+  const { controlPlaneEndpoint, podSubnet, serviceSubnet, certSANs, extraArgs, clusterName, externalStore } = settings;
+  const { dnsDomain = defaultDnsDomain } = settings;
+  const argsOf = (component: string) =>
+    (extraArgs[component] ?? []).map((arg) => {
+      const [, name = '', value = ''] = /^--([^=]+)=?(.*)$/s.exec(arg) ?? [];
+      return { name, value };
+    });
+  const given = Object.entries(components).map(([field, component]) => [
+    field,
+    {
+      ...(field === 'apiServer' && certSANs.length > 0 && { certSANs }),
+      ...(argsOf(component).length > 0 && { extraArgs: argsOf(component) }),
+    },
+  ]);
+  return stringify({
+    apiVersion: 'kubeadm.k8s.io/v1beta4',
+    kind: 'ClusterConfiguration',
+    kubernetesVersion,
+    clusterName,
+    ...(externalStore !== undefined && { etcd: { external: externalStore } }),
+    ...(argsOf('store').length > 0 && { etcd: { local: { extraArgs: argsOf('store') } } }),
+    controlPlaneEndpoint,
+    networking: { dnsDomain, podSubnet, serviceSubnet },
+    ...Object.fromEntries(given),
+  });
+}
+
+/**
+ * @param own the settings for which kubeadm has no field
+ * @throws ConfigError when the cluster keeps them in a way that this version does not read
+ */
+export function parseSettings(text: string, own: SettingsFlags = {}): ClusterSettings {
+  return readSettings(own, parseConfig(text, 'ConfigMap kube-system/kubeadm-config'), '');
+}

@@ -1,0 +1,161 @@
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { hasStoreMember, type Machine, type ProcessSpec, type StateDir, staticPodPath, tryListen } from '@flotilla/cluster';
+import { ConfigError } from '@flotilla/process';
+import { ControlClient, firewallPreflight, isInstalled, isRoot, namespacesProblem } from '@flotilla/supervisor';
+import { portHolder } from './port-owner.js';
+
+/** One thing that has to be so; named as kubeadm names it, so that `--ignore-preflight-errors` of old scripts works. */
+export interface Check {
+  readonly name: string;
+  /** Only worth a word. */
+  readonly warning?: boolean;
+  /** @returns what is wrong, and what mends it */
+  problem(): string | undefined | Promise<string | undefined>;
+}
+
+const forwarding = '/proc/sys/net/ipv4/ip_forward';
+/** Kubernetes' names of nodes. */
+const nodeName = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/;
+
+/**
+ * @param ignored names of checks, in any case; `all`: each
+ * @param tell is given each warning
+ * @throws ConfigError with everything that is wrong at once
+ */
+export async function runChecks(
+  checks: readonly Check[],
+  ignored: readonly string[],
+  tell: (line: string) => void,
+): Promise<void> {
+  const names = ignored.map((name) => name.toLowerCase());
+  const errors: string[] = [];
+  for (const { name, warning = false, problem } of checks) {
+    const found = await problem();
+    if (found === undefined) continue;
+    const harmless = warning || names.includes(name.toLowerCase()) || names.includes('all');
+    if (harmless) tell(`\t[WARNING ${name}]: ${found}`);
+    else errors.push(`\t[ERROR ${name}]: ${found}`);
+  }
+  if (errors.length === 0) return;
+  throw new ConfigError(
+    `[preflight] nothing was changed, since these checks failed:\n${errors.join('\n')}\n` +
+      '--ignore-preflight-errors=NAME,… makes errors warnings',
+  );
+}
+
+export const rootCheck: Check = {
+  name: 'IsPrivilegedUser',
+  problem: () => (isRoot() ? undefined : 'user is not running as root; run the same with sudo'),
+};
+
+/** The kubelet would run these static pods of kubeadm's, and they would compete for the same ports. */
+const kubeadmManifests = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'etcd'].map((name): Check => {
+  const file = `${staticPodPath}/${name}.yaml`;
+  return {
+    name: `FileAvailable-${file.replaceAll('/', '-')}`,
+    problem: () => (existsSync(file) ? `${file} already exists; run "kubeadm reset", or move the file away` : undefined),
+  };
+});
+
+/** What a machine needs, whatever it becomes. @param specs its processes @param dryRun leaves IP forwarding as it is */
+export function machineChecks(state: StateDir, machine: Machine, specs: readonly ProcessSpec[], dryRun = false): Check[] {
+  const { host, runtime } = machine;
+  return [
+    rootCheck,
+    ...kubeadmManifests,
+    {
+      name: 'Hostname',
+      problem: () =>
+        nodeName.test(host.name) && host.name.length <= 253
+          ? undefined
+          : `"${host.name}" cannot name a node: want lower-case letters, digits, "-" and "."; give --node-name`,
+    },
+    {
+      name: 'FileExisting-ip',
+      problem: () => (isInstalled('ip') ? undefined : 'ip not found in system path; apt install iproute2'),
+    },
+    { name: 'Firewall', warning: true, problem: () => firewallPreflight(machine) },
+    { name: 'FileContent--proc-sys-net-ipv4-ip_forward', problem: () => (dryRun ? undefined : allowForwarding()) },
+    {
+      name: 'ContainerRuntime',
+      problem: async () => {
+        if (runtime.startsWith('unix://')) {
+          const socket = runtime.slice('unix://'.length);
+          return existsSync(socket) ? undefined : `--cri-socket: nothing listens on ${socket}; systemctl start containerd`;
+        }
+        if (runtime === 'auto' && existsSync('/run/containerd/containerd.sock')) return undefined;
+        const problem = await namespacesProblem();
+        return problem && `cannot create containers: ${problem.cause}; ${problem.fix}`;
+      },
+    },
+    ...portChecks(
+      state,
+      specs.filter(({ address }) => [host.address, '127.0.0.1'].some((own) => address.startsWith(`${own}:`))),
+    ), // a virtual one may be elsewhere
+  ];
+}
+
+/** Ports that processes of this very machine hold already, from an earlier attempt, are no problem. */
+export function portChecks(state: StateDir, specs: readonly ProcessSpec[]): Check[] {
+  const running = new ControlClient(state).processes();
+  const addresses = [...specs.map(({ name, address }) => ({ name, address })), ...peerAddress(specs)];
+  return addresses.map(({ name, address }) => {
+    const separator = address.lastIndexOf(':');
+    const [host, port] = [address.slice(0, separator), Number(address.slice(separator + 1))];
+    return {
+      name: `Port-${port}`,
+      async problem() {
+        if ((await running) !== undefined) return undefined;
+        const error = await tryListen(host, port);
+        if (error === undefined) return undefined;
+        if (error.code === 'EADDRNOTAVAIL')
+          return `${host} is no address of this machine; name one with --apiserver-advertise-address`;
+        const holder = portHolder(port);
+        return `Port ${port} is in use${holder === undefined ? '' : ` by ${holder}`}; stop it: ${name} listens there`;
+      },
+    };
+  });
+}
+
+function peerAddress(specs: readonly ProcessSpec[]): readonly { readonly name: string; readonly address: string }[] {
+  return specs
+    .filter(({ component }) => component === 'store')
+    .map(({ address }) => ({ name: 'store', address: address.replace(/:\d+$/, ':2380') }));
+}
+
+/**
+ * Lets packets through this machine to its pods and back, until the next boot: whoever starts the processes does it again.
+ * @returns what keeps it from that
+ */
+export function allowForwarding(): string | undefined {
+  try {
+    if (readFileSync(forwarding, 'utf8').trim() === '1') return undefined;
+    writeFileSync(forwarding, '1');
+    return undefined;
+  } catch {
+    return `${forwarding} contents are not set to 1; sysctl -w net.ipv4.ip_forward=1`;
+  }
+}
+
+/** @throws ConfigError when another cluster lives here, or this machine was something else in it */
+export function refuseOtherCluster(state: StateDir, machine: Machine): void {
+  const saved = state.load();
+  if (saved === undefined) return;
+  const { machine: before } = saved;
+  const other = (what: string) =>
+    new ConfigError(`${state.root} ${what}; "flotilla reset" makes this machine as new, and another --state-dir leaves it alone`);
+  if (saved.storeHost !== undefined) throw other('holds a store member');
+  if (before === undefined) throw other('holds a cluster that "flotilla up" made');
+  const shape = ({ host, controlPlane, settings }: Machine) =>
+    [host.name, host.address, controlPlane, settings.controlPlaneEndpoint, settings.podSubnet, settings.serviceSubnet].join(' ');
+  if (shape(before) === shape(machine)) {
+    if (hasStoreMember(before) !== hasStoreMember(machine))
+      throw other('holds a control plane with the other etcd topology, and its data would not move');
+    if (before.settings.dnsDomain !== machine.settings.dnsDomain) throw other('holds a cluster with another DNS domain');
+    return;
+  }
+  const what = before.controlPlane ? 'a control plane' : 'a node';
+  throw other(
+    `says that this machine is already ${what} of the cluster at ${before.settings.controlPlaneEndpoint}, as "${before.host.name}" (${before.host.address})`,
+  );
+}

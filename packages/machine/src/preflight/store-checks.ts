@@ -1,0 +1,70 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { errorMessage } from '@flotilla/base';
+import {
+  cert,
+  certificateNames,
+  clusterOf,
+  type ExternalStore,
+  hasStoreMember,
+  key,
+  type Machine,
+  type StateDir,
+  storeOf,
+} from '@flotilla/cluster';
+import { connectTcp, systemClock } from '@flotilla/process';
+import { Agent, request } from 'undici';
+import { discoveryTimeoutMs } from '../limits.js';
+import type { Check } from './preflight.js';
+
+/** For a control plane whose store runs elsewhere. @param isFirst the others download the files that the first one must have */
+export function storeChecks(state: StateDir, machine: Machine, isFirst: boolean): readonly Check[] {
+  if (!machine.controlPlane || hasStoreMember(machine)) return [];
+  const store = storeOf(clusterOf(machine), state, certificateNames.apiserverStoreClient);
+  const isOurs = machine.settings.storeHosts !== undefined;
+  const required = isOurs ? [cert(state, certificateNames.storeCa), key(state, certificateNames.storeCa)] : filesOf(store);
+  const advice = isOurs ? 'copy it from pki/ of a store host' : "copy it from the etcd cluster's certificates";
+  return [
+    {
+      name: 'ExternalEtcdClientCertificates',
+      problem() {
+        const missing = isFirst ? required.find((file) => !existsSync(file)) : undefined;
+        return missing && `${missing} does not exist; ${advice}`;
+      },
+    },
+    {
+      name: 'ExternalEtcdVersion',
+      async problem() {
+        const problems = await Promise.all(store.endpoints.map((endpoint) => endpointProblem(endpoint, store)));
+        if (problems.includes(undefined)) return undefined;
+        return `no etcd endpoint responds (${problems.join('; ')}); start etcd, or correct the endpoints and certificates`;
+      },
+    },
+  ];
+}
+
+function filesOf({ caFile, certFile, keyFile }: ExternalStore): readonly string[] {
+  return [caFile, certFile, keyFile].flatMap((file) => file ?? []);
+}
+
+/** Until the certificates are here, only the connection can be tried. */
+async function endpointProblem(endpoint: string, store: ExternalStore): Promise<string | undefined> {
+  const url = new URL('/version', endpoint);
+  try {
+    if (!filesOf(store).every((file) => existsSync(file))) {
+      const port = Number(url.port || (url.protocol === 'https:' ? 443 : 80));
+      (await connectTcp({ host: url.hostname, port }, discoveryTimeoutMs, systemClock)).destroy();
+      return undefined;
+    }
+    const [ca, cert, key] = [store.caFile, store.certFile, store.keyFile].map((file) => file && readFileSync(file, 'utf8'));
+    const dispatcher = new Agent({ connect: { ca, cert, key, timeout: discoveryTimeoutMs }, headersTimeout: discoveryTimeoutMs });
+    try {
+      const { statusCode, body } = await request(url, { dispatcher });
+      await body.dump();
+      return statusCode === 200 ? undefined : `${url}: status ${statusCode}`;
+    } finally {
+      await dispatcher.destroy();
+    }
+  } catch (error) {
+    return `${endpoint}: ${errorMessage(error).trim()}`;
+  }
+}

@@ -1,0 +1,157 @@
+import { createHash } from 'node:crypto';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { isIPv4 } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { errorMessage } from '@flotilla/base';
+import { shellQuote } from '@flotilla/cluster';
+import { ConfigError } from '@flotilla/process';
+import { hostsEntryScript } from '../bootstrap/hosts-entry.js';
+import type { ClusterFile, RemoteHost } from './cluster-file.js';
+import { createStore } from './create-store.js';
+import { endpointFlags } from './init-plan.js';
+import { hasPackage, installPackage, packOwn } from './install.js';
+import { runcSupplier } from './install-runc.js';
+import { allOrFirstError, flotilla, RemoteMachines, stateDir } from './remote-machines.js';
+import type { RemoteShell } from './ssh.js';
+
+/**
+ * Creates a cluster over SSH. What is already done is kept, so that a second run adds what is missing.
+ * @param report receives a line for each step of each machine
+ * @returns the administrator's kubeconfig
+ * @throws ConfigError that begins with the name of the machine
+ */
+export async function createCluster(file: ClusterFile, report: (host: string, line: string) => void): Promise<string> {
+  const [first, ...others] = file.controlPlanes;
+  if (first === undefined) throw new ConfigError('a cluster needs a control plane');
+  const uploads = file.uploads.map(([local, remote]) => [remote, readUpload(local)] as const);
+  const machines = new RemoteMachines([...file.stores, ...file.controlPlanes, ...file.nodes], report);
+  try {
+    await refuseLostFirst(machines, first, others);
+    await installEverywhere(machines, file.stores);
+    await createStore(machines, file.stores, first);
+    for (const [path, text] of uploads) await machines.writePrivate(first, path, text);
+    const existing = (await machines.saved(first))?.machine?.settings.controlPlaneEndpoint;
+    const flags = endpointFlags(file.endpoint, existing);
+    const flagsOf = (host: RemoteHost, ...more: readonly string[]) =>
+      [
+        `--node-name=${host.name}`,
+        `--apiserver-advertise-address=${host.internalAddress}`,
+        ...(file.both.includes(host) ? ['--schedulable'] : []),
+        ...more,
+      ]
+        .map(shellQuote)
+        .join(' ');
+    const domain = localDomain(file, existing);
+    const pointDomain = async (host: RemoteHost, controlPlane: RemoteHost) => {
+      if (domain !== undefined)
+        await machines.run(host, hostsEntryScript(domain, file.endpoint.address ?? controlPlane.internalAddress));
+    };
+    await pointDomain(first, first);
+    // `cat` makes standard input a pipe: /dev/stdin cannot be opened if it is a socket.
+    await machines.run(
+      first,
+      `cat | ${flotilla} init ${flagsOf(first, ...file.initFlags, ...flags)} --config=/dev/stdin`,
+      file.initConfig,
+    );
+
+    const endpoint = (await machines.saved(first))?.machine?.settings.controlPlaneEndpoint ?? '';
+    const bindPort = flags.filter((flag) => flag.startsWith('--apiserver-bind-port='));
+    const join = async (hosts: readonly RemoteHost[], printer: string, ...more: readonly string[]) => {
+      const areMembers = await Promise.all(hosts.map((host) => isMember(machines, host, endpoint)));
+      const missing = hosts.filter((_, i) => !areMembers[i]);
+      if (missing.length === 0) return;
+      const command = (await machines.run(first, `${flotilla} ${printer}`)).trim().replace(/^flotilla/, flotilla);
+      await allOrFirstError(
+        missing.map(async (host) => {
+          await pointDomain(host, first);
+          await machines.run(host, `${command} ${flagsOf(host, ...more)}`);
+        }),
+      );
+    };
+    await allOrFirstError([
+      join(others, 'certs upload', ...bindPort),
+      join(file.nodes, 'token create --ttl 1h --print-join-command'),
+    ]);
+    // Without an address, each control plane now uses itself, and the nodes are spread over them.
+    const all = [...file.controlPlanes, ...file.nodes];
+    await allOrFirstError(all.map((host, i) => pointDomain(host, file.controlPlanes[i % file.controlPlanes.length] ?? first)));
+    const kubeconfig = await machines.read(first, `${stateDir}/kubeconfig`);
+    return domain === undefined
+      ? kubeconfig
+      : kubeconfig.replace(`https://${domain}:`, `https://${file.endpoint.address ?? first.internalAddress}:`);
+  } finally {
+    machines.close();
+  }
+}
+
+/** `init` on an empty first control plane would create a second cluster, with other CAs, beside the existing one. */
+async function refuseLostFirst(machines: RemoteMachines, first: RemoteHost, others: readonly RemoteHost[]): Promise<void> {
+  if (others.length === 0 || (await machines.saved(first)) !== undefined) return;
+  const saved = await Promise.all(others.map((host) => machines.saved(host)));
+  const running = others.find((_, i) => saved[i]?.machine?.controlPlane === true);
+  if (running !== undefined)
+    throw new ConfigError(
+      `${first.name}: is empty, but ${running.name} is already a control plane; list that one first in spec.roleGroups, or run "flotilla reset" there`,
+    );
+}
+
+/** The endpoint's domain, if only /etc/hosts of the machines resolves it. */
+function localDomain(
+  { endpoint: { domain, address, externalDns } }: ClusterFile,
+  existing: string | undefined,
+): string | undefined {
+  if (domain === undefined || externalDns || isIPv4(domain) || existing?.startsWith(`${domain}:`) === false) return undefined;
+  return address === undefined || isIPv4(address) ? domain : undefined;
+}
+
+function readUpload(path: string): string {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch (error) {
+    throw new ConfigError(`spec.etcd.external: ${errorMessage(error)}`);
+  }
+}
+
+/** Copies this installation to every machine. Those that run another version are upgraded one at a time, in the order of their shells. */
+async function installEverywhere(machines: RemoteMachines, stores: readonly RemoteHost[]): Promise<void> {
+  const folder = mkdtempSync(join(tmpdir(), 'flotilla-package-'));
+  const running: RemoteShell[] = [];
+  try {
+    const file = await packOwn(folder);
+    const digest = createHash('sha256').update(readFileSync(file)).digest('hex').slice(0, 16);
+    const install = async (shell: RemoteShell) => {
+      await installPackage(shell, file, digest);
+      machines.report(shell.host.name, '[install] flotilla installed');
+    };
+    const bringRunc = runcSupplier(folder);
+    await allOrFirstError(
+      machines.shells.map(async (shell) => {
+        if (await hasPackage(shell, digest)) machines.report(shell.host.name, '[install] flotilla is there');
+        else if ((await machines.saved(shell.host)) === undefined) await install(shell);
+        else running.push(shell);
+        if (!stores.includes(shell.host) && (await bringRunc(shell))) machines.report(shell.host.name, '[install] runc copied');
+      }),
+    );
+    for (const shell of machines.shells.filter((one) => running.includes(one))) {
+      await install(shell);
+      await machines.run(shell.host, `${flotilla} upgrade apply`);
+    }
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+/** A machine that is already in this cluster is only started. @throws ConfigError if it is in another */
+async function isMember(machines: RemoteMachines, host: RemoteHost, endpoint: string): Promise<boolean> {
+  const saved = await machines.saved(host);
+  if (saved === undefined) return false;
+  const other = saved.machine?.settings.controlPlaneEndpoint;
+  if (other !== endpoint) {
+    const what =
+      saved.storeHost !== undefined ? 'a store' : other === undefined ? 'a cluster of "flotilla up"' : `the cluster at ${other}`;
+    throw new ConfigError(`${host.name}: belongs to ${what}; run "flotilla reset" there first`);
+  }
+  await machines.run(host, `${flotilla} start`);
+  return true;
+}

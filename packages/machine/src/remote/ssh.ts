@@ -1,0 +1,105 @@
+import { spawn } from 'node:child_process';
+import { createReadStream, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { shellQuote } from '@flotilla/cluster';
+import { ConfigError } from '@flotilla/process';
+import type { RemoteHost } from './cluster-file.js';
+
+const connectTimeoutSeconds = 10;
+/** What ssh itself exits with when it has no connection. */
+const noConnection = 255;
+const inputStarts = 'flotilla-input-starts';
+
+/**
+ * Root on another machine, by the `ssh` of this one, with its settings, keys and agent. Hosts that it has never seen are trusted the first time; one
+ * that shows another key later is not.
+ */
+export class RemoteShell {
+  readonly host: RemoteHost;
+  readonly #folder: string;
+
+  constructor(host: RemoteHost) {
+    this.host = host;
+    this.#folder = mkdtempSync(join(tmpdir(), 'flotilla-ssh-'));
+    // ssh reads passwords from terminals and from programs, nowhere else. It is in nobody's list of processes.
+    if (host.password !== undefined)
+      writeFileSync(join(this.#folder, 'ask'), '#!/bin/sh\nprintf "%s\\n" "$FLOTILLA_SSH_PASSWORD"\n', { mode: 0o700 });
+  }
+
+  /**
+   * @param input a file that the script reads
+   * @param text or the text that it reads
+   * @param tell is given each line as it comes
+   * @returns what the script printed @throws ConfigError with its last words when it fails
+   */
+  async run(
+    script: string,
+    {
+      input,
+      text,
+      tell,
+    }: { readonly input?: string; readonly text?: string | undefined; readonly tell?: (line: string) => void } = {},
+  ): Promise<string> {
+    const { name, user, password, address } = this.host;
+    const asRoot = user === 'root' ? '' : `sudo ${password === undefined ? '-n' : "-S -p ''"} `;
+    const sendsPassword = asRoot !== '' && password !== undefined;
+    // sudo leaves the password unread if it needs none.
+    const whole = sendsPassword ? `while read -r line && [ "$line" != ${inputStarts} ]; do :; done\n${script}` : script;
+    const child = spawn('ssh', [...this.#flags(), `${user}@${address}`, '--', `${asRoot}sh -c ${shellQuote(whole)}`], {
+      env: { ...process.env, ...this.#passwordEnvironment() },
+      stdio: ['pipe', 'pipe', 'pipe'],
+    });
+    child.stdin.on('error', () => {}); // it ended before it had read all: its exit code tells
+    if (sendsPassword) child.stdin.write(`${password}\n${inputStarts}\n`);
+    if (input === undefined) child.stdin.end(text);
+    else createReadStream(input).pipe(child.stdin);
+    let [output, errors, line] = ['', '', ''];
+    child.stderr.setEncoding('utf8').on('data', (text: string) => {
+      errors += text;
+    });
+    child.stdout.setEncoding('utf8').on('data', (text: string) => {
+      output += text;
+      const lines = (line + text).split('\n');
+      line = lines.pop() ?? '';
+      for (const complete of lines) tell?.(complete);
+    });
+    const code = await new Promise<number | null>((resolve, reject) => {
+      child.once('error', (error) => reject(new ConfigError(`ssh cannot be run: ${error.message}; apt install openssh-client`)));
+      child.once('close', resolve);
+    });
+    if (code === 0) return output;
+    const words = errors.trim().replace(/^Error: /, '') || output.trim().split('\n').at(-1) || `exit code ${code}`;
+    throw new ConfigError(`${name}: ${code === noConnection ? `no SSH to ${user}@${address}: ` : ''}${words}`);
+  }
+
+  close(): void {
+    rmSync(this.#folder, { recursive: true, force: true });
+  }
+
+  #flags(): readonly string[] {
+    const { port, privateKeyPath, password } = this.host;
+    const options = [
+      'StrictHostKeyChecking=accept-new',
+      `ConnectTimeout=${connectTimeoutSeconds}`,
+      'ServerAliveInterval=15',
+      ...(password === undefined ? ['BatchMode=yes'] : ['NumberOfPasswordPrompts=1']),
+    ];
+    return [
+      ...options.flatMap((option) => ['-o', option]),
+      ...['-p', String(port)],
+      ...(privateKeyPath === undefined ? [] : ['-i', privateKeyPath]),
+    ];
+  }
+
+  #passwordEnvironment(): Readonly<Record<string, string>> {
+    const { password } = this.host;
+    if (password === undefined) return {};
+    return {
+      SSH_ASKPASS: join(this.#folder, 'ask'),
+      SSH_ASKPASS_REQUIRE: 'force',
+      DISPLAY: ':0',
+      FLOTILLA_SSH_PASSWORD: password,
+    };
+  }
+}

@@ -1,0 +1,29 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type Reached, waitFor } from './wait-for.js';
+
+/** Waits, in simulated time and with a timeout of two minutes, for something that takes ten. */
+function wait(milestoneAt: (minute: number) => number) {
+  let nowMs = 0;
+  const after = (delayMs: number, run: () => void) => {
+    nowMs += delayMs;
+    queueMicrotask(run);
+    return () => {};
+  };
+  const attempt = async (reached: Reached) => {
+    reached(`step ${milestoneAt(Math.floor(nowMs / 60_000))}`);
+    return nowMs >= 600_000 ? 'done' : undefined;
+  };
+  return waitFor('the node', 120_000, attempt, { monotonicMs: () => nowMs, wallMs: () => nowMs, after });
+}
+
+test('a wait continues while there is progress', async () => {
+  assert.equal(await wait((minute) => minute), 'done');
+});
+
+test('going in circles is no progress', async () => {
+  await assert.rejects(
+    wait((minute) => minute % 2),
+    /timed out waiting for the node/,
+  );
+});

@@ -1,0 +1,61 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { privileged, program, requires } from '@flotilla/testing';
+import { inOwnNetwork, runTrial } from '../../system/try-command.js';
+import { firewallProblem } from './index.js';
+import type { Needs } from './required-traffic.js';
+
+const needs: Needs = {
+  ports: [
+    { protocol: 'tcp', port: 6443 },
+    { protocol: 'tcp', port: 10_250 },
+    { protocol: 'udp', port: 8472 },
+  ],
+  nodeCidr: '192.0.2.0/24',
+  podCidr: '10.244.0.0/16',
+  serviceCidr: '10.96.0.0/16',
+};
+
+/** Checks a throwaway network namespace in which `script` has run. */
+function problemAfter(script: string) {
+  return firewallProblem(needs, true, async (command) => {
+    const { output, error } = await runTrial(inOwnNetwork('sh', '-ec', `${script}\nexec "$@"`, '-', ...command));
+    assert.equal(error, undefined);
+    return output;
+  });
+}
+
+const iptables = (chain: string) => `iptables -P INPUT DROP; iptables -P FORWARD DROP; iptables -A INPUT -i lo -j ACCEPT
+  iptables -N ${chain}; iptables -A INPUT -j ${chain}; iptables -A ${chain} -p tcp --dport 6000:7000 -j ACCEPT`;
+const nftables = (table: string) => `nft 'table inet ${table} {
+  chain zone { tcp dport { 22, 6443 } accept; }
+  chain input { type filter hook input priority 0; policy drop; iif lo accept; ct state established accept; jump zone; }
+  chain forward { type filter hook forward priority 0; ct state established accept; drop; }
+}'`;
+const options = requires(privileged, program('iptables', 'nft'));
+
+for (const [name, script] of Object.entries({ iptables: iptables('mine'), nftables: nftables('filter') })) {
+  test(`the printed commands fix a firewall in ${name}`, options, async () => {
+    const problem = await problemAfter(script);
+    assert.match(problem?.cause ?? '', /^[^;]+ blocks 10250\/tcp and 8472\/udp and pod traffic$/);
+    assert.equal(await problemAfter(`${script}\n${problem?.fix}`), undefined);
+  });
+}
+
+test('ufw and firewalld get their own commands', options, async () => {
+  assert.equal(await problemAfter(''), undefined);
+  assert.match(
+    (await problemAfter(iptables('ufw-user-input')))?.fix ?? '',
+    /^ufw allow proto tcp from 192.0.2.0\/24 to any port 10250;/,
+  );
+  assert.match(
+    (await problemAfter(nftables('firewalld')))?.fix ?? '',
+    /--add-port=10250\/tcp.*--zone=trusted --add-source=10.244.0.0\/16.*address=10.244.0.0\/16.*firewall-cmd --reload/,
+  );
+});
+
+test('each firewall-cmd call makes one kind of change, because it rejects a mix', options, async () => {
+  const calls = (await problemAfter(nftables('firewalld')))?.fix?.split(';') ?? [];
+  assert.ok(calls.length > 1);
+  for (const call of calls) assert.ok(new Set(call.match(/--(add|new)-[\w-]+/g)).size <= 1, call);
+});

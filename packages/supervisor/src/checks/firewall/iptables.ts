@@ -1,0 +1,49 @@
+import { type Blocked, listsPort, type Needs, type Port, perProtocol } from './required-traffic.js';
+
+/**
+ * Reads the output of `iptables -S`, which includes ufw's rules.
+ * @param hasProxy the proxy should have added its forwarding rules by now
+ */
+export function blockedByIptables(listing: string, needs: Needs, hasProxy: boolean): Blocked {
+  const { nodeCidr, podCidr } = needs;
+  const lines = listing.replace(/ -m comment --comment (?:"[^"]*"|\S+)/g, '').split('\n');
+  const drops = (hook: string) => lines.some((line) => new RegExp(`^(?:-P ${hook}|-A ${hook} -j) (?:DROP|REJECT)`).test(line));
+  const input = rulesFrom('INPUT', lines);
+  const ports = drops('INPUT') ? needs.ports.filter((port) => !input.some((rule) => accepts(rule, port, needs))) : [];
+  const forwarding = hasProxy && drops('FORWARD') && !rulesFrom('FORWARD', lines).includes(`-s ${podCidr} -j ACCEPT`);
+  const isUfw = input.includes('-j ufw-user-input');
+  const openPorts = perProtocol(ports, (protocol, list) =>
+    isUfw
+      ? `ufw allow proto ${protocol} from ${nodeCidr} to any port ${list}`
+      : `iptables -I INPUT -s ${nodeCidr} -p ${protocol} -m multiport --dports ${list} -j ACCEPT`,
+  );
+  const forward = isUfw
+    ? ['from', 'to'].map((side) => `ufw route allow ${side} ${podCidr}`)
+    : ['-s', '-d'].map((side) => `iptables -I FORWARD ${side} ${podCidr} -j ACCEPT`);
+  return {
+    firewall: isUfw ? 'ufw' : 'iptables',
+    ports,
+    forwarding,
+    commands: [...openPorts, ...(forwarding ? forward : [])],
+    isTemporary: !isUfw,
+  };
+}
+
+/** The rules of a chain, and of the chains that it jumps to unconditionally. The kernel allows no cycles. */
+function rulesFrom(chain: string, lines: readonly string[]): readonly string[] {
+  const prefix = `-A ${chain} `;
+  const rules = lines.filter((line) => line.startsWith(prefix)).map((line) => line.slice(prefix.length));
+  return rules.flatMap((rule) => [rule, ...(/^-j \S+$/.test(rule) ? rulesFrom(rule.slice(3), lines) : [])]);
+}
+
+function accepts(rule: string, { protocol, port }: Port, { podCidr, serviceCidr }: Needs): boolean {
+  const option = (name: string) => new RegExp(`(?:^| )${name} (\\S+)`).exec(rule)?.[1];
+  return (
+    option('-j') === 'ACCEPT' &&
+    option('-i') !== 'lo' &&
+    ![podCidr, serviceCidr].includes(option('-s') ?? '') &&
+    (option('-p') ?? protocol) === protocol &&
+    (option('--(?:ct)?state') ?? 'NEW').includes('NEW') &&
+    listsPort(option('--dports?') ?? `${port}`, port)
+  );
+}

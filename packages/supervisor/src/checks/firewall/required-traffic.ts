@@ -1,0 +1,68 @@
+import { networkInterfaces } from 'node:os';
+import { cidrText, networkOf, parseCidr } from '@flotilla/base';
+import { hasStoreMember, type Machine, splitEndpoint } from '@flotilla/cluster';
+
+export interface Port {
+  readonly protocol: 'tcp' | 'udp';
+  readonly port: number;
+}
+
+/** What a machine's firewall must allow. */
+export interface Needs {
+  /** Ports that the other machines connect to. */
+  readonly ports: readonly Port[];
+  /** The subnet of this machine's address, or a placeholder where it has none. */
+  readonly nodeCidr: string;
+  readonly podCidr: string;
+  readonly serviceCidr: string;
+}
+
+export function needsOf(machine: Machine): Needs {
+  const { host, controlPlane, settings, bindPort = 6443 } = machine;
+  const hasVip = controlPlane && settings.virtualIp !== undefined;
+  const tcp = [
+    ...(controlPlane ? [53, ...(hasStoreMember(machine) ? [2379, 2380] : []), 4443, bindPort, 10_080, 10_443] : []),
+    10_250,
+    ...(hasVip ? [splitEndpoint(settings.controlPlaneEndpoint).port] : []),
+  ];
+  const udp = [...(controlPlane ? [53] : []), 8472, ...(hasVip ? [8682] : [])];
+  const own =
+    Object.values(networkInterfaces())
+      .flat()
+      .find((one) => one?.address === host.address)?.cidr ?? '';
+  const subnet = own.endsWith('/32') ? undefined : parseCidr(own);
+  return {
+    ports: [
+      ...[...new Set(tcp)].map((port): Port => ({ protocol: 'tcp', port })),
+      ...udp.map((port): Port => ({ protocol: 'udp', port })),
+    ],
+    nodeCidr: subnet === undefined ? 'NODE_CIDR' : cidrText(networkOf(subnet)),
+    podCidr: settings.podSubnet,
+    serviceCidr: settings.serviceSubnet,
+  };
+}
+
+/** @param list such as `22,6000:7000` or `22, 6000-7000` */
+export function listsPort(list: string, port: number): boolean {
+  return list.split(',').some((range) => {
+    const [first = 0, last = first] = range.split(/[:-]/).map(Number);
+    return port >= first && port <= last;
+  });
+}
+
+/** Calls `format` once per protocol, with its comma-separated ports. */
+export function perProtocol(ports: readonly Port[], format: (protocol: string, list: string) => string): readonly string[] {
+  return [...new Set(ports.map(({ protocol }) => protocol))].map((protocol) =>
+    format(protocol, ports.flatMap((one) => (one.protocol === protocol ? one.port : [])).join(',')),
+  );
+}
+
+/** What one firewall blocks, and the commands that allow it. */
+export interface Blocked {
+  readonly firewall: string;
+  readonly ports: readonly Port[];
+  readonly forwarding: boolean;
+  readonly commands: readonly string[];
+  /** The commands last only until the rules are reloaded. */
+  readonly isTemporary: boolean;
+}

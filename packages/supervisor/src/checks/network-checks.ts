@@ -1,0 +1,73 @@
+import { flotillaCommand } from '@flotilla/cluster';
+import { Internet } from '../hosts/egress.js';
+import { asRoot, installCommand } from '../system/install-command.js';
+import type { Problem } from '../system/problem.js';
+import { inOwnNetwork, runTrial } from '../system/try-command.js';
+import { isInstalled } from '../system/unshare-flags.js';
+import type { Check, CheckContext, ProxyReport } from './check.js';
+import { plainProcesses } from './container-checks.js';
+
+/** What a proxy would report if it started now. */
+export async function tryProxy(): Promise<ProxyReport> {
+  const { output, error } = await runTrial(inOwnNetwork(...flotillaCommand, 'proxy', 'check'));
+  return error === undefined ? (JSON.parse(output) as ProxyReport) : { services: error, policies: error }; // the proxy's own format
+}
+
+async function proxyProblem(context: CheckContext, feature: keyof ProxyReport): Promise<Problem | undefined> {
+  if (context.hosts === 'loopback') return plainProcesses(context);
+  const cause = (await context.proxyReports()).find((report) => report[feature] !== undefined)?.[feature];
+  return cause === undefined ? undefined : { cause, fix: nftablesFix(cause) };
+}
+
+function nftablesFix(cause: string): string {
+  if (cause.includes('--proxy-mode')) return 'remove --proxy-mode=userspace';
+  if (cause.includes('not installed')) return installCommand(['nftables']);
+  if (cause.includes('does not understand')) return 'upgrade nftables to 1.0.6 or newer';
+  if (cause.includes('br_netfilter')) return asRoot('modprobe br_netfilter');
+  if (cause.includes('forbidden'))
+    return 'kubectl create clusterrolebinding proxy-policies --clusterrole=flotilla:network-policies --user=system:kube-proxy --group=system:nodes';
+  return asRoot('modprobe -a nf_tables nft_chain_nat nft_nat nft_masq nft_ct nft_numgen nft_fib_ipv4 nft_reject_ipv4');
+}
+
+export const services: Check = {
+  name: 'services',
+  passed: 'The kernel routes Services',
+  degraded: 'Services use the userspace proxy, which is slower and hides client IPs',
+  live: true,
+  run: (context) => proxyProblem(context, 'services'),
+};
+
+export const networkPolicies: Check = {
+  name: 'network-policies',
+  passed: 'NetworkPolicies are enforced',
+  degraded: 'NetworkPolicies are not enforced',
+  live: true,
+  run: (context) => proxyProblem(context, 'policies'),
+};
+
+export const connectionTracking: Check = {
+  name: 'conntrack',
+  passed: 'UDP clients follow changes of endpoints',
+  degraded: 'UDP clients keep sending to deleted endpoints',
+  applies: ({ hosts }) => hosts !== 'loopback' && isInstalled('nft'),
+  async run() {
+    if (!isInstalled('conntrack')) return { cause: 'conntrack is not installed', fix: installCommand(['conntrack']) };
+    const { error } = await runTrial(inOwnNetwork('conntrack', '-L'));
+    return error === undefined ? undefined : { cause: error, fix: asRoot('modprobe nf_conntrack_netlink') };
+  },
+};
+
+const masquerade = 'table ip trial { chain trial { type nat hook postrouting priority 100; masquerade fully-random; }; }';
+
+/** Sends no packet: it tries the two mechanisms that carry pods' traffic out. */
+export const egress: Check = {
+  name: 'egress',
+  passed: 'Pods can reach networks outside the cluster',
+  degraded: 'Pods cannot reach networks outside the cluster',
+  applies: ({ hosts }) => hosts !== 'loopback',
+  async run({ hosts }) {
+    if (hosts === 'namespaces') return Internet.problem();
+    const cause = isInstalled('nft') ? (await runTrial(inOwnNetwork('nft', masquerade))).error : 'nft is not installed';
+    return cause === undefined ? undefined : { cause, fix: nftablesFix(cause) };
+  },
+};

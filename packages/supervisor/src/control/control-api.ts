@@ -1,0 +1,71 @@
+import { defined, errorMessage, type Logger } from '@flotilla/base';
+import { identify } from '@flotilla/cluster';
+import { type FastifyError, type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from 'fastify';
+import type { CheckResult } from '../checks/check.js';
+import { type HostFault, hostFaults, processFaults } from '../processes/fault-injection.js';
+import type { Supervisor } from '../supervisor.js';
+
+export interface ControlApiOptions {
+  readonly supervisor: Supervisor;
+  readonly checks: () => Promise<readonly CheckResult[]>;
+  readonly log: Logger;
+}
+
+const processActions = ['start', 'stop', 'restart', ...processFaults] as const;
+
+interface ActionRoute<Action> {
+  readonly Params: { readonly name: string; readonly action: Action };
+}
+
+const actionSchema = (actions: readonly string[]) => ({
+  params: { type: 'object', properties: { name: { type: 'string' }, action: { type: 'string', enum: actions } } },
+});
+
+/** The routes that `ControlClient` calls. Other versions of the CLI call them too, and expect every error as `{ message }`. */
+export async function createControlApi({ supervisor, checks, log }: ControlApiOptions): Promise<FastifyInstance> {
+  // A process name contains a node name, which can be 253 characters long.
+  const app = fastify({ routerOptions: { maxParamLength: 512 } });
+  app.setNotFoundHandler(unknownRoute);
+  app.setErrorHandler((error: FastifyError, request: FastifyRequest, reply) => {
+    if (error.validation !== undefined) return unknownRoute(request, reply);
+    log.error({ err: error, url: request.url }, 'control request failed');
+    return reply.code(500).send({ message: errorMessage(error) });
+  });
+
+  app.get('/supervisor', async () => ({ ...defined(identify(process.pid), 'this process runs'), stopping: supervisor.stopping }));
+  app.get('/processes', async () => ({ processes: await supervisor.status() }));
+  app.get('/checks', async () => ({ checks: await checks() }));
+  app.get('/hosts', async () => ({ hosts: supervisor.lab.hosts }));
+  app.post('/undo', () => supervisor.lab.undo().then(empty));
+  app.post('/terminate-pods', () => supervisor.terminatePods().then(empty));
+  app.post<ActionRoute<HostFault>>('/hosts/:name/:action', { schema: actionSchema(hostFaults) }, ({ params }) =>
+    supervisor.lab.breakHost(params.name, params.action).then(empty),
+  );
+  app.post<ActionRoute<(typeof processActions)[number]>>(
+    '/processes/:name/:action',
+    {
+      schema: actionSchema(processActions),
+      attachValidation: true,
+      async preHandler({ params: { name, action }, validationError }, reply) {
+        if (supervisor.find(name) === undefined) return reply.code(404).send({ message: `no process is called "${name}"` });
+        return validationError && reply.code(404).send({ message: `unknown action "${action}"` });
+      },
+    },
+    async ({ params: { name, action } }) => {
+      const managed = defined(supervisor.find(name), 'preHandler found the process');
+      if (action === 'stop' || action === 'restart') await managed.stop();
+      if (action === 'start' || action === 'restart') managed.start();
+      else if (action !== 'stop') supervisor.lab.breakProcess(managed, action);
+      return {};
+    },
+  );
+  await app.ready();
+  return app;
+}
+
+const empty = () => ({});
+
+/** `ControlClient` matches this message to detect a supervisor that is too old for a route. */
+function unknownRoute({ method, url }: FastifyRequest, reply: FastifyReply): FastifyReply {
+  return reply.code(404).send({ message: `${method} ${url} is unknown` });
+}

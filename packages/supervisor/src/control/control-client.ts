@@ -1,0 +1,107 @@
+import { request } from 'node:http';
+import type { ProcessIdentity, StateDir } from '@flotilla/cluster';
+import { ConfigError } from '@flotilla/process';
+import type { CheckResult } from '../checks/check.js';
+import { controlAttemptsMax } from '../limits.js';
+import type { HostFault, LabHost, ProcessFault } from '../processes/fault-injection.js';
+import type { ProcessStatus } from '../supervisor.js';
+
+/** Talks to the supervisor of one cluster over its Unix socket. */
+export class ControlClient {
+  readonly #state: Pick<StateDir, 'answeringSocket'>;
+
+  constructor(state: Pick<StateDir, 'answeringSocket'>) {
+    this.#state = state;
+  }
+
+  /** @returns undefined when no supervisor runs */
+  async processes(): Promise<readonly ProcessStatus[] | undefined> {
+    const answer = await this.#call('GET', '/processes');
+    return (answer as { processes: ProcessStatus[] } | undefined)?.processes;
+  }
+
+  /** @returns nothing when no supervisor runs */
+  async checks(): Promise<readonly CheckResult[]> {
+    return ((await this.#callIfKnown('GET', '/checks')) as { checks: CheckResult[] } | undefined)?.checks ?? [];
+  }
+
+  /** @returns the supervisor itself; undefined when none runs */
+  async supervisor(): Promise<(ProcessIdentity & { readonly stopping?: boolean }) | undefined> {
+    return (await this.#call('GET', '/supervisor')) as ProcessIdentity | undefined; // control-server.ts answers so
+  }
+
+  /** @throws ConfigError when no supervisor runs, or it knows no such process */
+  async act(name: string, action: 'start' | 'stop' | 'restart' | ProcessFault): Promise<void> {
+    await this.#post(`/processes/${encodeURIComponent(name)}/${action}`);
+  }
+
+  /** @returns undefined when no supervisor runs */
+  async hosts(): Promise<readonly LabHost[] | undefined> {
+    return ((await this.#call('GET', '/hosts')) as { hosts: LabHost[] } | undefined)?.hosts;
+  }
+
+  /** @throws ConfigError when there is no such host */
+  async breakHost(name: string, fault: HostFault): Promise<void> {
+    await this.#post(`/hosts/${encodeURIComponent(name)}/${fault}`);
+  }
+
+  /** Resolves once the kubelets have terminated their pods and exited. */
+  async terminatePods(): Promise<void> {
+    await this.#callIfKnown('POST', '/terminate-pods');
+  }
+
+  /** Undoes every fault that was made on purpose. */
+  async undo(): Promise<void> {
+    await this.#post('/undo');
+  }
+
+  async #post(path: string): Promise<void> {
+    if ((await this.#call('POST', path)) === undefined)
+      throw new ConfigError('the cluster is not running; start it with "flotilla up"');
+  }
+
+  /** After an upgrade, the running supervisor may be older than this command and lack the route. */
+  #callIfKnown(method: string, path: string): Promise<unknown> {
+    return this.#call(method, path).catch((error: unknown) => {
+      if (!(error instanceof ConfigError) || error.message !== `${method} ${path} is unknown`) throw error;
+    });
+  }
+
+  /** A supervisor that ends while it is asked answers nothing: whether there is another one, only asking again can tell. */
+  async #call(method: string, path: string): Promise<unknown> {
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await this.#callOnce(method, path);
+      } catch (error) {
+        if (!isReset(error) || attempt === controlAttemptsMax) throw error;
+      }
+    }
+  }
+
+  #callOnce(method: string, path: string): Promise<unknown> {
+    return new Promise((resolve, reject) => {
+      const outgoing = request({ socketPath: this.#state.answeringSocket, method, path }, (response) => {
+        let text = '';
+        response.setEncoding('utf8');
+        response.on('data', (chunk: string) => {
+          text += chunk;
+        });
+        response.once('error', reject);
+        response.once('end', () => {
+          const body = JSON.parse(text) as { message?: string };
+          if ((response.statusCode ?? 500) >= 400) reject(new ConfigError(body.message ?? text));
+          else resolve(body);
+        });
+      });
+      outgoing.once('error', (error: NodeJS.ErrnoException) => {
+        if (error.code === 'ENOENT' || error.code === 'ECONNREFUSED') resolve(undefined);
+        else reject(error);
+      });
+      outgoing.end();
+    });
+  }
+}
+
+function isReset(error: unknown): boolean {
+  return error instanceof Error && 'code' in error && (error.code === 'ECONNRESET' || error.code === 'EPIPE');
+}

@@ -1,0 +1,43 @@
+import { once } from 'node:events';
+import { rmSync } from 'node:fs';
+import { createServer, type Server } from 'node:http';
+import { connect } from 'node:net';
+import { errorMessage } from '@flotilla/base';
+import { ConfigError } from '@flotilla/process';
+import type { FastifyInstance } from 'fastify';
+import type { ControlApiOptions } from './control-api.js';
+
+/**
+ * Serves the control API on a Unix socket that only the supervisor's user can open. The socket also excludes a second supervisor, so
+ * it opens before any daemon starts. Fastify loads on the first request, so that the daemons do not wait for it.
+ * @throws ConfigError if another supervisor of the same cluster is listening
+ */
+export async function serveControl(socketPath: string, options: ControlApiOptions): Promise<Server> {
+  if (await acceptsConnections(socketPath))
+    throw new ConfigError(`a supervisor already listens on ${socketPath}; run "flotilla down" to stop it`);
+  rmSync(socketPath, { force: true });
+  let api: Promise<FastifyInstance> | undefined;
+  const server = createServer((request, response) => {
+    api ??= import('./control-api.js').then(({ createControlApi }) => createControlApi(options));
+    api.then(
+      (app) => app.routing(request, response),
+      (error: unknown) => {
+        options.log.error({ err: error }, 'failed to load the control API');
+        response.writeHead(500, { 'content-type': 'application/json' }).end(JSON.stringify({ message: errorMessage(error) }));
+      },
+    );
+  });
+  await once(server.listen(socketPath), 'listening');
+  return server;
+}
+
+function acceptsConnections(socketPath: string): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = connect(socketPath);
+    socket.once('connect', () => {
+      socket.destroy();
+      resolve(true);
+    });
+    socket.once('error', () => resolve(false));
+  });
+}

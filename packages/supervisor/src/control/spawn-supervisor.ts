@@ -1,0 +1,23 @@
+import { spawn } from 'node:child_process';
+import { mkdirSync, openSync } from 'node:fs';
+import { join } from 'node:path';
+import { flotillaCommand, type StateDir } from '@flotilla/cluster';
+import { collectingEarly, thriftyAllocator } from '../processes/memory-settings.js';
+import { ownCgroup } from '../system/own-cgroup.js';
+
+/**
+ * In a session of its own: Ctrl-C at the terminal does not reach the cluster.
+ * @param flags further ones of `supervise`
+ */
+export function spawnSupervisor(state: StateDir, ...flags: readonly string[]): void {
+  mkdirSync(state.logs, { recursive: true, mode: 0o700 });
+  const output = openSync(join(state.logs, 'supervisor.log'), 'a', 0o600);
+  const [executable = '', ...leading] = [...ownCgroup(), ...collectingEarly(flotillaCommand)];
+  const supervisor = spawn(executable, [...leading, 'supervise', '--state-dir', state.root, ...flags], {
+    env: { ...thriftyAllocator, ...process.env },
+    detached: true,
+    stdio: ['ignore', output, output],
+  });
+  supervisor.unref();
+  if (supervisor.pid !== undefined) state.saveSupervisor(supervisor.pid);
+}

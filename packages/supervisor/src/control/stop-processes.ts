@@ -1,0 +1,31 @@
+import { existsSync } from 'node:fs';
+import { sleep } from '@flotilla/base';
+import { isAlive, type StateDir, signalProcess } from '@flotilla/cluster';
+import { ConfigError, systemClock } from '@flotilla/process';
+import { terminationSlackMs } from '../limits.js';
+import { endLeftovers } from '../processes/orphans.js';
+import { longestGraceMs, terminatingPods } from '../processes/terminating-pods.js';
+import { ControlClient } from './control-client.js';
+
+const supervisorGraceMs = 60_000;
+const pollMs = 50;
+
+/** Stops the supervisor and its processes; a machine's pods keep running. @returns whether anything was running */
+export async function stopProcesses(state: StateDir): Promise<boolean> {
+  // The socket is outside the state directory, so it responds even if the directory or the pid file is gone.
+  const supervisor = state.loadSupervisor() ?? (await new ControlClient(state).supervisor());
+  if (supervisor !== undefined && signalProcess(supervisor, 'SIGTERM')) {
+    const specs = state.load()?.specs ?? [];
+    const deadlineMs = systemClock.monotonicMs() + supervisorGraceMs + terminationSlackMs;
+    let graceMs = 0;
+    while (isAlive(supervisor)) {
+      graceMs = Math.max(graceMs, longestGraceMs(terminatingPods(specs)));
+      if (systemClock.monotonicMs() > deadlineMs + graceMs)
+        throw new ConfigError(`the supervisor (pid ${supervisor.pid}) does not stop; see ${state.logs}`);
+      await sleep(systemClock, pollMs);
+    }
+  }
+  // A supervisor that was killed leaves its processes, and pods, running.
+  const left = existsSync(state.pids) ? await endLeftovers(state.pids, systemClock) : 0;
+  return supervisor !== undefined || left > 0;
+}

@@ -1,0 +1,97 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { rmSync, writeFileSync } from 'node:fs';
+import type { Logger } from '@flotilla/base';
+import { identify, type ProcessIdentity } from '@flotilla/cluster';
+import { asRoot, installCommand } from '../system/install-command.js';
+import type { Problem } from '../system/problem.js';
+import { inOwnNetwork, trialTimeoutMs } from '../system/try-command.js';
+import { isInstalled } from '../system/unshare-flags.js';
+
+/**
+ * Carries packets between a network namespace and this machine's network without rights on the latter, and keeps pods from the machine's own
+ * loopback.
+ */
+const program = 'slirp4netns';
+/** Where it answers questions for names, in its words: by this machine's own settings. */
+const nameServer = '10.0.2.3';
+
+function argsFor(pid: number): readonly string[] {
+  return ['--configure', '--mtu=1500', '--disable-host-loopback', String(pid), 'internet'];
+}
+
+/** The way from pods to the internet, where this machine has a program for it. */
+export class Internet {
+  readonly #pidFile: string;
+  readonly #log: Logger;
+  #child: ChildProcess | undefined;
+
+  /** @param pidFile so that a later supervisor ends what this one left behind */
+  constructor(pidFile: string, log: Logger) {
+    this.#pidFile = pidFile;
+    this.#log = log;
+  }
+
+  static get available(): boolean {
+    return isInstalled(program);
+  }
+
+  /** What `resolv.conf` says on hosts that have this way out, or none. */
+  static get resolvConf(): string {
+    return Internet.available ? `nameserver ${nameServer}\n` : '';
+  }
+
+  /** Connects a throwaway network namespace. @returns why that fails; undefined if it works */
+  static async problem(): Promise<Problem | undefined> {
+    if (!Internet.available) return { cause: `${program} is not installed`, fix: installCommand([program]) };
+    const [unshare, ...args] = inOwnNetwork('sh', '-c', 'echo && exec cat');
+    const namespace = spawn(unshare, args, { stdio: ['pipe', 'pipe', 'ignore'] });
+    await Promise.race([once(namespace.stdout, 'data'), once(namespace, 'exit')]);
+    // Both exit when their standard input closes, even if this process is killed.
+    const trial = spawn(program, ['--exit-fd=0', '--ready-fd=3', ...argsFor(namespace.pid ?? 0)], {
+      stdio: ['pipe', 'ignore', 'pipe', 'pipe'],
+      timeout: trialTimeoutMs,
+    });
+    let [ready, errors] = [false, ''];
+    trial.stderr?.on('data', (text: Buffer) => {
+      errors += text;
+    });
+    trial.stdio[3]?.once('data', () => {
+      ready = true;
+      trial.kill();
+    });
+    await once(trial, 'close').finally(() => namespace.kill());
+    if (ready) return undefined;
+    return {
+      cause: `${program}: ${errors.trim().split('\n')[0]}`,
+      fix: `${asRoot('modprobe tun')}; ${asRoot('chmod 666 /dev/net/tun')}`,
+    };
+  }
+
+  /** Connects the namespaces that a process holds. */
+  connect(holder: ProcessIdentity): void {
+    this.end();
+    if (!Internet.available) return;
+    const child = spawn(program, argsFor(holder.pid), { stdio: ['ignore', 'ignore', 'pipe'] });
+    this.#child = child;
+    let problem = '';
+    child.stderr.setEncoding('utf8').on('data', (text: string) => {
+      problem = `${problem}${text}`.slice(-1_000);
+    });
+    child.once('error', (error) => this.#log.warn({ err: error }, 'pods do not reach the internet'));
+    child.once('exit', (code) => {
+      if (this.#child !== child) return;
+      rmSync(this.#pidFile, { force: true });
+      this.#log.warn({ code, problem: problem.trim() }, 'pods no longer reach the internet');
+    });
+    const identity = child.pid === undefined ? undefined : identify(child.pid);
+    if (identity !== undefined) writeFileSync(this.#pidFile, JSON.stringify(identity));
+  }
+
+  end(): void {
+    const child = this.#child;
+    this.#child = undefined;
+    child?.kill('SIGTERM');
+    rmSync(this.#pidFile, { force: true });
+  }
+}

@@ -1,0 +1,129 @@
+import { execFile } from 'node:child_process';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import type { Clock, Logger } from '@flotilla/base';
+import { type Cluster, type Host, loadbalancerHost, type StateDir } from '@flotilla/cluster';
+import { serveConnect } from '@flotilla/images';
+import type { HostEntrance } from '../processes/managed-process.js';
+import { relayToCollector } from './collector-relay.js';
+import { Internet } from './egress.js';
+import { EtcdRelay } from './etcd-relay.js';
+import { type HostNetworks, hostNetworks, hostsOf } from './host-networks.js';
+import { Namespaces } from './namespaces.js';
+
+/** What comes faster waits, and is lost after a second: no heartbeat is late while little is to be sent. */
+const slowLine = ['tbf', 'rate', '1mbit', 'burst', '16kb', 'latency', '1s'];
+
+interface Parts {
+  readonly namespaces: Namespaces;
+  readonly networks: HostNetworks;
+  readonly internet: Internet;
+  /** Runs after the hosts were created. */
+  readonly prepare: () => Promise<void>;
+  /** End what leads out of the hosts. */
+  readonly waysOut: readonly (() => Promise<void>)[];
+}
+
+/** The hosts of a cluster made of namespaces, and their way out to registries, for as long as a supervisor runs. */
+export class LaptopHosts implements HostEntrance {
+  readonly #namespaces: Namespaces;
+  readonly #networks: HostNetworks;
+  readonly #waysOut: Parts['waysOut'];
+  readonly #prepare: Parts['prepare'];
+  readonly #bridge: string;
+  readonly #clock: Clock;
+  readonly #internet: Internet;
+  #making: Promise<void> | undefined;
+
+  private constructor(parts: Parts, bridge: string, clock: Clock) {
+    this.#namespaces = parts.namespaces;
+    this.#networks = parts.networks;
+    this.#internet = parts.internet;
+    this.#waysOut = parts.waysOut;
+    this.#prepare = parts.prepare;
+    this.#bridge = bridge;
+    this.#clock = clock;
+  }
+
+  /** What an earlier supervisor left of them ends first. */
+  static async open(
+    state: StateDir,
+    cluster: Cluster,
+    bridge: Host,
+    { clock, log }: { clock: Clock; log: Logger },
+  ): Promise<LaptopHosts> {
+    const namespaces = new Namespaces(state.hosts);
+    await namespaces.end(clock);
+    rmSync(state.wayOut, { force: true }); // a supervisor that was killed left it
+    const networks = hostNetworks(hostsOf(cluster, loadbalancerHost), bridge.address);
+    const internet = new Internet(join(state.pids, 'internet.pid'), log);
+    const waysOut = [await serveConnect(state.wayOut)];
+    const { tracingEndpoint } = cluster;
+    if (tracingEndpoint !== undefined) waysOut.push(await relayToCollector(state.collectorSocket, tracingEndpoint, clock));
+    const relay = cluster.externalStore && new EtcdRelay(cluster.externalStore.endpoints, clock);
+    const enter = (host: string) => namespaces.enter(host);
+    const run = (host: string, command: readonly string[]) => runWords([...enter(host), ...command]);
+    const controlPlanes = cluster.controlPlanes.map(({ name }) => name);
+    const prepare = async () => relay?.open({ enter, run }, controlPlanes, join(state.hosts, 'etc-hosts'));
+    waysOut.push(async () => relay?.close());
+    return new LaptopHosts({ namespaces, networks, internet, waysOut, prepare }, bridge.name, clock);
+  }
+
+  /** All but the load balancer's, behind which nobody would reach anything. */
+  get separable(): readonly string[] {
+    return [...this.#networks.hosts.keys()].filter((name) => name !== loadbalancerHost);
+  }
+
+  /** Its link has another end in the bridge, which is named after the host: what is cut there keeps its routes. */
+  async connect(host: string, connected: boolean): Promise<void> {
+    await this.#run(this.#bridge, ['ip', 'link', 'set', host, connected ? 'up' : 'down']);
+  }
+
+  /** Each end of its link sends slowly. */
+  async slowDown(host: string, slow: boolean): Promise<void> {
+    for (const [where, device] of [
+      [this.#bridge, host],
+      [host, 'eth0'],
+    ] as const)
+      await this.#run(where, [
+        'tc',
+        'qdisc',
+        ...(slow ? ['replace', 'dev', device, 'root', ...slowLine] : ['del', 'dev', device, 'root']),
+      ]);
+  }
+
+  async #run(where: string, command: readonly string[]): Promise<void> {
+    await runWords([...(await this.enter(where)), ...command]);
+  }
+
+  async enter(host: string): Promise<readonly string[]> {
+    // Whoever killed their holder killed all processes in them: each of those comes here, and the first makes them anew.
+    this.#making ??= this.#make().finally(() => {
+      this.#making = undefined;
+    });
+    await this.#making;
+    return this.#namespaces.enter(host === this.#bridge ? undefined : host);
+  }
+
+  async #make(): Promise<void> {
+    if (this.#namespaces.holder !== undefined) return;
+    await this.#namespaces.make(this.#networks, this.#clock);
+    const { holder } = this.#namespaces;
+    if (holder !== undefined) this.#internet.connect(holder);
+    await this.#prepare().catch(async (error: unknown) => {
+      await this.#namespaces.end(this.#clock); // so that the next attempt starts over
+      throw error;
+    });
+  }
+
+  async end(): Promise<void> {
+    this.#internet.end();
+    await this.#namespaces.end(this.#clock);
+    await Promise.all(this.#waysOut.map((end) => end()));
+  }
+}
+
+async function runWords([program = '', ...words]: readonly string[]): Promise<void> {
+  await promisify(execFile)(program, words);
+}

@@ -1,0 +1,89 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Logger } from '@flotilla/base';
+import { certificateNames, type ProcessSpec } from '@flotilla/cluster';
+import { Agent, requestWith } from '@flotilla/http';
+import { type ReloadingTls, reloadingTls, type TlsMaterial } from '@flotilla/process';
+import type { ProxyReport } from './checks/check.js';
+import { probeTimeoutMs } from './limits.js';
+
+export type Role = 'leader' | 'standby' | 'follower' | '';
+
+/** Asks processes over HTTP(S) how they are; connections are kept and closed by `close`. Certificates are read again when they change. */
+export class Prober {
+  /** A store host has no cluster CA; its health endpoint is plain HTTP. */
+  readonly #tls: ReloadingTls | undefined;
+  #agent: Agent;
+
+  constructor(pkiFolder: string, log: Logger) {
+    const file = (name: string) => join(pkiFolder, name);
+    const [cert, key] = [file(`${certificateNames.healthClient}.crt`), file(`${certificateNames.healthClient}.key`)];
+    const ca = file(`${certificateNames.ca}.crt`);
+    const isStoreHost = !existsSync(ca) && existsSync(file(`${certificateNames.storeCa}.crt`));
+    this.#tls = isStoreHost ? undefined : reloadingTls({ cert, key, ca }, log);
+    this.#agent = agentFor(this.#tls?.current() ?? {});
+    this.#tls?.onChange((next) => {
+      const before = this.#agent;
+      this.#agent = agentFor(next);
+      void before.close();
+    });
+  }
+
+  async healthy(spec: ProcessSpec): Promise<boolean> {
+    try {
+      const response = await this.#get(spec.health.url, spec.health.path);
+      await response.body.dump();
+      return response.statusCode === 200;
+    } catch {
+      return false;
+    }
+  }
+
+  /** Who leads is what the process says of itself in its metrics. */
+  async role(spec: ProcessSpec): Promise<Role> {
+    if (!['store', 'scheduler', 'controller-manager', 'cloud-controller-manager'].includes(spec.component)) return '';
+    try {
+      const response = await this.#get(spec.health.url, '/metrics');
+      return response.statusCode === 200 ? roleIn(spec.component, await response.body.text()) : '';
+    } catch {
+      return '';
+    }
+  }
+
+  /** @returns nothing for a proxy that does not respond, which `healthy` reports */
+  async proxyReport(spec: ProcessSpec): Promise<ProxyReport> {
+    try {
+      return (await (await this.#get(spec.health.url, '/degraded')).body.json()) as ProxyReport; // the proxy's own format
+    } catch {
+      return {};
+    }
+  }
+
+  #get(origin: string, path: string) {
+    return requestWith(this.#agent, { origin, path, method: 'GET' });
+  }
+
+  close(): Promise<void> {
+    this.#tls?.close();
+    return this.#agent.destroy();
+  }
+}
+
+function agentFor(tls: Partial<TlsMaterial>): Agent {
+  return new Agent({
+    connect: tls,
+    connectTimeout: probeTimeoutMs,
+    headersTimeout: probeTimeoutMs,
+    bodyTimeout: probeTimeoutMs,
+    keepAliveTimeout: 4_000,
+  });
+}
+
+/** The role that a process's Prometheus text tells; empty when it tells none. */
+export function roleIn(component: string, metrics: string): Role {
+  const name = component === 'store' ? 'etcd_server_is_leader' : 'leader_election_master_status';
+  const value = new RegExp(`^${name}(?:\\{[^}]*\\})? (\\d)`, 'm').exec(metrics)?.[1];
+  if (value === '1') return 'leader';
+  if (component === 'store') return value === '0' ? 'follower' : '';
+  return 'standby';
+}

@@ -1,0 +1,40 @@
+import { appendFileSync, closeSync, ftruncateSync, openSync, readSync, statSync } from 'node:fs';
+import { copyFile, readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Cancel, Clock, Logger } from '@flotilla/base';
+import { logBytesMax, logCheckMs } from '../limits.js';
+
+/** Rotates the `.log` files of a directory until cancelled. */
+export function keepLogsRotated(directory: string, clock: Clock, log: Logger): Cancel {
+  let cancelled = false;
+  const check = async () => {
+    await rotateLogs(directory).catch((err: unknown) => log.warn({ err }, 'failed to rotate logs'));
+    if (!cancelled) cancel = clock.after(logCheckMs, check);
+  };
+  let cancel = clock.after(0, check);
+  return () => {
+    cancelled = true;
+    cancel();
+  };
+}
+
+/**
+ * Copies each oversized log to `.1` and truncates it, like logrotate's `copytruncate`. Daemons append to their files directly, so that they
+ * survive their supervisor, and Node.js cannot reopen its standard output. A line written between the last read and the truncation is lost.
+ */
+async function rotateLogs(directory: string): Promise<void> {
+  for (const name of await readdir(directory)) {
+    const path = join(directory, name);
+    if (!name.endsWith('.log') || statSync(path).size <= logBytesMax) continue;
+    await copyFile(path, `${path}.1`);
+    const fd = openSync(path, 'r+');
+    try {
+      const tail = Buffer.allocUnsafe(logBytesMax); // for what was logged during the copy
+      const length = readSync(fd, tail, 0, tail.length, statSync(`${path}.1`).size);
+      ftruncateSync(fd);
+      appendFileSync(`${path}.1`, tail.subarray(0, length));
+    } finally {
+      closeSync(fd);
+    }
+  }
+}

@@ -1,0 +1,25 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { ProcessSpec } from '@flotilla/cluster';
+
+export interface TerminatingPod {
+  /** `namespace/name` */
+  readonly pod: string;
+  readonly graceSeconds: number;
+}
+
+/** The pods that kubelets are still terminating after SIGUSR2. */
+export function terminatingPods(specs: readonly ProcessSpec[]): readonly TerminatingPod[] {
+  return specs.flatMap(({ podsRootDir }) => {
+    if (podsRootDir === undefined) return [];
+    try {
+      return JSON.parse(readFileSync(join(podsRootDir, 'terminating.json'), 'utf8')) as TerminatingPod[]; // the kubelet's format
+    } catch {
+      return []; // the file exists only while there are some
+    }
+  });
+}
+
+export function longestGraceMs(pods: readonly TerminatingPod[]): number {
+  return Math.max(0, ...pods.map(({ graceSeconds }) => graceSeconds * 1_000));
+}

@@ -1,0 +1,119 @@
+import { execFile } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { promisify } from 'node:util';
+import type { Cancel, Logger } from '@flotilla/base';
+import { flotillaCommand, isDue, readCertificates, type SavedCluster, type StateDir } from '@flotilla/cluster';
+import { collectWhenQuiet, createLogger, leaveRoomForGroups, systemClock, systemRandom } from '@flotilla/process';
+import { keepCertificatesValid } from './certificate-renewal.js';
+import { startChecks } from './checks/index.js';
+import { nodeSetup } from './checks/node-setup.js';
+import { serveControl } from './control/control-server.js';
+import { LaptopHosts } from './hosts/local-hosts.js';
+import { renewalLookMs } from './limits.js';
+import { closeInheritedDescriptors } from './processes/inherited-descriptors.js';
+import { forwardToJournal } from './processes/journal.js';
+import { keepLogsRotated } from './processes/log-rotation.js';
+import { Supervisor } from './supervisor.js';
+
+/** Extra work for the supervisor of a machine that `init` or `join` set up. */
+export interface MachineHooks {
+  /** Runs before the first process starts. Background work must stop when `signal` aborts. */
+  start(log: Logger, signal: AbortSignal): Promise<void>;
+  /** Whether a certificate must be reissued although it is not about to expire. */
+  needsCertificates(): boolean;
+}
+
+export interface RunOptions {
+  /** Where the processes' logs go: to files, or to this process's own output. */
+  readonly output: 'files' | 'inherit';
+  /** Called at shutdown: whether pods keep running. */
+  readonly keepPods?: () => boolean;
+  readonly machine?: MachineHooks | undefined;
+}
+
+/**
+ * Runs a supervisor in this process until SIGTERM or SIGINT.
+ * @throws ConfigError if another supervisor uses the same state directory
+ */
+export async function runSupervisor(
+  state: StateDir,
+  saved: SavedCluster,
+  { output, keepPods, machine }: RunOptions,
+): Promise<void> {
+  const { cluster, specs } = saved;
+  closeInheritedDescriptors();
+  const log = await createLogger({ name: 'supervisor', level: 'info', format: 'json' });
+  makeRoomForPods();
+  const ending = new AbortController();
+  const shutdown = () => ending.abort(new Error('the cluster is going down'));
+  process.on('SIGTERM', shutdown);
+  process.on('SIGINT', shutdown);
+  await machine?.start(log, ending.signal);
+  state.makeSockets();
+  mkdirSync(state.pids, { recursive: true, mode: 0o700 });
+  const hosts =
+    cluster.bridge === undefined
+      ? undefined
+      : await LaptopHosts.open(state, cluster, cluster.bridge, { clock: systemClock, log });
+  const supervisor = new Supervisor({
+    state,
+    specs,
+    output,
+    command: flotillaCommand,
+    ...(hosts !== undefined && { hosts }),
+    clock: systemClock,
+    random: systemRandom,
+    log,
+  });
+  const setup = nodeSetup(saved);
+  const checks = setup === undefined ? async () => [] : startChecks({ ...setup, proxyReports: () => supervisor.proxyReports() });
+  const control = await serveControl(state.controlSocket, { supervisor, checks, log });
+  state.saveSupervisor(process.pid);
+  const endCollector = collectWhenQuiet(systemClock);
+  const endRenewal = renewalOf(state, machine, log);
+  const endRotation = keepLogsRotated(state.logs, systemClock, log);
+  const endJournal =
+    output === 'files'
+      ? forwardToJournal(
+          specs.map(({ name }) => join(state.logs, `${name}.log`)),
+          log,
+        )
+      : () => {};
+  const ended = once(ending.signal, 'abort');
+  await supervisor.start(ending.signal).catch((error: unknown) => {
+    if (!ending.signal.aborted) throw error;
+  });
+  await ended;
+  endRenewal();
+  endRotation();
+  endCollector();
+  await supervisor.stop({ keepPods: keepPods?.() ?? false });
+  endJournal();
+  await hosts?.end();
+  control.close();
+  rmSync(state.sockets, { recursive: true, force: true });
+  log.info({}, 'all processes stopped');
+}
+
+/** Certificates that several hosts share are their maker's to renew. In a process of its own: the library for them is large. */
+function renewalOf(state: StateDir, machine: MachineHooks | undefined, log: Logger): Cancel {
+  if (dirname(state.pki) !== state.root) return () => {};
+  const [executable, ...leading] = flotillaCommand;
+  return keepCertificatesValid({
+    ...{ clock: systemClock, log, everyMs: renewalLookMs },
+    isDue: (nowMs) =>
+      readCertificates(state.pki).some((certificate) => isDue(certificate, nowMs)) || machine?.needsCertificates() === true,
+    renew: () => promisify(execFile)(executable, [...leading, 'certs', 'renew', '--state-dir', state.root]),
+  });
+}
+
+/** Where control groups are this user's, those of pods will lie beside the one of all processes that start here. */
+function makeRoomForPods(): void {
+  try {
+    leaveRoomForGroups();
+  } catch {
+    // not this user's: kubelets say that there are no limits
+  }
+}

@@ -1,0 +1,171 @@
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Clock, type Logger, type Random, sleep } from '@flotilla/base';
+import { type ProcessSpec, residentBytes, type StateDir } from '@flotilla/cluster';
+import type { ProxyReport } from './checks/check.js';
+import { stageProbeIntervalMs, stageTimeoutMs, terminationSlackMs } from './limits.js';
+import { Prober, type Role } from './prober.js';
+import { FaultLab } from './processes/fault-injection.js';
+import { type HostEntrance, ManagedProcess } from './processes/managed-process.js';
+import { endLeftovers } from './processes/orphans.js';
+import { stopPods } from './processes/stop-pods.js';
+import { longestGraceMs, terminatingPods } from './processes/terminating-pods.js';
+
+/** One line of `flotilla status`. */
+export interface ProcessStatus {
+  readonly name: string;
+  readonly component: string;
+  readonly host: string;
+  readonly role: Role;
+  /** 0: not running. */
+  readonly pid: number;
+  readonly healthy: boolean;
+  readonly restarts: number;
+  readonly rssBytes: number;
+  readonly address: string;
+  /** Stands still, since somebody wanted it. */
+  readonly paused: boolean;
+  /** Gets little time to run, since somebody wanted it. */
+  readonly slow: boolean;
+  /** False: somebody stopped it. */
+  readonly wanted: boolean;
+}
+
+export interface SupervisorOptions {
+  readonly state: StateDir;
+  readonly specs: readonly ProcessSpec[];
+  readonly output: 'files' | 'inherit';
+  readonly command: readonly [executable: string, ...args: string[]];
+  readonly hosts?: HostEntrance;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Logger;
+}
+
+/**
+ * Keeps the processes of one cluster running: starts them stage by stage, starts again what dies, stops them in the
+ * reverse order. It knows nothing of what they do; each is healthy when its own endpoint says so.
+ */
+export class Supervisor {
+  readonly #options: SupervisorOptions;
+  readonly #processes: ReadonlyMap<string, ManagedProcess>;
+  readonly #prober: Prober;
+  readonly lab: FaultLab;
+  #stopping = false;
+
+  constructor(options: SupervisorOptions) {
+    const { state, specs, output, command, hosts, clock, random, log } = options;
+    for (const folder of [state.logs, state.pids, state.data]) mkdirSync(folder, { recursive: true, mode: 0o700 });
+    this.#options = options;
+    this.#prober = new Prober(state.pki, log);
+    this.#processes = new Map(
+      specs.map((spec) => {
+        const logFile = output === 'files' ? join(state.logs, `${spec.name}.log`) : undefined;
+        const files = { logFile, pidFile: join(state.pids, `${spec.name}.pid`) };
+        return [spec.name, new ManagedProcess(spec, { clock, random, log, command, hosts, ...files })];
+      }),
+    );
+    this.lab = new FaultLab(this.#processes, hosts, clock);
+  }
+
+  get stopping(): boolean {
+    return this.#stopping;
+  }
+
+  find(name: string): ManagedProcess | undefined {
+    return this.#processes.get(name);
+  }
+
+  /** Starts stage after stage; returns once the last one was started. What an earlier supervisor left running is ended first. */
+  async start(signal: AbortSignal): Promise<void> {
+    await endLeftovers(this.#options.state.pids, this.#options.clock);
+    for (const stage of this.#stages()) {
+      for (const managed of stage) managed.start();
+      await this.#whenHealthy(stage, signal);
+    }
+  }
+
+  /** Has each kubelet terminate its pods, as deletion does, and exit. The API, DNS and Services stay up for preStop hooks. */
+  async terminatePods(): Promise<void> {
+    const { clock, specs } = this.#options;
+    const kubelets = [...this.#processes.values()].filter(({ spec }) => spec.podsRootDir !== undefined);
+    await Promise.all(kubelets.map((kubelet) => kubelet.requestExit('SIGUSR2')));
+    const slackEndMs = clock.monotonicMs() + terminationSlackMs;
+    let graceMs = 0;
+    while (kubelets.some(({ pid }) => pid !== undefined) && clock.monotonicMs() < slackEndMs + graceMs) {
+      await sleep(clock, stageProbeIntervalMs);
+      graceMs = Math.max(graceMs, longestGraceMs(terminatingPods(specs)));
+    }
+  }
+
+  /** Terminates the pods, unless they are to outlive the supervisor, then stops the stages in reverse order. */
+  async stop({ keepPods }: { readonly keepPods: boolean }): Promise<void> {
+    this.#stopping = true;
+    if (!keepPods) await this.terminatePods();
+    for (const stage of this.#stages().reverse()) {
+      await Promise.all(stage.map((managed) => managed.stop()));
+      if (keepPods) continue;
+      const kubelets = stage.flatMap(({ spec: { podsRootDir: root, host } }) => (root === undefined ? [] : [{ root, host }]));
+      await Promise.all(
+        kubelets.map(async ({ root, host }) => {
+          const entrance = (await this.#options.hosts?.enter(host)) ?? [];
+          await stopPods([...entrance, ...this.#options.command], root);
+        }),
+      );
+    }
+    await this.#prober.close();
+  }
+
+  proxyReports(): Promise<readonly ProxyReport[]> {
+    const proxies = this.#options.specs.filter(({ component }) => component === 'proxy');
+    return Promise.all(proxies.map((spec) => this.#prober.proxyReport(spec)));
+  }
+
+  async status(): Promise<ProcessStatus[]> {
+    return Promise.all([...this.#processes.values()].map((managed) => this.#statusOf(managed)));
+  }
+
+  async #statusOf(managed: ManagedProcess): Promise<ProcessStatus> {
+    const { spec, pid, restarts, wanted } = managed;
+    const slow = this.lab.isSlow(managed);
+    const paused = managed.paused && !slow;
+    const [healthy, role] =
+      pid === undefined || paused // it would not answer
+        ? [false, '' as const]
+        : await Promise.all([this.#prober.healthy(spec), this.#prober.role(spec)]);
+    const rssBytes = pid === undefined ? 0 : residentBytes(pid);
+    return {
+      name: spec.name,
+      component: spec.component,
+      host: spec.host,
+      role,
+      pid: pid ?? 0,
+      healthy,
+      restarts,
+      rssBytes,
+      address: spec.address,
+      paused,
+      slow,
+      wanted,
+    };
+  }
+
+  #stages(): ManagedProcess[][] {
+    const all = [...this.#processes.values()];
+    const numbers = [...new Set(all.map(({ spec }) => spec.stage))].sort((a, b) => a - b);
+    return numbers.map((number) => all.filter(({ spec }) => spec.stage === number));
+  }
+
+  async #whenHealthy(stage: readonly ManagedProcess[], signal: AbortSignal): Promise<void> {
+    const { clock, log } = this.#options;
+    const deadlineMs = clock.monotonicMs() + stageTimeoutMs;
+    let waiting = [...stage];
+    while (clock.monotonicMs() < deadlineMs) {
+      const healthy = await Promise.all(waiting.map(({ spec }) => this.#prober.healthy(spec)));
+      waiting = waiting.filter((_, i) => healthy[i] !== true);
+      if (waiting.length === 0) return;
+      await sleep(clock, stageProbeIntervalMs, signal);
+    }
+    log.warn({ waiting: waiting.map(({ spec }) => spec.name) }, 'stage is not healthy, going on');
+  }
+}

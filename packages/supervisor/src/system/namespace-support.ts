@@ -1,0 +1,50 @@
+import { readFileSync } from 'node:fs';
+import { asRoot, installCommand } from './install-command.js';
+import type { Problem } from './problem.js';
+import { runTrial } from './try-command.js';
+import { isRoot, unshareFlags } from './unshare-flags.js';
+
+/** Everything that a host and a container need from the kernel. `unshare -U true` alone succeeds on machines where the rest fails. */
+const trial = [
+  'ip link add probe type bridge',
+  'ip link add probe0 type veth peer name probe1',
+  'mount -t tmpfs probe /mnt',
+  'mkdir /mnt/l /mnt/u /mnt/w /mnt/m',
+  `mount -t overlay probe -o lowerdir=/mnt/l,upperdir=/mnt/u,workdir=/mnt/w${isRoot() ? '' : ',userxattr'} /mnt/m`,
+  'mount -t proc proc /proc',
+].join(' && ');
+
+/** @returns why this machine cannot create hosts and containers from namespaces; undefined if it can */
+export async function namespacesProblem(): Promise<Problem | undefined> {
+  const { error } = await runTrial(['unshare', ...unshareFlags(), '/bin/sh', '-c', trial]);
+  return error === undefined ? undefined : explain(error, isRoot() ? () => undefined : readSysctl);
+}
+
+/** The usual causes, the most likely first. @param sysctl reads a file under /proc/sys; undefined if there is none */
+export function explain(error: string, sysctl: (name: string) => string | undefined): Problem {
+  if (/ENOENT|not found/.test(error)) return { cause: error, fix: installCommand(['util-linux', 'iproute2', 'mount']) };
+  if (sysctl('kernel/apparmor_restrict_unprivileged_userns') === '1')
+    return {
+      cause: 'AppArmor restricts unprivileged user namespaces',
+      fix: asRoot('sysctl -w kernel.apparmor_restrict_unprivileged_userns=0'),
+    };
+  if (sysctl('kernel/unprivileged_userns_clone') === '0')
+    return {
+      cause: 'this kernel disables unprivileged user namespaces',
+      fix: asRoot('sysctl -w kernel.unprivileged_userns_clone=1'),
+    };
+  if (sysctl('user/max_user_namespaces') === '0')
+    return { cause: 'no user may create user namespaces', fix: asRoot('sysctl -w user.max_user_namespaces=15000') };
+  if (/newuidmap|newgidmap/.test(error)) return { cause: error, fix: installCommand(['uidmap']) };
+  if (/Unknown device type|unknown filesystem/.test(error))
+    return { cause: error, fix: asRoot('modprobe -a bridge veth overlay') };
+  return { cause: error, fix: 'use Linux 5.11 or newer, outside any container or chroot, or run "docker compose up"' };
+}
+
+function readSysctl(name: string): string | undefined {
+  try {
+    return readFileSync(`/proc/sys/${name}`, 'utf8').trim();
+  } catch {
+    return undefined;
+  }
+}
