@@ -31,7 +31,7 @@ const allowed = {
   loadbalancer: ['base', 'process', 'http'],
   gateway: ['base', 'client', 'api', 'controller-kit', 'process', 'http'],
   metrics: ['base', 'client', 'api', 'process', 'http'],
-  dashboard: ['base', 'client', 'api', 'process', 'why'],
+  dashboard: ['base', 'client', 'api', 'http', 'process', 'why'],
   doors: ['base', 'client', 'api', 'process'],
   dns: ['base', 'controller-kit', 'client', 'api', 'process'],
   why: ['base', 'client', 'api'],

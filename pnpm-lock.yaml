@@ -10,6 +10,9 @@ patchedDependencies:
   tar-stream@3.3.0:
     hash: 9868e308cae0725c2828c803b82005ad7457d6feb853133724bd5491f7a514ef
     path: packages/images/patches/tar-stream.patch
+  undici@7.30.2:
+    hash: c11fe38049797c58647bbbad15954b813e2a08deb8fc909cd8c4f840bd0933f1
+    path: packages/http/patches/undici.patch
 
 importers:
 
@@ -102,7 +105,7 @@ importers:
         version: 15.1.3
       undici:
         specifier: 7.30.2
-        version: 7.30.2
+        version: 7.30.2(patch_hash=c11fe38049797c58647bbbad15954b813e2a08deb8fc909cd8c4f840bd0933f1)
       ws:
         specifier: 8.23.0
         version: 8.23.0
@@ -172,7 +175,7 @@ importers:
         version: link:../testing
       undici:
         specifier: 7.30.2
-        version: 7.30.2
+        version: 7.30.2(patch_hash=c11fe38049797c58647bbbad15954b813e2a08deb8fc909cd8c4f840bd0933f1)
       yaml:
         specifier: 2.9.1
         version: 2.9.1
@@ -273,7 +276,7 @@ importers:
         version: 14.0.3
       undici:
         specifier: 7.30.2
-        version: 7.30.2
+        version: 7.30.2(patch_hash=c11fe38049797c58647bbbad15954b813e2a08deb8fc909cd8c4f840bd0933f1)
       yaml:
         specifier: 2.9.1
         version: 2.9.1
@@ -301,7 +304,7 @@ importers:
         version: link:../http
       undici:
         specifier: 7.30.2
-        version: 7.30.2
+        version: 7.30.2(patch_hash=c11fe38049797c58647bbbad15954b813e2a08deb8fc909cd8c4f840bd0933f1)
       ws:
         specifier: 8.23.0
         version: 8.23.0
@@ -458,6 +461,9 @@ importers:
       '@flotilla/client':
         specifier: workspace:*
         version: link:../client
+      '@flotilla/http':
+        specifier: workspace:*
+        version: link:../http
       '@flotilla/process':
         specifier: workspace:*
         version: link:../process
@@ -609,7 +615,7 @@ importers:
         version: link:../tracing
       undici:
         specifier: 7.30.2
-        version: 7.30.2
+        version: 7.30.2(patch_hash=c11fe38049797c58647bbbad15954b813e2a08deb8fc909cd8c4f840bd0933f1)
       ws:
         specifier: 8.23.0
         version: 8.23.0
@@ -669,7 +675,7 @@ importers:
         version: 15.1.3
       undici:
         specifier: 7.30.2
-        version: 7.30.2
+        version: 7.30.2(patch_hash=c11fe38049797c58647bbbad15954b813e2a08deb8fc909cd8c4f840bd0933f1)
     devDependencies:
       '@flotilla/testing':
         specifier: workspace:*
@@ -701,7 +707,7 @@ importers:
     dependencies:
       undici:
         specifier: 7.30.2
-        version: 7.30.2
+        version: 7.30.2(patch_hash=c11fe38049797c58647bbbad15954b813e2a08deb8fc909cd8c4f840bd0933f1)
     devDependencies:
       '@types/node':
         specifier: 20.19.43
@@ -720,7 +726,7 @@ importers:
         version: 3.3.0(patch_hash=9868e308cae0725c2828c803b82005ad7457d6feb853133724bd5491f7a514ef)(bare-buffer@3.7.1)
       undici:
         specifier: 7.30.2
-        version: 7.30.2
+        version: 7.30.2(patch_hash=c11fe38049797c58647bbbad15954b813e2a08deb8fc909cd8c4f840bd0933f1)
       yaml:
         specifier: 2.9.1
         version: 2.9.1
@@ -865,7 +871,7 @@ importers:
         version: link:../process
       undici:
         specifier: 7.30.2
-        version: 7.30.2
+        version: 7.30.2(patch_hash=c11fe38049797c58647bbbad15954b813e2a08deb8fc909cd8c4f840bd0933f1)
     devDependencies:
       '@types/node':
         specifier: 20.19.43
@@ -4801,7 +4807,7 @@ snapshots:
 
   undici-types@7.24.6: {}
 
-  undici@7.30.2: {}
+  undici@7.30.2(patch_hash=c11fe38049797c58647bbbad15954b813e2a08deb8fc909cd8c4f840bd0933f1): {}
 
   w3c-keyname@2.2.8: {}
 

@@ -14,6 +14,8 @@ packageExtensions:
 # Lock files must not record download addresses.
 lockfileIncludeTarballUrl: false
 verifyDepsBeforeRun: false
-# As Go's archive/tar: binary PAX values (file capabilities) stay intact, hard links have no data, nothing is read after the end marker.
 patchedDependencies:
+  # As Go's archive/tar: binary PAX values (file capabilities) stay intact, hard links have no data, nothing is read after the end marker.
   tar-stream@3.3.0: packages/images/patches/tar-stream.patch
+  # Importing undici must not load Node.js's own copy of it too.
+  undici@7.30.2: packages/http/patches/undici.patch

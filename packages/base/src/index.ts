@@ -12,6 +12,7 @@ export { compareText } from './compare-text.js';
 export { ConfigError } from './config-error.js';
 export { errorMessage } from './error-message.js';
 export { escapeHtml } from './escape-html.js';
+export { parseDurationNanos, parseGoDuration } from './go-duration.js';
 export {
   type Address,
   bitsOf,

@@ -1,17 +1,8 @@
 import { goQuoted } from '@flotilla/api';
+import { parseDurationNanos } from '@flotilla/base';
 import { CelDuration, CelError, CelTimestamp } from './values.js';
 
 const second = 1_000_000_000n;
-const unitNanos: ReadonlyMap<string, bigint> = new Map([
-  ['ns', 1n],
-  ['us', 1_000n],
-  ['µs', 1_000n],
-  ['μs', 1_000n],
-  ['ms', 1_000_000n],
-  ['s', second],
-  ['m', 60n * second],
-  ['h', 3_600n * second],
-]);
 
 /** The years 1 to 9999, and what a Go duration holds. */
 const earliest = -62_135_596_800n * second;
@@ -45,22 +36,15 @@ export function checkedDuration(nanos: bigint): CelDuration {
   return new CelDuration(nanos);
 }
 
-/** Of a whole number that fits; of a fraction Go looks at no more either. */
-const digitsMax = 19;
-
 /** Go's notation: `1h30m`, `-1.5s`. @throws CelError */
 export function parseDuration(text: string): CelDuration {
-  const match = /^([+-]?)((?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+$/.exec(text);
-  const unreadable = new CelError("type conversion error from 'string' to 'google.protobuf.Duration'");
-  if (match === null && !/^[+-]?0$/.test(text)) throw unreadable;
-  let nanos = 0n;
-  for (const [, whole = '', fraction = '', unit = ''] of text.matchAll(/(\d*)\.?(\d*)(ns|us|µs|μs|ms|s|m|h)/g)) {
-    const scale = unitNanos.get(unit) ?? 0n;
-    if (whole.replace(/^0+/, '').length > digitsMax) throw unreadable;
-    const finer = fraction.slice(0, digitsMax);
-    nanos += BigInt(whole || '0') * scale + (BigInt(finer || '0') * scale) / 10n ** BigInt(finer.length);
+  let nanos: bigint;
+  try {
+    nanos = parseDurationNanos(text);
+  } catch {
+    throw new CelError("type conversion error from 'string' to 'google.protobuf.Duration'");
   }
-  return checkedDuration(text.startsWith('-') ? -nanos : nanos);
+  return checkedDuration(nanos);
 }
 
 /** As `string(duration)` has it: seconds, `90s`, `1.5s`. */

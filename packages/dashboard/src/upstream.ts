@@ -2,7 +2,7 @@ import { type ClientRequest, type IncomingHttpHeaders, request as plainRequest }
 import { request as tlsRequest } from 'node:https';
 import { urlHost } from '@flotilla/base';
 import type { ConnectionConfig } from '@flotilla/client';
-import { endToEnd } from './end-to-end.js';
+import { endToEndHeaders } from '@flotilla/http';
 
 /** They say who somebody is to this server alone. */
 const ownHeaders: readonly string[] = ['host', 'cookie', 'origin', 'referer'];
@@ -51,7 +51,11 @@ export class Upstream {
       port: server.port === '' ? (server.protocol === 'https:' ? 443 : 80) : server.port,
       method,
       path,
-      headers: { ...endToEnd(headers, ownHeaders), host: server.host, ...(asTable && { accept: tableType }) },
+      headers: {
+        ...endToEndHeaders(headers, (name) => ownHeaders.includes(name)),
+        host: server.host,
+        ...(asTable && { accept: tableType }),
+      },
     };
     const request =
       server.protocol === 'https:'

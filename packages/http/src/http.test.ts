@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
-import { Agent, requestWith } from './index.js';
+import { Agent, connectToOrigin, endToEndHeaders, LazyAgent, requestWith } from './index.js';
 
 test('requests share a connection, those that delete something and say how, too', async (t) => {
   let connections = 0;
@@ -32,4 +33,29 @@ test('requests share a connection, those that delete something and say how, too'
   }
   assert.deepEqual(seen, ['DELETE {"gracePeriodSeconds":0}', 'DELETE ', 'POST x', 'GET ']);
   assert.equal(connections, 1);
+});
+
+test('a LazyAgent finishes the request that loads undici before it closes, and rejects later ones', async (t) => {
+  const server = createServer((_, response) => response.end('done'));
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  t.after(() => server.close());
+  const options = { origin: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, path: '/', method: 'GET' };
+  const agent = new LazyAgent({ connect: connectToOrigin({}) });
+  const [text] = await Promise.all([requestWith(agent, options).then(({ body }) => body.text()), agent.close()]);
+  assert.equal(text, 'done');
+  await assert.rejects(requestWith(agent, options), /closed/);
+});
+
+test('importing undici does not load the copy inside Node.js', () => {
+  const script = `require('undici'); console.log(process.moduleLoadList.filter((name) => name.includes('undici')).length)`;
+  assert.equal(execFileSync(process.execPath, ['-e', script], { cwd: import.meta.dirname, encoding: 'utf8' }), '0\n');
+});
+
+test('hop-by-hop headers and those that Connection names are removed, but never Content-Length', () => {
+  const kept = { 'content-length': '3', 'set-cookie': ['a=1', 'b=2'] };
+  const dropped = { connection: 'X-Hop, Content-Length', 'x-hop': '1', te: 'trailers', ':path': '/', cookie: 'c' };
+  assert.deepEqual(
+    endToEndHeaders({ ...dropped, ...kept }, (name) => name === 'cookie'),
+    kept,
+  );
 });

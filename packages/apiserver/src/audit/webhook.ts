@@ -1,5 +1,5 @@
 import { type Clock, errorMessage, networkErrorText, type Random, sleep } from '@flotilla/base';
-import { Agent, requestWith } from '@flotilla/http';
+import { LazyAgent, requestWith } from '@flotilla/http';
 import type { RemoteServer } from '../webhooks/kubeconfig.js';
 
 /** Tries of one batch, as many as in Kubernetes. */
@@ -17,12 +17,12 @@ export interface AuditWebhookOptions {
 /** Sends audit events to somebody else: lists of `audit.k8s.io/v1`, by POST. */
 export class AuditWebhook {
   readonly #options: AuditWebhookOptions;
-  readonly #agent: Agent;
+  readonly #agent: LazyAgent;
   readonly #stop = new AbortController();
 
   constructor(options: AuditWebhookOptions) {
     this.#options = options;
-    this.#agent = new Agent({ connect: options.server.tls, headersTimeout: answerTimeoutMs, bodyTimeout: answerTimeoutMs });
+    this.#agent = new LazyAgent({ connect: options.server.tls, headersTimeout: answerTimeoutMs, bodyTimeout: answerTimeoutMs });
   }
 
   /**

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { isRecord } from '@flotilla/api';
 import { type Clock, networkErrorText } from '@flotilla/base';
-import { Agent, requestWith } from '@flotilla/http';
+import { LazyAgent, requestWith } from '@flotilla/http';
 import { reviewCacheEntriesMax, webhookAnswerBytesMax } from '../limits.js';
 import type { RemoteServer } from './kubeconfig.js';
 
@@ -26,13 +26,13 @@ interface Entry {
 /** Sends reviews to an authentication or authorization webhook. Identical concurrent reviews share a request; failures are not cached. */
 export class ReviewClient {
   readonly #options: ReviewClientOptions;
-  readonly #agent: Agent;
+  readonly #agent: LazyAgent;
   /** By digest, so that no token is kept. */
   readonly #cache = new Map<string, Entry>();
 
   constructor(options: ReviewClientOptions) {
     this.#options = options;
-    this.#agent = new Agent({ connect: options.server.tls, maxResponseSize: webhookAnswerBytesMax });
+    this.#agent = new LazyAgent({ connect: options.server.tls, maxResponseSize: webhookAnswerBytesMax });
   }
 
   /** @throws Error when the webhook gives no valid response */

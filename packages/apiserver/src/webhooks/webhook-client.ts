@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import { type EndpointSlice, jsonText, parseJson, type Service } from '@flotilla/api';
 import { type Clock, errorMessage, networkErrorText, pick, type Random } from '@flotilla/base';
-import { Agent, requestWith } from '@flotilla/http';
+import { LazyAgent, requestWith } from '@flotilla/http';
 import type { Tracer } from '@flotilla/tracing';
 import { webhookAnswerBytesMax, webhookClientsMax } from '../limits.js';
 import type { CachedReader } from '../requests/registry.js';
@@ -29,7 +29,7 @@ export class WebhookClient {
   readonly #clock: Clock;
   readonly #random: Random;
   readonly #tracer: Tracer | undefined;
-  readonly #agents = new Map<string, Agent>();
+  readonly #agents = new Map<string, LazyAgent>();
 
   constructor(clock: Clock, random: Random, tracer?: Tracer) {
     this.#clock = clock;
@@ -115,7 +115,7 @@ export class WebhookClient {
     return pick(this.#random, found);
   }
 
-  #agent({ caBundle = '' }: WebhookTarget, servername: string): Agent {
+  #agent({ caBundle = '' }: WebhookTarget, servername: string): LazyAgent {
     const key = `${servername} ${caBundle}`;
     let agent = this.#agents.get(key);
     if (agent === undefined) {
@@ -126,7 +126,7 @@ export class WebhookClient {
         void oldest[1].close();
       }
       const ca = caBundle === '' ? {} : { ca: Buffer.from(caBundle, 'base64') };
-      agent = new Agent({ connect: { ...(isIP(servername) === 0 ? { servername } : {}), ...ca }, pipelining: 1 });
+      agent = new LazyAgent({ connect: { ...(isIP(servername) === 0 ? { servername } : {}), ...ca }, pipelining: 1 });
       this.#agents.set(key, agent);
     }
     return agent;

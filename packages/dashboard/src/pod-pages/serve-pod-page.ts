@@ -2,7 +2,7 @@ import { timingSafeEqual } from 'node:crypto';
 import { request as httpRequest, type IncomingHttpHeaders, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { networkErrorText } from '@flotilla/base';
-import { endToEnd } from '../end-to-end.js';
+import { endToEndHeaders } from '@flotilla/http';
 import { joinUpgraded, refuseUpgrade } from '../leave-http.js';
 import { connectPod } from './pod-connection.js';
 import type { PodPage, PodPages } from './pod-pages.js';
@@ -45,7 +45,7 @@ async function passOn(page: PodPage, request: IncomingMessage, response: ServerR
   await new Promise<void>((resolve, reject) => {
     asked.on('error', reject);
     asked.once('response', (answer) => {
-      response.writeHead(answer.statusCode ?? 502, answer.statusMessage, endToEnd(answer.headers));
+      response.writeHead(answer.statusCode ?? 502, answer.statusMessage, endToEndHeaders(answer.headers));
       answer.pipe(response);
       answer.once('error', reject);
       answer.once('end', resolve);
@@ -85,7 +85,7 @@ async function open(page: PodPage, { method, url, headers }: IncomingMessage, mo
   const connection = await connectPod(page.client, page.target);
   page.ended.addEventListener('abort', () => connection.destroy(), { once: true });
   const cookie = cookiesOf(headers).filter(([name]) => name !== cookieName);
-  const { cookie: _, ...passed } = endToEnd(headers);
+  const { cookie: _, ...passed } = endToEndHeaders(headers);
   return httpRequest({
     createConnection: () => connection,
     method,

@@ -1,4 +1,4 @@
-import type { HeaderList } from './headers.js';
+import type { HeaderList } from '@flotilla/http';
 
 export interface HeaderStep {
   readonly verb: 'set' | 'add' | 'remove';

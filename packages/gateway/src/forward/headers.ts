@@ -1,22 +1,9 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import type { TLSSocket } from 'node:tls';
+import { endToEndHeaderList, type HeaderList } from '@flotilla/http';
 import { type Change, changeHeaders } from './change.js';
 
-/** RFC 9110, 7.6.1: of one connection, not of the message; and what this server has answered itself. */
-const hopByHop: ReadonlySet<string> = new Set([
-  'expect',
-  'connection',
-  'keep-alive',
-  'proxy-connection',
-  'proxy-authenticate',
-  'proxy-authorization',
-  'te',
-  'trailer',
-  'transfer-encoding',
-  'upgrade',
-  'http2-settings',
-]);
-/** What a gateway says of the request itself. */
+/** The request headers that the gateway sets itself. */
 const ownFields: ReadonlySet<string> = new Set([
   'host',
   'via',
@@ -25,28 +12,8 @@ const ownFields: ReadonlySet<string> = new Set([
   'x-forwarded-host',
   'x-forwarded-proto',
 ]);
+const isOwnField = (name: string): boolean => ownFields.has(name);
 const pseudonym = 'flotilla-gateway';
-
-/** Names and values in turns: half as much work as an object, for each request. */
-export type HeaderList = (string | string[])[];
-
-/** What goes on to the next, without what belongs to the connection alone. */
-export function endToEnd(headers: IncomingHttpHeaders, without: ReadonlySet<string> = hopByHop): HeaderList {
-  const { connection } = headers;
-  const named =
-    connection === undefined || connection === 'keep-alive'
-      ? []
-      : String(connection)
-          .toLowerCase()
-          .split(/[\s,]+/);
-  const kept: HeaderList = [];
-  for (const name in headers) {
-    const value = headers[name];
-    if (value === undefined || hopByHop.has(name) || without.has(name) || name.startsWith(':') || named.includes(name)) continue;
-    kept.push(name, value);
-  }
-  return kept;
-}
 
 /** A request's headers for a pod, with those that tell it who asked and how. */
 export function requestHeaders(request: IncomingMessage, change?: Change): HeaderList {
@@ -54,7 +21,7 @@ export function requestHeaders(request: IncomingMessage, change?: Change): Heade
   const client = clientAddress(request);
   const host = hostOf(request);
   const before = headers['x-forwarded-for'];
-  const list = endToEnd(headers, ownFields);
+  const list = endToEndHeaderList(headers, isOwnField);
   list.push('host', change?.host ?? host, 'x-real-ip', client, 'x-forwarded-host', host);
   list.push('x-forwarded-for', before === undefined ? client : `${String(before)}, ${client}`);
   list.push('x-forwarded-proto', schemeOf(request));
@@ -64,7 +31,7 @@ export function requestHeaders(request: IncomingMessage, change?: Change): Heade
 
 /** A response's headers for the client. */
 export function responseHeaders(headers: IncomingHttpHeaders, change?: Change): HeaderList {
-  const list = endToEnd(headers);
+  const list = endToEndHeaderList(headers);
   return change === undefined ? list : changeHeaders(list, change.response);
 }
 
@@ -83,11 +50,6 @@ export function clientAddress({ socket }: IncomingMessage): string {
 
 export function schemeOf({ socket }: IncomingMessage): 'http' | 'https' {
   return (socket as Partial<TLSSocket>).encrypted === true ? 'https' : 'http'; // HTTPS servers' sockets alone have it
-}
-
-/** For who wants an object. */
-export function toObject(list: HeaderList): Record<string, string | string[]> {
-  return Object.fromEntries(Array.from({ length: list.length / 2 }, (_, i) => [list[2 * i], list[2 * i + 1]]));
 }
 
 /** As the client wrote it, with its port if there is one. */

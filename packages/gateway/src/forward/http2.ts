@@ -1,8 +1,9 @@
 import { once } from 'node:events';
 import { type ClientHttp2Session, connect, constants, type IncomingHttpHeaders } from 'node:http2';
+import { headerObject } from '@flotilla/http';
 import { connectTimeoutMs, idleTimeoutMs, sessionMegabytesMax } from '../limits.js';
 import { hasBody } from './exchange.js';
-import { requestHeaders, toObject } from './headers.js';
+import { requestHeaders } from './headers.js';
 import type { Relay } from './relay.js';
 
 interface Connection {
@@ -57,7 +58,7 @@ function hasRoom({ session, streams }: Connection): boolean {
 
 async function dispatch(session: ClientHttp2Session, relay: Relay): Promise<void> {
   const { request, change, url = request.url } = relay.exchange;
-  const { host, ...headers } = toObject(requestHeaders(request, change));
+  const { host, ...headers } = headerObject(requestHeaders(request, change));
   const endStream = !hasBody(request);
   // Unlike `close`, a signal resets the stream without first ending the request body normally.
   const cancel = new AbortController();

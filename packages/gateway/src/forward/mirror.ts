@@ -1,9 +1,10 @@
 import { Agent, request as ask, type IncomingMessage } from 'node:http';
+import { headerObject } from '@flotilla/http';
 import { idleTimeoutMs, mirrorBytesMax, mirrorsMax } from '../limits.js';
 import type { Endpoint } from '../routing/backends.js';
 import type { Change } from './change.js';
 import { hasBody } from './exchange.js';
-import { requestHeaders, toObject } from './headers.js';
+import { requestHeaders } from './headers.js';
 import { RoundRobin } from './round-robin.js';
 
 export interface Copied {
@@ -44,7 +45,10 @@ export class Mirrors {
 
   #send({ host, port }: Endpoint, { request, url, change }: Copied, body: Buffer): void {
     const { method } = request;
-    const headers = { ...toObject(requestHeaders(request, change)), ...(body.length > 0 && { 'content-length': body.length }) };
+    const headers = {
+      ...headerObject(requestHeaders(request, change)),
+      ...(body.length > 0 && { 'content-length': body.length }),
+    };
     this.#underWay++;
     const copy = ask({ host, port, method, path: url ?? request.url, headers, agent: this.#agent, timeout: idleTimeoutMs });
     copy.once('timeout', () => copy.destroy());

@@ -1,9 +1,10 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Writable } from 'node:stream';
 import type { Cancel, Clock } from '@flotilla/base';
+import { endToEndHeaderList, headerObject } from '@flotilla/http';
 import { idleTimeoutMs } from '../limits.js';
 import { bodyTooLarge, type Exchange, ForwardError, isClientGone } from './exchange.js';
-import { endToEnd, joinRepeated, responseHeaders, toObject } from './headers.js';
+import { joinRepeated, responseHeaders } from './headers.js';
 
 /** A request in flight to a backend, in either HTTP version. */
 export interface Upstream {
@@ -61,7 +62,7 @@ export class Relay {
     if (isLast) {
       // `writeHead` would send them immediately, without END_STREAM.
       response.statusCode = code;
-      for (const [name, value] of Object.entries(toObject(list))) response.setHeader(name, value);
+      for (const [name, value] of Object.entries(headerObject(list))) response.setHeader(name, value);
       return;
     }
     response.writeHead(code, list);
@@ -88,8 +89,8 @@ export class Relay {
     if (this.#download === 'done') return;
     const { response } = this.exchange;
     this.release();
-    const list = joinRepeated(endToEnd(trailers));
-    if (list.length > 0) response.addTrailers(toObject(list));
+    const list = joinRepeated(endToEndHeaderList(trailers));
+    if (list.length > 0) response.addTrailers(headerObject(list));
     response.end();
   }
 

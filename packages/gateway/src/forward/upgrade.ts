@@ -1,7 +1,8 @@
 import { type IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
+import { headerObject } from '@flotilla/http';
 import { type Exchange, hasBody } from './exchange.js';
-import { responseHeaders, toObject } from './headers.js';
+import { responseHeaders } from './headers.js';
 
 /**
  * Declines the upgrades that must not become tunnels, so that Node parses them as ordinary requests: those with a body, and `h2c`, whose later
@@ -36,7 +37,7 @@ export function upgradeExchange(request: IncomingMessage, head: Buffer): Exchang
 /** Sends the 101 response, then copies bytes both ways until either side closes. */
 export function openTunnel({ request, response, change, options }: Exchange, headers: IncomingHttpHeaders, pod: Duplex): void {
   const { socket: client } = request;
-  const fields = toObject([...responseHeaders(headers, change), 'connection', 'upgrade', 'upgrade', headers.upgrade ?? '']);
+  const fields = headerObject([...responseHeaders(headers, change), 'connection', 'upgrade', 'upgrade', headers.upgrade ?? '']);
   const lines = Object.entries(fields).flatMap(([name, value]) => [value].flat().map((one) => `${name}: ${one}\r\n`));
   response.statusCode = 101;
   response.detachSocket(client);

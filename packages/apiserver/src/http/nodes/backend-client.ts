@@ -4,7 +4,7 @@ import type { Socket } from 'node:net';
 import type { Readable } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import { networkErrorText } from '@flotilla/base';
-import { Agent, connectToOrigin, requestWith } from '@flotilla/http';
+import { connectToOrigin, LazyAgent, requestWith } from '@flotilla/http';
 import type { Dispatcher } from 'undici';
 import { kubeletHeadersTimeoutMs } from '../../limits.js';
 import type { Upgraded } from '../streams/join.js';
@@ -31,7 +31,7 @@ export class BackendClient {
   /** Further headers of every request. */
   moreHeaders: () => Readonly<Record<string, string>> = () => ({});
   readonly #tls: BackendTls;
-  #agent: Agent | undefined;
+  #agent: LazyAgent | undefined;
 
   constructor(tls: BackendTls) {
     this.#tls = tls;
@@ -102,8 +102,8 @@ export class BackendClient {
       });
   }
 
-  #newAgent(): Agent {
-    return new Agent({
+  #newAgent(): LazyAgent {
+    return new LazyAgent({
       headersTimeout: kubeletHeadersTimeoutMs,
       bodyTimeout: 0, // a followed log may be silent for days
       connect: this.#connector(),

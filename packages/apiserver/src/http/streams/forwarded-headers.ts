@@ -1,20 +1,13 @@
+import { endToEndHeaders } from '@flotilla/http';
 import type { Request } from '../message.js';
 
-/** Headers that are about one connection, and those by which the client proves to us, not to the target, who it is. */
-const notForwarded =
-  /^(?:connection|keep-alive|proxy-.*|te|trailer|transfer-encoding|upgrade|expect|host|authorization|impersonate-.*)$/;
-
-/** @param name in lower case */
-export function isForwarded(name: string): boolean {
-  return !notForwarded.test(name);
+/** Headers that are meant for the API server itself, above all the client's credentials. @param name in lower case */
+export function isOwnHeader(name: string): boolean {
+  return /^(?:proxy-.*|host|authorization|impersonate-.*)$/.test(name);
 }
 
-/** What a target is told of a request. */
+/** The headers of a request as they are forwarded to a backend. */
 export function forwardedHeaders({ headers, socket }: Request): Record<string, string | string[]> {
-  const told: Record<string, string | string[]> = {};
-  for (const [name, value] of Object.entries(headers)) {
-    if (value !== undefined && isForwarded(name)) told[name] = value;
-  }
-  told['x-forwarded-for'] = [...[headers['x-forwarded-for'] ?? []].flat(), socket.remoteAddress ?? ''].join(', ');
-  return told;
+  const forwardedFor = [...[headers['x-forwarded-for'] ?? []].flat(), socket.remoteAddress ?? ''].join(', ');
+  return { ...endToEndHeaders(headers, isOwnHeader), 'x-forwarded-for': forwardedFor };
 }

@@ -1,8 +1,9 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
+import { endToEndHeaders } from '@flotilla/http';
 import type { Exchange } from '../exchange.js';
-import { isForwarded } from './forwarded-headers.js';
+import { isOwnHeader } from './forwarded-headers.js';
 
 /** Another server's answer, of whose body nothing has been read. */
 interface Answer {
@@ -14,9 +15,7 @@ interface Answer {
 /** Gives the client another server's answer, as it comes. */
 export function passBack(exchange: Exchange, { statusCode = 502, headers, body }: Answer): Promise<void> {
   const { response } = exchange;
-  for (const [name, value] of Object.entries(headers)) {
-    if (value !== undefined && isForwarded(name)) response.setHeader(name, value);
-  }
+  for (const [name, value] of Object.entries(endToEndHeaders(headers, isOwnHeader))) response.setHeader(name, value);
   response.writeHead(statusCode);
   response.flushHeaders();
   return pour(exchange, body);

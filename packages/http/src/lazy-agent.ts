@@ -1,0 +1,42 @@
+import type { Agent, buildConnector, Dispatcher } from 'undici';
+
+/** An `Agent` that loads undici on its first request, for a daemon that may never send one. */
+export class LazyAgent {
+  readonly #options: Agent.Options;
+  #agent: Promise<Agent> | undefined;
+  #closed = false;
+
+  constructor(options: Agent.Options) {
+    this.#options = options;
+  }
+
+  async request(options: Dispatcher.RequestOptions): Promise<Dispatcher.ResponseData> {
+    if (this.#closed) throw new Error('the HTTP client is closed');
+    this.#agent ??= import('./undici.js').then((undici) => new undici.Agent(this.#options));
+    return (await this.#agent).request(options);
+  }
+
+  /** Closes the connections after the pending requests have finished. */
+  async close(): Promise<void> {
+    this.#closed = true;
+    await (await this.#agent)?.close();
+  }
+
+  /** Closes the connections and fails the pending requests. */
+  async destroy(): Promise<void> {
+    this.#closed = true;
+    await (await this.#agent)?.destroy();
+  }
+}
+
+/**
+ * A connector that uses the request's origin for SNI and certificate verification. By default undici uses the `Host` header, which
+ * names another server when a client's headers are forwarded.
+ */
+export function connectToOrigin(options: buildConnector.BuildOptions): buildConnector.connector {
+  let connector: Promise<buildConnector.connector> | undefined;
+  return ({ servername: _, ...origin }, callback) => {
+    connector ??= import('./undici.js').then((undici) => undici.buildConnector(options));
+    connector.then((connect) => connect(origin, callback)).catch((error: Error) => callback(error, null));
+  };
+}
