@@ -840,7 +840,7 @@ importers:
         version: 14.0.3
       undici:
         specifier: 7.30.2
-        version: 7.30.2
+        version: 7.30.2(patch_hash=c11fe38049797c58647bbbad15954b813e2a08deb8fc909cd8c4f840bd0933f1)
       yaml:
         specifier: 2.9.1
         version: 2.9.1
