@@ -20,7 +20,7 @@ import type { Catalogue } from './catalogue/catalogue.js';
 import type { Discoverable } from './catalogue/discoverable.js';
 import type { FlowControl } from './flow-control/flow-control.js';
 import { flowControlMetrics } from './flow-control/metrics.js';
-import type { Exchange, SubresourceHandler } from './http/exchange.js';
+import type { SubresourceHandler } from './http/exchange.js';
 import { storeCheck } from './http/health.js';
 import { InFlight } from './http/in-flight.js';
 import { requestMetrics } from './http/metrics.js';
@@ -29,10 +29,14 @@ import { Startup } from './http/startup.js';
 import { WatchStreams } from './http/watch-stream.js';
 import type { Registry } from './requests/registry.js';
 import { Discovery } from './serving/discovery.js';
-import { serveNonResource } from './serving/non-resource.js';
 import { OpenApi } from './serving/openapi.js';
-import { runPipeline } from './serving/pipeline.js';
+import { usePipeline } from './serving/pipeline.js';
 import { Router } from './serving/router.js';
+import { discoveryRoutes, respondNotFound } from './serving/routes/discovery.js';
+import { healthRoutes } from './serving/routes/health.js';
+import { openApiRoutes } from './serving/routes/openapi.js';
+import { resourceRoutes } from './serving/routes/resources.js';
+import { serverInfoRoutes } from './serving/routes/server-info.js';
 import type { RuntimeConfig } from './serving/runtime-config.js';
 import { servedVersions } from './serving/served-versions.js';
 import { serverMetrics } from './serving/server-metrics.js';
@@ -42,10 +46,10 @@ export interface ApiServerOptions {
   readonly port: number;
   readonly tls: ReloadingTls;
   readonly store: KeyValueStore;
-  /** How long it may take to answer each check. */
+  /** Timeouts of the store checks. */
   readonly storeCheckMs: { readonly health: number; readonly readiness: number };
   readonly registry: Registry;
-  /** What clients see of the registry's. */
+  /** The kinds that clients see. */
   readonly catalogue: Catalogue;
   /** Resolves once the catalogue has every kind that was defined before the call, on whichever API server. */
   catchUp(signal: AbortSignal): Promise<void>;
@@ -57,7 +61,7 @@ export interface ApiServerOptions {
   readonly issuerDocuments?: IssuerDocuments | undefined;
   /** By `resource/subresource` of the core group, such as `pods/log`. */
   readonly handlers: ReadonlyMap<string, SubresourceHandler>;
-  /** Undefined: nothing is recorded. */
+  /** Undefined: no audit log. */
   readonly audit: Audit | undefined;
   /** Absent: nothing is traced. */
   readonly tracer?: Tracer | undefined;
@@ -78,15 +82,15 @@ export interface ApiServerOptions {
 export interface ApiServer {
   readonly address: string;
   readonly port: number;
-  /** Everything that has to be there before requests come has been made: `/readyz` says so from now on. */
+  /** Call once the default objects exist and are loaded: `/readyz` succeeds from then on. */
   markReady(): void;
-  /** Not ready any more; everything else goes on. */
+  /** Fails `/readyz`, and keeps serving. */
   stopping(): void;
-  /** Not ready any more, watches end, requests under way finish, then the port is closed. */
+  /** Fails `/readyz`, closes watches, lets requests in flight finish, and closes the port. */
   close(): Promise<void>;
 }
 
-/** The HTTP front of a registry: what a test starts, and what `main` composes. */
+/** Serves a registry over HTTPS. */
 export async function startApiServer(options: ApiServerOptions): Promise<ApiServer> {
   const { clock, random, log, metrics, registry, catalogue, aggregation, authorizer, tokens } = options;
   const startup = new Startup();
@@ -105,13 +109,8 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
   });
   const servedReviews = reviews.filter((review) => options.runtimeConfig.serves(review));
   const asked = askedKinds(servedReviews);
-  const nonResource = {
-    checks: healthChecks(options, startup),
-    discovery: new Discovery(servedVersions(catalogue, asked, aggregation)),
-    openApi: new OpenApi(catalogue, asked, aggregation),
-    issuerDocuments: options.issuerDocuments,
-    metrics,
-  };
+  const checks = healthChecks(options, startup);
+  const discovery = new Discovery(servedVersions(catalogue, asked, aggregation));
   const router = new Router({
     catalogue,
     reviews: servedReviews,
@@ -122,9 +121,8 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
     handlers: options.handlers,
     watches,
     metrics: recorded,
-    aggregation,
     catchUp: (signal) => options.catchUp(signal),
-    serveNonResource: (exchange) => serveNonResource(exchange, nonResource),
+    notFound: (exchange) => respondNotFound(exchange, discovery),
   });
   const pipeline = {
     authenticators: authenticatorsOf(options),
@@ -137,7 +135,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
     tracer: options.tracer,
     clock,
     log,
-    route: (exchange: Exchange) => router.route(exchange),
+    aggregation,
   };
   const { address, port, tls, frontProxy } = options;
   const http: HttpServer = await startHttpServer({
@@ -150,7 +148,14 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
     clock,
     random,
     log,
-    handle: (exchange) => runPipeline(exchange, pipeline),
+    configure(app) {
+      usePipeline(app, pipeline);
+      app.register(healthRoutes, { checks });
+      app.register(serverInfoRoutes, { metrics, issuerDocuments: options.issuerDocuments });
+      app.register(discoveryRoutes, { discovery, checks });
+      app.register(openApiRoutes, { openApi: new OpenApi(catalogue, asked, aggregation) });
+      app.register(resourceRoutes, { router, discovery });
+    },
   });
   return {
     address: http.address,
@@ -204,7 +209,7 @@ function healthChecks({ store, clock, storeCheckMs }: ApiServerOptions, startup:
   };
 }
 
-/** Kinds that are asked and never stored. */
+/** Review kinds, which are never stored. */
 function askedKinds(served: typeof reviews): readonly (Discoverable & Documented)[] {
   return served.map((review) => ({
     ...review,

@@ -3,32 +3,31 @@ import type { TokenKey } from './service-account-keys.js';
 
 interface IssuerDocument {
   readonly contentType: string;
-  readonly body: string;
+  /** @param host the request's Host header, which locates the keys unless `--service-account-jwks-uri` is set */
+  body(host: string): string;
 }
 
-/** @param host under which the client reaches this server: where the keys are, unless a flag says otherwise */
-export type IssuerDocuments = (path: string, host: string) => IssuerDocument | undefined;
+/** By path. */
+export type IssuerDocuments = ReadonlyMap<string, IssuerDocument>;
 
-const configurationPath = '/.well-known/openid-configuration';
 const keysPath = '/openid/v1/jwks';
 
-/** The OpenID documents of the issuer of service-account tokens, with which anybody may verify them (KEP-1393). */
+/** The OpenID documents with which others verify service account tokens (KEP-1393). */
 export function issuerDocuments(issuer: string, jwksUri: string | undefined, keys: readonly TokenKey[]): IssuerDocuments {
   const jwks = JSON.stringify({ keys: keys.map(publicJwk) });
   const algorithms = [...new Set(keys.map(({ algorithm }) => algorithm))].sort();
-  return (asked, host) => {
-    const path = asked.replace(/\/$/, ''); // OpenAPI names both with a slash at the end, and so do clients made of it
-    if (path === keysPath) return { contentType: 'application/jwk-set+json', body: jwks };
-    if (path !== configurationPath) return undefined;
-    const configuration = {
+  const configuration = (host: string) =>
+    JSON.stringify({
       issuer,
       jwks_uri: jwksUri ?? `https://${host}${keysPath}`,
       response_types_supported: ['id_token'],
       subject_types_supported: ['public'],
       id_token_signing_alg_values_supported: algorithms,
-    };
-    return { contentType: 'application/json', body: JSON.stringify(configuration) };
-  };
+    });
+  return new Map([
+    ['/.well-known/openid-configuration', { contentType: 'application/json', body: configuration }],
+    [keysPath, { contentType: 'application/jwk-set+json', body: () => jwks }],
+  ]);
 }
 
 function publicJwk({ key, id, algorithm }: TokenKey): object {

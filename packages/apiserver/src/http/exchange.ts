@@ -64,6 +64,8 @@ export class Exchange {
   elsewhereMs = 0;
   /** What the answer warns of. */
   readonly warnings = new Set<string>();
+  /** Run when the request is complete. */
+  readonly cleanups: (() => void)[] = [];
   #abort: AbortController | undefined;
 
   /** @throws URIError when the path is not valid percent-encoding */

@@ -23,7 +23,7 @@ test('the store is asked once for many probes, and may take as long as it is sai
   clock.advance(1);
   answers = false;
   let outcome = 'waits';
-  const late = assert.rejects(Promise.resolve(check()), /the store does not answer/).then(() => {
+  const late = assert.rejects(Promise.resolve(check()), /the store did not respond in time/).then(() => {
     outcome = 'failed';
   });
   assert.equal(asked, 2);

@@ -1,11 +1,11 @@
 import { constants, randomUUID } from 'node:crypto';
 import type { EventEmitter } from 'node:events';
-import { type IncomingMessage, ServerResponse } from 'node:http';
+import { type IncomingMessage, METHODS, ServerResponse } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import { StatusError, statusErrors } from '@flotilla/api';
-import { type Clock, errorMessage, type Logger, type Random } from '@flotilla/base';
+import type { Clock, Logger, Random } from '@flotilla/base';
 import { listenBacklog, listenError, type ReloadingFile, type ReloadingTls, type TlsPolicy } from '@flotilla/process';
 import { type FastifyInstance, fastify } from 'fastify';
 import {
@@ -23,33 +23,39 @@ import { createHttp2Server, type Http2Options, type Http2Server } from './http2.
 import type { Request, Response } from './message.js';
 import { sendStatus } from './respond.js';
 
+declare module 'fastify' {
+  interface FastifyRequest {
+    /** Set by the first `onRequest` hook. */
+    exchange: Exchange;
+  }
+}
+
 export interface HttpServerOptions {
   readonly address: string;
-  /** 0: any free one. */
+  /** 0 selects a free port. */
   readonly port: number;
-  /** `ca`: the authority of client certificates. */
+  /** `ca`: the CA of client certificates. */
   readonly tls: ReloadingTls;
-  /** PEM of authorities beside that of clients, such as the one of front proxies: whose a certificate is, authentication finds out. */
+  /** Additional CAs, such as the front proxy's. Authentication checks which CA issued a certificate. */
   readonly moreAuthorities: readonly Pick<ReloadingFile, 'current' | 'onChange'>[];
   readonly tlsPolicy: TlsPolicy;
   readonly http2: Pick<Http2Options, 'maxStreams' | 'goawayChance'>;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
-  /** Answers one request, whatever happens. */
-  handle(exchange: Exchange): Promise<void>;
+  /** Adds the hooks and routes. */
+  configure(app: FastifyInstance): void;
 }
 
 export interface HttpServer {
   readonly address: string;
   readonly port: number;
-  /** Takes no new connections, lets requests under way finish, then closes. */
+  /** Stops accepting connections, and resolves when the requests in flight have finished. */
   close(): Promise<void>;
 }
 
 /**
- * HTTPS on one port. Fastify carries connections, limits and timeouts of HTTP/1.1; what a request means is decided by the
- * pipeline alone, so there is one route for everything, and HTTP/2 goes straight to it.
+ * Serves HTTP/1.1, HTTP/2 and upgrade requests on one TLS port, all through the same fastify hooks and routes.
  * @throws ConfigError when the port cannot be bound
  */
 export async function startHttpServer(options: HttpServerOptions): Promise<HttpServer> {
@@ -58,7 +64,7 @@ export async function startHttpServer(options: HttpServerOptions): Promise<HttpS
       ...secureContext(options),
       ALPNProtocols: ['h2', 'http/1.1'],
       requestCert: true,
-      // An unknown client is told so by a Status, not by a broken handshake.
+      // An unknown client gets a 401 Status instead of a failed handshake.
       rejectUnauthorized: false,
       maxHeaderSize: headerBytesMax,
       headersTimeout: headersTimeoutMs,
@@ -66,30 +72,29 @@ export async function startHttpServer(options: HttpServerOptions): Promise<HttpS
     requestTimeout: requestBodyTimeoutMs,
     keepAliveTimeout: keepAliveTimeoutMs,
     forceCloseConnections: 'idle',
-    clientErrorHandler: (error, socket) => answerBrokenRequest(error, socket),
-    frameworkErrors: (error, _request, reply) => {
-      reply.hijack();
-      sendStatus(reply.raw, statusErrors.badRequest(error.message));
-    },
+    clientErrorHandler: (error, socket) => rejectMalformed(error, socket),
+    frameworkErrors: (_error, request, reply) => sendStatus(reply.hijack().raw, invalidUrl(request.url)),
+    // A stopping server fails /readyz and finishes what it still receives.
+    return503OnClosing: false,
+    // The Exchange parses the query as Go does.
+    routerOptions: { ignoreTrailingSlash: true, maxParamLength: urlBytesMax, querystringParser: () => ({}) },
   });
-  // Bodies are read by the pipeline, after it knows who sends them.
-  app.removeAllContentTypeParsers();
-  app.addContentTypeParser('*', (_request, _payload, done) => done(null));
-  const answer = (request: Request, response: Response) => void begin(options, request, response);
-  app.all('/*', (request, reply) => {
-    reply.hijack();
-    answer(request.raw, reply.raw);
+  // Handlers read bodies themselves: the accepted media types depend on the verb and the kind, and proxied bodies are streamed.
+  for (const method of ['POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS', 'QUERY'])
+    app.addHttpMethod(method, { hasBody: false, overrideExisting: true });
+  app.decorateRequest('exchange');
+  app.addHook('onRequest', (request, reply, done) => {
+    const exchange = createExchange(request.raw, reply.raw, options.clock);
+    if (exchange instanceof StatusError) return sendStatus(reply.hijack().raw, exchange);
+    request.exchange = exchange;
+    done();
   });
-  app.setNotFoundHandler((request, reply) => {
-    reply.hijack();
-    answer(request.raw, reply.raw);
-  });
-  app.setErrorHandler((error, request, reply) => {
-    reply.hijack();
-    // The media type is none at all: the pipeline says which ones are known, in Kubernetes' words.
-    if (isFastifyCode(error, 'FST_ERR_CTP_INVALID_MEDIA_TYPE')) answer(request.raw, reply.raw);
-    else sendStatus(reply.raw, statusErrors.badRequest(errorMessage(error)));
-  });
+  options.configure(app);
+  const answer = (request: Request, response: Response) => {
+    // HTTP/2 allows any token as a method, and fastify runs no hooks for one that Node.js does not know.
+    if (!METHODS.includes(request.method ?? '')) sendStatus(response, statusErrors.methodNotAllowed());
+    else app.routing(request as IncomingMessage, response as ServerResponse); // Node.js's HTTP/2 compatibility API
+  };
   return listen(app, options, createHttp2Server({ ...options.http2, idleMs: idleSessionMs, random: options.random, answer }));
 }
 
@@ -110,7 +115,7 @@ async function listen(app: FastifyInstance, options: HttpServerOptions, http2: H
     upgraded.add(socket);
     socket.once('close', () => upgraded.delete(socket));
     socket.on('error', () => socket.destroy());
-    beginUpgrade(options, request, socket, head);
+    app.routing(request, upgradeResponse(request, socket, head));
   });
   try {
     await app.listen({ host: options.address, port: options.port, backlog: listenBacklog });
@@ -134,7 +139,7 @@ async function listen(app: FastifyInstance, options: HttpServerOptions, http2: H
   };
 }
 
-/** Connections whose client has chosen another protocol in the handshake do not reach the server's own listeners. */
+/** Hands over the connections that negotiated `protocol` by ALPN, in place of the server's own listeners. */
 function divert(server: EventEmitter, protocol: string, take: (socket: TLSSocket) => void): void {
   const listeners = server.listeners('secureConnection');
   server.removeAllListeners('secureConnection');
@@ -157,42 +162,43 @@ function secureContext({ tls, moreAuthorities, tlsPolicy }: HttpServerOptions) {
   };
 }
 
-async function begin(options: HttpServerOptions, request: Request, response: Response, upgrade?: Upgrade): Promise<void> {
+function createExchange(request: Request, response: Response, clock: Clock): Exchange | StatusError {
   const auditId = auditIdOf(request);
   response.setHeader('audit-id', auditId);
-  if ((request.url?.length ?? 0) > urlBytesMax) {
-    return sendStatus(response, new StatusError(414, '', `Request-URI Too Long: limit is ${urlBytesMax} bytes`));
-  }
-  let exchange: Exchange;
+  const { url = '' } = request;
+  if (url.length > urlBytesMax) return new StatusError(414, '', `Request-URI Too Long: limit is ${urlBytesMax} bytes`);
+  // The router would ignore the scheme and host, or a fragment, and so see another path than authorization does.
+  if (!/^\/[^#?]*(\?|$)/.test(url)) return statusErrors.badRequest(`the request target ${JSON.stringify(url)} is not a path`);
   try {
-    exchange = new Exchange(request, response, auditId, options.clock, upgrade);
+    return new Exchange(request, response, auditId, clock, upgrades.get(request));
   } catch {
-    return sendStatus(response, statusErrors.badRequest(`invalid URL escape in ${JSON.stringify(request.url ?? '')}`));
+    return invalidUrl(url);
   }
-  await options.handle(exchange);
 }
 
-/** A client may name its request itself, so that it finds it again in the audit log. */
+function invalidUrl(url: string): StatusError {
+  return statusErrors.badRequest(`invalid URL escape in ${JSON.stringify(url)}`);
+}
+
+/** A client may set the audit ID, to find its request in the audit log. */
 function auditIdOf({ headers }: Request): string {
   const given = headers['audit-id'];
   return typeof given === 'string' && given !== '' ? given.slice(0, auditIdCharactersMax) : randomUUID();
 }
 
-/** A refusal of an upgrade is an ordinary response on the connection, which then closes. */
-function beginUpgrade(options: HttpServerOptions, request: IncomingMessage, socket: Duplex, head: Buffer): void {
+const upgrades = new WeakMap<Request, Upgrade>();
+
+/** A handler either takes over the socket, or sends this response, after which the connection closes. */
+function upgradeResponse(request: IncomingMessage, socket: Duplex, head: Buffer): ServerResponse {
   const response = new ServerResponse(request);
-  response.assignSocket(socket as Socket); // TLS sockets are the only ones that come
+  response.assignSocket(socket as Socket); // always a TLS socket
   response.shouldKeepAlive = false;
   response.once('finish', () => socket.end());
-  begin(options, request, response, { request, socket, head, detach: () => response.detachSocket(socket as Socket) }).catch(
-    (error: unknown) => {
-      options.log.error({ err: error }, 'upgrade failed');
-      socket.destroy();
-    },
-  );
+  upgrades.set(request, { request, socket, head, detach: () => response.detachSocket(socket as Socket) });
+  return response;
 }
 
-function answerBrokenRequest(error: Error, socket: Socket): void {
+function rejectMalformed(error: Error, socket: Socket): void {
   if (socket.destroyed || !socket.writable) return;
   const code = 'code' in error ? error.code : '';
   const failure =
@@ -206,8 +212,4 @@ function answerBrokenRequest(error: Error, socket: Socket): void {
   socket.end(
     `HTTP/1.1 ${failure.code} ${reason}\r\nContent-Type: application/json\r\nContent-Length: ${Buffer.byteLength(body)}\r\nConnection: close\r\n\r\n${body}`,
   );
-}
-
-function isFastifyCode(error: unknown, code: string): boolean {
-  return error instanceof Error && 'code' in error && error.code === code;
 }

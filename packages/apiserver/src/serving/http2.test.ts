@@ -87,6 +87,25 @@ async function watch(session: ClientHttp2Session, query = ''): Promise<{ stream:
   };
 }
 
+test('unknown paths and methods pass authentication first, or are rejected', async () => {
+  const codes = async (pair: KeyPair | null) => {
+    const found = [];
+    for (const [method, path] of [
+      ['GET', '/unknown'],
+      ['PROPFIND', '/version'],
+      ['PROPFIND', maps],
+      ['INVENTED', maps],
+    ] as const) {
+      const session = await open(pair);
+      found.push((await ask(session, method, path)).code);
+      session.close();
+    }
+    return found;
+  };
+  assert.deepEqual(await codes(adminPair), [404, 405, 405, 405]);
+  assert.deepEqual(await codes(null), [401, 403, 401, 405]);
+});
+
 test('one connection carries all verbs, many requests at a time', async () => {
   const session = await open();
   const names = Array.from({ length: 50 }, (_, i) => `verbs-${i}`);

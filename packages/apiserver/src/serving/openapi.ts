@@ -38,17 +38,14 @@ export class OpenApi {
     this.#aggregation = aggregation;
   }
 
-  async serve(exchange: Exchange): Promise<void> {
-    const path = exchange.info.path.replace(/\/$/, '');
-    if (path === '/openapi/v2') return this.#serveV2(exchange);
-    if (path === '/openapi/v3') {
-      return send(
-        exchange,
-        jsonType,
-        await this.#remember('v3', [...this.#definitions, this.#aggregation.versions], () => this.#index()),
-      );
-    }
-    const document = path.startsWith('/openapi/v3/') ? await this.#find(path.slice('/openapi/v3/'.length)) : undefined;
+  async serveV3Index(exchange: Exchange): Promise<void> {
+    const index = await this.#remember('v3', [...this.#definitions, this.#aggregation.versions], () => this.#index());
+    return send(exchange, jsonType, index);
+  }
+
+  /** @param path below `/openapi/v3/`, such as `apis/apps/v1` */
+  async serveV3(exchange: Exchange, path: string): Promise<void> {
+    const document = await this.#find(path);
     if (document === undefined) return respondText(exchange, 404, '404 page not found\n');
     return send(exchange, jsonType, document, exchange.query.get('hash') === document.hash);
   }
@@ -60,7 +57,7 @@ export class OpenApi {
     return this.#known.all;
   }
 
-  async #serveV2(exchange: Exchange): Promise<void> {
+  async serveV2(exchange: Exchange): Promise<void> {
     const definitions = this.#definitions;
     const extensions = this.#aggregation.versions;
     const from = [...definitions, ...extensions.map(({ documents }) => documents?.openApiV2)];

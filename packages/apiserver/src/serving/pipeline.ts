@@ -1,6 +1,8 @@
 import { applyPatchType, StatusError, statusErrors } from '@flotilla/api';
-import type { Cancel, Clock, Logger } from '@flotilla/base';
+import type { Clock, Logger } from '@flotilla/base';
 import type { Tracer } from '@flotilla/tracing';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import type { Aggregation } from '../aggregation/aggregation.js';
 import type { Audit } from '../audit/audit.js';
 import type { Authenticator } from '../auth/authenticators/authenticator.js';
 import { authenticate } from '../auth/authenticators/chain.js';
@@ -8,7 +10,6 @@ import type { Attributes, Authorizer } from '../auth/authorizers/authorizer.js';
 import { forbiddenError } from '../auth/forbidden.js';
 import { impersonate } from '../auth/impersonation.js';
 import type { FlowControl } from '../flow-control/flow-control.js';
-import type { Seat } from '../flow-control/priority-level.js';
 import { ClientGoneError, type Exchange } from '../http/exchange.js';
 import { goaway } from '../http/http2.js';
 import { type InFlight, isLongRunning } from '../http/in-flight.js';
@@ -16,6 +17,15 @@ import type { RequestMetrics } from '../http/metrics.js';
 import { respondError, respondText } from '../http/respond.js';
 import { anonymousUser, type UserInfo } from '../requests/user-info.js';
 import { RequestTrace } from '../tracing/request-trace.js';
+
+declare module 'fastify' {
+  interface FastifyInstance {
+    /** The route handler that runs `serve` as the last step of the pipeline. `serve` writes the response. */
+    handler<Params>(
+      serve: (exchange: Exchange, params: Params) => Promise<void>,
+    ): (request: FastifyRequest, reply: FastifyReply) => void;
+  }
+}
 
 export interface PipelineOptions {
   readonly authenticators: readonly Authenticator[];
@@ -30,72 +40,97 @@ export interface PipelineOptions {
   readonly tracer: Tracer | undefined;
   readonly clock: Clock;
   readonly log: Logger;
-  /** Decodes the body, runs the verb and responds. */
-  route(exchange: Exchange): Promise<void>;
+  /** Extension API servers take precedence over every route for the paths of their group versions. */
+  readonly aggregation: Pick<Aggregation, 'serves' | 'forward'>;
 }
 
-/** As whom a request is recorded whose credential was not accepted. */
-const nobody: UserInfo = { username: '', uid: '', groups: [], extra: {} };
+/** The audited user of a request whose credential was rejected. */
+const unauthenticated: UserInfo = { username: '', uid: '', groups: [], extra: {} };
 
-/** Probes must get an answer before roles are loaded, and from whoever asks. */
+/** Probes need a response before roles are loaded, and without credentials. */
 const alwaysAllowed = /^\/(healthz|livez|readyz)(\/|$)/;
 
 /**
- * The life of a request, in the one order that keeps it safe: who is it, may they, is there room, and only then
- * is the body read and the verb run. What any step throws becomes a Status.
+ * The life of a request: authenticate, authorize, wait for capacity, and only then read the body and run the handler. The hooks apply
+ * to every route and to unknown paths. An error in any step becomes a Status.
  */
-export async function runPipeline(exchange: Exchange, options: PipelineOptions): Promise<void> {
-  const { info } = exchange;
-  let entered = false;
-  let seat: Seat | undefined;
-  let cancelTimeout: Cancel | undefined;
-  try {
+export function usePipeline(app: FastifyInstance, options: PipelineOptions): void {
+  const { aggregation, tracer, log } = options;
+  app.addHook('onRequest', async ({ exchange }) => {
     await identify(exchange, options);
-    if (options.tracer !== undefined) exchange.trace = RequestTrace.begin(options.tracer, exchange);
+    if (tracer !== undefined) exchange.trace = RequestTrace.begin(tracer, exchange);
     await authorize(exchange, options);
-    if (!isLongRunning(info)) {
-      cancelTimeout = options.clock.after(options.requestTimeoutMs, () => exchange.abort(timedOut()));
-      options.inFlight.enter(info);
-      entered = true;
-    }
-    if (options.flowControl !== undefined && (entered || info.verb === 'watch')) {
-      const entering = options.flowControl.enter(exchange);
-      seat = entering instanceof Promise ? await exchange.elsewhere(entering) : entering;
-      // To begin a watch is work; to have one is not.
-      exchange.onStarted = () => seat?.release();
-    }
-    await (exchange.trace === undefined ? options.route(exchange) : exchange.trace.run(() => options.route(exchange)));
+    await acquireCapacity(exchange, options);
+  });
+  app.setErrorHandler((error, { exchange }, reply) => {
+    reply.hijack();
+    fail(exchange, error, log);
+    complete(exchange, options);
+  });
+  app.decorate('handler', <Params>(serve: (exchange: Exchange, params: Params) => Promise<void>) => {
+    return ({ exchange, params }: FastifyRequest, reply: FastifyReply) => {
+      reply.hijack(); // watches, proxies and upgrades stream, so every handler writes to the raw response
+      const forwarded = aggregation.serves(exchange.info.path);
+      if (forwarded) exchange.known = exchange.info.isResourceRequest;
+      void run(exchange, () => (forwarded ? aggregation.forward(exchange) : serve(exchange, params as Params)), options); // typed by the route's path
+    };
+  });
+}
+
+async function run(exchange: Exchange, serve: () => Promise<void>, options: PipelineOptions): Promise<void> {
+  try {
+    await (exchange.trace === undefined ? serve() : exchange.trace.run(serve));
   } catch (error) {
     fail(exchange, error, options.log);
   } finally {
-    cancelTimeout?.();
-    seat?.release();
-    if (entered) options.inFlight.leave(info);
-    exchange.audit?.completed(isLongRunning(info));
-    exchange.trace?.end(exchange.response.statusCode);
-    options.metrics.finished(info, exchange.known, {
-      code: exchange.response.statusCode,
-      seconds: (options.clock.monotonicMs() - exchange.startMs) / 1_000,
-      elsewhereSeconds: exchange.elsewhereMs / 1_000,
-      bytes: exchange.sentBytes,
-      dryRun: exchange.query.get('dryRun') === 'All',
-      applies: info.verb === 'patch' && exchange.header('content-type')?.startsWith(applyPatchType) === true,
-    });
+    complete(exchange, options);
   }
 }
 
-/** Finds out who it is, and from then on records what they do. */
+/** Starts the request's timeout and takes its seat. @throws StatusError 429 if there is no room */
+async function acquireCapacity(exchange: Exchange, options: PipelineOptions): Promise<void> {
+  const { clock, inFlight, flowControl } = options;
+  const { info, cleanups } = exchange;
+  if (!isLongRunning(info)) {
+    cleanups.push(clock.after(options.requestTimeoutMs, () => exchange.abort(timedOut())));
+    inFlight.enter(info);
+    cleanups.push(() => inFlight.leave(info));
+  } else if (info.verb !== 'watch') return;
+  if (flowControl === undefined) return;
+  const entering = flowControl.enter(exchange);
+  const seat = entering instanceof Promise ? await exchange.elsewhere(entering) : entering;
+  // A watch holds its seat only until it is established.
+  exchange.onStarted = () => seat?.release();
+  cleanups.push(exchange.onStarted);
+}
+
+function complete(exchange: Exchange, { metrics, clock }: PipelineOptions): void {
+  const { info } = exchange;
+  for (const cleanup of exchange.cleanups) cleanup();
+  exchange.audit?.completed(isLongRunning(info));
+  exchange.trace?.end(exchange.response.statusCode);
+  metrics.finished(info, exchange.known, {
+    code: exchange.response.statusCode,
+    seconds: (clock.monotonicMs() - exchange.startMs) / 1_000,
+    elsewhereSeconds: exchange.elsewhereMs / 1_000,
+    bytes: exchange.sentBytes,
+    dryRun: exchange.query.get('dryRun') === 'All',
+    applies: info.verb === 'patch' && exchange.header('content-type')?.startsWith(applyPatchType) === true,
+  });
+}
+
+/** Authenticates the request, starts its audit record, and applies impersonation. */
 async function identify(exchange: Exchange, { authenticators, authorizer, audit, metrics }: PipelineOptions): Promise<void> {
   try {
     exchange.user = await authenticate(authenticators, exchange);
   } catch (error) {
-    exchange.user = nobody;
+    exchange.user = unauthenticated;
     goaway(exchange.request);
     metrics.identified(undefined);
     if (error instanceof StatusError) audit?.begin(exchange)?.refused(error);
     throw error;
   }
-  // Who is unknown may not keep a connection that can carry so much: CVE-2023-44487.
+  // An anonymous client may not keep an HTTP/2 connection (CVE-2023-44487).
   if (exchange.user.username === anonymousUser.username) goaway(exchange.request);
   metrics.identified(exchange.user.username);
   if (audit !== undefined) await record(exchange, audit);
@@ -105,7 +140,7 @@ async function identify(exchange: Exchange, { authenticators, authorizer, audit,
   exchange.user = impersonated;
 }
 
-/** @throws UnrecordedError when what cannot be recorded may not be done */
+/** @throws UnrecordedError if the audit event cannot be stored in `blocking-strict` mode */
 async function record(exchange: Exchange, audit: Audit): Promise<void> {
   const trail = audit.begin(exchange);
   if (trail === undefined) return;
@@ -117,7 +152,7 @@ async function record(exchange: Exchange, audit: Audit): Promise<void> {
   exchange.audit = trail;
 }
 
-/** The message is the answer, which is no Status in Kubernetes either. */
+/** Sent as plain text instead of a Status, as in Kubernetes. */
 class UnrecordedError extends Error {
   override readonly name = 'UnrecordedError';
 }
@@ -149,7 +184,7 @@ function fail(exchange: Exchange, error: unknown, log: Logger): void {
     log.error({ err: error, method: exchange.method, path: exchange.info.path, auditId: exchange.auditId }, 'request failed');
   }
   const { response, upgrade } = exchange;
-  // Nobody is left to answer: the client has gone, or the connection has become a WebSocket.
+  // The client has disconnected, or the connection has been upgraded.
   if (response.destroyed || (upgrade !== undefined && response.socket === null)) return;
   if (error instanceof UnrecordedError) void respondText(exchange, 500, error.message);
   else respondError(exchange, error);

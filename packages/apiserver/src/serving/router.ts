@@ -1,5 +1,4 @@
 import { type Definition, forbidden, statusErrors, type Verb } from '@flotilla/api';
-import type { Aggregation } from '../aggregation/aggregation.js';
 import type { Authorizer } from '../auth/authorizers/authorizer.js';
 import { createReview, type Review, type ReviewContext } from '../auth/reviews/review.js';
 import type { Catalogue } from '../catalogue/catalogue.js';
@@ -16,7 +15,6 @@ import { decodeBody as decodeReview, fitToTarget } from '../requests/decode-body
 import type { Registry } from '../requests/registry.js';
 import { runVerb } from './verbs.js';
 
-/** Answers the requests of one subresource itself, such as `pods/log`. */
 export interface RouterOptions {
   readonly catalogue: Catalogue;
   readonly reviews: readonly Review[];
@@ -29,15 +27,12 @@ export interface RouterOptions {
   readonly watchList: boolean;
   readonly watches: WatchStreams;
   readonly metrics: RequestMetrics;
-  /** Extension API servers answer for their groups before anybody looks for a kind. */
-  readonly aggregation: Pick<Aggregation, 'serves' | 'forward'>;
   /** Resolves once the catalogue has every kind that was defined before the call, on whichever API server. */
   catchUp(signal: AbortSignal): Promise<void>;
-  /** Everything that is not under a group and version: health, discovery, OpenAPI, metrics. */
-  serveNonResource(exchange: Exchange): Promise<void>;
+  notFound(exchange: Exchange): Promise<void>;
 }
 
-/** Finds what a request is for among definitions, reviews and subresources: by data, not by a route per kind. */
+/** Dispatches a resource request to its kind, review or subresource. */
 export class Router {
   readonly #options: RouterOptions;
   readonly #reviews = new Map<string, Review>();
@@ -49,20 +44,15 @@ export class Router {
 
   async route(exchange: Exchange): Promise<void> {
     const { info } = exchange;
-    if (this.#options.aggregation.serves(info.path)) {
-      exchange.known = info.isResourceRequest;
-      return this.#options.aggregation.forward(exchange);
-    }
-    if (!info.isResourceRequest) return this.#options.serveNonResource(exchange);
     const definition = this.#definitionFor(info);
     if (definition !== undefined) return this.#routeKind(exchange, definition);
     const review = this.#reviews.get(`${info.apiGroup}/${info.apiVersion}/${info.resource}`);
     if (review !== undefined) return this.#routeReview(exchange, review);
-    if (info.apiGroup === '') return this.#options.serveNonResource(exchange);
-    // Another API server may have begun to serve it a moment ago, and the client may know.
+    if (info.apiGroup === '') return this.#options.notFound(exchange);
+    // Another API server may have begun to serve it just now, and the client may already have discovered it.
     await this.#options.catchUp(exchange.signal);
     const added = this.#definitionFor(info);
-    return added === undefined ? this.#options.serveNonResource(exchange) : this.#routeKind(exchange, added);
+    return added === undefined ? this.#options.notFound(exchange) : this.#routeKind(exchange, added);
   }
 
   #definitionFor({ apiGroup, apiVersion, resource }: RequestInfo): Definition | undefined {

@@ -1,0 +1,28 @@
+import { type Metrics, metricsText } from '@flotilla/process';
+import type { FastifyInstance } from 'fastify';
+import type { IssuerDocuments } from '../../auth/issuer-documents.js';
+import { plainJson } from '../../http/negotiation.js';
+import { respondText, respondValue, sendBytes } from '../../http/respond.js';
+import { versionInfo } from '../../version.js';
+
+interface ServerInfoOptions {
+  readonly metrics: Metrics;
+  /** Undefined without service account keys. */
+  readonly issuerDocuments: IssuerDocuments | undefined;
+}
+
+/** `/version`, `/metrics` and the OpenID documents of the service account issuer. */
+export async function serverInfoRoutes(app: FastifyInstance, { metrics, issuerDocuments }: ServerInfoOptions): Promise<void> {
+  const version = app.handler((exchange) => respondValue(exchange, 200, versionInfo, plainJson));
+  app.get('/version', version);
+  const scrape = app.handler(async (exchange) =>
+    respondText(exchange, 200, await metricsText(metrics), metrics.registry.contentType),
+  );
+  app.get('/metrics', scrape);
+  for (const [path, { contentType, body }] of issuerDocuments ?? []) {
+    const document = app.handler((exchange) =>
+      sendBytes(exchange, 200, contentType, Buffer.from(body(exchange.header('host') ?? '')), 'public, max-age=3600'),
+    );
+    app.get(path, document);
+  }
+}
