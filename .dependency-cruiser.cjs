@@ -104,7 +104,7 @@ const directoryLayers = {
 
   e2e: [['harness'], ['soak', 'systemd']],
 
-  gateway: null,
+  gateway: [['forward', 'tls'], ['access'], ['routing'], ['gateway-api', 'ingress']],
 
   images: null,
 
@@ -112,7 +112,7 @@ const directoryLayers = {
 
   loadbalancer: [['haproxy', 'virtual-address'], ['keepalived']],
 
-  mvcc: null,
+  mvcc: [['codec'], ['auth']],
 
   proxy: null,
 

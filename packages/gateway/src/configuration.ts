@@ -1,9 +1,9 @@
 import type { Ingress, IngressClass, Persisted } from '@flotilla/api';
 import type { Logger } from '@flotilla/base';
+import type { AccessWatches } from './access/access-watches.js';
 import type { GatewayKinds } from './gateway-api/gateway-kinds.js';
 import { controllerName, noPlan, type Plan, planGateways } from './gateway-api/plan.js';
 import { hasPatterns } from './gateway-api/route-matches.js';
-import type { AccessWatches } from './ingress/access-watches.js';
 import { mayUseRegex } from './ingress/annotations.js';
 import { type CompiledIngress, compileIngress } from './ingress/ingress-rules.js';
 import type { CompilePattern } from './routing/patterns.js';

@@ -1,19 +1,19 @@
 import type { IncomingMessage } from 'node:http';
 import type { Clock, Logger } from '@flotilla/base';
+import { type AccessDeps, checkAccess } from './access/access.js';
 import { changeHeaders, type HeaderStep, joinChanges, queryOf } from './forward/change.js';
 import { corsSteps, isPreflight } from './forward/cors.js';
 import { cutOff, type Exchange, ForwardError } from './forward/exchange.js';
 import { Forwarder } from './forward/forwarder.js';
 import { hostOf, schemeOf } from './forward/headers.js';
+import { LocalReply } from './forward/local-reply.js';
 import { Mirrors } from './forward/mirror.js';
 import { locationOf, type Redirect } from './forward/redirect.js';
-import { type AccessDeps, checkAccess } from './ingress/access.js';
-import type { Finder, Found } from './routing/finder.js';
-import { Refusal } from './routing/refusal.js';
+import type { Found, Router } from './routing/router.js';
 import type { Owner } from './routing/rule.js';
 
 export interface GatewayDeps extends AccessDeps {
-  readonly finder: Finder;
+  readonly router: Router;
   /** Is told how each request ended. @param owner undefined when no rule was for it */
   counted(owner: Owner | undefined, code: number): void;
   readonly clock: Clock;
@@ -36,7 +36,7 @@ export class Gateway {
     const { request, response } = exchange;
     let owner: Owner | undefined;
     try {
-      const found = this.#deps.finder.find(request);
+      const found = this.#deps.router.find(request);
       owner = found.rule.owner;
       const { redirect, cors, access } = found.rule.action;
       if (access !== undefined) await checkAccess(access, request, found.decodedPath, this.#deps);
@@ -57,7 +57,7 @@ export class Gateway {
 
   async #forward({ request, response, isUpgrade = false }: Exchange, found: Found, steps?: readonly HeaderStep[]): Promise<void> {
     const { mirrors, timeoutMs, proxy: options } = found.rule.action;
-    const { backend, url, change: own } = this.#deps.finder.next(found, request);
+    const { backend, url, change: own } = this.#deps.router.next(found, request);
     if (mirrors !== undefined && !isUpgrade) this.#copy(request, found);
     const change = steps === undefined ? own : joinChanges(own, { request: [], response: steps });
     const exchange = { request, response, isUpgrade, url, change, options, isTimed: timeoutMs !== undefined };
@@ -70,10 +70,10 @@ export class Gateway {
     for (const { destination, isDue } of mirrors) {
       if (!isDue()) continue;
       try {
-        const { backend, url, change } = this.#deps.finder.wayTo(destination, missingCode, path, request);
+        const { backend, url, change } = this.#deps.router.wayTo(destination, missingCode, path, request);
         this.#mirrors.copy({ request, url, change }, backend.endpoints);
       } catch (error) {
-        if (!(error instanceof Refusal)) throw error; // a copy that nobody can get is no loss to the client
+        if (!(error instanceof LocalReply)) throw error; // a copy that nobody can get is no loss to the client
       }
     }
   }
@@ -95,7 +95,7 @@ export class Gateway {
       return;
     }
     for (const name of response.getHeaderNames()) if (!name.startsWith(':')) response.removeHeader(name); // of a rejected response
-    const headers = { 'content-type': 'text/plain; charset=utf-8', ...(error instanceof Refusal && error.headers) };
+    const headers = { 'content-type': 'text/plain; charset=utf-8', ...(error instanceof LocalReply && error.headers) };
     response.statusCode = code; // for the metrics: `writeHead` does nothing on a closed HTTP/2 stream
     response.writeHead(code, headers);
     response.end(`${message}\n`);
@@ -103,7 +103,7 @@ export class Gateway {
   }
 
   #failureOf({ url }: IncomingMessage, error: unknown): { readonly code: number; readonly message: string } {
-    if (error instanceof Refusal || error instanceof ForwardError) return error;
+    if (error instanceof LocalReply || error instanceof ForwardError) return error;
     this.#deps.log.error({ err: error, url }, 'request failed');
     return { code: 500, message: 'the gateway failed' };
   }

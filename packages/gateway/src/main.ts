@@ -12,20 +12,20 @@ import {
   serveHealth,
 } from '@flotilla/process';
 import { Counter } from 'prom-client';
+import { AccessWatches } from './access/access-watches.js';
+import { Passwords } from './access/passwords.js';
 import { Configuration } from './configuration.js';
+import { Debouncer } from './debouncer.js';
 import { Gateway } from './gateway.js';
 import { GatewayKinds } from './gateway-api/gateway-kinds.js';
 import { controllerName } from './gateway-api/plan.js';
 import { StatusReporter } from './gateway-api/status-reporter.js';
-import { AccessWatches } from './ingress/access-watches.js';
-import { Passwords } from './ingress/passwords.js';
+import { IngressReporter } from './ingress-reporter.js';
 import { reportDelayMs, settleMs } from './limits.js';
-import { Reporter } from './reporter.js';
 import { Backends } from './routing/backends.js';
-import { Finder } from './routing/finder.js';
+import { Router } from './routing/router.js';
 import type { Owner } from './routing/rule.js';
 import { startServers } from './servers.js';
-import { Soon } from './soon.js';
 import { Certificates } from './tls/certificates.js';
 
 export interface Options {
@@ -71,13 +71,13 @@ export const daemon = defineDaemon<Options>({
     const services = factory.informer(resourceTypes.services);
     const backends = new Backends(services, factory.informer(resourceTypes.endpointSlices));
     const certificates = new Certificates((key) => secrets.get(key));
-    const look = new Soon(clock, settleMs, async () => {
+    const reload = new Debouncer(clock, settleMs, async () => {
       if (!ingresses.hasSynced || !classes.hasSynced || !secrets.hasSynced) return;
       await configuration.update();
-      report.ask();
+      report.request();
     });
-    const gatewayKinds = new GatewayKinds(optional, { changed: look.ask, touched: () => report.ask() });
-    const accessWatches = new AccessWatches(client, () => report.ask());
+    const gatewayKinds = new GatewayKinds(optional, { changed: reload.request, touched: () => report.request() });
+    const accessWatches = new AccessWatches(client, () => report.request());
     const passwords = new Passwords(accessWatches.secret, clock);
     const configuration = new Configuration({ ingresses, classes, gatewayKinds, certificates, accessWatches, log });
     const recorder = new EventRecorder({
@@ -88,7 +88,7 @@ export const daemon = defineDaemon<Options>({
       random,
       log,
     });
-    const reporter = new Reporter({
+    const reporter = new IngressReporter({
       ...{ ingresses: client.resource(resourceTypes.ingresses), recorder, backends, certificates, log },
       authProblemOf: (auth) => (accessWatches.hasSynced(auth.secret) ? passwords.problemOf(auth) : undefined),
       conflictsOf: (uid) => configuration.table('http').conflictsOf(uid),
@@ -102,14 +102,14 @@ export const daemon = defineDaemon<Options>({
       kinds: gatewayKinds,
       addresses: options.publishAddresses,
     });
-    const report = new Soon(clock, reportDelayMs, async () => {
+    const report = new Debouncer(clock, reportDelayMs, async () => {
       if (signal.aborted || !services.hasSynced) return;
       await reporter.report(configuration);
       await statusReporter.report(configuration.plan, signal);
     });
     for (const informer of [ingresses, classes, secrets])
-      informer.addHandler({ added: look.ask, updated: look.ask, deleted: look.ask });
-    services.addHandler({ added: report.ask, updated: report.ask, deleted: report.ask });
+      informer.addHandler({ added: reload.request, updated: reload.request, deleted: reload.request });
+    services.addHandler({ added: report.request, updated: report.request, deleted: report.request });
 
     const requests = new Counter({
       ...{
@@ -130,7 +130,7 @@ export const daemon = defineDaemon<Options>({
       return httpPort === options.httpPort && options.httpsPort !== 443 ? options.httpsPort : undefined;
     };
     const gateway = new Gateway({
-      finder: new Finder(configuration.table, backends),
+      router: new Router(configuration.table, backends),
       passwords,
       isNodeAddress: accessWatches.isNodeAddress,
       httpsPortFor,
@@ -143,14 +143,14 @@ export const daemon = defineDaemon<Options>({
     await factory.synced(signal).catch(() => {});
     await gatewayKinds.synced(signal);
     await configuration.update();
-    report.ask();
+    report.request();
     const stop = await startServers(gateway, {
       ...{ address: options.bindAddress, httpPort: options.httpPort, httpsPort: options.httpsPort, certificates, clock },
       tls: cert === undefined || key === undefined ? undefined : reloadingTls({ cert, key }, log),
     });
     const health = await serveHealth({ address: options.bindAddress, port: options.healthzPort, checks: {}, metrics, log });
     await watching;
-    look.stop();
+    reload.stop();
     report.stop();
     await stop();
     gateway.close();

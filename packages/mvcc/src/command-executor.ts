@@ -1,6 +1,6 @@
 import { changeAuth } from './auth/auth-changes.js';
-import type { AuthRequest, AuthResponse } from './auth/auth-model.js';
 import type { AuthObservers } from './auth/auth-observers.js';
+import type { AuthRequest, AuthResponse } from './auth-model.js';
 import type { BackendChange } from './backend.js';
 import type { StoreCounts } from './counts.js';
 import type { LeaseObserver } from './lease-set.js';

@@ -1,8 +1,8 @@
 export { checkLeaseRead } from './auth/access.js';
 export { authErrors } from './auth/auth-errors.js';
-export type * from './auth/auth-model.js';
-export { rootName } from './auth/auth-model.js';
 export type { AuthView } from './auth/auth-state.js';
+export type * from './auth-model.js';
+export { rootName } from './auth-model.js';
 export type { Backend, BackendChange, BackendPage } from './backend.js';
 export { binaryBytes, binaryString, compareBytes, type KeySpan, keySpan, prefixEnd, spanContains } from './bytes.js';
 export { ByteReader, CodecError } from './codec/byte-reader.js';

@@ -1,4 +1,4 @@
-import type { AuthInfo, AuthRequest, AuthResponse } from './auth/auth-model.js';
+import type { AuthInfo, AuthRequest, AuthResponse } from './auth-model.js';
 
 /**
  * The etcd v3 key-value model: shapes and semantics are those of etcd's `rpc.proto` (etcd API reference v3.5).

@@ -1,8 +1,8 @@
 import { assert } from '@flotilla/base';
 import { checkCommand, checkOp } from './auth/access.js';
-import type { AuthObserver } from './auth/auth-model.js';
 import { AuthObservers } from './auth/auth-observers.js';
 import type { AuthView } from './auth/auth-state.js';
+import type { AuthObserver } from './auth-model.js';
 import type { Backend } from './backend.js';
 import { CodecError } from './codec/byte-reader.js';
 import { decodeCommand } from './codec/commands.js';

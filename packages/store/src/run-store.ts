@@ -6,6 +6,7 @@ import { Alarms } from './alarms.js';
 import { startAutoCompaction } from './auto-compaction.js';
 import type { StoreConfig } from './config.js';
 import { answerHash, checkInitially, hashPath, startCorruptionChecks } from './corruption/corruption-check.js';
+import { canBeSpared, type Room, roomPath } from './disk-quorum.js';
 import { formatId } from './node/ids.js';
 import type { MemberNode } from './node/member-node.js';
 import { registerNodeMetrics } from './node/node-metrics.js';
@@ -13,7 +14,6 @@ import { type RunningMember, startMember } from './node/start-member.js';
 import { type ClientServer, serveClients } from './server/index.js';
 import { startSnapshotSchedule } from './snapshot/snapshot-schedule.js';
 import { SpaceWatch } from './space-watch.js';
-import { canBeSpared, type Room, roomPath } from './spare.js';
 
 export interface RunningStore {
   /** Rejects when the member cannot go on: its disk failed, or an invariant broke. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { canBeSpared } from './spare.js';
+import { canBeSpared } from './disk-quorum.js';
 
 test('a member can be spared while a majority of all has room without it', async () => {
   // Of each member whether it has room; undefined: it does not answer. The first one asks, learners are in brackets.

@@ -1,6 +1,6 @@
 import { type Clock, errorMessage } from '@flotilla/base';
 import { sendsMax } from '../limits.js';
-import type { Backend } from '../routing/backends.js';
+import type { Backend } from './backend.js';
 import { bodyTooLarge, type Exchange, ForwardError, isClientGone, isRepeatable } from './exchange.js';
 import { Http1Transport } from './http1.js';
 import { Http2Transport } from './http2.js';

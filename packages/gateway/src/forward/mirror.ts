@@ -1,7 +1,7 @@
 import { Agent, request as ask, type IncomingMessage } from 'node:http';
 import { headerObject } from '@flotilla/http';
 import { idleTimeoutMs, mirrorBytesMax, mirrorsMax } from '../limits.js';
-import type { Endpoint } from '../routing/backends.js';
+import type { Endpoint } from './backend.js';
 import type { Change } from './change.js';
 import { hasBody } from './exchange.js';
 import { requestHeaders } from './headers.js';

@@ -1,4 +1,4 @@
-import type { Endpoint } from '../routing/backends.js';
+import type { Endpoint } from './backend.js';
 
 /** One position per endpoint list. `Backends` returns the same list until its Service changes. */
 export class RoundRobin {

@@ -5,9 +5,9 @@ import { compileIngress } from '../ingress/ingress-rules.js';
 import { compilePathPattern, compilePattern } from '../routing/patterns.js';
 import { Asked } from '../routing/request-match.js';
 import { RoutingTable } from '../routing/table.js';
-import { gatewayVerdicts } from './gateway-verdicts.js';
+import { gatewayConditions } from './gateway-conditions.js';
 import { type GatewayObjects, type Plan, planGateways } from './plan.js';
-import { routeVerdicts } from './route-verdicts.js';
+import { routeConditions } from './route-conditions.js';
 import type { Gateway, GatewayClass, HTTPRoute, Listener, ReferenceGrant, RouteMatch, RouteRule } from './types.js';
 
 let made = 0;
@@ -250,7 +250,7 @@ for (const [what, listener, given, reason] of attachments)
     const { routes } = plan(web(http(listener)), [given]);
     const [planned] = routes;
     const backends = { find: () => ({ endpoints: [], isHttp2: false, isExternal: false }) };
-    const verdicts = planned?.parents.flatMap(({ attached }) => routeVerdicts(planned, attached, backends)) ?? [];
+    const verdicts = planned?.parents.flatMap(({ attached }) => routeConditions(planned, attached, backends)) ?? [];
     assert.equal(verdicts.find(({ type }) => type === 'Accepted')?.reason, reason);
   });
 
@@ -258,7 +258,7 @@ test('Gateways that ask for what is not there are told so', () => {
   const reasons = (spec: object, addresses = ['192.0.2.1']) => {
     const gateway = object<Gateway>('web', { gatewayClassName: 'flotilla', listeners: [http()], ...spec });
     const [planned] = plan(gateway, []).gateways;
-    return gatewayVerdicts(gateway, planned?.listeners ?? [], addresses).map(({ reason }) => reason);
+    return gatewayConditions(gateway, planned?.listeners ?? [], addresses).map(({ reason }) => reason);
   };
   assert.deepEqual(reasons({}), ['Accepted', 'Programmed']);
   assert.deepEqual(reasons({}, []), ['Accepted', 'AddressNotAssigned']);

@@ -5,12 +5,12 @@ import type { ApiClient } from '@flotilla/client';
 import { timestamp } from '@flotilla/controller-kit';
 import type { Backends } from '../routing/backends.js';
 import { withVerdicts } from './conditions.js';
+import { gatewayConditions } from './gateway-conditions.js';
 import type { GatewayKinds } from './gateway-kinds.js';
-import { gatewayVerdicts } from './gateway-verdicts.js';
 import type { OptionalKind } from './optional-kind.js';
 import { controllerName, type Plan, type PlannedGateway, type PlannedRoute } from './plan.js';
 import { classVerdict } from './rejections.js';
-import { routeVerdicts } from './route-verdicts.js';
+import { routeConditions } from './route-conditions.js';
 import type { Gateway, GatewayClass, GatewayStatus, HTTPRoute, RouteParentStatus } from './types.js';
 
 export interface StatusReporterDeps {
@@ -48,7 +48,7 @@ export class StatusReporter {
     return {
       ...status,
       addresses: addresses.map((value) => ({ type: isIP(value) === 0 ? 'Hostname' : 'IPAddress', value })),
-      conditions: withVerdicts(status?.conditions, gatewayVerdicts(gateway, listeners, addresses), when),
+      conditions: withVerdicts(status?.conditions, gatewayConditions(gateway, listeners, addresses), when),
       listeners: listeners.map(({ listener: { name }, kinds, verdicts }) => {
         const before = status?.listeners?.find((one) => one.name === name);
         const conditions = withVerdicts(before?.conditions, verdicts, when);
@@ -63,7 +63,7 @@ export class StatusReporter {
     const ours = before.filter((one) => one.controllerName === controllerName);
     const next = planned.parents.map(({ parentRef, attached }): RouteParentStatus => {
       const old = ours.find((one) => equalJson(one.parentRef, parentRef));
-      const verdicts = routeVerdicts(planned, attached, this.#deps.backends);
+      const verdicts = routeConditions(planned, attached, this.#deps.backends);
       const when = { generation: metadata.generation, now, outdated: ['PartiallyInvalid'] };
       return { parentRef, controllerName, conditions: withVerdicts(old?.conditions, verdicts, when) };
     });

@@ -1,8 +1,8 @@
 import type { Ingress } from '@flotilla/api';
 import { errorMessage, timerMsMax } from '@flotilla/base';
+import type { Access, BasicAuth } from '../access/access.js';
+import { SourceRanges } from '../access/source-ranges.js';
 import type { ProxyOptions } from '../forward/exchange.js';
-import type { Access, BasicAuth } from './access.js';
-import { SourceRanges } from './source-ranges.js';
 
 /** What an Ingress's annotations ask for. @see https://kubernetes.github.io/ingress-nginx/user-guide/nginx-configuration/annotations/ */
 export interface Annotations {

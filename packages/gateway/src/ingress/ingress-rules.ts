@@ -1,12 +1,12 @@
 import type { HTTPIngressPath, Ingress, IngressBackend, Persisted } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
+import type { Access } from '../access/access.js';
 import type { Change } from '../forward/change.js';
 import { patternsPerIngressMax } from '../limits.js';
 import { decodePath, encodeBytes, literalPrefix } from '../routing/paths.js';
 import type { CompilePathPattern } from '../routing/patterns.js';
 import { type Action, ownerOf, type Rule } from '../routing/rule.js';
 import { ingressCertificates } from '../tls/certificates.js';
-import type { Access } from './access.js';
 import { type Annotations, readAnnotations } from './annotations.js';
 
 export interface CompiledIngress {

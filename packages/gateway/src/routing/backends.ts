@@ -1,20 +1,7 @@
 import type { EndpointSlice, IngressBackend, IngressServiceBackend, Persisted, Service } from '@flotilla/api';
 import type { Informer } from '@flotilla/client';
 import { joinKey } from '@flotilla/client';
-
-export interface Endpoint {
-  readonly host: string;
-  readonly port: number;
-}
-
-/** Where the pods behind a backend answer, and what they speak. */
-export interface Backend {
-  readonly endpoints: readonly Endpoint[];
-  /** HTTP/2 without TLS, as gRPC servers speak it; otherwise HTTP/1.1. */
-  readonly isHttp2: boolean;
-  /** It is the name of something else, which need not be in the cluster. */
-  readonly isExternal: boolean;
-}
+import type { Backend, Endpoint } from '../forward/backend.js';
 
 const serviceNameLabel = 'kubernetes.io/service-name';
 const serviceIndex = 'service';

@@ -1,10 +1,10 @@
 import type { IncomingMessage } from 'node:http';
+import { LocalReply } from '../forward/local-reply.js';
 import { matchCostMax } from '../limits.js';
-import { Refusal } from './refusal.js';
 
 /** Limits the regular expression work for one request, however many rules there are. */
 export interface MatchBudget {
-  /** @throws Refusal when it is used up. Skipping the rule instead could bypass its access restrictions. */
+  /** @throws LocalReply when it is used up. Skipping the rule instead could bypass its access restrictions. */
   spend(cost: number): void;
 }
 
@@ -48,7 +48,7 @@ export class Asked implements MatchBudget {
   spend(cost: number): void {
     this.#cost += cost;
     if (this.#cost > matchCostMax)
-      throw new Refusal(414, "the request is too long to match against this host's regular expressions");
+      throw new LocalReply(414, "the request is too long to match against this host's regular expressions");
   }
 
   has({ method, headers, queryParams }: RequestMatch): boolean {

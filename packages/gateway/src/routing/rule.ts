@@ -1,9 +1,9 @@
 import type { IngressBackend, Persisted } from '@flotilla/api';
+import type { Access } from '../access/access.js';
 import type { Change } from '../forward/change.js';
 import type { Cors } from '../forward/cors.js';
 import type { ProxyOptions } from '../forward/exchange.js';
 import type { Redirect } from '../forward/redirect.js';
-import type { Access } from '../ingress/access.js';
 import type { MatchBudget, RequestMatch } from './request-match.js';
 
 /** The object that says a rule. */

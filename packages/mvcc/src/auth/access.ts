@@ -1,9 +1,9 @@
+import type { AuthInfo } from '../auth-model.js';
 import { binaryBytes } from '../bytes.js';
 import type { Lease, LeaseSet } from '../lease-set.js';
 import type { DeleteRangeRequest, PlainCommand, PutRequest, RequestOp, TxnRequest } from '../model.js';
 import { isClientCommand } from '../validate.js';
 import { authErrors } from './auth-errors.js';
-import type { AuthInfo } from './auth-model.js';
 import type { AuthState, AuthView } from './auth-state.js';
 
 /** What checking a command looks at: the store as of its turn. */

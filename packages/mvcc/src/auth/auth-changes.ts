@@ -1,7 +1,7 @@
+import { type AuthRequest, type Permission, type Role, rootName, type User } from '../auth-model.js';
 import type { BackendChange } from '../backend.js';
 import { compareBytes } from '../bytes.js';
 import { authErrors } from './auth-errors.js';
-import { type AuthRequest, type Permission, type Role, rootName, type User } from './auth-model.js';
 import { authMetaChange, roleChange, userChange } from './auth-record.js';
 import type { AuthState } from './auth-state.js';
 

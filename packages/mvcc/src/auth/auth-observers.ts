@@ -1,4 +1,4 @@
-import type { AuthObserver, AuthRequest } from './auth-model.js';
+import type { AuthObserver, AuthRequest } from '../auth-model.js';
 
 /** Whoever keeps the sessions that users have with this member. */
 export class AuthObservers {

@@ -1,10 +1,10 @@
+import type { Role, User } from '../auth-model.js';
 import type { BackendChange } from '../backend.js';
 import { binaryString } from '../bytes.js';
 import { readPermission, readText, writePermission, writeText } from '../codec/auth.js';
 import { ByteReader, CodecError } from '../codec/byte-reader.js';
 import { ByteWriter } from '../codec/byte-writer.js';
 import { readMany } from '../codec/requests.js';
-import type { Role, User } from './auth-model.js';
 import type { AuthState } from './auth-state.js';
 
 /** Backend keys of users and roles: this letter, one for the kind, and the name. */

@@ -1,6 +1,6 @@
+import { type Permission, type Role, rootName, type User } from '../auth-model.js';
 import { type KeySpan, keySpan } from '../bytes.js';
 import { authErrors } from './auth-errors.js';
-import { type Permission, type Role, rootName, type User } from './auth-model.js';
 import { KeyRanges } from './key-ranges.js';
 
 interface Access {

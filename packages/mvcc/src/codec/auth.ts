@@ -1,4 +1,4 @@
-import type { AuthRequest, Permission } from '../auth/auth-model.js';
+import type { AuthRequest, Permission } from '../auth-model.js';
 import { binaryBytes, binaryString } from '../bytes.js';
 import { type ByteReader, CodecError } from './byte-reader.js';
 import type { ByteWriter } from './byte-writer.js';

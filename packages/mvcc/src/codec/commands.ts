@@ -1,4 +1,4 @@
-import type { AuthInfo } from '../auth/auth-model.js';
+import type { AuthInfo } from '../auth-model.js';
 import type { AuthorizedCommand, Command, LeaseCheckpoint, PlainCommand } from '../model.js';
 import { readAlarm, writeAlarm } from './alarms.js';
 import { readAuthRequest, readText, writeAuthRequest, writeText } from './auth.js';

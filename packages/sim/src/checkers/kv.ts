@@ -8,8 +8,8 @@ import {
   type TxnResponse,
 } from '@flotilla/mvcc';
 import { canonical } from './canonical.js';
-import { demand } from './demand.js';
 import { KvModel, type ModelAnswer } from './kv-model.js';
+import { lazyAssert } from './lazy-assert.js';
 
 /** What a client asked for, and what became of it. */
 export interface KvOperation {
@@ -102,7 +102,7 @@ function effectOf(history: CommittedHistory, operation: KvOperation): Effect | u
     expectSame(operation, response.range, () => history.model.range(request.range, revision), revision, history.model.revision);
     return request.range.serializable === true ? undefined : { operation, revision, wrote: false };
   }
-  demand('read' in request && 'read' in response, () => 'an answer is of the kind of its request');
+  lazyAssert('read' in request && 'read' in response, () => 'an answer is of the kind of its request');
   const { revision } = response.read;
   expectSame(operation, response.read, () => history.model.read(request.read, revision), revision, history.model.revision);
   return { operation, revision, wrote: false };
@@ -112,23 +112,32 @@ function commandEffect(history: CommittedHistory, operation: KvOperation, comman
   const { outcome } = operation;
   const positions = history.positions(command);
   if (isUnique(command)) {
-    demand(positions.length <= 1, () => `exactly once: ${describe(operation)} was executed ${positions.length} times`);
-    demand(outcome !== 'refused' || positions.length === 0, () => `refused means not executed: ${describe(operation)}`);
+    lazyAssert(positions.length <= 1, () => `exactly once: ${describe(operation)} was executed ${positions.length} times`);
+    lazyAssert(outcome !== 'refused' || positions.length === 0, () => `refused means not executed: ${describe(operation)}`);
   }
   if (outcome === 'unknown' || outcome === 'refused') return undefined;
-  demand(positions.length > 0, () => `durability: ${describe(operation)} was acknowledged and is not in the committed history`);
+  lazyAssert(
+    positions.length > 0,
+    () => `durability: ${describe(operation)} was acknowledged and is not in the committed history`,
+  );
   const given = canonical('error' in outcome ? { error: outcome.error } : outcome);
   const position = positions.find(({ answer }) => canonical(answer) === given);
   const expected = () => positions.map(({ answer }) => canonical(answer)).join(' or ');
-  demand(position !== undefined, () => `serializability: ${describe(operation)} was answered ${given} instead of ${expected()}`);
+  lazyAssert(
+    position !== undefined,
+    () => `serializability: ${describe(operation)} was answered ${given} instead of ${expected()}`,
+  );
   if (positions.length > 1) return undefined; // which of them it was, nobody can tell
   return { operation, revision: position.revision, wrote: position.revision > position.revisionBefore };
 }
 
 function expectSame(operation: KvOperation, given: unknown, expected: () => unknown, revision: number, last: number): void {
-  demand(revision <= last, () => `durability: ${describe(operation)} saw revision ${revision}, of which nothing is committed`);
+  lazyAssert(
+    revision <= last,
+    () => `durability: ${describe(operation)} saw revision ${revision}, of which nothing is committed`,
+  );
   const wanted = expected();
-  demand(
+  lazyAssert(
     canonical(given) === canonical(wanted),
     () => `serializability: ${describe(operation)} was answered ${canonical(given)} instead of ${canonical(wanted)}`,
   );
@@ -141,7 +150,7 @@ function checkReadError(history: CommittedHistory, operation: KvOperation, outco
   const compacted = outcome.error === 'compacted' && wanted > 0 && wanted < history.model.compactRevision;
   // A member that lags may not have reached the revision yet.
   const behind = outcome.error === 'future-revision' && 'range' in request && request.range.serializable === true;
-  demand(compacted || behind, () => `serializability: ${describe(operation)} was answered with ${outcome.error}`);
+  lazyAssert(compacted || behind, () => `serializability: ${describe(operation)} was answered with ${outcome.error}`);
 }
 
 /** If A was answered before B was called, B's revision is not older than A's, and newer when B wrote. */
@@ -158,7 +167,7 @@ function checkRealTime(effects: readonly Effect[]): void {
     const before = newest;
     if (before === undefined) continue;
     const inOrder = effect.wrote ? effect.revision > before.revision : effect.revision >= before.revision;
-    demand(
+    lazyAssert(
       inOrder,
       () =>
         `real time: ${describe(effect.operation)} has revision ${effect.revision}, though ` +

@@ -1,7 +1,7 @@
 import { binaryString, compareBytes, type KeyValue, type WatchEvent } from '@flotilla/mvcc';
 import { canonical } from './canonical.js';
-import { demand } from './demand.js';
 import { covers, type KvModel } from './kv-model.js';
+import { lazyAssert } from './lazy-assert.js';
 
 /** What one watcher saw, from first to last, over all the members that it was connected with. */
 export interface WatchRecord {
@@ -50,7 +50,10 @@ function truthful(model: KvModel, record: WatchRecord): void {
     // What came before a compacted revision may be gone, and then it is not told.
     const withPrevious = record.prevKv && (event.prevKv !== undefined || modRevision > model.compactRevision);
     const same = happened !== undefined && sameEvent(event, happened, withPrevious);
-    demand(same, () => `watch truthful: ${record.client} was told ${canonical(event)}; what happened is ${canonical(happened)}`);
+    lazyAssert(
+      same,
+      () => `watch truthful: ${record.client} was told ${canonical(event)}; what happened is ${canonical(happened)}`,
+    );
   }
 }
 
@@ -72,7 +75,7 @@ function unique(_model: KvModel, record: WatchRecord): void {
   const seen = new Set<string>();
   for (const { kv } of eventsOf(record.sessions)) {
     const name = `${binaryString(kv.key)}@${kv.modRevision}`;
-    demand(!seen.has(name), () => `watch unique: ${record.client} was told twice of ${name}`);
+    lazyAssert(!seen.has(name), () => `watch unique: ${record.client} was told twice of ${name}`);
     seen.add(name);
   }
 }
@@ -84,7 +87,7 @@ function atomic(model: KvModel, record: WatchRecord): void {
       const delivered = events.filter(({ kv }) => kv.modRevision === revision).length;
       const { length } = matching(model, record, revision);
       const what = `${record.client} got ${delivered} of ${length} events of revision ${revision} at once`;
-      demand(delivered === length, () => `watch atomic: ${what}`);
+      lazyAssert(delivered === length, () => `watch atomic: ${what}`);
     }
   }
 }
@@ -96,7 +99,10 @@ function ordered(model: KvModel, record: WatchRecord): void {
     const name = binaryString(kv.key);
     const place = model.eventsAt(kv.modRevision).findIndex((event) => binaryString(event.kv.key) === name);
     const after = kv.modRevision > last.revision || (kv.modRevision === last.revision && place > last.place);
-    demand(after, () => `watch ordered: ${record.client} was told of ${name}@${kv.modRevision} after revision ${last.revision}`);
+    lazyAssert(
+      after,
+      () => `watch ordered: ${record.client} was told of ${name}@${kv.modRevision} after revision ${last.revision}`,
+    );
     last = { revision: kv.modRevision, place };
   }
 }
@@ -109,7 +115,10 @@ function bookmarkable(model: KvModel, record: WatchRecord): void {
       const before = { ...session, responses: session.responses.slice(0, i) };
       everythingUpTo(model, record, before, revision, `bookmarkable (progress ${revision})`);
       const late = session.responses.slice(i).find((response) => response.events.some(({ kv }) => kv.modRevision <= revision));
-      demand(late === undefined, () => `watch bookmarkable: ${record.client} got ${late?.revision} after progress ${revision}`);
+      lazyAssert(
+        late === undefined,
+        () => `watch bookmarkable: ${record.client} got ${late?.revision} after progress ${revision}`,
+      );
     }
   }
 }
@@ -122,7 +131,7 @@ function resumable(model: KvModel, record: WatchRecord): void {
     for (let revision = session.startRevision; revision < first.kv.modRevision; revision++) {
       const { length } = matching(model, record, revision);
       const where = `${record.client} resumed at ${session.startRevision} on ${session.member}`;
-      demand(length === 0, () => `watch resumable: ${where} and missed revision ${revision}`);
+      lazyAssert(length === 0, () => `watch resumable: ${where} and missed revision ${revision}`);
     }
   }
 }
@@ -140,7 +149,7 @@ function everythingUpTo(model: KvModel, record: WatchRecord, session: WatchSessi
   for (let revision = session.startRevision; revision <= Math.min(upTo, model.revision); revision++) {
     if (delivered.has(revision)) continue;
     const { length } = matching(model, record, revision);
-    demand(length === 0, () => `watch ${guarantee}: ${record.client} missed revision ${revision} on ${session.member}`);
+    lazyAssert(length === 0, () => `watch ${guarantee}: ${record.client} missed revision ${revision} on ${session.member}`);
   }
 }
 

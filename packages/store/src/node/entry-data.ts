@@ -1,4 +1,4 @@
-import { logRoom } from './log-room.js';
+import { logSlabs } from './log-slabs.js';
 
 /**
  * What a normal log entry carries: kind u8, the proposing member u64, its number for the proposal u64, the payload.
@@ -17,7 +17,7 @@ const headerBytes = 17;
 const kinds = ['command', 'publish', 'relocate'] as const;
 
 export function encodeEntryData({ kind, proposer, id, payload }: EntryData): Uint8Array {
-  const bytes = logRoom.take(headerBytes + payload.length);
+  const bytes = logSlabs.take(headerBytes + payload.length);
   bytes.writeUInt8(kinds.indexOf(kind), 0);
   bytes.writeBigUInt64BE(proposer, 1);
   bytes.writeBigUInt64BE(id, 9);

@@ -1,6 +1,6 @@
 import type { ConfState, Message, NodeId } from '@flotilla/raft';
 import { FrameReader, FrameWriter } from './frame-bytes.js';
-import { logRoom } from './log-room.js';
+import { logSlabs } from './log-slabs.js';
 
 type Body<Type extends Message['type']> = Omit<Extract<Message, { type: Type }>, 'type' | 'from' | 'to' | 'term'>;
 
@@ -60,7 +60,7 @@ const codecs: { readonly [Type in Message['type']]: Codec<Type> } = {
       const entries = [];
       for (let i = 1; i <= count; i++) {
         const type = reader.u8() === 0 ? ('normal' as const) : ('conf-change' as const);
-        entries.push({ type, index: prevIndex + i, term: reader.number(), data: logRoom.join([reader.bytes()]) });
+        entries.push({ type, index: prevIndex + i, term: reader.number(), data: logSlabs.join([reader.bytes()]) });
       }
       return { prevIndex, prevTerm, commit, entries };
     },
@@ -138,7 +138,7 @@ const codecs: { readonly [Type in Message['type']]: Codec<Type> } = {
       writer.u8(entryType === 'normal' ? 0 : 1);
       writer.bytes(data);
     },
-    read: (reader) => ({ entryType: reader.u8() === 0 ? 'normal' : 'conf-change', data: logRoom.join([reader.bytes()]) }),
+    read: (reader) => ({ entryType: reader.u8() === 0 ? 'normal' : 'conf-change', data: logSlabs.join([reader.bytes()]) }),
   },
   'read-index': {
     write: (writer, { context }) => writer.number(context),

@@ -1,8 +1,8 @@
 import type { Fence, Write } from '@flotilla/raft';
 import type { Change, Database } from './database.js';
-import { type Applied, appliedChange, type Facts, fenceChange, membershipChange, voteChange } from './facts.js';
 import type { Identity } from './identity.js';
 import { stateEnd, stateKey, stateStart } from './keys.js';
+import { type Applied, appliedChange, type Facts, fenceChange, membershipChange, voteChange } from './member-metadata.js';
 import type { Membership } from './membership.js';
 import type { StagedSnapshot } from './snapshot-transfer.js';
 import { StateStorage } from './state-storage.js';

@@ -4,6 +4,10 @@ import type { ConfState, RestoredState } from '@flotilla/raft';
 import { flushBytes } from '../limits.js';
 import { DamagedValueError } from './checked-value.js';
 import type { Change, Database } from './database.js';
+import type { Files } from './files.js';
+import { type Bootstrap, checkIdentity, decodeIdentity, encodeIdentity, type Identity } from './identity.js';
+import { stateEnd, stateStart } from './keys.js';
+import { MarkedDatabase } from './marked-database.js';
 import {
   type Applied,
   appliedChange,
@@ -13,11 +17,7 @@ import {
   membershipChange,
   readFacts,
   voteChange,
-} from './facts.js';
-import type { Files } from './files.js';
-import { type Bootstrap, checkIdentity, decodeIdentity, encodeIdentity, type Identity } from './identity.js';
-import { stateEnd, stateStart } from './keys.js';
-import { MarkedDatabase } from './marked-database.js';
+} from './member-metadata.js';
 import { dropOtherGenerations, MemberStorage } from './member-storage.js';
 import { Membership } from './membership.js';
 import { aloneFrom, type Healed, heal, withoutState } from './repair.js';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Entry } from '@flotilla/raft';
-import type { Facts } from './facts.js';
+import type { Facts } from './member-metadata.js';
 import { Membership } from './membership.js';
 import { aloneFrom, heal, withoutState } from './repair.js';
 import { LogImage } from './wal/log-image.js';

@@ -1,5 +1,5 @@
 import type { ConfState, Entry, Fence, HardState } from '@flotilla/raft';
-import type { Facts, Vote } from './facts.js';
+import type { Facts, Vote } from './member-metadata.js';
 import { Membership } from './membership.js';
 import type { LogContents, LogImage } from './wal/log-image.js';
 

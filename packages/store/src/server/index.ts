@@ -9,9 +9,9 @@ import type { Member } from '../member.js';
 import { AuthService } from './auth/auth-service.js';
 import { ClientService } from './client-service.js';
 import type { Gateway } from './gateway/gateway.js';
-import type { GrpcFace } from './grpc/grpc-face.js';
+import type { GrpcServer } from './grpc/grpc-server.js';
 import { startLeaseClock } from './lease-clock.js';
-import { type Faces, type Listener, listen } from './listener.js';
+import { type Listener, listen, type ProtocolHandlers } from './listener.js';
 import { NativeServer } from './native/native-server.js';
 import { OperatorPages } from './operator-pages.js';
 import { registerServerMetrics } from './server-metrics.js';
@@ -89,8 +89,8 @@ export async function serveClients(options: ServeClientsOptions): Promise<Client
   const pages = new OperatorPages(service, metrics, clock, log);
   // The gateway and gRPC are loaded when the first client asks for them: they cost start-up time and memory.
   let gateway: Promise<Gateway> | undefined;
-  let grpc: Promise<GrpcFace> | undefined;
-  const faces = {
+  let grpc: Promise<GrpcServer> | undefined;
+  const handlers = {
     request: (request: IncomingMessage, response: ServerResponse) => {
       if (pages.serve(request, response)) return;
       gateway ??= import('./gateway/gateway.js').then(({ createGateway }) => createGateway(service, clock, log));
@@ -99,17 +99,17 @@ export async function serveClients(options: ServeClientsOptions): Promise<Client
     upgrade: native.upgrade.bind(native),
     http2: (socket: Socket) => {
       socket.pause();
-      grpc ??= import('./grpc/grpc-face.js').then(({ createGrpcFace }) =>
-        createGrpcFace(service, clock, log, options.electionMs),
+      grpc ??= import('./grpc/grpc-server.js').then(({ createGrpcServer }) =>
+        createGrpcServer(service, clock, log, options.electionMs),
       );
-      grpc.then((face) => face.accept(socket));
+      grpc.then((server) => server.accept(socket));
     },
   };
   const material = options.tls === undefined ? undefined : reloadingTls(tlsPaths(options.tls), log);
   const listeners: Listener[] = [];
   const close = async () => {
     native.close();
-    await grpc?.then((face) => face.close()); // before its connections are taken away
+    await grpc?.then((server) => server.close()); // before its connections are taken away
     await Promise.all(listeners.map((listener) => listener.close()));
     material?.close();
     leaseClock.close();
@@ -117,9 +117,9 @@ export async function serveClients(options: ServeClientsOptions): Promise<Client
   };
   try {
     const tls = material?.current();
-    for (const url of options.listenClientUrls) listeners.push(await listen(url, tlsFor(url, tls), faces, log));
+    for (const url of options.listenClientUrls) listeners.push(await listen(url, tlsFor(url, tls), handlers, log));
     for (const url of options.listenMetricsUrls ?? []) {
-      listeners.push(await listen(url, tlsFor(url, tls), pagesAlone(pages), log));
+      listeners.push(await listen(url, tlsFor(url, tls), operatorPagesOnly(pages), log));
     }
   } catch (error) {
     await close();
@@ -132,7 +132,7 @@ export async function serveClients(options: ServeClientsOptions): Promise<Client
 }
 
 /** For metrics URLs, which may be open to more than the clients are. */
-function pagesAlone(pages: OperatorPages): Faces {
+function operatorPagesOnly(pages: OperatorPages): ProtocolHandlers {
   return {
     request: (request, response) => {
       if (!pages.serve(request, response)) response.writeHead(404, { 'content-type': 'text/plain' }).end('404 page not found\n');

@@ -13,7 +13,7 @@ import { serverTls } from '../server-tls.js';
 import { keepAliveMs, sniffTimeoutMs } from './limits.js';
 
 /** What one port serves: HTTP/1.1, WebSocket upgrades on it, and connections that speak HTTP/2, which is gRPC. */
-export interface Faces {
+export interface ProtocolHandlers {
   request(request: IncomingMessage, response: ServerResponse): void;
   upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void;
   http2(socket: Socket): void;
@@ -33,7 +33,7 @@ const http2Preface = 'PRI * HTTP/2';
  * Listens on one client URL. Where `tls` names a `ca`, clients must present a certificate that it signed.
  * @throws ConfigError when the address is taken or not ours
  */
-export async function listen(url: URL, tls: TlsMaterial | undefined, faces: Faces, log: Logger): Promise<Listener> {
+export async function listen(url: URL, tls: TlsMaterial | undefined, faces: ProtocolHandlers, log: Logger): Promise<Listener> {
   const sockets = new Set<Socket>();
   const http = createHttpServer({ keepAliveTimeout: 60_000 }, (request, response) => faces.request(request, response));
   http.on('upgrade', (request, socket, head) => faces.upgrade(request, socket, head));
@@ -60,7 +60,7 @@ export async function listen(url: URL, tls: TlsMaterial | undefined, faces: Face
   };
 }
 
-function plainServer(http: HttpServer, faces: Faces): TcpServer {
+function plainServer(http: HttpServer, faces: ProtocolHandlers): TcpServer {
   return createTcpServer((socket) => {
     // Both protocols come in the clear on one port: the first bytes tell which.
     const timeout = setTimeout(() => socket.destroy(), sniffTimeoutMs);
@@ -85,7 +85,7 @@ function plainServer(http: HttpServer, faces: Faces): TcpServer {
   });
 }
 
-function secureServer(tls: TlsMaterial, http: HttpServer, faces: Faces, log: Logger): TlsServer {
+function secureServer(tls: TlsMaterial, http: HttpServer, faces: ProtocolHandlers, log: Logger): TlsServer {
   const server = createTlsServer({
     ...serverTls(tls),
     ALPNProtocols: ['http/1.1', 'h2'], // who offers both, as curl does, wants the JSON gateway; gRPC clients offer h2 alone

@@ -15,7 +15,7 @@ import { errorAlone } from './status.js';
 import { StreamCall } from './stream-call.js';
 import { UnaryCall } from './unary-call.js';
 
-export interface GrpcFace {
+export interface GrpcServer {
   /** Takes a connection that is about to speak HTTP/2; nothing may have been read from it. */
   accept(socket: Socket): void;
   /** Lets the calls under way finish, for a while. */
@@ -26,11 +26,11 @@ export interface GrpcFace {
  * etcd v3 gRPC on connections that the listener recognised as HTTP/2.
  * @param electionMs how long an election takes: clients that want a leader learn in a few of these that there is none
  */
-export function createGrpcFace(service: ClientService, clock: Clock, log: Logger, electionMs: number): GrpcFace {
-  return new Face(service, clock, log, electionMs);
+export function createGrpcServer(service: ClientService, clock: Clock, log: Logger, electionMs: number): GrpcServer {
+  return new Server(service, clock, log, electionMs);
 }
 
-class Face implements GrpcFace {
+class Server implements GrpcServer {
   readonly #shared: Omit<CallContext, 'commonName'>;
   readonly #methods: Methods;
   readonly #turns: OutputTurns;

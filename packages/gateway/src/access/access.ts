@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import { clientAddress, hostOf, schemeOf } from '../forward/headers.js';
-import { Refusal } from '../routing/refusal.js';
+import { LocalReply } from '../forward/local-reply.js';
 import type { Passwords } from './passwords.js';
 import type { SourceRanges } from './source-ranges.js';
 
@@ -31,21 +31,21 @@ export interface AccessDeps {
   httpsPortFor(httpPort: number): number | undefined;
 }
 
-/** @param path normalized @throws Refusal */
+/** @param path normalized @throws LocalReply */
 export async function checkAccess(access: Access, request: IncomingMessage, path: string, deps: AccessDeps): Promise<void> {
   const { isClosed, requiresHttps, allowed, basicAuth, satisfyAny } = access;
-  if (isClosed === true) throw new Refusal(503, 'this route is closed: see the events of its Ingress');
+  if (isClosed === true) throw new LocalReply(503, 'this route is closed: see the events of its Ingress');
   if (requiresHttps === true && schemeOf(request) === 'http' && !path.startsWith('/.well-known/acme-challenge/')) {
     const [suffix = '', httpPort = '80'] = /:(\d+)$/.exec(hostOf(request)) ?? [];
     const port = deps.httpsPortFor(Number(httpPort));
     const host = hostOf(request).slice(0, hostOf(request).length - suffix.length);
-    throw new Refusal(308, 'use HTTPS', { location: `https://${host}${port === undefined ? '' : `:${port}`}${request.url}` });
+    throw new LocalReply(308, 'use HTTPS', { location: `https://${host}${port === undefined ? '' : `:${port}`}${request.url}` });
   }
   const problem = sourceProblem(access, clientAddress(request), deps);
-  if (problem !== undefined && (satisfyAny !== true || basicAuth === undefined)) throw new Refusal(403, problem);
+  if (problem !== undefined && (satisfyAny !== true || basicAuth === undefined)) throw new LocalReply(403, problem);
   if (basicAuth === undefined || (satisfyAny === true && allowed !== undefined && problem === undefined)) return;
   if (await deps.passwords.verify(basicAuth, request.headers.authorization)) return;
-  throw new Refusal(401, 'authentication required', { 'www-authenticate': `Basic realm=${JSON.stringify(basicAuth.realm)}` });
+  throw new LocalReply(401, 'authentication required', { 'www-authenticate': `Basic realm=${JSON.stringify(basicAuth.realm)}` });
 }
 
 function sourceProblem({ allowed, denied }: Access, address: string, deps: AccessDeps): string | undefined {

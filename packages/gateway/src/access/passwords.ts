@@ -1,8 +1,8 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { Secret } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
+import { LocalReply } from '../forward/local-reply.js';
 import { credentialBytesMax, passwordChecksMax } from '../limits.js';
-import { Refusal } from '../routing/refusal.js';
 import type { BasicAuth } from './access.js';
 
 interface User {
@@ -35,10 +35,10 @@ export class Passwords {
     return `secret "${auth.secret}" has users with an unsupported hash, who cannot log in: use htpasswd -m, or -B with a cost of at most 12`;
   }
 
-  /** @param header the request's Authorization header @throws Refusal */
+  /** @param header the request's Authorization header @throws LocalReply */
   async verify(auth: BasicAuth, header = ''): Promise<boolean> {
     const users = this.#usersOf(auth);
-    if (users === undefined) throw new Refusal(503, 'this route is closed: see the events of its Ingress');
+    if (users === undefined) throw new LocalReply(503, 'this route is closed: see the events of its Ingress');
     const credentials = Buffer.from(/^basic +(\S+)$/i.exec(header)?.[1] ?? '', 'base64');
     const colon = credentials.indexOf(':');
     const user = colon < 0 ? undefined : users.get(credentials.toString('utf8', 0, colon));
@@ -57,7 +57,7 @@ export class Passwords {
   /** Hashing runs on the event loop: one check at a time, each followed by an equally long pause for other requests. */
   #throttled(key: string, check: () => Promise<boolean>): Promise<boolean> {
     const queued = this.#queued.get(key) ?? 0;
-    if (queued >= passwordChecksMax) throw new Refusal(429, 'too many login attempts', { 'retry-after': '1' });
+    if (queued >= passwordChecksMax) throw new LocalReply(429, 'too many login attempts', { 'retry-after': '1' });
     this.#queued.set(key, queued + 1);
     let startMs = 0;
     const result = this.#queue.then(() => {

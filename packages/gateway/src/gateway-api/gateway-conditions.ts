@@ -5,7 +5,7 @@ import { rejectionOf } from './rejections.js';
 import type { Gateway } from './types.js';
 
 /** `Accepted` and `Programmed`. @param addresses where all Gateways are reached */
-export function gatewayVerdicts(
+export function gatewayConditions(
   gateway: Persisted<Gateway>,
   listeners: readonly JudgedListener[],
   addresses: readonly string[],

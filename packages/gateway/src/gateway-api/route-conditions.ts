@@ -1,12 +1,12 @@
 import type { Backends } from '../routing/backends.js';
-import { lookUp } from '../routing/look-up.js';
+import { resolveBackend } from '../routing/resolve-backend.js';
 import type { Attached } from './attachment.js';
 import type { CompiledRoute } from './compile-route.js';
 import { bad, good, type Verdict } from './conditions.js';
 import { isServed, type PlannedRoute } from './plan.js';
 
 /** What a route is told of one of its parents. */
-export function routeVerdicts(
+export function routeConditions(
   { compiled }: PlannedRoute,
   { verdict }: Attached,
   backends: Pick<Backends, 'find'>,
@@ -34,7 +34,7 @@ function problemsText({ problems }: CompiledRoute): string {
 
 function resolvedOf({ destinations }: CompiledRoute, backends: Pick<Backends, 'find'>): Verdict {
   const missing = destinations.flatMap((one) => {
-    const found = lookUp(one, backends);
+    const found = resolveBackend(one, backends);
     return 'reason' in found ? found : [];
   });
   const [first] = missing;

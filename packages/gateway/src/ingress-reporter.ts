@@ -3,14 +3,14 @@ import { hasReason, type Ingress, type IngressBackend, type Persisted } from '@f
 import type { Logger } from '@flotilla/base';
 import type { ResourceClient } from '@flotilla/client';
 import type { EventRecorder } from '@flotilla/controller-kit';
+import type { BasicAuth } from './access/access.js';
 import { type Configuration, classOf } from './configuration.js';
-import type { BasicAuth } from './ingress/access.js';
 import type { CompiledIngress } from './ingress/ingress-rules.js';
 import { eventMessageMax } from './limits.js';
 import type { Backends } from './routing/backends.js';
 import type { Certificates } from './tls/certificates.js';
 
-export interface ReporterDeps {
+export interface IngressReporterDeps {
   readonly ingresses: ResourceClient<Ingress>;
   readonly recorder: EventRecorder;
   readonly backends: Pick<Backends, 'find'>;
@@ -24,12 +24,12 @@ export interface ReporterDeps {
 }
 
 /** Writes into each Ingress where it is served, and says by events what is wrong with it. */
-export class Reporter {
-  readonly #deps: ReporterDeps;
+export class IngressReporter {
+  readonly #deps: IngressReporterDeps;
   /** The current warnings of each Ingress by UID, then by reason. Each is emitted once. */
   readonly #warned = new Map<string, Readonly<Record<string, string>>>();
 
-  constructor(deps: ReporterDeps) {
+  constructor(deps: IngressReporterDeps) {
     this.#deps = deps;
   }
 

@@ -1,5 +1,5 @@
 /** The gateway responds to a request itself instead of forwarding it. */
-export class Refusal extends Error {
+export class LocalReply extends Error {
   readonly code: number;
   readonly headers: Readonly<Record<string, string>>;
 

@@ -1,6 +1,6 @@
 import { type Node, resourceTypes, type Secret } from '@flotilla/api';
 import { type ApiClient, type Informer, InformerFactory } from '@flotilla/client';
-import { Refusal } from '../routing/refusal.js';
+import { LocalReply } from '../forward/local-reply.js';
 import type { Access } from './access.js';
 
 /** Watches what access restrictions depend on, and only once an Ingress needs it: each password Secret by name, and the Nodes. */
@@ -34,9 +34,10 @@ export class AccessWatches {
     return this.#secrets.get(secretKey)?.informer.hasSynced === true;
   }
 
-  /** @throws Refusal until the Nodes are known */
+  /** @throws LocalReply until the Nodes are known */
   readonly isNodeAddress = (address: string): boolean => {
-    if (this.#nodes?.hasSynced !== true) throw new Refusal(503, 'cannot check the client address: the Nodes are not listed yet');
+    if (this.#nodes?.hasSynced !== true)
+      throw new LocalReply(503, 'cannot check the client address: the Nodes are not listed yet');
     return this.#nodes.byIndex('address', address).length > 0;
   };
 

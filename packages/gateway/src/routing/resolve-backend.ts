@@ -1,8 +1,9 @@
-import type { Backend, Backends } from './backends.js';
+import type { Backend } from '../forward/backend.js';
+import type { Backends } from './backends.js';
 import type { Destination, Missing } from './rule.js';
 
 /** Who answers at a destination now. */
-export function lookUp(
+export function resolveBackend(
   { namespace, backend, refusal, isInternal }: Destination,
   backends: Pick<Backends, 'find'>,
 ): Backend | Missing {

@@ -1,13 +1,13 @@
 import type { Cancel, Clock } from '@flotilla/base';
 
-/** Does a job soon after it was asked for: once for all who ask until then, and never twice at a time. */
-export class Soon {
+/** Runs a job a fixed delay after the first request. Requests until then share that run, and runs never overlap. */
+export class Debouncer {
   readonly #clock: Clock;
   readonly #delayMs: number;
   readonly #job: () => Promise<void>;
   #cancel: Cancel | undefined;
-  #isUnderWay = false;
-  #isAsked = false;
+  #isRunning = false;
+  #isRequested = false;
 
   /** @param job never rejects */
   constructor(clock: Clock, delayMs: number, job: () => Promise<void>) {
@@ -16,23 +16,23 @@ export class Soon {
     this.#job = job;
   }
 
-  readonly ask = (): void => {
-    if (this.#isUnderWay) this.#isAsked = true;
+  readonly request = (): void => {
+    if (this.#isRunning) this.#isRequested = true;
     else this.#cancel ??= this.#clock.after(this.#delayMs, () => void this.#run());
   };
 
   stop(): void {
     this.#cancel?.();
-    this.#isAsked = false;
+    this.#isRequested = false;
   }
 
   async #run(): Promise<void> {
     this.#cancel = undefined;
-    this.#isUnderWay = true;
+    this.#isRunning = true;
     await this.#job();
-    this.#isUnderWay = false;
-    if (!this.#isAsked) return;
-    this.#isAsked = false;
-    this.ask();
+    this.#isRunning = false;
+    if (!this.#isRequested) return;
+    this.#isRequested = false;
+    this.request();
   }
 }

@@ -1,13 +1,14 @@
 import type { IncomingMessage } from 'node:http';
 import { requestUrl } from '@flotilla/process';
+import type { Backend } from '../forward/backend.js';
 import { type Change, changedPath, queryOf } from '../forward/change.js';
 import { hopsOf, hostOf, schemeOf } from '../forward/headers.js';
+import { LocalReply } from '../forward/local-reply.js';
 import { hopsMax } from '../limits.js';
-import type { Backend, Backends } from './backends.js';
-import { lookUp } from './look-up.js';
+import type { Backends } from './backends.js';
 import { decodePath } from './paths.js';
-import { Refusal } from './refusal.js';
 import { Asked } from './request-match.js';
+import { resolveBackend } from './resolve-backend.js';
 import type { Destination, Rule } from './rule.js';
 import type { RoutingTable } from './table.js';
 
@@ -36,16 +37,16 @@ function pathsOf(request: IncomingMessage): Omit<Found, 'rule'> {
   return { path: requestUrl(request).pathname, decodedPath: decodePath(url.replace(/[?#].*/s, '')) };
 }
 
-/** Turns `GET http://host/path` into a path and a Host header (RFC 9112, 3.2.2), so that the pod sees what was routed. @throws Refusal */
+/** Turns `GET http://host/path` into a path and a Host header (RFC 9112, 3.2.2), so that the pod sees what was routed. @throws LocalReply */
 function toOriginForm(request: IncomingMessage): void {
   const [, host, rest] = /^https?:\/\/([^/?#@]+)(?:\/|(?=\?|$))(.*)$/is.exec(request.url ?? '') ?? [];
-  if (host === undefined) throw new Refusal(400, 'the request target must be a path or an HTTP URL');
+  if (host === undefined) throw new LocalReply(400, 'the request target must be a path or an HTTP URL');
   request.headers.host = host;
   request.url = `/${rest}`;
 }
 
 /** Finds what is to become of each request. */
-export class Finder {
+export class Router {
   readonly #table: (server: 'http' | 'https') => RoutingTable;
   readonly #backends: Pick<Backends, 'find'>;
 
@@ -54,34 +55,35 @@ export class Finder {
     this.#backends = backends;
   }
 
-  /** @throws Refusal */
+  /** @throws LocalReply */
   find(request: IncomingMessage): Found {
-    if (hopsOf(request) >= hopsMax) throw new Refusal(508, 'the request goes in a circle');
+    if (hopsOf(request) >= hopsMax) throw new LocalReply(508, 'the request goes in a circle');
     if (request.url?.startsWith('/') !== true) toOriginForm(request);
     const host = hostOf(request)
       .replace(/\.?(?::\d*)?$/, '')
       .toLowerCase();
     const { path, decodedPath } = pathsOf(request);
     const rule = this.#table(schemeOf(request)).find(new Asked(host, path, request, decodedPath));
-    if (rule === undefined) throw new Refusal(404, 'no Ingress or HTTPRoute is for this host and path');
+    if (rule === undefined) throw new LocalReply(404, 'no Ingress or HTTPRoute is for this host and path');
     return { rule, path, decodedPath };
   }
 
-  /** To one of the rule's backends, in turn. @throws Refusal */
+  /** To one of the rule's backends, in turn. @throws LocalReply */
   next({ rule, path, decodedPath }: Found, request: IncomingMessage): Way {
     const { action } = rule;
     const destination = action.choose();
-    if (destination === undefined) throw new Refusal(500, 'the rule for this request has no backends');
+    if (destination === undefined) throw new LocalReply(500, 'the rule for this request has no backends');
     const way = this.wayTo(destination, action.missingCode, path, request);
     return action.rewrite === undefined ? way : { ...way, url: action.rewrite(decodedPath, queryOf(request.url)) };
   }
 
-  /** @throws Refusal */
+  /** @throws LocalReply */
   wayTo(destination: Destination, missingCode: number, path: string, request: IncomingMessage): Way {
     const { namespace, backend, change } = destination;
-    const found = lookUp(destination, this.#backends);
-    if ('reason' in found) throw new Refusal(missingCode, found.message);
-    if (found.endpoints.length === 0) throw new Refusal(503, `service "${namespace}/${backend.service?.name}" has no endpoints`);
+    const found = resolveBackend(destination, this.#backends);
+    if ('reason' in found) throw new LocalReply(missingCode, found.message);
+    if (found.endpoints.length === 0)
+      throw new LocalReply(503, `service "${namespace}/${backend.service?.name}" has no endpoints`);
     const url = change?.path && `${changedPath(change.path, path)}${queryOf(request.url)}`;
     return { backend: found, url, change };
   }
