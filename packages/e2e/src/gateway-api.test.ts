@@ -89,7 +89,7 @@ describe('the Gateway API on a cluster of namespaces', () => {
     await kubectl('create', 'ingress', 'hello', '--rule=ingress.localhost/*=hello:80');
     await kubectl('delete', 'crd', '--all', '--timeout=40s');
     await eventually('the route is gone', async () =>
-      assert.match(await get('http://hello.localhost:30081/app'), /^no Ingress or HTTPRoute is for this host and path/),
+      assert.match(await get('http://hello.localhost:30081/app'), /^no Ingress or HTTPRoute matches this host and path/),
     );
     await eventually('the Ingress answers', async () =>
       assert.match(await get('http://ingress.localhost:30081/'), /^Hello from Flotilla!/),

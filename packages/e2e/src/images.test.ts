@@ -89,7 +89,7 @@ for (const who of ['an ordinary user', 'root'] as const) {
         );
       assert.match(
         await output('curl', ['-sS', 'http://else.localhost:30081/']),
-        /no Ingress or HTTPRoute is for this host and path/,
+        /no Ingress or HTTPRoute matches this host and path/,
       );
     });
 

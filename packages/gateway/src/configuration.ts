@@ -46,7 +46,7 @@ export class Configuration {
       // While a kind's first list is on its way, what was known goes on to be served.
       if (this.#deps.gatewayKinds.hasSynced) this.plan = await this.#look();
     } catch (error) {
-      this.#deps.log.error({ err: error }, 'the objects of the Gateway API cannot be read: those of before are served');
+      this.#deps.log.error({ err: error }, 'failed to process the Gateway API objects; serving the previous configuration');
     }
     const { rules, certificates } = this.plan;
     const all = [...this.ingresses.flatMap((compiled) => compiled.rules), ...rules];

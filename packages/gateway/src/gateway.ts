@@ -14,13 +14,13 @@ import type { Owner } from './routing/rule.js';
 
 export interface GatewayDeps extends AccessDeps {
   readonly router: Router;
-  /** Is told how each request ended. @param owner undefined when no rule was for it */
+  /** Records the status code of each request. @param owner undefined if no rule matched */
   counted(owner: Owner | undefined, code: number): void;
   readonly clock: Clock;
   readonly log: Logger;
 }
 
-/** Does with each request what its rule says. */
+/** Handles each request according to its rule: access checks, then a CORS preflight response, a redirect or forwarding. */
 export class Gateway {
   readonly #deps: GatewayDeps;
   readonly #forwarder: Forwarder;
@@ -73,15 +73,15 @@ export class Gateway {
         const { backend, url, change } = this.#deps.router.wayTo(destination, missingCode, path, request);
         this.#mirrors.copy({ request, url, change }, backend.endpoints);
       } catch (error) {
-        if (!(error instanceof LocalReply)) throw error; // a copy that nobody can get is no loss to the client
+        if (!(error instanceof LocalReply)) throw error; // an unavailable mirror does not affect the client
       }
     }
   }
 
-  /** What takes longer is given up: forwarding ends when the answer does. @throws ForwardError */
+  /** Applies the route's timeout. Forwarding stops when the error response is sent. @throws ForwardError */
   #inTime(forwarded: Promise<void>, timeoutMs: number): Promise<void> {
     return new Promise((resolve, reject) => {
-      const late = () => reject(new ForwardError(504, 'the answer takes longer than the route allows'));
+      const late = () => reject(new ForwardError(504, 'the request exceeded the timeout of the route'));
       const cancel = this.#deps.clock.after(timeoutMs, late);
       forwarded.then(resolve, reject).finally(cancel);
     });
@@ -105,7 +105,7 @@ export class Gateway {
   #failureOf({ url }: IncomingMessage, error: unknown): { readonly code: number; readonly message: string } {
     if (error instanceof LocalReply || error instanceof ForwardError) return error;
     this.#deps.log.error({ err: error, url }, 'request failed');
-    return { code: 500, message: 'the gateway failed' };
+    return { code: 500, message: 'internal error in the gateway; see its log' };
   }
 }
 

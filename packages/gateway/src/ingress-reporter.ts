@@ -95,7 +95,7 @@ export class IngressReporter {
     } catch (error) {
       // Somebody else has written it, or it is gone: the next change tells.
       if (!hasReason(error, 'Conflict', 'NotFound'))
-        log.warn({ err: error, ingress: ingress.metadata.name }, 'status not written');
+        log.warn({ err: error, ingress: ingress.metadata.name }, 'failed to update Ingress status');
     }
   }
 }

@@ -124,9 +124,9 @@ test('what contradicts itself or others is an event on the Ingress', async () =>
   });
   letIn('circle', 'circle.test', 'circle');
   const expected: Record<string, RegExp> = {
-    'b-younger': /^"twice.test\/" is served as the older ingress "default\/a-older" says$/,
-    garbage: /^secret "default\/garbage" has no certificate with its key: .*no start line/,
-    strangers: /^secret "default\/strangers" has no certificate with its key: .*key values mismatch/,
+    'b-younger': /^"twice.test\/" conflicts with the older ingress "default\/a-older", which takes precedence$/,
+    garbage: /^secret "default\/garbage" has no valid certificate and key: .*no start line/,
+    strangers: /^secret "default\/strangers" has no valid certificate and key: .*key values mismatch/,
     circle: /^service "default\/circle" points at itself$/,
   };
   const events = () => cluster.storage.list(kinds.events, 'default') as unknown as Persisted<Event>[];

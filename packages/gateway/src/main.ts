@@ -41,17 +41,17 @@ export interface Options {
 
 export const daemon = defineDaemon<Options>({
   name: 'gateway',
-  description: 'Ingress and Gateway API: lets HTTP into the cluster by host and path',
+  description: 'run the Ingress and Gateway API controller, which routes HTTP requests to pods by host and path',
   options(command) {
     command
-      .option('--kubeconfig <file>', 'how to reach the API servers')
-      .option('--bind-address <ip>', 'address to serve on', '0.0.0.0')
-      .option('--tls-cert-file <file>', 'certificate for hosts that have none of their own; without it, there is no HTTPS')
-      .option('--tls-private-key-file <file>', 'its key');
+      .option('--kubeconfig <file>', 'kubeconfig for the API server')
+      .option('--bind-address <ip>', 'IP address to listen on', '0.0.0.0')
+      .option('--tls-cert-file <file>', 'default TLS certificate, for hosts without their own; HTTPS is disabled without it')
+      .option('--tls-private-key-file <file>', 'private key for --tls-cert-file');
     integerFlag(command, 'http-port', 'port for HTTP', 80, { min: 0, max: 65_535 });
     integerFlag(command, 'https-port', 'port for HTTPS', 443, { min: 0, max: 65_535 });
     integerFlag(command, 'healthz-port', 'port of the health and metrics server', 10_252, { min: 0, max: 65_535 });
-    listFlag(command, 'publish-addresses', 'where clients reach all gateways: what Ingresses and Gateways show as their address');
+    listFlag(command, 'publish-addresses', 'addresses to publish in the status of Ingresses and Gateways');
   },
   async run(options, { clock, random, log, metrics, signal }) {
     const connection = await loadKubeconfig(requiredFlag('kubeconfig', options.kubeconfig));

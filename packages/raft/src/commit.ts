@@ -3,7 +3,7 @@ import type { Core } from './core.js';
 import { startWaitingReads } from './reads.js';
 import { type Entry, entryBytes } from './types.js';
 
-/** A leader adds an entry to its own log. It counts towards the quorum only when the disk has it. */
+/** Appends an entry to the leader's log. It counts towards the quorum only once it is durable. */
 export function appendOwn(core: Core, type: Entry['type'], data: Uint8Array): Entry {
   const entry: Entry = { index: core.log.lastIndex + 1, term: core.term, type, data };
   core.log.append([entry]);
@@ -13,7 +13,7 @@ export function appendOwn(core: Core, type: Entry['type'], data: Uint8Array): En
   return entry;
 }
 
-/** The acknowledgement to itself; consecutive ones that wait for the same write are one. */
+/** Queues the leader's acknowledgement to itself. Consecutive ones that wait for the same write are merged. */
 function acknowledge(core: Core): void {
   const last = core.outboxAfterPersist.at(-1);
   if (last?.type === 'append-response' && last.to === core.id) core.outboxAfterPersist.pop();
@@ -21,8 +21,8 @@ function acknowledge(core: Core): void {
 }
 
 /**
- * Moves the commit index to what a quorum has, if that entry is of this leader's own term: only then no later
- * leader can replace it (Raft §5.4.2, figure 8).
+ * Advances the commit index to the highest entry that a quorum has, if that entry is from the current term. Otherwise a later
+ * leader could still replace it (Raft §5.4.2, figure 8).
  */
 export function maybeCommit(core: Core): void {
   const index = core.tracker.committed();

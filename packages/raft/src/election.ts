@@ -24,7 +24,7 @@ export function campaign(core: Core, kind: Campaign): void {
   }
 }
 
-/** The votes that count may be about to change. */
+/** Whether a committed configuration change has yet to change the set of voters. */
 function hasUnappliedConfChange(core: Core): boolean {
   const { log } = core;
   if (log.applied >= log.committed || log.pendingSnapshot !== undefined) return false;
@@ -36,9 +36,9 @@ export function handleVote(core: Core, message: VoteMessage): void {
   const { from, term, preVote } = message;
   const free = core.vote === from || (core.vote === noNode && core.leader === noNode) || (preVote && term > core.term);
   const granted = free && core.fence === undefined && core.log.isUpToDate(message.lastIndex, message.lastTerm);
-  // A granted pre-vote answers in the term that was asked about; a refusal tells our own.
-  const answerTerm = granted ? term : core.term;
-  core.sendAfterPersist({ type: 'vote-response', from: core.id, to: from, term: answerTerm, preVote, reject: !granted });
+  // A granted pre-vote carries the requested term; a rejection carries this member's term.
+  const responseTerm = granted ? term : core.term;
+  core.sendAfterPersist({ type: 'vote-response', from: core.id, to: from, term: responseTerm, preVote, reject: !granted });
   if (granted && !preVote) {
     core.electionElapsed = 0;
     core.vote = from;
@@ -55,14 +55,14 @@ export function handleVoteResponse(core: Core, message: VoteResponse): void {
 }
 
 /**
- * The connection to the leader broke: stop being loyal to it, and campaign soon. Only a hint, and safe: the leader
- * stays if it is heard from in time, and a pre-vote needs a quorum that lost it too. Members take turns, by id.
+ * The connection to the leader broke: drop leader stickiness and campaign soon. This is only a hint, and safe: a heartbeat
+ * cancels the campaign, and a pre-vote needs a quorum that has lost the leader too. Members take turns in the order of their IDs.
  */
 export function leaderLost(core: Core, id: NodeId): void {
   if (core.role === 'follower' && core.leader === id) campaignSoon(core);
 }
 
-/** For a member that has reason to believe that nobody leads, such as at the start of a cluster. */
+/** Shortens the election timeout when there is probably no leader, such as at cluster start. */
 export function campaignSoon(core: Core): void {
   const turn = core.tracker
     .voters()
@@ -73,14 +73,14 @@ export function campaignSoon(core: Core): void {
   core.electionTimeout = core.electionElapsed + 1 + Math.max(0, turn) * leaderLostSpacingTicks;
 }
 
-/** The leader was heard from: wait a full timeout again. */
+/** Resets the election timer after a message from the leader. */
 export function leaderAlive(core: Core, leader: NodeId): void {
   core.leader = leader;
   if (core.electionElapsed >= core.electionTicks) core.drawElectionTimeout();
   core.electionElapsed = 0;
 }
 
-/** Steps down when no quorum was heard from since the last check: somebody else may lead by now. */
+/** Steps down if no quorum has responded since the last check, since another member may be the leader by now. */
 export function checkQuorum(core: Core): void {
   const active = core.tracker.hasQuorum((id) => id === core.id || core.tracker.progress.get(id)?.recentActive === true);
   if (!active) becomeFollower(core, core.term, noNode);

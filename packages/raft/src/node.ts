@@ -66,8 +66,8 @@ export class RaftNode {
    * @throws LostEntriesError when it shows that the disk forgot what this member acknowledged
    */
   step(message: Message): void {
-    assert(message.to === this.#core.id, 'messages arrive where they were sent');
-    assert(message.from !== this.#core.id, 'nobody else speaks for this member');
+    assert(message.to === this.#core.id, 'a message is addressed to this member');
+    assert(message.from !== this.#core.id, 'no other member sends with the ID of this member');
     step(this.#core, message);
   }
 
@@ -139,7 +139,7 @@ export class RaftNode {
   /** The disk has what `write` asked for. */
   persisted(write: Write): void {
     const core = this.#core;
-    assert(this.#writing?.write === write, 'writes end one by one');
+    assert(this.#writing?.write === write, 'writes complete one at a time');
     const { toSelf } = this.#writing;
     this.#writing = undefined;
     core.durableTerm = write.hardState.term;

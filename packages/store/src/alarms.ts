@@ -39,10 +39,10 @@ export class Alarms {
       await this.#member.linearizable(); // it may be up already, and this member not know it yet
       if (!this.isUp(type)) return true;
       await this.#member.propose(encodeCommand({ alarm: { action: 'deactivate', memberId, type } }));
-      this.#log.info({ alarm: type, member: formatId(memberId) }, 'took down alarm');
+      this.#log.info({ alarm: type, member: formatId(memberId) }, 'disarmed alarm');
       return !this.isUp(type);
     } catch (error) {
-      this.#log.warn({ err: error, alarm: type, member: formatId(memberId) }, 'could not take down alarm');
+      this.#log.warn({ err: error, alarm: type, member: formatId(memberId) }, 'failed to disarm alarm');
       return false;
     }
   }
@@ -52,7 +52,7 @@ export class Alarms {
       await this.#member.propose(encodeCommand({ alarm: { action: 'activate', memberId, type } }));
       this.#log.warn({ alarm: type, member: formatId(memberId) }, advice === '' ? 'raised alarm' : `raised alarm: ${advice}`);
     } catch (error) {
-      this.#log.warn({ err: error, alarm: type, member: formatId(memberId) }, 'could not raise alarm');
+      this.#log.warn({ err: error, alarm: type, member: formatId(memberId) }, 'failed to raise alarm');
     }
   }
 }

@@ -186,7 +186,7 @@ function tracingOf(flags: StoreFlags): TracingConfig | undefined {
   if (!(flags.experimentalEnableDistributedTracing ?? flags.enableDistributedTracing)) return undefined;
   const samplingRatePerMillion = Number(flags.experimentalDistributedTracingSamplingRate ?? flags.distributedTracingSamplingRate);
   const invalid = (why: string) => new ConfigError(`distributed tracing configuration is not valid: (${why})`);
-  if (!Number.isInteger(samplingRatePerMillion)) throw invalid('tracing sampling rate must be a whole number');
+  if (!Number.isInteger(samplingRatePerMillion)) throw invalid('tracing sampling rate must be an integer');
   if (samplingRatePerMillion < 0) throw invalid('tracing sampling rate must be positive');
   if (samplingRatePerMillion > samplingRateMax) throw invalid(`tracing sampling rate must be less than ${samplingRateMax}`);
   return {
@@ -211,7 +211,8 @@ function bootstrapOf(flags: StoreFlags): Bootstrap | JoinRequest {
     throw new ConfigError(`unexpected value "${flags.initialClusterState}" for --initial-cluster-state: want new or existing`);
   }
   const askUrls = [...cluster.values()].flat().filter((url) => !own.includes(url));
-  if (askUrls.length === 0) throw new ConfigError('--initial-cluster names no other member to join');
+  if (askUrls.length === 0)
+    throw new ConfigError('--initial-cluster lists no other member to join; add the peer URL of a running member');
   return { name: flags.name, ownPeerUrls: own, askUrls };
 }
 
@@ -291,7 +292,7 @@ function tlsConfig(flags: StoreFlags, prefix: '' | 'peer-', urls: readonly URL[]
   if (cert === undefined && key === undefined) {
     const secure = urls.find((url) => url.protocol === 'https:');
     if (secure !== undefined)
-      throw new ConfigError(`${secure.origin} needs TLS, but --${prefix}cert-file and --${prefix}key-file are not given`);
+      throw new ConfigError(`${secure.origin} needs TLS, but --${prefix}cert-file and --${prefix}key-file are not set`);
     return undefined;
   }
   if (cert === undefined || key === undefined)

@@ -1,16 +1,16 @@
 import type { ClusterMember } from './member.js';
 
-/** Where members ask each other, on their peer listeners, whether their disks have room. */
+/** The path on the peer listener that reports whether a member has free disk space. */
 export const roomPath = '/members/room';
 
-/** What `GET /members/room` answers. */
+/** The response of `GET /members/room`. */
 export interface Room {
   readonly hasRoom: boolean;
 }
 
 /**
- * Whether the others could go on without this member: a majority of all is there, and has room.
- * @param ask GETs a path from another member's peer listener; who does not answer counts as not there
+ * Whether the other members have a quorum without this one, counting only those that are reachable and have free disk space.
+ * @param ask GETs a path from another member's peer listener; a failed request counts as unreachable
  */
 export async function canBeSpared(
   member: { readonly id: bigint; members(): readonly ClusterMember[] },

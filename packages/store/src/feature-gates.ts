@@ -17,7 +17,7 @@ export function readFeatureGates(entries: readonly string[] = []): {
     .map((name) => {
       if (!withoutEffect.includes(name))
         throw new ConfigError(`unrecognized feature gate: ${name}; etcd 3.6 does not have it, so remove it`);
-      return { setting: `feature gate ${name}`, reason: 'the store has no such switch' };
+      return { setting: `feature gate ${name}`, reason: 'the store does not implement it' };
     });
   return { initialCorruptCheck: gates.get('InitialCorruptCheck'), ignored };
 }

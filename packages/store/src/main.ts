@@ -12,7 +12,7 @@ import { addSnapshotCommands } from './snapshot/snapshot-commands.js';
 
 export const daemon = defineDaemon<StoreFlags>({
   name: 'store',
-  description: 'a member of the replicated key-value store; speaks the etcd v3 API',
+  description: 'run a member of the replicated key-value store, which serves the etcd v3 API',
   environmentPrefix: 'ETCD',
   version: `etcd Version: ${etcdVersion}`,
   flagTable,
@@ -47,8 +47,8 @@ function restrictTls({ tlsMinVersion = 'TLS1.2', cipherSuites = [] }: StoreFlags
 }
 
 /**
- * Requests pass through as buffers, which V8 counts as much as objects of the heap, though collecting them takes looking through all
- * that is there to stay. The heap may be three times what was left of it before that: with `put` under load a quarter of all CPU time.
+ * V8 counts request buffers towards the heap limit, and each full collection marks all long-lived objects. Letting the heap grow to three
+ * times its live size makes those collections rarer; otherwise they take a quarter of the CPU time under a load of puts.
  */
 function growHeapFaster(): void {
   setFlagsFromString('--heap-growing-percent=200');

@@ -16,14 +16,14 @@ import { startSnapshotSchedule } from './snapshot/snapshot-schedule.js';
 import { SpaceWatch } from './space-watch.js';
 
 export interface RunningStore {
-  /** Rejects when the member cannot go on: its disk failed, or an invariant broke. */
+  /** Rejects when the member cannot continue: its disk failed, or an invariant was violated. */
   readonly failed: Promise<never>;
   close(): Promise<void>;
 }
 
 /**
- * Composes the process: a member on its data directory, and the faces that clients see.
- * @throws ConfigError for what only the operator can mend
+ * Starts a member on its data directory, its background tasks and its client APIs.
+ * @throws ConfigError for a problem that the operator must fix
  */
 export async function runStore(config: StoreConfig, context: DaemonContext): Promise<RunningStore> {
   const { clock, random, log, metrics } = context;
@@ -93,7 +93,7 @@ function watchSpace(
   return space;
 }
 
-/** What a member does beside serving. @returns stops all of it */
+/** Starts auto-compaction, corruption checks and scheduled snapshots. @returns stops them and the disk space checks */
 function startBackground(
   { autoCompaction, snapshotSchedule, corruptionCheck }: StoreConfig,
   { member, ask }: RunningMember<MvccStore>,

@@ -11,7 +11,7 @@ export interface SpaceWatchOptions {
   readonly freeBytesMin: number;
   readonly alarms: Pick<Alarms, 'raise' | 'lower' | 'isUp'>;
   /**
-   * Has the other members go on without this one, whose disk takes nothing any more.
+   * Has the other members continue without this one; free disk space, whose disk takes nothing any more.
    * @returns whether they can
    */
   readonly stepAside: () => Promise<boolean>;
@@ -74,7 +74,8 @@ export class SpaceWatch {
     const { stepAside, log, dataDir } = this.#options;
     const before = this.#aside;
     this.#aside = await stepAside();
-    if (this.#aside && !before) log.error({ dataDir }, 'the disk is nearly full: the other members go on without this one');
+    if (this.#aside && !before)
+      log.error({ dataDir }, 'the disk is nearly full: the other members continue without this one; free disk space');
     return this.#aside;
   }
 
@@ -82,7 +83,12 @@ export class SpaceWatch {
     const { alarms, log } = this.#options;
     this.#raised = true;
     // Without the file the alarm ends by itself only as long as this process lives.
-    await writeFile(this.#mark, '').catch((error: unknown) => log.warn({ err: error }, 'cannot remember why NOSPACE was raised'));
+    await writeFile(this.#mark, '').catch((error: unknown) =>
+      log.warn(
+        { err: error },
+        'failed to record the cause of NOSPACE; after a restart, disarm the alarm with "etcdctl alarm disarm"',
+      ),
+    );
     await alarms.raise('no-space');
   }
 
@@ -97,7 +103,7 @@ export class SpaceWatch {
     this.#cancel();
     this.#looking = true;
     this.#measure()
-      .catch((error: unknown) => log.warn({ err: error }, 'cannot measure the database'))
+      .catch((error: unknown) => log.warn({ err: error }, 'failed to measure the database size'))
       .finally(() => {
         this.#looking = false;
         const nextMs = this.#ending ? alarmRetryMs : databaseBytesPeriodMs;

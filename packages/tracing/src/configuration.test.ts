@@ -25,7 +25,7 @@ test('what makes no sense is refused, by its name', () => {
       { samplingRatePerMillion: 1_000_001 },
       'samplingRatePerMillion: Invalid value: 1000001: sampling rate per million must be less than or equal to one million',
     ],
-    [{ samplingRatePerMillion: '1' }, 'samplingRatePerMillion: Invalid value: "1": must be a whole number'],
+    [{ samplingRatePerMillion: '1' }, 'samplingRatePerMillion: Invalid value: "1": must be an integer'],
     [{ rate: 1 }, 'strict decoding error: unknown field "rate"'],
     [{ endpoint: 'a b:1' }, 'endpoint: Invalid value: "a b:1": want host:port'],
     [{ endpoint: 'otel:99999' }, 'endpoint: Invalid value: "otel:99999": want host:port'],

@@ -58,7 +58,7 @@ function decoded({ endpoint, samplingRatePerMillion: rate, ...others }: Members)
   const [unknown] = Object.keys(others);
   if (unknown !== undefined) throw new ConfigError(`strict decoding error: unknown field ${JSON.stringify(unknown)}`);
   if (isGiven(endpoint) && typeof endpoint !== 'string') throw invalid('endpoint', endpoint, 'must be a string');
-  if (isGiven(rate) && !Number.isInteger(rate)) throw invalid('samplingRatePerMillion', rate, 'must be a whole number');
+  if (isGiven(rate) && !Number.isInteger(rate)) throw invalid('samplingRatePerMillion', rate, 'must be an integer');
   return {
     ...(typeof endpoint === 'string' && { endpoint }),
     ...(typeof rate === 'number' && { samplingRatePerMillion: rate }),

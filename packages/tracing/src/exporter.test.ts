@@ -60,7 +60,7 @@ test('a collector that is away costs one line, and gets what was kept for it whe
   const { socket, clock, lines, end } = await setUp(t);
   end(queuedSpansMax + 100);
   await until(() => lines.length === 1 && clock.pending === 1);
-  assert.match(lines[0] ?? '', /takes no spans.*no such file or directory/);
+  assert.match(lines[0] ?? '', /failed to export spans.*no such file or directory/);
   for (let attempt = 0; attempt < 3; attempt++) {
     clock.advance(retryBackoff.maxMs);
     await until(() => clock.pending === 1);
@@ -72,7 +72,7 @@ test('a collector that is away costs one line, and gets what was kept for it whe
   t.after(() => collector.close());
   clock.advance(retryBackoff.maxMs);
   await until(() => lines.length === 2);
-  assert.match(lines[1] ?? '', /takes spans {"endpoint":"unix:[^"]*","lostSpans":[1-9]\d*}/);
+  assert.match(lines[1] ?? '', /span export recovered {"endpoint":"unix:[^"]*","lostSpans":[1-9]\d*}/);
   await until(() => collector.spans.length >= queuedSpansMax);
   assert.ok(collector.spans.length <= queuedSpansMax + batchSpansMax, `${collector.spans.length}`);
 });
@@ -97,7 +97,7 @@ test('spans that a collector refuses are not sent again', async (t) => {
   clock.advance(retryBackoff.maxMs);
   await until(() => lines.length === 3);
   assert.deepEqual(names, ['span 0']);
-  assert.match(lines[1] ?? '', /refused spans.*"spans":1,"reason":"one too many"/);
+  assert.match(lines[1] ?? '', /rejected spans.*"spans":1,"reason":"one too many"/);
   assert.match(lines[2] ?? '', /"lostSpans":2/);
 });
 

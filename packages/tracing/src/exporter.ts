@@ -82,15 +82,15 @@ export class Exporter {
     try {
       const answer = await this.#client.call(exportTraces, encodeSpans(resource, this.#batch), { timeoutMs: exportTimeoutMs });
       const { rejectedSpans = 0, errorMessage: reason = '' } = answer.partialSuccess ?? {};
-      if (rejectedSpans > 0) log.warn({ endpoint, spans: rejectedSpans, reason }, 'the trace collector refused spans');
-      if (this.#failures > 0) log.info({ endpoint, lostSpans: this.#lost }, 'the trace collector takes spans');
+      if (rejectedSpans > 0) log.warn({ endpoint, spans: rejectedSpans, reason }, 'the trace collector rejected spans');
+      if (this.#failures > 0) log.info({ endpoint, lostSpans: this.#lost }, 'span export recovered');
       this.#failures = 0;
       this.#lost = 0;
       this.#batch = [];
       return true;
     } catch (error) {
       if (!this.#closed && this.#failures === 0)
-        log.warn({ endpoint, reason: errorMessage(error) }, 'the trace collector takes no spans; trying again from time to time');
+        log.warn({ endpoint, reason: errorMessage(error) }, 'failed to export spans; retrying with backoff');
       this.#failures++;
       if (error instanceof GrpcError && retryable.includes(error.code)) return false;
       this.#lost += this.#batch.length;

@@ -36,7 +36,7 @@ export function attach(
   const attachments = allowing
     .map((listener) => ({ listener, hosts: commonHosts(listener.hostname, route.spec.hostnames ?? []) }))
     .filter(({ hosts }) => hosts.length > 0);
-  if (attachments.length === 0) return refuse('NoMatchingListenerHostname', 'no listener has a hostname of the route');
+  if (attachments.length === 0) return refuse('NoMatchingListenerHostname', 'no listener matches a hostname of the route');
   return { verdict: good('Accepted'), attachments };
 }
 

@@ -12,7 +12,7 @@ export function destinationOf(ref: BackendRef, routeNamespace: string, grants: G
   };
   const refuse = (reason: string, message: string) => ({ ...destination, refusal: { reason, message } });
   if (group !== '' || kind !== 'Service')
-    return refuse('InvalidKind', `its backend is a ${kind}${group === '' ? '' : `.${group}`}, and only Services are known here`);
+    return refuse('InvalidKind', `the backend is a ${kind}${group === '' ? '' : `.${group}`}, but only Services are supported`);
   const reference = {
     from: { group: apiGroup, kind: 'HTTPRoute', namespace: routeNamespace },
     to: { kind, namespace, name },
@@ -22,6 +22,6 @@ export function destinationOf(ref: BackendRef, routeNamespace: string, grants: G
       'RefNotPermitted',
       `no ReferenceGrant in "${namespace}" lets HTTPRoutes of "${routeNamespace}" use service "${name}"`,
     );
-  if (port === undefined) return refuse('BackendNotFound', `the reference to service "${namespace}/${name}" names no port`);
+  if (port === undefined) return refuse('BackendNotFound', `the reference to service "${namespace}/${name}" has no port`);
   return destination;
 }

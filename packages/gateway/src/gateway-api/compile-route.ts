@@ -52,7 +52,7 @@ class RouteCompiler {
       const { matches = [] } = rule;
       for (const match of (matches.length === 0 ? [{}] : matches).map((one) => readMatch(one, this.#compile)))
         this.parts.push({ ...match, action: this.#actionOf(at, rule, match, matches.length) });
-      if (leadsToItself(rule)) this.doubts.push(`rules[${at}] redirects requests to their own address`);
+      if (leadsToItself(rule)) this.doubts.push(`rules[${at}] redirects requests to their own URL`);
     } catch (error) {
       this.problems.set(at, problemOf(error));
     }
@@ -80,5 +80,5 @@ class RouteCompiler {
 }
 
 function problemOf(error: unknown): RouteProblem {
-  return error instanceof RouteProblem ? error : new RouteProblem(`it cannot be read: ${errorMessage(error)}`);
+  return error instanceof RouteProblem ? error : new RouteProblem(`failed to parse the route: ${errorMessage(error)}`);
 }

@@ -23,7 +23,7 @@ export function corsOf(filter: CorsFilter): Cors {
     .filter((text) => text !== '*')
     .map((text) => {
       const origin = parseOrigin(text);
-      if (origin === undefined) throw new RouteProblem(`${JSON.stringify(text)} is no origin`);
+      if (origin === undefined) throw new RouteProblem(`${JSON.stringify(text)} is not a valid origin`);
       return { ...origin, host: origin.host === '*' ? '' : origin.host };
     });
   const isOneOf = (asked: Origin) =>

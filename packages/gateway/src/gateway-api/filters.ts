@@ -31,10 +31,10 @@ export function readFilters(filters: readonly RouteFilter[], prefix: string | un
   const known = ['CORS', 'RequestHeaderModifier', 'ResponseHeaderModifier', 'RequestRedirect', 'URLRewrite', 'RequestMirror'];
   for (const { type } of filters) if (!known.includes(type)) throw new RouteProblem(`filters of type ${type} are not supported`);
   for (const type of known.slice(0, -1))
-    if (of(type).length > 1) throw new RouteProblem(`there is more than one filter ${type}`, 'IncompatibleFilters');
+    if (of(type).length > 1) throw new RouteProblem(`the filter ${type} may appear only once`, 'IncompatibleFilters');
   const [redirect, rewrite, cors] = [of('RequestRedirect')[0], of('URLRewrite')[0], of('CORS')[0]];
   if (redirect !== undefined && rewrite !== undefined)
-    throw new RouteProblem('RequestRedirect and URLRewrite exclude each other', 'IncompatibleFilters');
+    throw new RouteProblem('RequestRedirect and URLRewrite are mutually exclusive', 'IncompatibleFilters');
   const request = headerSteps(of('RequestHeaderModifier')[0]?.requestHeaderModifier);
   const response = headerSteps(of('ResponseHeaderModifier')[0]?.responseHeaderModifier);
   const { hostname, path } = rewrite?.urlRewrite ?? {};
@@ -62,8 +62,7 @@ function headerSteps({ set = [], add = [], remove = [] }: HeaderFilter = {}): re
   for (const { name, value } of steps) {
     if (!headerName.test(name) || framing.has(name))
       throw new RouteProblem(`the header ${JSON.stringify(name)} cannot be changed`);
-    if (!headerValue.test(value))
-      throw new RouteProblem(`the value for the header ${name} has characters that no header may have`);
+    if (!headerValue.test(value)) throw new RouteProblem(`the value of the header ${name} contains invalid characters`);
   }
   return steps;
 }
@@ -90,6 +89,6 @@ function pathChange(
   if (/[^\x21-\x7e]|[?#]/.test(path)) throw new RouteProblem(`${JSON.stringify(path)} is not a path`);
   if (type === 'ReplaceFullPath') return { full: path.startsWith('/') ? path : `/${path}` };
   if (type !== 'ReplacePrefixMatch') throw new RouteProblem(`path modifiers of type ${type} are not supported`);
-  if (prefix === undefined) throw new RouteProblem('ReplacePrefixMatch needs a match of type PathPrefix, and no other');
+  if (prefix === undefined) throw new RouteProblem('ReplacePrefixMatch requires that all matches are of type PathPrefix');
   return { prefix, replacement: path.replace(/\/+$/, '') };
 }

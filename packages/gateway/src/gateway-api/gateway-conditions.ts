@@ -32,10 +32,10 @@ function programmedOf({ spec }: Persisted<Gateway>, listeners: readonly JudgedLi
     return bad(
       'Programmed',
       'AddressNotUsable',
-      `${taken.value} is no address of this gateway; there are: ${addresses.join(', ')}`,
+      `${taken.value} is not an address of this gateway; use one of: ${addresses.join(', ')}`,
     );
   if (addresses.length === 0)
-    return bad('Programmed', 'AddressNotAssigned', 'the gateway was not told where it is reached, by --publish-addresses');
+    return bad('Programmed', 'AddressNotAssigned', 'the gateway has no address; start it with --publish-addresses');
   if (listeners.some(({ server }) => server !== undefined)) return good('Programmed');
-  return bad('Programmed', 'Invalid', 'no listener is served, as their conditions tell');
+  return bad('Programmed', 'Invalid', 'no listener is programmed; see the conditions of the listeners');
 }

@@ -58,7 +58,7 @@ function judge(
   const isProgrammed = rejectionOf(gateway) === undefined && isAccepted && certificate?.problem === undefined && kinds.length > 0;
   const programmed = isProgrammed
     ? good('Programmed')
-    : bad('Programmed', 'Invalid', 'the listener is not served, as the other conditions tell');
+    : bad('Programmed', 'Invalid', 'the listener is invalid; see its other conditions');
   return {
     ...{ listener, hostname: (listener.hostname ?? '').toLowerCase(), kinds, isAccepted },
     verdicts: [accepted, conflict, resolved, programmed],
@@ -71,11 +71,11 @@ function acceptedOf({ spec }: Persisted<Gateway>, { protocol, port, tls, allowed
   const expected = Object.hasOwn(ports, protocol) ? ports[protocol] : undefined;
   if (expected === undefined)
     return bad('Accepted', 'UnsupportedProtocol', `the protocol ${protocol} is not supported, only HTTP and HTTPS are`);
-  if (port !== expected) return bad('Accepted', 'PortUnavailable', `${protocol} is served on port ${expected} alone`);
+  if (port !== expected) return bad('Accepted', 'PortUnavailable', `${protocol} is supported only on port ${expected}`);
   if (protocol === 'HTTPS' && spec.tls?.frontend !== undefined)
-    return bad('Accepted', 'UnsupportedValue', 'certificates of clients are not asked for here');
+    return bad('Accepted', 'UnsupportedValue', 'client certificate validation (spec.tls.frontend) is not supported');
   if (protocol === 'HTTPS' && (tls?.mode ?? 'Terminate') !== 'Terminate')
-    return bad('Accepted', 'UnsupportedValue', `TLS is terminated here; the mode ${tls?.mode} is not supported`);
+    return bad('Accepted', 'UnsupportedValue', `the TLS mode ${tls?.mode} is not supported; use Terminate`);
   const problem = selectorProblem(allowedRoutes?.namespaces?.selector);
   return problem === undefined ? good('Accepted') : bad('Accepted', 'UnsupportedValue', problem);
 }
@@ -111,9 +111,9 @@ function certificateOf(
   const from = { group: apiGroup, kind: 'Gateway', namespace: metadata.namespace ?? '' };
   const [ref] = tls?.certificateRefs ?? [];
   const invalid = (message: string, reason = 'InvalidCertificateRef') => ({ problem: bad('ResolvedRefs', reason, message) });
-  if (ref === undefined) return invalid('the listener names no certificate');
+  if (ref === undefined) return invalid('the listener has no certificateRefs');
   const { group = '', kind = 'Secret', namespace = from.namespace, name } = ref;
-  if (group !== '' || kind !== 'Secret') return invalid(`its certificate is a ${kind}, and only Secrets are known here`);
+  if (group !== '' || kind !== 'Secret') return invalid(`the certificate is a ${kind}, but only Secrets are supported`);
   if (!grants.allow({ from, to: { kind, namespace, name } }))
     return invalid(
       `no ReferenceGrant in "${namespace}" lets Gateways of "${from.namespace}" use secret "${name}"`,

@@ -122,7 +122,7 @@ test('of an Ingress and a route that say the same, the older one counts', () => 
   assert.equal(serviceFor({ rules: [...rules, ...younger] }, 'GET foo.test/x'), 'route');
   assert.equal(serviceFor({ rules: [...rules, ...older] }, 'GET foo.test/longer'), 'longer');
   const conflicts = new RoutingTable([...rules, ...younger]).conflictsOf(younger[0]?.owner.uid ?? '');
-  assert.match(conflicts.join(), /^"foo.test\/" is served as the older HTTPRoute "n\/r\d+" says$/);
+  assert.match(conflicts.join(), /^"foo.test\/" conflicts with the older HTTPRoute "n\/r\d+", which takes precedence$/);
 });
 
 /** `http: Accepted=False/PortUnavailable, …`: what is not as it should be. */

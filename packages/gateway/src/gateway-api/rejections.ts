@@ -4,13 +4,13 @@ import type { Gateway, GatewayClass } from './types.js';
 
 export function classVerdict({ spec }: GatewayClass): Verdict {
   if (spec.parametersRef === undefined) return good('Accepted');
-  return bad('Accepted', 'InvalidParameters', 'this controller takes no parameters');
+  return bad('Accepted', 'InvalidParameters', 'parametersRef is not supported');
 }
 
 /** What is wrong with a Gateway as a whole, so that none of its listeners is served; undefined: nothing. */
 export function rejectionOf({ spec }: Persisted<Gateway>): Verdict | undefined {
   if (spec.infrastructure?.parametersRef !== undefined)
-    return bad('Accepted', 'InvalidParameters', 'this controller takes no parameters');
+    return bad('Accepted', 'InvalidParameters', 'parametersRef is not supported');
   const strange = (spec.addresses ?? []).find(({ type = 'IPAddress' }) => type !== 'IPAddress');
   if (strange === undefined) return undefined;
   return bad('Accepted', 'UnsupportedAddress', `addresses of type ${strange.type} are not supported`);

@@ -21,7 +21,7 @@ export function actionOf(
   const backends = backendRefs.map((ref) => {
     const own = readFilters(ref.filters ?? [], prefix);
     if (own.redirect !== undefined || own.cors !== undefined || own.mirrors.length > 0)
-      throw new RouteProblem('RequestRedirect, RequestMirror and CORS are for whole rules, not for a single backend');
+      throw new RouteProblem('RequestRedirect, RequestMirror and CORS are supported only on a rule, not on a backendRef');
     return { item: withChange(resolve(ref), joinChanges(change, own.change)), weight: ref.weight ?? 1 };
   });
   const timeoutMs = timeoutOf(timeouts);

@@ -60,7 +60,7 @@ function compiled(pattern: string, compile: CompilePattern): (text: string) => b
     return compile(pattern);
   } catch (error) {
     throw new RouteProblem(
-      `${JSON.stringify(pattern.slice(0, 100))}: ${error instanceof Error ? error.message : 'no expression'}`,
+      `${JSON.stringify(pattern.slice(0, 100))}: ${error instanceof Error ? error.message : 'invalid regular expression'}`,
     );
   }
 }

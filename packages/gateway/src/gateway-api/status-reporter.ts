@@ -88,7 +88,7 @@ export class StatusReporter {
     } catch (error) {
       // Somebody else has written it, or it is gone: the next change tells.
       if (signal.aborted || hasReason(error, 'Conflict', 'NotFound')) return;
-      this.#deps.log.warn({ err: error, kind: latest.kind, name: latest.metadata.name }, 'status not written');
+      this.#deps.log.warn({ err: error, kind: latest.kind, name: latest.metadata.name }, 'failed to update status');
     }
   }
 }

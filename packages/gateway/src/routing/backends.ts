@@ -27,7 +27,7 @@ export class Backends {
 
   /** @returns why there is none */
   find(namespace: string, { service }: IngressBackend): Backend | string {
-    if (service === undefined) return 'its backend is a resource, and only Services are known here';
+    if (service === undefined) return 'resource backends are not supported; use a Service';
     const key = joinKey(namespace, service.name);
     const port = service.port?.name ?? service.port?.number;
     const known = this.#found.get(key)?.get(port);

@@ -57,14 +57,15 @@ export class Router {
 
   /** @throws LocalReply */
   find(request: IncomingMessage): Found {
-    if (hopsOf(request) >= hopsMax) throw new LocalReply(508, 'the request goes in a circle');
+    if (hopsOf(request) >= hopsMax)
+      throw new LocalReply(508, 'routing loop detected: the request has passed through the gateway too many times');
     if (request.url?.startsWith('/') !== true) toOriginForm(request);
     const host = hostOf(request)
       .replace(/\.?(?::\d*)?$/, '')
       .toLowerCase();
     const { path, decodedPath } = pathsOf(request);
     const rule = this.#table(schemeOf(request)).find(new Asked(host, path, request, decodedPath));
-    if (rule === undefined) throw new LocalReply(404, 'no Ingress or HTTPRoute is for this host and path');
+    if (rule === undefined) throw new LocalReply(404, 'no Ingress or HTTPRoute matches this host and path');
     return { rule, path, decodedPath };
   }
 

@@ -48,7 +48,7 @@ export class RoutingTable {
     if (older === undefined) known.set(key, rule);
     if (older === undefined || older.owner.uid === owner.uid || rule.isLeftover === true) return;
     const { kind, namespace, name } = older.owner;
-    const problem = `"${host}${path || '/'}" is served as the older ${kind === 'Ingress' ? 'ingress' : kind} "${namespace}/${name}" says`;
+    const problem = `"${host}${path || '/'}" conflicts with the older ${kind === 'Ingress' ? 'ingress' : kind} "${namespace}/${name}", which takes precedence`;
     const others = this.#taken.get(owner.uid);
     if (others === undefined) this.#taken.set(owner.uid, [problem]);
     else others.push(problem);

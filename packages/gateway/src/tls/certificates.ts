@@ -60,7 +60,7 @@ export class Certificates {
     const secret = this.#secret(key);
     if (secret === undefined) return `secret "${key}" not found`;
     const { problem } = this.#make(key, secret);
-    return problem === undefined ? undefined : `secret "${key}" has no certificate with its key: ${problem}`;
+    return problem === undefined ? undefined : `secret "${key}" has no valid certificate and key: ${problem}`;
   }
 
   /** The host's own, then that of the narrowest wildcard. */

@@ -17,7 +17,7 @@ export interface SpdyOptions {
  * which they never grant. Who does not read a stream therefore holds up the whole connection, and with it the sender.
  */
 export class SpdyConnection {
-  /** Resolves when the connection has ended, however. */
+  /** Resolves when the connection is closed, however. */
   readonly closed: Promise<void>;
   readonly #socket: Duplex;
   readonly #options: SpdyOptions;
@@ -119,7 +119,7 @@ export class SpdyConnection {
   }
 
   #send(frame: Exclude<Frame, { type: 'ignored' }>, sent: (error?: Error | null) => void = () => {}): void {
-    if (this.#socket.writableEnded || this.#socket.destroyed) sent(new SpdyError('the connection has ended'));
+    if (this.#socket.writableEnded || this.#socket.destroyed) sent(new SpdyError('the connection is closed'));
     else this.#socket.write(encodeFrame(frame), sent);
   }
 }

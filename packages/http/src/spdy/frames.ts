@@ -102,7 +102,7 @@ export function encodeFrame(frame: Exclude<Frame, { type: 'ignored' }>): Buffer 
     case 'data': {
       const header = Buffer.alloc(frameHeaderBytes);
       header.writeUInt32BE(frame.streamId, 0);
-      if (frame.data.length > 0xff_ffff) throw new SpdyError(`data frame of ${frame.data.length} bytes`);
+      if (frame.data.length > 0xff_ffff) throw new SpdyError(`data frame of ${frame.data.length} bytes is too large`);
       header.writeUInt8(frame.fin ? finFlag : 0, 4);
       header.writeUIntBE(frame.data.length, 5, 3);
       return Buffer.concat([header, frame.data]);

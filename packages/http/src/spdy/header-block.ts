@@ -57,7 +57,7 @@ export class HeaderWriter {
       length32(headers.size),
       ...[...headers].flat().flatMap((text) => [length32(Buffer.byteLength(text)), Buffer.from(text)]),
     ]);
-    if (plain.length > 0xffff) throw new SpdyError(`headers of ${plain.length} bytes`);
+    if (plain.length > 0xffff) throw new SpdyError(`headers of ${plain.length} bytes are too large`);
     const prologue = this.#begun ? [] : [Buffer.from([0x78, 0x01])]; // zlib's two bytes: deflate, no dictionary
     this.#begun = true;
     // The empty block at the end is what a sync flush is: readers give out what they have when they meet it.
@@ -76,13 +76,13 @@ function storedBlock(data: Buffer): Buffer {
 function parseHeaders(data: Buffer): Headers {
   let at = 0;
   const number = () => {
-    if (data.length < at + 4) throw new SpdyError('header block is cut short');
+    if (data.length < at + 4) throw new SpdyError('header block is truncated');
     at += 4;
     return data.readUInt32BE(at - 4);
   };
   const text = () => {
     const length = number();
-    if (data.length < at + length) throw new SpdyError('header block is cut short');
+    if (data.length < at + length) throw new SpdyError('header block is truncated');
     at += length;
     return data.toString('utf8', at - length, at);
   };

@@ -64,7 +64,7 @@ export function restoreAuth(state: AuthState, key: Uint8Array, value: Uint8Array
       return;
     }
     default:
-      throw new CodecError(`no such kind of auth record: ${key[1]}`);
+      throw new CodecError(`unknown auth record type ${key[1]}`);
   }
 }
 

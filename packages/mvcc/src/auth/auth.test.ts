@@ -77,7 +77,7 @@ test('commands in a user’s name travel whole, whoever encoded them', () => {
   }
   const who = { user: 'a', authRevision: 1 };
   const twice = encodeAuthorized(who, encodeAuthorized(who, encodeCommand(put('a'))));
-  assert.throws(() => decodeCommand(twice), /no such command: 12/);
+  assert.throws(() => decodeCommand(twice), /unknown command type 12/);
 });
 
 test('a nested transaction needs what all of it needs', () => {

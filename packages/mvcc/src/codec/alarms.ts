@@ -15,5 +15,5 @@ export function readAlarm(r: ByteReader): Alarm {
   const number = r.u8();
   if (number === types['no-space']) return { memberId, type: 'no-space' };
   if (number === types.corrupt) return { memberId, type: 'corrupt' };
-  throw new CodecError(`no such alarm: ${number}`);
+  throw new CodecError(`unknown alarm type ${number}`);
 }

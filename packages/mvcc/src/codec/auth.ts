@@ -37,7 +37,7 @@ export function writePermission(w: ByteWriter, { type, key, rangeEnd }: Permissi
 
 export function readPermission(r: ByteReader): Permission {
   const type = permissionTypes[r.u8()];
-  if (type === undefined) throw new CodecError('no such type of permission');
+  if (type === undefined) throw new CodecError('unknown permission type');
   return { type, ...readRange(r) };
 }
 
@@ -96,7 +96,7 @@ export function readAuthRequest(r: ByteReader): AuthRequest {
     case 'roleRevokePermission':
       return { kind, role: readText(r), ...readRange(r) };
     default:
-      throw new CodecError('no such kind of auth request');
+      throw new CodecError('unknown auth request type');
   }
 }
 

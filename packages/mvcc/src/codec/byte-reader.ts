@@ -67,6 +67,7 @@ export class ByteReader {
   }
 
   #need(length: number): void {
-    if (length > this.#end - this.#at) throw new CodecError(`${length} bytes wanted, ${this.#end - this.#at} left`);
+    if (length > this.#end - this.#at)
+      throw new CodecError(`truncated input: expected ${length} bytes, ${this.#end - this.#at} left`);
   }
 }

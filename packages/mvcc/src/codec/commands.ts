@@ -102,7 +102,7 @@ function readPlain(tag: number, r: ByteReader): PlainCommand {
     case tags.auth:
       return { auth: readAuthRequest(r) };
     default:
-      throw new CodecError(`no such command: ${tag}`);
+      throw new CodecError(`unknown command type ${tag}`);
   }
 }
 

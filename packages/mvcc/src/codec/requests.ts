@@ -18,7 +18,7 @@ const filterNames = ['noput', 'nodelete'] as const;
 
 function at<T>(list: readonly T[], index: number): T {
   const item = list[index];
-  if (item === undefined) throw new CodecError(`no such choice: ${index}`);
+  if (item === undefined) throw new CodecError(`unknown enum value ${index}`);
   return item;
 }
 
@@ -136,7 +136,7 @@ function readCompareTarget(r: ByteReader): Compare['target'] {
     case 4:
       return { lease: r.i64() };
     default:
-      throw new CodecError(`no such compare target: ${kind}`);
+      throw new CodecError(`unknown compare target ${kind}`);
   }
 }
 
@@ -185,7 +185,7 @@ function readOp(r: ByteReader): RequestOp {
     case 3:
       return { txn: readTxn(r) };
     default:
-      throw new CodecError(`no such operation: ${kind}`);
+      throw new CodecError(`unknown operation type ${kind}`);
   }
 }
 

@@ -96,7 +96,7 @@ function readResponseOp(r: ByteReader): ResponseOp {
     case 3:
       return { txn: readTxnResponse(r) };
     default:
-      throw new CodecError(`no such answer: ${kind}`);
+      throw new CodecError(`unknown response type ${kind}`);
   }
 }
 

@@ -44,7 +44,7 @@ function protocolOf(endpoint: string, tls: TlsMaterial | undefined, clock: Clock
     socket.on('open', () => end(() => resolve('native')));
     socket.on('unexpected-response', (_request, { statusCode }) => {
       if (statusCode === notFound) end(() => resolve('etcd'));
-      else fail(`unexpected answer with status ${statusCode}`);
+      else fail(`unexpected response with status ${statusCode}`);
     });
     socket.on('error', ({ message }) => {
       if (ended) return; // it was we who closed it

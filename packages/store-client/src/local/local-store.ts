@@ -128,7 +128,7 @@ class LocalStore implements KeyValueStore {
     const result = this.#store.apply(++this.#index, encodeCommand(command));
     if ('error' in result) throw result.error;
     const picked = pick(result.response);
-    if (picked === undefined) throw new TypeError('the answer is not of the kind of the command');
+    if (picked === undefined) throw new TypeError('the response type does not match the command');
     return picked;
   }
 }

@@ -94,13 +94,13 @@ export class Connection implements MemberConnection<NativeRequest> {
         else if (this.#state === 'open') this.#frame(frame);
       }
     } catch (error) {
-      this.#close(`broken frame: ${errorMessage(error)}`);
+      this.#close(`malformed frame: ${errorMessage(error)}`);
     }
   }
 
   #open({ type, payload }: Frame): void {
     if (type !== frameTypes.hello) {
-      this.#close('not a store member: no greeting');
+      this.#close('not a store member: the first frame is not a hello');
       return;
     }
     this.#timer();
@@ -136,7 +136,7 @@ export class Connection implements MemberConnection<NativeRequest> {
   #watchSilence(): void {
     this.#timer = this.#clock.after(pingIntervalMs, () => {
       if (this.#silent) {
-        this.#close('the member is silent');
+        this.#close('the member stopped responding');
         return;
       }
       this.#silent = true;

@@ -31,7 +31,7 @@ export function startCorruptionChecks(options: CorruptionCheckOptions, intervalM
   const again = () => {
     cancel = clock.after(intervalMs, () => {
       (leading ? checkMembers(options) : Promise.resolve())
-        .catch((error: unknown) => options.log.warn({ err: error }, 'the corruption check could not be finished'))
+        .catch((error: unknown) => options.log.warn({ err: error }, 'corruption check failed to complete'))
         .finally(() => {
           if (!stopped) again();
         });
@@ -59,7 +59,10 @@ export async function checkMembers(options: CorruptionCheckOptions): Promise<voi
   const corrupt = findCorrupt({ own, peers, later, members: member.members().length });
   for (const id of corrupt) {
     const hashes = [own, ...peers].map(({ memberId, hash }) => `${formatId(memberId)}: ${hash}`);
-    log.error({ member: formatId(id), revision: own.revision, hashes }, 'members differ in their data');
+    log.error(
+      { member: formatId(id), revision: own.revision, hashes },
+      'data inconsistency between members; replace the corrupt member',
+    );
     await alarms.raise('corrupt', id);
   }
   log.info({ 'number-of-peers-checked': peers.length }, 'finished peer corruption check');

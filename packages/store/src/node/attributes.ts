@@ -43,7 +43,7 @@ export class AttributePublisher {
     this.#underWay = true;
     const published: Published = { id: formatId(this.#id), name, clientUrls };
     this.#propose(Buffer.from(JSON.stringify(published)))
-      .catch((error: unknown) => this.#log.debug({ err: error }, 'attributes not published yet'))
+      .catch((error: unknown) => this.#log.debug({ err: error }, 'failed to publish member attributes; will retry'))
       .finally(() => {
         this.#underWay = false;
       });

@@ -91,7 +91,7 @@ test('a damaged database is noticed at the start, and the state comes back from 
   victim.start();
   await assertHealed(members, victim);
   assert.match(victim.output, /the database is damaged/);
-  assert.match(victim.output, /not voting until the other members have given back what was lost/);
+  assert.match(victim.output, /not voting until the lost log entries are recovered from the leader/);
   assert.equal(await victim.get('key-7'), 'value-7');
 });
 
@@ -104,7 +104,7 @@ test('with nobody to ask, a damaged member refuses to serve', async (t) => {
   alone.start();
   const { code, stderr } = await alone.untilExit();
   assert.equal(code, 1, stderr);
-  assert.match(stderr, /is damaged, and no other member can give back what is lost: restore it from a snapshot/);
+  assert.match(stderr, /is damaged, and there is no other member to recover the lost data from: restore it from a snapshot/);
 });
 
 test('--force-new-cluster: what is left of a cluster goes on alone with everything it has, and others may join', async (t) => {

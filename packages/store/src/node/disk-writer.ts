@@ -74,7 +74,7 @@ export class DiskWriter {
     let slow = false;
     const cancel = clock.after(slowDiskMs, () => {
       slow = true;
-      log.warn({ expectedMs: slowDiskMs }, 'slow disk: a synced write to the data directory has not come back yet');
+      log.warn({ expectedMs: slowDiskMs }, 'slow disk: a synced write to the data directory has not completed yet');
     });
     try {
       await write();
@@ -82,7 +82,7 @@ export class DiskWriter {
       cancel();
       const tookMs = clock.monotonicMs() - beganMs;
       this.onWrite(tookMs / 1_000);
-      if (slow) log.warn({ tookMs: Math.round(tookMs) }, 'slow disk: the write came back');
+      if (slow) log.warn({ tookMs: Math.round(tookMs) }, 'slow disk: the write completed');
     }
   }
 
@@ -91,7 +91,7 @@ export class DiskWriter {
     const { reserve, log, onFull } = this.#options;
     if (!this.#full) {
       this.#full = true;
-      log.error({}, 'the disk is full: nothing that needs space is accepted until there is some');
+      log.error({}, 'the disk is full: writes are rejected until space is freed');
       onFull();
     }
     if (kind !== 'state' || attempt > 1) {
@@ -121,7 +121,7 @@ export class DiskWriter {
     await reserve.restore();
     if (!reserve.held) return;
     this.#full = false;
-    log.info({}, 'there is room on the disk again');
+    log.info({}, 'disk space is available again');
   }
 }
 

@@ -285,7 +285,7 @@ export class Driver<S extends StateMachine<unknown>> {
     if (compactTo !== undefined) this.#compact(compactTo);
     if (storage.fenced && !raft.fenced) {
       await storage.liftFence();
-      log.info({}, 'what the disk had lost has been given back: voting again');
+      log.info({}, 'recovered the lost log entries from the leader; voting again');
     }
   }
 

@@ -37,6 +37,6 @@ export function decodeEntryData(data: Uint8Array): EntryData {
 
 function kindOf(number: number): EntryData['kind'] {
   const kind = kinds[number];
-  if (kind === undefined) throw new RangeError(`no such kind of entry: ${number}`);
+  if (kind === undefined) throw new RangeError(`unknown entry type ${number}`);
   return kind;
 }

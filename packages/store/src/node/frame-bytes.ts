@@ -64,7 +64,7 @@ export class FrameReader {
 
   number(): number {
     const value = this.#frame.readDoubleBE(this.#advance(8));
-    if (!Number.isSafeInteger(value) || value < 0) throw new RangeError('frame: not an index, term or count');
+    if (!Number.isSafeInteger(value) || value < 0) throw new RangeError('frame: invalid index, term or count');
     return value;
   }
 
@@ -85,7 +85,7 @@ export class FrameReader {
   #advance(bytes: number): number {
     const from = this.#at;
     this.#at += bytes;
-    if (this.#at > this.#frame.length) throw new RangeError('frame: shorter than its message');
+    if (this.#at > this.#frame.length) throw new RangeError('frame: truncated message');
     return from;
   }
 }

@@ -55,8 +55,8 @@ test('a full disk that the others need raises NOSPACE, keeps reads, loses nothin
   rmSync(join(disk, 'filler'));
   await eventually(async () => {
     await full.put('after', 'all');
-    assert.match(full.output, /there is room on the disk again/);
-    assert.match(full.output, /took down alarm/);
+    assert.match(full.output, /disk space is available again/);
+    assert.match(full.output, /disarmed alarm/);
   }, 40_000);
   for (const key of acknowledged) assert.equal(await full.get(key), big(key));
 });
@@ -68,7 +68,7 @@ test('a member of three with a full disk is done without, and comes back when th
   await findLeader(members);
   writeFileSync(join(disk, 'filler'), Buffer.alloc(freeBytes(disk) - 2_000_000));
   const value = 'x'.repeat(500_000);
-  for (let i = 0; i < 100 || !/the other members go on without this one/.test(full.output); i++)
+  for (let i = 0; i < 100 || !/the other members continue without this one/.test(full.output); i++)
     await other.put(`big-${i % 100}`, `${i} ${value}`, 20_000);
   assert.deepEqual((await other.call('/v3/maintenance/alarm', { action: 'GET' })).alarms ?? [], []);
   rmSync(join(disk, 'filler'));

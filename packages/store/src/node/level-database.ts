@@ -42,7 +42,7 @@ export async function openDatabase(dataDir: string, log: Logger): Promise<Databa
     if (!/corruption|does not exist|missing files/i.test(reason))
       throw new ConfigError(`cannot open the database in ${dataDir}: ${reason}`);
     const aside = `${folder}.damaged`;
-    log.error({ folder, reason, aside }, 'the database is damaged, and put aside');
+    log.error({ folder, reason, aside }, 'the database is damaged; moving it aside');
     await rm(aside, { recursive: true, force: true });
     await rename(folder, aside);
     return new LevelDatabase(folder, await openLevel(folder));

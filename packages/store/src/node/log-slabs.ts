@@ -1,7 +1,7 @@
 import { Slabs } from '@flotilla/process';
 
 /**
- * Entries of the log stay in memory by the thousand, and go in the order in which they came. In slabs of their own they take a third of
- * what they would in Node.js' pool, where each keeps much that lived shorter.
+ * Thousands of log entries stay in memory and are freed in FIFO order. In dedicated slabs they take a third of the memory that they would
+ * in Node.js's buffer pool, where each entry pins a slab of short-lived buffers.
  */
 export const logSlabs = new Slabs();

@@ -225,7 +225,7 @@ export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
     if (successor === undefined) return;
     const { clock, electionMs, log } = this.#options;
     await this.changes.moveLeader(successor, this.leadership, clock, electionMs).catch((error: unknown) => {
-      log.warn({ err: error }, 'stopping without a successor');
+      log.warn({ err: error }, 'leadership transfer failed; stopping anyway');
     });
   }
 
@@ -358,7 +358,7 @@ export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
 
 function lostEntries({ message }: LostEntriesError): string {
   return (
-    `the data directory has lost entries of the log: ${message}. It was restored from an older copy, or damaged; ` +
+    `the data directory has lost log entries: ${message}. It was restored from an older copy, or damaged; ` +
     'remove this member from the cluster and add it again with an empty data directory'
   );
 }

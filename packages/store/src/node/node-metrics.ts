@@ -149,22 +149,17 @@ function registerRaft<S extends StateMachine<unknown>>(registers: Metrics['regis
       },
     });
   const status = () => member.raftStatus();
-  gauge('term', 'The term that this member is in.', undefined, () => [['', status().term]]);
-  gauge('role', 'What this member is in it: follower, candidate, leader or another role of Raft.', 'role', () => [
-    [status().role, 1],
-  ]);
-  gauge('vote', 'For whom this member has voted in its term.', 'for', () =>
+  gauge('term', 'The current Raft term of this member.', undefined, () => [['', status().term]]);
+  gauge('role', 'The Raft role of this member, such as follower, candidate or leader.', 'role', () => [[status().role, 1]]);
+  gauge('vote', 'The member that this member voted for in the current term.', 'for', () =>
     status().vote === noNode ? [] : [[formatId(status().vote), 1]],
   );
-  gauge('log_index', "Places in this member's log.", 'of', () => {
+  gauge('log_index', "The first, last, committed and applied index of this member's log.", 'of', () => {
     const { firstIndex, lastIndex, committed, applied } = status();
     return Object.entries({ first: firstIndex, last: lastIndex, committed, applied });
   });
-  gauge(
-    'match_index',
-    'How far the log of each member is known to be the same as that of the leader, who alone knows it.',
-    'member',
-    () => [...status().progress].map(([id, { match }]) => [formatId(id), match]),
+  gauge('match_index', 'The match index of each member. Only the leader reports it.', 'member', () =>
+    [...status().progress].map(([id, { match }]) => [formatId(id), match]),
   );
-  gauge('member', 'The id of this member.', 'id', () => [[formatId(member.id), 1]]);
+  gauge('member', 'The ID of this member.', 'id', () => [[formatId(member.id), 1]]);
 }

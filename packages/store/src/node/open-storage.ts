@@ -75,7 +75,7 @@ export async function openStorage(
 }
 
 function tell({ cutBytes, damages }: OpenedLog, log: Logger): void {
-  if (cutBytes > 0) log.info({ bytes: cutBytes }, 'cut off a write that a crash had interrupted');
+  if (cutBytes > 0) log.info({ bytes: cutBytes }, 'truncated a torn write at the end of the write-ahead log');
   for (const { segment, offset, what, lost } of damages) {
     log.error({ file: segmentName(segment), offset, what, lost }, 'the write-ahead log is damaged');
   }
@@ -171,7 +171,9 @@ async function restart(parts: StorageParts, wal: WriteAheadLog, identity: Identi
   const { facts, contents, mended } = healed;
   const { applied, generation, membership, vote, fence } = facts;
   if (fence !== undefined && isAlone(identity, facts)) {
-    throw new ConfigError(`data directory ${dataDir} is damaged, and no other member can give back what is lost: ${remedy}`);
+    throw new ConfigError(
+      `data directory ${dataDir} is damaged, and there is no other member to recover the lost data from: ${remedy}`,
+    );
   }
   if (mended) {
     // The fence first: once the damage is cut out of the log, nothing else tells of it.
@@ -183,7 +185,7 @@ async function restart(parts: StorageParts, wal: WriteAheadLog, identity: Identi
   } else if (facts.identity === undefined) await database.write([identityChange(identity)]);
   await dropOtherGenerations(database, generation);
   if (fence !== undefined)
-    log.warn({ fence, from: applied.index }, 'not voting until the other members have given back what was lost');
+    log.warn({ fence, from: applied.index }, 'not voting until the lost log entries are recovered from the leader');
   return {
     storage: new MemberStorage(identity, database, wal, facts),
     restored: {

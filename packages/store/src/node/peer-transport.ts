@@ -80,7 +80,7 @@ export class PeerTransport implements Transport {
   async openSnapshotStream(to: bigint): Promise<SnapshotStream> {
     const { self, tls } = this.#options;
     const [url] = this.#peers.get(to)?.urls ?? [];
-    if (url === undefined) throw new Error('the member is not known');
+    if (url === undefined) throw new Error('unknown member');
     return new SocketStream(await dialPeer(url, '/raft/snapshot', to, self, tls));
   }
 
@@ -127,7 +127,7 @@ export class PeerTransport implements Transport {
       messages = decodeMessages(data);
       const { memberId } = this.#options.self;
       if (messages.some(({ from: sender, to }) => sender !== from || to !== memberId))
-        throw new RangeError('frame: wrong addressee');
+        throw new RangeError('frame: wrong recipient');
     } catch (error) {
       this.receiveFailures++;
       this.#options.log.warn({ err: error, peer: formatId(from) }, 'bad frame from remote peer');

@@ -27,7 +27,7 @@ const refusals: readonly (readonly [string, readonly string[], RegExp])[] = [
   [
     'https without certificates',
     ['--listen-client-urls', 'https://127.21.5.1:2379'],
-    /needs TLS, but --cert-file and --key-file are not given/,
+    /needs TLS, but --cert-file and --key-file are not set/,
   ],
   [
     'a certificate without its key',

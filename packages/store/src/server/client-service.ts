@@ -52,7 +52,7 @@ export interface ClientServiceOptions {
 }
 
 const quotaAdvice =
-  '--quota-backend-bytes is used up: delete keys, compact, defragment, and then `etcdctl alarm disarm` lets clients write again';
+  '--quota-backend-bytes is exceeded: to allow writes again, delete keys, compact, defragment, and run `etcdctl alarm disarm`';
 
 /** What every face (native, JSON gateway, gRPC) does with a request once it is decoded. */
 export class ClientService {
@@ -115,7 +115,7 @@ export class ClientService {
     const id = request.id === 0n ? this.#leaseId() : request.id;
     const response = await this.command({ leaseGrant: { ttlSeconds: request.ttlSeconds, id } }, caller);
     if ('leaseGrant' in response) return response.leaseGrant;
-    throw new StoreError('invalid', 'not the answer to a lease grant');
+    throw new StoreError('invalid', 'expected a lease grant response');
   }
 
   /** @returns why the caller may not watch this, undefined when it may */

@@ -21,15 +21,15 @@ export interface ServeClientsOptions {
   readonly alarms: Alarms;
   /** One listener each, e.g. `https://127.11.1.1:2379`; port 0 picks a free one. */
   readonly listenClientUrls: readonly URL[];
-  /** `--listen-metrics-urls`: there, /metrics, /health and /version are served, and nothing else. */
+  /** `--listen-metrics-urls`: these serve only /metrics, /health and /version. */
   readonly listenMetricsUrls?: readonly URL[];
-  /** File paths; needed by https URLs. Read again when they change. */
+  /** File paths, required for https URLs. The files are reloaded when they change. */
   readonly tls?: {
     readonly cert: string;
     readonly key: string;
-    /** Clients need a certificate that this authority signed. */
+    /** Clients must present a certificate signed by this CA. */
     readonly trustedCa?: string;
-    /** `--client-cert-auth`: the certificate also says which user the client is. */
+    /** `--client-cert-auth`: the certificate's common name is the user name. */
     readonly clientCertAuth: boolean;
   };
   /** `--max-request-bytes`. */
@@ -38,9 +38,9 @@ export interface ServeClientsOptions {
   readonly quotaBytes: number;
   /** `--experimental-watch-progress-notify-interval`. */
   readonly watchProgressMs: number;
-  /** `--election-timeout`: a new leader gives every lease this much more. */
+  /** `--election-timeout`: a new leader extends every lease by this much. */
   readonly electionMs: number;
-  /** Of users, once they have to sign in. */
+  /** Applies when authentication is enabled. */
   readonly auth: {
     /** `--auth-token-ttl`. */
     readonly tokenTtlMs: number;
@@ -56,7 +56,7 @@ export interface ServeClientsOptions {
 }
 
 export interface ClientServer {
-  /** Where it listens, in the order of the URLs, client URLs first. */
+  /** The bound addresses, in the order of the URLs, client URLs first. */
   readonly addresses: readonly AddressInfo[];
   close(): Promise<void>;
 }
@@ -64,7 +64,7 @@ export interface ClientServer {
 /**
  * Serves a member to clients: the native protocol, etcd's JSON gateway with /health, /version and /metrics, and
  * etcd v3 gRPC, all on the same ports. Also runs the lease clock, because nothing else in the process needs one.
- * @throws ConfigError when a URL cannot be listened on, or wants TLS and none is configured
+ * @throws ConfigError when a URL cannot be listened on, or requires TLS and none is configured
  */
 export async function serveClients(options: ServeClientsOptions): Promise<ClientServer> {
   const { member, clock, random, log, metrics } = options;
@@ -87,7 +87,7 @@ export async function serveClients(options: ServeClientsOptions): Promise<Client
   });
   const native = new NativeServer(service, log);
   const pages = new OperatorPages(service, metrics, clock, log);
-  // The gateway and gRPC are loaded when the first client asks for them: they cost start-up time and memory.
+  // The gateway and gRPC are loaded on first use, because they cost start-up time and memory.
   let gateway: Promise<Gateway> | undefined;
   let grpc: Promise<GrpcServer> | undefined;
   const handlers = {
@@ -109,7 +109,7 @@ export async function serveClients(options: ServeClientsOptions): Promise<Client
   const listeners: Listener[] = [];
   const close = async () => {
     native.close();
-    await grpc?.then((server) => server.close()); // before its connections are taken away
+    await grpc?.then((server) => server.close()); // before the listeners destroy its connections
     await Promise.all(listeners.map((listener) => listener.close()));
     material?.close();
     leaseClock.close();
@@ -131,7 +131,7 @@ export async function serveClients(options: ServeClientsOptions): Promise<Client
   return { addresses: listeners.map(({ address }) => address), close };
 }
 
-/** For metrics URLs, which may be open to more than the clients are. */
+/** For metrics URLs, which may be exposed more widely than the client URLs. */
 function operatorPagesOnly(pages: OperatorPages): ProtocolHandlers {
   return {
     request: (request, response) => {
@@ -153,6 +153,6 @@ function tlsPaths(tls: NonNullable<ServeClientsOptions['tls']>): TlsPaths {
 
 function tlsFor(url: URL, tls: TlsMaterial | undefined): TlsMaterial | undefined {
   if (url.protocol === 'http:') return undefined;
-  if (tls === undefined) throw new ConfigError(`cannot listen on ${url.origin}: --cert-file and --key-file are not given`);
+  if (tls === undefined) throw new ConfigError(`cannot listen on ${url.origin}: --cert-file and --key-file are not set`);
   return tls;
 }

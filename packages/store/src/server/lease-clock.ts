@@ -15,7 +15,7 @@ export function startLeaseClock(
   const propose = (command: Command) => {
     // Failing is fine: the lessor asks again, here or on the next leader.
     member.propose(encodeCommand(command)).catch((error: unknown) => {
-      log.debug({ err: error, command: Object.keys(command)[0] }, 'the lessor’s command was not proposed');
+      log.debug({ err: error, command: Object.keys(command)[0] }, 'failed to propose a lease command; will retry');
     });
   };
   const lessor = new Lessor(clock, propose, options);

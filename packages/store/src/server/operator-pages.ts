@@ -40,7 +40,7 @@ export class OperatorPages {
     page(new URLSearchParams(query)).then(
       ({ status, type, body }) => response.writeHead(status, { 'content-type': type }).end(body),
       (error: unknown) => {
-        this.#log.error({ err: error, path }, 'page failed unexpectedly');
+        this.#log.error({ err: error, path }, 'health or metrics request failed unexpectedly');
         response.writeHead(500).end();
       },
     );

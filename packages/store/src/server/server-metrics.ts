@@ -100,7 +100,7 @@ function registerFacts(registers: Registers, member: Member<MvccStore>, quotaByt
   gauge(registers, 'etcd_server_quota_backend_bytes', 'Current backend storage quota size in bytes.', () => quotaBytes);
   new Gauge({
     name: 'etcd_debugging_server_alarms',
-    help: 'Alarms that are up: 1 for a member and a type.',
+    help: 'Active alarms: 1 for each member and alarm type.',
     labelNames: ['server_id', 'alarm_type'],
     registers,
     collect() {
@@ -121,7 +121,7 @@ function registerStore(registers: Registers, store: MvccStore): void {
     ['etcd_debugging_mvcc_keys_total', 'Total number of keys.', () => store.keyCount],
     ['etcd_debugging_mvcc_total_put_size_in_bytes', 'The total size of put kv pairs.', () => counts.putBytes],
     ['etcd_debugging_auth_revision', 'The current revision of auth store.', () => store.auth.revision],
-    ['etcd_mvcc_db_total_size_in_use_in_bytes', 'Size of all remembered changes in bytes.', () => store.bytes],
+    ['etcd_mvcc_db_total_size_in_use_in_bytes', 'Size of the stored history in bytes.', () => store.bytes],
     ['etcd_debugging_lease_total', 'Total number of leases.', () => store.leases().length],
     [
       'etcd_debugging_mvcc_watcher_total',

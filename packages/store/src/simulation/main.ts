@@ -3,8 +3,8 @@ import { mutations } from './mutations/index.js';
 import { SimulationFailure, type SimulationOptions, simulate } from './simulation.js';
 
 /**
- * `pnpm sim --seeds 1000` runs on where the tests stop; `pnpm sim --seed 17` replays one history.
- * Prints the seed, the broken promise and, for a single seed, the last events; ends with status 1 when a promise was broken.
+ * `pnpm sim --seeds 1000` runs more seeds than the tests; `pnpm sim --seed 17` replays one history.
+ * Prints the seed, the violated guarantee and, for a single seed, the last events. Exits with status 1 after a violation.
  */
 const { values } = parseArgs({
   options: {
@@ -20,7 +20,7 @@ const firstSeed = Number(values.seed);
 const seeds = Number(values.seeds);
 const mutation = mutations.find(({ name }) => name === values.mutation);
 if (values.mutation !== undefined && mutation === undefined) {
-  throw new Error(`no such mutation; there are:\n${mutations.map(({ name }) => `  ${name}`).join('\n')}`);
+  throw new Error(`unknown mutation; use one of:\n${mutations.map(({ name }) => `  ${name}`).join('\n')}`);
 }
 const print = (line: string) => process.stdout.write(`${line}\n`);
 const beganMs = performance.now();

@@ -30,7 +30,10 @@ export async function decodeSnapshot(blobs: AsyncIterable<Uint8Array>): Promise<
     throw new SnapshotFormatError('not a snapshot of a Flotilla store');
   }
   const found = preamble.readUInt32BE(magic.length);
-  if (found !== version) throw new SnapshotFormatError(`snapshot format ${found} is not known here, only ${version}`);
+  if (found !== version)
+    throw new SnapshotFormatError(
+      `snapshot format ${found} is not supported: this release reads format ${version}; use the release that saved it`,
+    );
   const headerBytes = preamble.readUInt32BE(magic.length + 4);
   if (headerBytes > headerBytesMax) throw new SnapshotFormatError('the header of the snapshot is damaged');
   const header = decodeHeader(await source.read(headerBytes));
@@ -61,7 +64,7 @@ class ByteSource {
   /** @throws SnapshotFormatError when the stream ends before */
   async read(bytes: number): Promise<Buffer> {
     const taken = await this.atMost(bytes);
-    if (taken.length < bytes) throw new SnapshotFormatError('unexpected EOF: the snapshot is not whole');
+    if (taken.length < bytes) throw new SnapshotFormatError('unexpected EOF: the snapshot is truncated');
     return taken;
   }
 

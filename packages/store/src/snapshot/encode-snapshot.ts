@@ -45,7 +45,7 @@ async function* encode(preamble: Buffer, pages: AsyncIterable<BackendPage>, byte
   }
   blobs.add(entryHead(endMark, 0));
   blobs.add(Buffer.alloc(aligned(blobs.total) - blobs.total));
-  assert(blobs.total === bytes, 'a snapshot is as large as was foretold');
+  assert(blobs.total === bytes, 'the snapshot has the announced size');
   blobs.end();
   yield* full();
   yield digest.digest();

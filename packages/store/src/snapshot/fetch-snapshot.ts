@@ -74,7 +74,7 @@ function post({ url, tls }: Endpoint, path: string, body: object, headers: Recor
   const options = { method: 'POST', headers, agent: false, timeout: snapshotStallMs, ...tls };
   return new Promise((resolve, reject) => {
     const asked = request(new URL(path, url), options, resolve);
-    asked.on('timeout', () => asked.destroy(new Error('the member is silent')));
+    asked.on('timeout', () => asked.destroy(new Error('timed out waiting for data from the member')));
     asked.on('error', reject);
     asked.end(JSON.stringify(body));
   });

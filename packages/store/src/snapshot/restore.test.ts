@@ -157,7 +157,7 @@ test('restore refuses in etcdutl’s words, and leaves nothing behind', { timeou
     [[damaged, ...to(target)], /^Error: expected sha256 \[.*\], got \[.*\]$/],
     [[bare, ...to(target)], /^Error: snapshot missing hash but --skip-hash-check=false$/],
     [[cut, ...to(target)], /^Error: snapshot missing hash but --skip-hash-check=false$/],
-    [[cut, ...to(target), '--skip-hash-check'], /^Error: unexpected EOF: the snapshot is not whole$/],
+    [[cut, ...to(target), '--skip-hash-check'], /^Error: unexpected EOF: the snapshot is truncated$/],
     [[join(folder, 'nowhere'), ...to(target)], /^Error: open .*nowhere: no such file or directory$/],
     [
       [file, ...to(target), '--name', 'x', '--initial-cluster', 'y=http://a:1'],

@@ -122,11 +122,11 @@ test('what is no snapshot, or cut, is refused in words', async () => {
   for (const [damaged, message] of [
     [Buffer.from('a database of something else, which is long enough'), 'not a snapshot of a Flotilla store'],
     [Buffer.alloc(3), 'not a snapshot of a Flotilla store'],
-    [later, 'snapshot format 2 is not known here, only 1'],
+    [later, 'snapshot format 2 is not supported: this release reads format 1; use the release that saved it'],
     [huge, 'the header of the snapshot is damaged'],
     [noJson, 'the header of the snapshot is damaged'],
-    [file.subarray(0, end), 'unexpected EOF: the snapshot is not whole'],
-    [file.subarray(0, 40), 'unexpected EOF: the snapshot is not whole'],
+    [file.subarray(0, end), 'unexpected EOF: the snapshot is truncated'],
+    [file.subarray(0, 40), 'unexpected EOF: the snapshot is truncated'],
   ] as const) {
     await assert.rejects(read(damaged), { name: 'SnapshotFormatError', message });
   }

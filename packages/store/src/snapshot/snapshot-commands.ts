@@ -11,8 +11,8 @@ import { formatStatus, type StatusFormat, snapshotStatus, statusFormats } from '
 
 /** `flotilla store snapshot …`: flags, output and errors are those of etcdctl and etcdutl. */
 export function addSnapshotCommands(store: Command): void {
-  store.enablePositionalOptions(); // what follows `snapshot` is the subcommand's, though the names are the same
-  const snapshot = store.command('snapshot').description('saves, describes and restores snapshots of a store');
+  store.enablePositionalOptions(); // flags after `snapshot` belong to the subcommand, even if the store has the same flag
+  const snapshot = store.command('snapshot').description('save, inspect and restore snapshots of the store');
   addSave(snapshot);
   addStatus(snapshot);
   addRestore(snapshot);
@@ -23,16 +23,16 @@ function addSave(snapshot: Command): void {
     new Option(flags, description).env(`ETCDCTL_${flags.slice(2).replace(/ .*$/, '').replaceAll('-', '_').toUpperCase()}`);
   snapshot
     .command('save <filename>')
-    .description('stores a snapshot of a member to a file')
-    .addOption(flag('--endpoints <url>', 'the member').default('127.0.0.1:2379'))
-    .addOption(flag('--cacert <file>', 'authority to check the member’s certificate against'))
-    .addOption(flag('--cert <file>', 'certificate to show'))
-    .addOption(flag('--key <file>', 'key of that certificate'))
-    .addOption(flag('--insecure-skip-tls-verify', 'takes any certificate').default(false))
-    .addOption(flag('--user <name[:password]>', 'who asks'))
-    .addOption(flag('--password <password>', 'of that user'))
+    .description('save a snapshot of a member to a file')
+    .addOption(flag('--endpoints <url>', 'client URL of one member').default('127.0.0.1:2379'))
+    .addOption(flag('--cacert <file>', 'CA certificate that verifies the member'))
+    .addOption(flag('--cert <file>', 'client certificate'))
+    .addOption(flag('--key <file>', 'private key for --cert'))
+    .addOption(flag('--insecure-skip-tls-verify', 'do not verify the certificate of the member').default(false))
+    .addOption(flag('--user <name[:password]>', 'user name for authentication'))
+    .addOption(flag('--password <password>', 'password for --user'))
     .action((filename: string, flags: EndpointFlags) =>
-      telling(async () => {
+      printResult(async () => {
         await writeSnapshotFile(filename, fetchSnapshot(flags));
         return `Snapshot saved at ${filename}\n`;
       }),
@@ -42,10 +42,10 @@ function addSave(snapshot: Command): void {
 function addStatus(snapshot: Command): void {
   snapshot
     .command('status <filename>')
-    .description('tells what is in a snapshot file: hash, revision, total keys, total size')
-    .addOption(new Option('-w, --write-out <format>', 'how to print it').choices(statusFormats).default('simple'))
+    .description('print the hash, revision, key count and size of a snapshot file')
+    .addOption(new Option('-w, --write-out <format>', 'output format').choices(statusFormats).default('simple'))
     .action((filename: string, { writeOut }: { writeOut: StatusFormat }) =>
-      telling(async () => formatStatus(await snapshotStatus(filename), writeOut)),
+      printResult(async () => formatStatus(await snapshotStatus(filename), writeOut)),
     );
 }
 
@@ -59,20 +59,20 @@ interface RestoreFlags extends NewClusterFlags {
 function addRestore(snapshot: Command): void {
   snapshot
     .command('restore <filename>')
-    .description('makes the data directory of a member of a new cluster from a snapshot file')
-    .option('--data-dir <dir>', 'what to make (default: <name>.etcd)')
+    .description('create the data directory for a member of a new cluster from a snapshot file')
+    .option('--data-dir <dir>', 'data directory to create (default: <name>.etcd)')
     .option('--name <name>', 'human-readable name of this member', 'default')
-    .option('--initial-cluster <members>', 'the members of the new cluster: name=url,name=url,…')
-    .option('--initial-cluster-token <token>', 'tells clusters with the same addresses apart', 'etcd-cluster')
-    .option('--initial-advertise-peer-urls <urls>', 'URLs that other members find this one at', 'http://localhost:2380')
-    .option('--skip-hash-check', 'takes a file whose digest is wrong or missing', false)
+    .option('--initial-cluster <members>', 'initial members of the new cluster: name=url,name=url,…')
+    .option('--initial-cluster-token <token>', 'token that distinguishes clusters with the same peer URLs', 'etcd-cluster')
+    .option('--initial-advertise-peer-urls <urls>', 'peer URLs to advertise', 'http://localhost:2380')
+    .option('--skip-hash-check', 'accept a file whose hash is wrong or missing', false)
     .option(
       '--bump-revision <n>',
-      'how much later the revision is than in the file, for clients that have seen more; with --mark-compacted',
+      'amount to add to the revision, for clients that have seen later revisions; requires --mark-compacted',
     )
-    .option('--mark-compacted', 'ends the history before that revision', false)
+    .option('--mark-compacted', 'mark the bumped revision as compacted, so that watchers list again', false)
     .action((filename: string, flags: RestoreFlags) =>
-      telling(async () => {
+      printResult(async () => {
         const { dataDir = `${flags.name}.etcd`, skipHashCheck } = flags;
         const bumpRevision = readBump(flags);
         const bootstrap = newClusterBootstrap(flags);
@@ -89,21 +89,21 @@ function readBump({ bumpRevision: text, markCompacted }: RestoreFlags): number {
     throw new ConfigError('--mark-compacted required if --bump-revision > 0');
   const by = Number(text ?? 0);
   if (!/^\d+$/.test(text ?? '0') || by > 2 ** 40)
-    throw new ConfigError(`--bump-revision: want a whole number up to 2^40, not "${text}"`);
+    throw new ConfigError(`--bump-revision: want an integer from 0 to 2^40, not "${text}"`);
   return by;
 }
 
-/** Prints what `work` returns. What can go wrong with files and streams is the operator's to know, in one line. */
-async function telling(work: () => Promise<string>): Promise<void> {
+/** Prints what `work` returns. File and stream errors become one-line messages. */
+async function printResult(work: () => Promise<string>): Promise<void> {
   try {
     process.stdout.write(await work());
   } catch (error) {
     const expected = error instanceof SnapshotFormatError || (error instanceof Error && 'code' in error);
-    throw expected ? new ConfigError(inGoWords(errorMessage(error))) : error;
+    throw expected ? new ConfigError(goErrorText(errorMessage(error))) : error;
   }
 }
 
 /** `ENOENT: no such file or directory, open 'x'` → `open x: no such file or directory` */
-function inGoWords(message: string): string {
+function goErrorText(message: string): string {
   return message.replace(/^E[A-Z]+: (.*), (\w+) '(.*)'$/, '$2 $3: $1');
 }

@@ -151,5 +151,5 @@ export function userName(text: string): string {
 function answerOf(result: ApplyResult): AuthResponse {
   if ('error' in result) throw result.error;
   if ('auth' in result.response) return result.response.auth;
-  throw new StoreError('invalid', 'the answer is not of the kind of the command');
+  throw new StoreError('invalid', 'the response type does not match the command');
 }

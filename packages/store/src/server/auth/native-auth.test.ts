@@ -120,7 +120,7 @@ test('nobody gives commands in another’s name, nor those of members', { timeou
     const [message] = (await once(socket, 'message')) as [Buffer];
     const [frame] = [...readFrames(message)];
     assert.equal(frame?.type, frameTypes.error);
-    assert.match(Buffer.from(frame.payload).toString('latin1'), /not a command of clients/);
+    assert.match(Buffer.from(frame.payload).toString('latin1'), /clients may not send this command/);
   }
   assert.equal(member.store.auth.enabled, true);
   assert.equal(member.store.range({ key: bytes('a') }).count, 0);

@@ -112,7 +112,7 @@ export async function transact(
 ): Promise<TxnResponse> {
   const same = { key, result: 'equal', target: { createRevision } } as const;
   const answer = await service.command({ txn: { compare: [same], success, failure } }, caller);
-  if (!('txn' in answer)) throw new StoreError('invalid', 'not the answer to a transaction');
+  if (!('txn' in answer)) throw new StoreError('invalid', 'expected a transaction response');
   return answer.txn;
 }
 

@@ -5,7 +5,7 @@ import { deleteRangeRequest, putRequest, rangeRequest, txnRequest } from './requ
 import { asBuffer, deleteRangeResponse, header, member, putResponse, rangeResponse, txnResponse } from './responses.js';
 import { booleanField, countField, idField, rawListField, signedField } from './wire.js';
 
-const wrongAnswer = () => new StoreError('invalid', 'the answer is not of the kind of the command');
+const wrongAnswer = () => new StoreError('invalid', 'the response type does not match the command');
 
 function pick<T>(response: CommandResponse, take: (response: CommandResponse) => T | undefined): T {
   const taken = take(response);

@@ -43,7 +43,7 @@ export function booleanField(message: Wire, name: string): boolean {
 export function textField(message: Wire, name: string): string {
   const value = message[name];
   if (value === undefined || value === null) return '';
-  if (typeof value !== 'string') throw malformed(name, 'a text');
+  if (typeof value !== 'string') throw malformed(name, 'a string');
   return value;
 }
 

@@ -205,7 +205,7 @@ test('a client that talks nonsense is left; others are not disturbed', { timeout
     socket.write('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\nGET / HTTP/1.1\r\n\r\n');
     let said = Buffer.alloc(0);
     for await (const chunk of socket) said = Buffer.concat([said, chunk as Buffer]);
-    assert.match(said.toString('latin1'), /frame of \d+ bytes$/, 'the reason is the last word');
+    assert.match(said.toString('latin1'), /frame of \d+ bytes is too large$/, 'the reason is the last word');
     await client.call(`${kv}/Put`, { key: bytes('a') });
   });
 });

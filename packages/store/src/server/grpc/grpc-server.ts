@@ -58,7 +58,7 @@ class Server implements GrpcServer {
       output,
       monotonicMs: () => clock.monotonicMs(),
       onRequest: (stream, head) => this.#open(context, stream, head),
-      onError: (error) => log.debug({ err: error, peer: socket.remoteAddress }, 'client broke HTTP/2'),
+      onError: (error) => log.debug({ err: error, peer: socket.remoteAddress }, 'HTTP/2 protocol error from client'),
     });
     this.#connections.set(socket, connection);
     socket.on('data', (chunk: Buffer) => {

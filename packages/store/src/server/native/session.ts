@@ -79,14 +79,14 @@ export class Session {
       for (const frame of readFrames(data)) this.#dispatch(frame);
     } catch (error) {
       if (!(error instanceof CodecError)) throw error;
-      this.#log.warn({ err: error }, 'native connection sent a broken frame');
-      this.#socket.close(1002, 'broken frame');
+      this.#log.warn({ err: error }, 'received a malformed frame on a native connection');
+      this.#socket.close(1002, 'malformed frame');
     }
   }
 
   #dispatch({ type, id, payload }: Frame): void {
     const handle = this.#handlers[type];
-    if (handle === undefined) throw new CodecError(`no such frame type: ${type}`);
+    if (handle === undefined) throw new CodecError(`unknown frame type ${type}`);
     handle(id, payload);
     if (type !== frameTypes.trace) this.#traceparent = undefined;
   }
@@ -139,7 +139,7 @@ export class Session {
 
   async #command(payload: Uint8Array): Promise<(w: ByteWriter) => void> {
     const command = decodeCommand(payload);
-    if (!isClientCommand(command)) throw new CodecError('not a command of clients');
+    if (!isClientCommand(command)) throw new CodecError('clients may not send this command');
     const work = () => this.#service.command(command, this.#caller, undefined, payload);
     const response = await this.#traced(Object.keys(command)[0] ?? '', work);
     return (w) => writeResponse(w, response);
@@ -154,7 +154,7 @@ export class Session {
   }
 
   #createWatch(id: number, payload: Uint8Array): void {
-    if (this.#watches.has(id)) throw new CodecError(`watch ${id} exists`);
+    if (this.#watches.has(id)) throw new CodecError(`watch ${id} already exists`);
     const request = readWatch(new ByteReader(payload.slice()));
     const { store } = this.#service;
     const refused = this.#service.refusesWatch(request, this.#caller);

@@ -119,7 +119,7 @@ export class Http2Connection implements StreamHost {
     if (this.#over) return;
     if (!this.#greeted && head.type !== frameTypes.settings) throw protocolError('the first frame is not SETTINGS');
     if (this.#block !== undefined && (head.type !== frameTypes.continuation || head.streamId !== this.#block.streamId)) {
-      throw protocolError('a header block is interrupted');
+      throw protocolError('expected CONTINUATION');
     }
     try {
       this.#handlers[head.type]?.(head, payload);
@@ -138,7 +138,7 @@ export class Http2Connection implements StreamHost {
     (head, payload) => this.#onReset(head, payload),
     (head, payload) => this.#onSettings(head, payload),
     () => {
-      throw protocolError('clients do not push');
+      throw protocolError('PUSH_PROMISE from a client');
     },
     (head, payload) => this.#onPing(head, payload),
     (head, payload) => this.#onGoAway(head, payload),
@@ -163,7 +163,7 @@ export class Http2Connection implements StreamHost {
     const body = withoutPadding(flags, payload);
     if (body.length === 0 && !endStream) this.#useless.add();
     if (stream === undefined && this.streams.mayBeLate(streamId)) return;
-    if (stream === undefined || stream.remoteEnded) throw new ConnectionError(errorCodes.streamClosed, 'DATA after the end');
+    if (stream === undefined || stream.remoteEnded) throw new ConnectionError(errorCodes.streamClosed, 'DATA after END_STREAM');
     stream.receive(body, payload.length);
     if (endStream) stream.receiveEnd();
   }
@@ -174,7 +174,7 @@ export class Http2Connection implements StreamHost {
   }
 
   #onContinuation({ flags }: FrameHead, payload: Buffer): void {
-    if (this.#block === undefined) throw protocolError('CONTINUATION of nothing');
+    if (this.#block === undefined) throw protocolError('CONTINUATION without HEADERS');
     this.#block.add(flags, payload);
     if (this.#block.complete) this.#onBlock(this.#block);
   }
@@ -187,7 +187,7 @@ export class Http2Connection implements StreamHost {
     if (stream === 'late') return;
     if (headers === undefined) throw new StreamError(streamId, errorCodes.frameSizeError, 'headers too large'); // as Go's server
     if (stream !== 'new') {
-      if (stream.remoteEnded) throw new StreamError(streamId, errorCodes.streamClosed, 'HEADERS after the end');
+      if (stream.remoteEnded) throw new StreamError(streamId, errorCodes.streamClosed, 'HEADERS after END_STREAM');
       if (!endStream || !areTrailers(headers)) throw new StreamError(streamId, errorCodes.protocolError, 'malformed trailers');
       stream.receiveEnd();
       return;
@@ -212,13 +212,13 @@ export class Http2Connection implements StreamHost {
     checkLength(payload, 4);
     const increment = payload.readUInt32BE(0) & windowBytesMax;
     if (streamId === 0) {
-      if (increment === 0) throw protocolError('WINDOW_UPDATE of nothing');
+      if (increment === 0) throw protocolError('WINDOW_UPDATE with an increment of 0');
       this.sending.grow(increment);
       this.drain();
       return;
     }
     const stream = this.streams.get(streamId);
-    if (increment === 0) throw new StreamError(streamId, errorCodes.protocolError, 'WINDOW_UPDATE of nothing');
+    if (increment === 0) throw new StreamError(streamId, errorCodes.protocolError, 'WINDOW_UPDATE with an increment of 0');
     if (stream === undefined) this.#useless.add();
     else stream.growSendWindow(increment);
   }
@@ -235,7 +235,7 @@ export class Http2Connection implements StreamHost {
     this.#useless.add();
     if ((flags & frameFlags.ack) !== 0) {
       checkLength(payload, 0);
-      if (!this.#greeted) throw protocolError('the first frame acknowledges');
+      if (!this.#greeted) throw protocolError('the first frame is a SETTINGS ACK');
       return;
     }
     this.#greeted = true;
@@ -250,7 +250,8 @@ export class Http2Connection implements StreamHost {
     const change = size - this.sending.streamWindow;
     this.sending.streamWindow = size;
     for (const stream of this.streams.all()) {
-      if (!stream.fits(change)) throw new ConnectionError(errorCodes.flowControlError, 'SETTINGS with too large a window');
+      if (!stream.fits(change))
+        throw new ConnectionError(errorCodes.flowControlError, 'SETTINGS_INITIAL_WINDOW_SIZE is too large');
       stream.growSendWindow(change);
     }
   }
@@ -263,20 +264,20 @@ export class Http2Connection implements StreamHost {
   }
 
   #onPriority({ streamId }: FrameHead, payload: Buffer): void {
-    if (streamId === 0) throw protocolError('PRIORITY of the connection');
+    if (streamId === 0) throw protocolError('PRIORITY on stream 0');
     this.#useless.add();
-    if (payload.length !== 5) throw new StreamError(streamId, errorCodes.frameSizeError, 'PRIORITY of a wrong length');
+    if (payload.length !== 5) throw new StreamError(streamId, errorCodes.frameSizeError, 'invalid PRIORITY length');
   }
 
   #onGoAway({ streamId }: FrameHead, payload: Buffer): void {
     if (streamId !== 0) throw protocolError('GOAWAY on a stream');
-    if (payload.length < 8) throw new ConnectionError(errorCodes.frameSizeError, 'GOAWAY of a wrong length');
+    if (payload.length < 8) throw new ConnectionError(errorCodes.frameSizeError, 'invalid GOAWAY length');
     this.leave(); // the client opens no streams any more
   }
 }
 
 function checkLength(payload: Buffer, length: number): void {
-  if (payload.length !== length) throw new ConnectionError(errorCodes.frameSizeError, 'a frame of a wrong length');
+  if (payload.length !== length) throw new ConnectionError(errorCodes.frameSizeError, 'invalid frame length');
 }
 
 function protocolError(message: string): ConnectionError {

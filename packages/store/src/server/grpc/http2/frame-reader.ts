@@ -25,7 +25,7 @@ export class FrameReader {
   #readPreface(chunk: Buffer): number {
     const length = Math.min(chunk.length, preface.length - this.#prefaceSeen);
     if (chunk.compare(preface, this.#prefaceSeen, this.#prefaceSeen + length, 0, length) !== 0) {
-      throw new ConnectionError(errorCodes.protocolError, 'not the preface of HTTP/2');
+      throw new ConnectionError(errorCodes.protocolError, 'invalid HTTP/2 connection preface');
     }
     this.#prefaceSeen += length;
     return length;
@@ -64,7 +64,7 @@ export class FrameReader {
 
 function payloadLength(bytes: Buffer, at: number): number {
   const length = bytes.readUIntBE(at, 3);
-  if (length > frameBytesMax) throw new ConnectionError(errorCodes.frameSizeError, `frame of ${length} bytes`);
+  if (length > frameBytesMax) throw new ConnectionError(errorCodes.frameSizeError, `frame of ${length} bytes is too large`);
   return length;
 }
 

@@ -16,7 +16,8 @@ export class HeaderBlock {
     this.endStream = (flags & frameFlags.endStream) !== 0;
     const body = withoutPadding(flags, payload);
     const skipped = (flags & frameFlags.priority) === 0 ? 0 : 5;
-    if (skipped > body.length) throw new ConnectionError(errorCodes.frameSizeError, 'HEADERS without its priority');
+    if (skipped > body.length)
+      throw new ConnectionError(errorCodes.frameSizeError, 'HEADERS is too short for its priority fields');
     this.add(flags, body.subarray(skipped));
   }
 
@@ -44,7 +45,7 @@ export class HeaderBlock {
 export function withoutPadding(flags: number, payload: Buffer): Buffer {
   if ((flags & frameFlags.padded) === 0) return payload;
   const padding = payload[0];
-  if (padding === undefined) throw new ConnectionError(errorCodes.frameSizeError, 'padded frame without its length of padding');
+  if (padding === undefined) throw new ConnectionError(errorCodes.frameSizeError, 'padded frame without a pad length');
   if (padding >= payload.length) throw new ConnectionError(errorCodes.protocolError, 'more padding than payload');
   return payload.subarray(1, payload.length - padding);
 }

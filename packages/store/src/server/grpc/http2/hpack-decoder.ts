@@ -59,7 +59,7 @@ export class HpackDecoder {
   #resize(): void {
     while (((this.#block[this.#at] ?? 0) & 0xe0) === 0x20) {
       const size = this.#readInteger(5);
-      if (size > headerTableBytesMax) throw malformed('table larger than allowed');
+      if (size > headerTableBytesMax) throw malformed('dynamic table size exceeds the limit');
       this.#tableBytesMax = size;
       this.#evict(0);
     }
@@ -73,13 +73,13 @@ export class HpackDecoder {
       this.#add(entry);
       return entry;
     }
-    if (first >= 0x20) throw malformed('size of the table changed within a block');
+    if (first >= 0x20) throw malformed('dynamic table size update after a header field');
     return this.#readLiteral(4);
   }
 
   #indexed(index: number): Entry {
     const entry = index <= statics.length ? statics[index - 1] : this.#table[this.#table.length - (index - statics.length)];
-    if (entry === undefined || index - statics.length > this.#table.length - this.#oldest) throw malformed('no such index');
+    if (entry === undefined || index - statics.length > this.#table.length - this.#oldest) throw malformed('invalid table index');
     return entry;
   }
 
@@ -93,12 +93,12 @@ export class HpackDecoder {
     const huffman = (this.#block[this.#at] ?? 0) >= 0x80;
     const length = this.#readInteger(7);
     const end = this.#at + length;
-    if (end > this.#block.length) throw malformed('string beyond the end');
+    if (end > this.#block.length) throw malformed('truncated string');
     const start = this.#at;
     this.#at = end;
     if (!huffman) return this.#block.toString('latin1', start, end);
     const text = huffmanDecode(this.#block.subarray(start, end));
-    if (text === undefined) throw malformed('Huffman code');
+    if (text === undefined) throw malformed('invalid Huffman code');
     return text.toString('latin1');
   }
 
@@ -117,7 +117,7 @@ export class HpackDecoder {
 
   #readByte(): number {
     const byte = this.#block[this.#at++];
-    if (byte === undefined) throw malformed('cut off');
+    if (byte === undefined) throw malformed('truncated');
     return byte;
   }
 

@@ -24,7 +24,7 @@ export class ReceiveFlow {
   /** @throws ConnectionError when the peer sent more than it was allowed to */
   received(bytes: number): void {
     this.#window -= bytes;
-    if (this.#window < 0) throw new ConnectionError(errorCodes.flowControlError, 'more data than the connection allows');
+    if (this.#window < 0) throw new ConnectionError(errorCodes.flowControlError, 'connection flow-control window exceeded');
     if (this.#window > connectionWindowBytes / 2) return;
     this.#output.write(windowUpdateFrame(0, connectionWindowBytes - this.#window));
     this.#window = connectionWindowBytes;

@@ -26,7 +26,7 @@ export class SendFlow {
   grow(increment: number): void {
     this.window += increment;
     if (this.window > windowBytesMax)
-      throw new ConnectionError(errorCodes.flowControlError, 'window of the connection too large');
+      throw new ConnectionError(errorCodes.flowControlError, 'connection flow-control window overflow');
     for (const stream of [...this.#waiting]) {
       if (this.window <= 0) return;
       this.#waiting.delete(stream); // it goes to the end of the queue, if it still has something to send

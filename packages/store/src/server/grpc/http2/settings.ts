@@ -12,7 +12,7 @@ export interface PeerSettings {
  * @throws ConnectionError on a value that the protocol forbids
  */
 export function readSettings(payload: Buffer): PeerSettings {
-  if (payload.length % 6 !== 0) throw new ConnectionError(errorCodes.frameSizeError, 'SETTINGS of a broken length');
+  if (payload.length % 6 !== 0) throw new ConnectionError(errorCodes.frameSizeError, 'invalid SETTINGS length');
   let settings: PeerSettings = {};
   for (let at = 0; at < payload.length; at += 6) {
     const value = payload.readUInt32BE(at + 2);
@@ -24,14 +24,15 @@ export function readSettings(payload: Buffer): PeerSettings {
 function readSetting(id: number, value: number): PeerSettings {
   switch (id) {
     case settingIds.initialWindowSize:
-      if (value > windowBytesMax) throw new ConnectionError(errorCodes.flowControlError, 'SETTINGS with too large a window');
+      if (value > windowBytesMax)
+        throw new ConnectionError(errorCodes.flowControlError, 'SETTINGS_INITIAL_WINDOW_SIZE is too large');
       return { initialWindowSize: value };
     case settingIds.maxFrameSize:
       if (value < 16_384 || value > 16_777_215)
-        throw new ConnectionError(errorCodes.protocolError, 'SETTINGS with a wrong frame size');
+        throw new ConnectionError(errorCodes.protocolError, 'invalid SETTINGS_MAX_FRAME_SIZE');
       return { maxFrameSize: value };
     case settingIds.enablePush:
-      if (value > 1) throw new ConnectionError(errorCodes.protocolError, 'SETTINGS with neither push nor none');
+      if (value > 1) throw new ConnectionError(errorCodes.protocolError, 'invalid SETTINGS_ENABLE_PUSH');
       return {};
     default:
       return {};

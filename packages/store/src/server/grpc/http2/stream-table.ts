@@ -52,7 +52,8 @@ export class StreamTable {
    * @throws ConnectionError when the stream is over, or not a client's
    */
   begin(id: number): Stream | 'new' | 'late' {
-    if (id % 2 === 0) throw new ConnectionError(errorCodes.protocolError, 'HEADERS on a stream that is not a client’s');
+    if (id % 2 === 0)
+      throw new ConnectionError(errorCodes.protocolError, 'HEADERS on a stream ID that is reserved for the server');
     if (id > this.#lastId) {
       this.#lastId = id;
       return 'new';

@@ -85,7 +85,8 @@ export class Stream {
   /** @throws StreamError */
   receive(body: Buffer, frameBytes: number): void {
     this.#receiveWindow -= frameBytes;
-    if (this.#receiveWindow < 0) throw new StreamError(this.id, errorCodes.flowControlError, 'more data than the stream allows');
+    if (this.#receiveWindow < 0)
+      throw new StreamError(this.id, errorCodes.flowControlError, 'stream flow-control window exceeded');
     this.#receivedBytes += body.length;
     const before = this.#missingBytes;
     this.#missingBytes = this.listener?.data(body) ?? 0;
@@ -97,7 +98,7 @@ export class Stream {
   /** @throws StreamError when the body is not as long as the headers said */
   receiveEnd(): void {
     if (this.#declaredBytes !== undefined && this.#declaredBytes !== this.#receivedBytes) {
-      throw new StreamError(this.id, errorCodes.protocolError, 'the body is not as long as its content-length');
+      throw new StreamError(this.id, errorCodes.protocolError, 'the body length does not match content-length');
     }
     this.#remoteEnded = true;
     this.listener?.end();
@@ -213,7 +214,7 @@ export class Stream {
 
   /** The peer, or its settings, changed the window. @throws StreamError when it grows beyond what the protocol knows */
   growSendWindow(change: number): void {
-    if (!this.fits(change)) throw new StreamError(this.id, errorCodes.flowControlError, 'window too large');
+    if (!this.fits(change)) throw new StreamError(this.id, errorCodes.flowControlError, 'stream flow-control window overflow');
     this.#sendWindow += change;
     this.flush();
     this.drain();
