@@ -104,7 +104,7 @@ const directoryLayers = {
 
   e2e: [['harness'], ['soak', 'systemd']],
 
-  gateway: [['forward', 'tls'], ['access'], ['routing'], ['gateway-api', 'ingress']],
+  gateway: [['forward'], ['access'], ['routing'], ['tls'], ['gateway-api', 'ingress']],
 
   images: null,
 
