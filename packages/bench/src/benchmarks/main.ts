@@ -10,6 +10,7 @@ import { benchPage } from './page.js';
 import { benchScheduler } from './scheduler/bench-scheduler.js';
 import { benchStore } from './store/bench-store.js';
 import { benchUp } from './up.js';
+import { benchVersus } from './versus/bench-versus.js';
 
 /** `pnpm bench NAME`: each prints a table; only `limits` fails on a slow result. */
 const benches: Readonly<Record<string, (args: readonly string[]) => Promise<void> | void>> = {
@@ -25,6 +26,7 @@ const benches: Readonly<Record<string, (args: readonly string[]) => Promise<void
   scheduler: benchScheduler,
   store: benchStore,
   up: benchUp,
+  versus: benchVersus,
 };
 
 const [name = '', ...args] = process.argv.slice(2);
@@ -33,5 +35,5 @@ if (bench === undefined) {
   console.error(`usage: pnpm bench <${Object.keys(benches).join('|')}>`);
   process.exit(1);
 }
-for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1)); // what was started is ended
+for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1)); // exit handlers stop what was started
 await bench(args);

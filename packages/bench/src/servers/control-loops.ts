@@ -24,17 +24,18 @@ export class ControlLoops {
     for (const child of this.#children) child.kill('SIGKILL');
   };
 
-  constructor({ controllerManager, scheduler }: Programs, files: Files) {
+  /** @param settings `comparison` turns leader election off and shortens the autoscaler's period */
+  constructor({ controllerManager, scheduler }: Programs, files: Files, settings: 'comparison' | 'production' = 'comparison') {
     const { kubeconfig, folder, serviceAccountKey, authority } = files;
-    const common = [`--kubeconfig=${kubeconfig}`, '--leader-elect=false'];
+    const common = [`--kubeconfig=${kubeconfig}`, `--leader-elect=${settings === 'production'}`];
     const managing = [
-      ...['--controllers=*', '--horizontal-pod-autoscaler-sync-period=2s'],
+      ...['--controllers=*', ...(settings === 'comparison' ? ['--horizontal-pod-autoscaler-sync-period=2s'] : [])],
       ...[`--service-account-private-key-file=${serviceAccountKey}`, `--root-ca-file=${authority}`],
     ];
     const start = (name: string, path: string | undefined, more: readonly string[]) => {
       const log = openSync(join(folder, `${name}.log`), 'a');
       const ours = [join(checkout, 'packages/cli/bundle/main.js'), name, '--secure-port=0', '--log-level=info'];
-      const theirs = ['--secure-port=0', '--kube-api-qps=1000', '--kube-api-burst=1000'];
+      const theirs = ['--secure-port=0', '--kube-api-qps=100000', '--kube-api-burst=100000'];
       const args = [...(path === undefined ? ours : theirs), ...common, ...more];
       const child = spawn(path ?? process.execPath, args, { stdio: ['ignore', log, log] });
       closeSync(log);
@@ -44,7 +45,11 @@ export class ControlLoops {
     process.once('exit', this.#kill);
   }
 
-  /** @throws Error when one of them has ended by itself */
+  get pids(): readonly number[] {
+    return this.#children.flatMap(({ pid }) => pid ?? []);
+  }
+
+  /** @throws Error if one of them has exited */
   check(): void {
     for (const { exitCode, spawnargs } of this.#children)
       if (exitCode !== null) throw new Error(`${spawnargs.join(' ')} exited with ${exitCode}`);

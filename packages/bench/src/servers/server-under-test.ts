@@ -1,21 +1,35 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { generateKeyPairSync } from 'node:crypto';
+import { generateKeyPairSync, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { defined } from '@flotilla/base';
+import { defined, silentLogger } from '@flotilla/base';
+import { ApiClient } from '@flotilla/client';
 import { checkout } from '@flotilla/e2e/harness/cluster.js';
 import { StoreCluster } from '@flotilla/e2e/harness/store-cluster.js';
+import { systemClock, systemRandom } from '@flotilla/process';
 import { TestAuthority, type TestPair, type TestSubject } from '@flotilla/process/testing';
 import { Client } from 'undici';
+import { requiredProgram, type Subject } from './programs.js';
 import type { Target } from './target.js';
 
 const address = '127.0.0.1';
 const startTimeoutMs = 60_000;
 const retryMs = 20;
 
-/** One API server on three store members, as processes of their own. */
+export interface ServerOptions {
+  readonly subject?: Subject;
+  /** 3 by default. */
+  readonly storeMembers?: number;
+  readonly storeTls?: boolean;
+}
+
+/** One API server and its store, as separate processes. */
 export class ServerUnderTest {
+  /** An administrator's, for clients that cannot present a certificate. */
+  readonly token: string = randomUUID();
+  readonly #subject: Subject;
+  readonly #clients: ApiClient[] = [];
   readonly #store: StoreCluster;
   readonly #port: number;
   readonly #authority = new TestAuthority();
@@ -23,18 +37,21 @@ export class ServerUnderTest {
   readonly #admin: TestPair;
   #child: ChildProcess | undefined;
 
-  private constructor(store: StoreCluster) {
+  private constructor(subject: Subject, store: StoreCluster) {
+    this.#subject = subject;
     this.#store = store;
     this.#port = 20_000 + Math.floor(Math.random() * 10_000);
     this.#server = this.#authority.issue({ commonName: 'kube-apiserver', hosts: [address] });
     this.#admin = this.#authority.issue({ commonName: 'admin', organizations: ['system:masters'] });
     const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2_048 });
     writeFileSync(this.#keyFile, privateKey.export({ type: 'pkcs8', format: 'pem' }));
+    writeFileSync(join(this.directory, 'tokens.csv'), `${this.token},admin,admin,system:masters\n`);
     process.once('exit', () => this.#child?.kill('SIGKILL'));
   }
 
-  static async start(): Promise<ServerUnderTest> {
-    const server = new ServerUnderTest(await StoreCluster.start());
+  static async start({ subject = 'flotilla', storeMembers = 3, storeTls = false }: ServerOptions = {}): Promise<ServerUnderTest> {
+    const program = subject === 'stock' ? 'etcd' : 'flotilla';
+    const server = new ServerUnderTest(subject, await StoreCluster.start({ program, members: storeMembers, tls: storeTls }));
     await server.start();
     return server;
   }
@@ -43,6 +60,29 @@ export class ServerUnderTest {
     const { cert, key } = this.#admin;
     const pids = this.#child?.pid === undefined ? [] : [this.#child.pid];
     return { host: address, port: this.#port, ca: this.#authority.pair.cert, cert, key, pids };
+  }
+
+  get url(): string {
+    return `https://${address}:${this.#port}`;
+  }
+
+  /** Of the API server, then of the store members. */
+  get pids(): readonly number[] {
+    return [...this.target.pids, ...this.#store.pids];
+  }
+
+  /** Deleted by `wipe`. */
+  get directory(): string {
+    return this.#store.folder;
+  }
+
+  /** An administrator's; closed by `wipe`. */
+  client(): ApiClient {
+    const { cert, key } = this.#admin;
+    const connection = { servers: [this.url], ca: this.#authority.pair.cert, cert, key };
+    const client = new ApiClient({ connection, clock: systemClock, random: systemRandom, log: silentLogger });
+    this.#clients.push(client);
+    return client;
   }
 
   get authority(): string {
@@ -63,7 +103,11 @@ export class ServerUnderTest {
   async start(): Promise<number> {
     const beganMs = performance.now();
     const log = openSync(this.#logFile, 'a');
-    this.#child = spawn(process.execPath, [join(checkout, 'packages/cli/bundle/main.js'), 'apiserver', ...this.#flags()], {
+    const [program = '', ...args] =
+      this.#subject === 'stock'
+        ? [requiredProgram('kube-apiserver'), `--advertise-address=${address}`, '--endpoint-reconciler-type=none']
+        : [process.execPath, join(checkout, 'packages/cli/bundle/main.js'), 'apiserver', '--log-level=warn'];
+    this.#child = spawn(program, [...args, ...this.#flags()], {
       stdio: ['ignore', log, log],
     });
     closeSync(log);
@@ -82,6 +126,7 @@ export class ServerUnderTest {
   }
 
   async wipe(): Promise<void> {
+    await Promise.all(this.#clients.map((client) => client.close()));
     this.#child?.kill('SIGKILL');
     await this.#store.wipe();
   }
@@ -111,9 +156,14 @@ export class ServerUnderTest {
   }
 
   #flags(): readonly string[] {
+    const { tls, caFile } = this.#store;
     return [
       ...[`--bind-address=${address}`, `--secure-port=${this.#port}`, `--etcd-servers=${this.#store.endpoints.join(',')}`],
-      ...[`--client-ca-file=${this.#authority.pair.certFile}`, '--log-level=warn'],
+      ...[`--client-ca-file=${this.#authority.pair.certFile}`, `--token-auth-file=${join(this.directory, 'tokens.csv')}`],
+      ...['--authorization-mode=Node,RBAC', '--service-account-issuer=https://kubernetes.default.svc.cluster.local'],
+      ...(tls === undefined
+        ? []
+        : [`--etcd-cafile=${caFile}`, `--etcd-certfile=${tls.certFile}`, `--etcd-keyfile=${tls.keyFile}`]),
       ...[`--tls-cert-file=${this.#server.certFile}`, `--tls-private-key-file=${this.#server.keyFile}`],
       ...[`--service-account-signing-key-file=${this.#keyFile}`, `--service-account-key-file=${this.#keyFile}`],
       ...[`--kubelet-client-certificate=${this.#admin.certFile}`, `--kubelet-client-key=${this.#admin.keyFile}`],

@@ -1,9 +1,10 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
+import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { TestAuthority, type TestPair } from '@flotilla/process/testing';
+import { findProgram } from '@flotilla/testing';
 import { Agent, request } from 'undici';
 import { checkout } from './cluster.js';
 import { eventually } from './eventually.js';
@@ -12,14 +13,14 @@ import { PeerNetwork } from './peer-network.js';
 /** Ours, and the one that it is held against. Both take the same flags. */
 export type StoreProgram = 'flotilla' | 'etcd';
 
-const etcdBinary = '/usr/bin/etcd';
-
 export function etcdInstalled(): boolean {
-  return existsSync(etcdBinary);
+  return findProgram('etcd') !== undefined;
 }
 
 export interface StoreClusterOptions {
   readonly program?: StoreProgram;
+  /** 3 by default. */
+  readonly members?: number;
   /** TLS on client and peer ports, with certificates that both sides ask for. */
   readonly tls?: boolean;
   readonly flags?: readonly string[];
@@ -29,7 +30,7 @@ export interface StoreClusterOptions {
   readonly cuttable?: boolean;
 }
 
-/** Three members as processes of their own, on loopback addresses and in a folder of their own. */
+/** Store members as separate processes, on loopback addresses and in a temporary directory. */
 export class StoreCluster {
   readonly program: StoreProgram;
   readonly members: readonly StoreMember[];
@@ -42,11 +43,18 @@ export class StoreCluster {
   readonly network: PeerNetwork | undefined;
   readonly #agent: Agent;
 
-  private constructor({ program = 'flotilla', tls = false, flags = [], env = {}, cuttable = false }: StoreClusterOptions) {
+  private constructor({
+    program = 'flotilla',
+    members = 3,
+    tls = false,
+    flags = [],
+    env = {},
+    cuttable = false,
+  }: StoreClusterOptions) {
     this.program = program;
     this.folder = mkdtempSync(join(tmpdir(), `flotilla-${program}-`));
     const net = `127.${40 + Math.floor(Math.random() * 50)}.${Math.floor(Math.random() * 256)}`;
-    const addresses = [1, 2, 3].map((host) => `${net}.${host}`);
+    const addresses = Array.from({ length: members }, (_, i) => `${net}.${i + 1}`);
     const authority = tls ? new TestAuthority() : undefined;
     // Peers' connections come from 127.0.0.1, and etcd asks that a certificate names where they come from.
     this.tls = authority?.issue({ commonName: 'member', hosts: ['127.0.0.1', ...addresses] });
@@ -166,7 +174,7 @@ export class StoreMember {
     const log = openSync(this.#logFile, 'a');
     const [command, args] =
       program === 'etcd'
-        ? [etcdBinary, ['--logger=zap', '--log-level=warn']]
+        ? ['etcd', ['--logger=zap', '--log-level=warn']]
         : [process.execPath, [join(checkout, 'packages/cli/bundle/main.js'), 'store', '--log-level=warn']];
     this.#child = spawn(command, [...args, ...this.#flags()], {
       stdio: ['ignore', log, log],

@@ -101,14 +101,14 @@ async function benchRest(cluster: HollowCluster, pods: number, report: Report): 
 /** Until every pod is Running and ready, as the Deployment's own status tells. */
 async function deploy(cluster: HollowCluster, name: string, replicas: number): Promise<void> {
   const deployments = cluster.client.resource(kinds.deployments);
-  await deployments.create(deployment(name, replicas));
+  await deployments.create(hollowDeployment(name, replicas));
   await until(cluster, async () => {
     const { status } = await deployments.get(name, { namespace: 'default' });
     return status?.readyReplicas === replicas;
   });
 }
 
-function deployment(name: string, replicas: number): Deployment {
+export function hollowDeployment(name: string, replicas: number): Deployment {
   const labels = { app: name };
   const resources = { requests: { cpu: '10m', memory: '10Mi' } };
   const spec = { containers: [{ name: 'main', image: 'hollow', resources }], automountServiceAccountToken: false };

@@ -19,3 +19,8 @@ export function processUsage(pid: number): Usage {
     rssBytes: Number(rss ?? 0) * 1_024,
   };
 }
+
+/** Private memory plus the process's share of shared pages, so that sizes can be added up. */
+export function pssBytes(pid: number): number {
+  return Number(/^Pss:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8'))?.[1]) * 1_024;
+}

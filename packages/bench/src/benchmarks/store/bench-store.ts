@@ -1,5 +1,4 @@
 import { Report } from '../measuring/report.js';
-import { benchCheckPerf } from './check-perf.js';
 import { benchFailover } from './failover-scenario.js';
 import { benchFanOut } from './fan-out-scenario.js';
 import { benchLoad } from './load-scenario.js';
@@ -13,7 +12,6 @@ const scenarios: Readonly<Record<ScenarioName, (options: BenchOptions, report: R
   'fan-out': benchFanOut,
   failover: benchFailover,
   memory: benchMemory,
-  'check-perf': benchCheckPerf,
 };
 
 /** Our store and etcd side by side: three members each, on this machine, synced writes, the same keys and values. */

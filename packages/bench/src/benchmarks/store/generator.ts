@@ -1,8 +1,7 @@
 import { defined } from '@flotilla/base';
+import { openGrpcFace, openNativeFace } from './faces/driver-face.js';
 import type { FaceOptions } from './faces/face.js';
-import { openGrpcFace } from './faces/grpc-face.js';
 import { openJsonFace } from './faces/json-face.js';
-import { openNativeFace } from './faces/native-face.js';
 import { generateFailover } from './generate-failover.js';
 import { generateFanOut } from './generate-fan-out.js';
 import { generateLoad } from './generate-load.js';

@@ -2,7 +2,7 @@ import { parseArgs } from 'node:util';
 import { etcdInstalled, type StoreProgram } from '@flotilla/e2e/harness/store-cluster.js';
 import { type FaceName, faceNames } from './faces/face.js';
 
-const scenarioNames = ['put', 'range', 'txn', 'fan-out', 'failover', 'memory', 'check-perf'] as const;
+const scenarioNames = ['put', 'range', 'txn', 'fan-out', 'failover', 'memory'] as const;
 export type ScenarioName = (typeof scenarioNames)[number];
 
 export interface BenchOptions {
@@ -17,7 +17,6 @@ export interface BenchOptions {
   readonly rounds: number;
   readonly seconds: number;
   readonly warmUpSeconds: number;
-  readonly loads: readonly string[];
   /** And as many events. */
   readonly watchers: number;
   readonly memoryKeys: number;
@@ -36,7 +35,6 @@ export const usage = `usage: pnpm bench store [options]
   --values 256,1024      bytes of a value
   --seconds 3            of each measurement, after one of warming up
   --rounds 3             of which the median is shown
-  --loads l              of etcdctl check perf: s, m, l
   --tls                  certificates on all ports, and asked of everybody
   --quick                one short round of a few
   -o json                for programs`;
@@ -49,7 +47,7 @@ export function parseOptions(args: readonly string[]): BenchOptions {
     args: [...args],
     options: {
       ...{ only: text, against: text, faces: text, clients: text, conns: text, values: text, seconds: text, rounds: text },
-      ...{ keys: text, loads: text, tls: flag, quick: flag, output: { type: 'string', short: 'o' } },
+      ...{ keys: text, tls: flag, quick: flag, output: { type: 'string', short: 'o' } },
     },
   });
   const quick = values.quick === true;
@@ -65,7 +63,6 @@ export function parseOptions(args: readonly string[]): BenchOptions {
     rounds: Number(values.rounds ?? (quick ? 1 : 3)),
     seconds: Number(values.seconds ?? (quick ? 0.5 : 3)),
     warmUpSeconds: quick ? 0.5 : 1,
-    loads: values.loads?.split(',') ?? (quick ? [] : ['l']),
     watchers: quick ? 50 : 1_000,
     memoryKeys: quick ? 1_000 : 100_000,
     settle: !quick,

@@ -1,12 +1,16 @@
 import { silentLogger } from '@flotilla/base';
 import { systemClock, systemRandom } from '@flotilla/process';
 import { type KeyValueStore, openNative, prefixEnd } from '@flotilla/store-client';
+import { openEtcd } from '@flotilla/store-client/etcd';
 import type { Face, FaceOptions } from './face.js';
 
-/** Our own protocol, with the driver that the API server uses. */
-export async function openNativeFace({ endpoints, connections, credentials, failOver }: FaceOptions): Promise<Face> {
+/** The native protocol and etcd's gRPC API, each through the driver that the API server uses for it. */
+export const openNativeFace = (options: FaceOptions): Promise<Face> => openFace(openNative, options);
+export const openGrpcFace = (options: FaceOptions): Promise<Face> => openFace(openEtcd, options);
+
+async function openFace(open: typeof openNative, { endpoints, connections, credentials, failOver }: FaceOptions): Promise<Face> {
   const stores = Array.from({ length: connections }, (_, i) =>
-    openNative({
+    open({
       endpoints: failOver === true ? endpoints : [endpoints[i % endpoints.length]!],
       ...(credentials === undefined ? {} : { tls: credentials }),
       ...{ clock: systemClock, random: systemRandom, log: silentLogger },

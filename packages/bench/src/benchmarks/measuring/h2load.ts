@@ -1,0 +1,80 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { output } from '@flotilla/e2e/harness/command.js';
+import { requiredProgram } from '../../servers/programs.js';
+import { processUsage } from './process-usage.js';
+import { Latencies } from './statistics.js';
+
+export interface Load {
+  /** Each connection requests them in this order, and starts over after the last. */
+  readonly urls: readonly string[];
+  readonly method?: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: string;
+  readonly connections: number;
+  /** Concurrent HTTP/2 streams per connection; undefined selects HTTP/1.1. */
+  readonly streams?: number;
+  readonly until: { readonly requests: number } | { readonly seconds: number };
+  /** The servers whose CPU time is counted. */
+  readonly pids: readonly number[];
+}
+
+export interface LoadFigures {
+  readonly perSecond: number;
+  readonly p50Ms: number;
+  readonly p99Ms: number;
+  /** CPU time of all servers per request. */
+  readonly cpuUs: number;
+  /** The number of responses by status code; -1 counts reset streams. */
+  readonly statuses: ReadonlyMap<number, number>;
+}
+
+/** Runs nghttp2's load generator, a client that is tuned for neither server. */
+export async function h2load(load: Load): Promise<LoadFigures> {
+  const directory = mkdtempSync(join(tmpdir(), 'flotilla-h2load-'));
+  const cpuMs = () => load.pids.reduce((sum, pid) => sum + processUsage(pid).cpuMs, 0);
+  try {
+    const log = join(directory, 'log');
+    const args = [...argumentsOf(load, directory), `--log-file=${log}`];
+    const beforeMs = cpuMs();
+    const summary = await output(requiredProgram('h2load'), args, { timeoutMs: 600_000 });
+    const usedMs = cpuMs() - beforeMs;
+    const latencies = new Latencies();
+    const statuses = new Map<number, number>();
+    for (const line of readFileSync(log, 'utf8').split('\n').slice(0, -1)) {
+      const [, status = -1, durationUs = 0] = line.split('\t').map(Number);
+      statuses.set(status, (statuses.get(status) ?? 0) + 1);
+      latencies.add(durationUs / 1_000);
+    }
+    if (latencies.count === 0) throw new Error(`h2load completed no request:\n${summary}`);
+    const { p50Ms, p99Ms } = latencies.quantiles();
+    const perSecond = Number(/finished in .*?, ([\d.]+) req\/s/.exec(summary)?.[1]);
+    return { perSecond, p50Ms, p99Ms, cpuUs: (usedMs * 1_000) / latencies.count, statuses };
+  } finally {
+    rmSync(directory, { recursive: true });
+  }
+}
+
+/** @throws Error unless every response is a 2xx, since errors are cheap and would inflate the rate */
+export async function successfulLoad(load: Load): Promise<LoadFigures> {
+  const figures = await h2load(load);
+  if ([...figures.statuses.keys()].some((status) => status < 200 || status > 299))
+    throw new Error(`${load.method ?? 'GET'} ${load.urls[0]} failed; responses by status: ${[...figures.statuses].join(' ')}`);
+  return figures;
+}
+
+function argumentsOf({ urls, method, headers, body, connections, streams, until }: Load, directory: string): string[] {
+  const file = (name: string, text: string) => {
+    writeFileSync(join(directory, name), text);
+    return join(directory, name);
+  };
+  return [
+    `--input-file=${file('urls', urls.join('\n'))}`,
+    `--clients=${connections}`,
+    streams === undefined ? '--h1' : `--max-concurrent-streams=${streams}`,
+    'requests' in until ? `--requests=${until.requests}` : `--duration=${until.seconds}`,
+    ...Object.entries({ ...headers, ...(method && { ':method': method }) }).map(([name, value]) => `--header=${name}: ${value}`),
+    ...(body === undefined ? [] : [`--data=${file('body', body)}`]),
+  ];
+}

@@ -1,0 +1,11 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { table } from './rounds.js';
+
+test('a row has the median and range of each subject, and the ratio of the medians', () => {
+  const rounds = (...rates: number[]) => rates.map((rate) => ({ 'requests/s': rate }));
+  assert.equal(
+    table(['a', 'b'], [rounds(9_000, 1_500.4, 1_200), rounds(500, 500, 500)]),
+    '| Measure | a | b | Ratio |\n| --- | --- | --- | --- |\n| requests/s | 1,500 (1,200–9,000) | 500 | 3.00 |',
+  );
+});

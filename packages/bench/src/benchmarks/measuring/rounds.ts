@@ -1,0 +1,37 @@
+import { median } from './statistics.js';
+
+/** One round's figures, by a name that includes the unit. */
+export type Figures = Readonly<Record<string, number>>;
+
+/**
+ * Measures the subjects in turns, and prints a Markdown table of medians and ranges. With two subjects, the last column is the ratio of
+ * the first one's median to the second one's.
+ */
+export async function inTurns<Name extends string>(
+  subjects: readonly Name[],
+  rounds: number,
+  measure: (subject: Name) => Promise<Figures>,
+): Promise<void> {
+  const results = subjects.map((): Figures[] => []);
+  for (let round = 0; round < rounds; round++)
+    for (const [index, subject] of subjects.entries()) results[index]?.push(await measure(subject));
+  console.log(`\n${table(subjects, results)}\n`);
+}
+
+/** @param results for each subject, its rounds */
+export function table(subjects: readonly string[], results: readonly (readonly Figures[])[]): string {
+  const header = ['Measure', ...subjects, ...(subjects.length === 2 ? ['Ratio'] : [])];
+  const rows = Object.keys(results[0]?.[0] ?? {}).map((name) => {
+    const columns = results.map((rounds) => rounds.map((figures) => figures[name] ?? Number.NaN));
+    const [first = 0, second = 0] = columns.map(median);
+    return [name, ...columns.map(cell), ...(subjects.length === 2 ? [(first / second).toFixed(2)] : [])];
+  });
+  return [header, header.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
+}
+
+function cell(values: readonly number[]): string {
+  const shown = (value: number) =>
+    value.toLocaleString('en-US', value < 100 ? { maximumSignificantDigits: 3 } : { maximumFractionDigits: 0 });
+  const [least, most] = [shown(Math.min(...values)), shown(Math.max(...values))];
+  return least === most ? least : `${shown(median(values))} (${least}–${most})`;
+}
