@@ -21,6 +21,10 @@ interface Entry {
   /** Of the object that is written to. */
   apiUid: string | undefined;
   wanted: PodStatus;
+  /** Cached, like `unchanged`: admitting a pod reads the status of every other pod on the node. */
+  wantedText: string;
+  /** Whether the pod already had the wanted status before anything was sent. */
+  unchanged: boolean;
   /** The status that the API has accepted, as JSON. */
   sent: string | undefined;
   /** The `resourceVersion` that the last write led to. */
@@ -52,6 +56,8 @@ export class StatusWriter {
       pod,
       apiUid,
       wanted,
+      wantedText: '',
+      unchanged: false,
       sent: undefined,
       sentVersion: 0,
       writing: undefined,
@@ -62,6 +68,8 @@ export class StatusWriter {
     entry.wanted = wanted;
     if (entry.apiUid !== apiUid) entry.sent = undefined; // another object, which knows nothing yet
     entry.apiUid = apiUid;
+    entry.wantedText = jsonText(wanted);
+    entry.unchanged = entry.sent === undefined && sameStatus(pod.status, wanted);
     this.#entries.set(uid, entry);
     this.#write(uid, entry);
   }
@@ -117,7 +125,7 @@ export class StatusWriter {
   }
 
   async #send(entry: Entry): Promise<'now' | 'later'> {
-    const { pod, apiUid: uid, wanted } = entry;
+    const { pod, apiUid: uid, wanted, wantedText } = entry;
     const { namespace, name = '' } = pod.metadata;
     try {
       // The uid makes sure that it is this pod, not a younger one of the same name.
@@ -128,12 +136,12 @@ export class StatusWriter {
       );
       entry.failures = 0;
       if (entry.apiUid !== uid) return 'now';
-      entry.sent = jsonText(wanted);
+      entry.sent = wantedText;
       entry.sentVersion = Number(answer.metadata.resourceVersion);
       return 'now';
     } catch (error) {
       if (hasReason(error, 'NotFound') || hasReason(error, 'Conflict')) {
-        entry.sent = jsonText(wanted); // the pod is gone, or replaced: nobody is left to tell
+        entry.sent = wantedText; // the pod is gone, or replaced: nobody is left to tell
         return 'now';
       }
       this.#options.log.warn({ err: error, pod: `${namespace}/${name}` }, 'failed to patch the status of a pod');
@@ -143,7 +151,7 @@ export class StatusWriter {
 }
 
 function isSent(entry: Entry): boolean {
-  return entry.sent === jsonText(entry.wanted) || (entry.sent === undefined && sameStatus(entry.pod.status, entry.wanted));
+  return entry.sent === undefined ? entry.unchanged : entry.sent === entry.wantedText;
 }
 
 /**
