@@ -1,9 +1,8 @@
 import type { Daemon } from '@flotilla/process';
 
 /**
- * The daemons that the one executable can become. They are found by name at run time, never imported by this
- * package's code: the wall between the command line and the daemons stands, and a process loads only its own code. Where
- * they lie stands under "imports" in package.json, and in the bundle's own.
+ * The daemons that the executable can run. They are loaded by name at run time, so the CLI does not depend on their code, and
+ * each process loads only its own. "imports" in package.json, and in the bundle's package.json, maps the names to files.
  */
 export const daemonNames = [
   'store',

@@ -2,12 +2,12 @@
 import { isDaemonName, loadDaemon } from './daemons.js';
 
 /**
- * The `flotilla` executable. A first argument that names a daemon becomes that daemon, with as little else loaded as
- * possible; anything else is a verb for people.
+ * The `flotilla` executable. A first argument that names a daemon runs that daemon, and loads as little else as
+ * possible; anything else is a CLI command.
  */
-// An ordinary user's PATH lacks what only root used to need, such as pivot_root and nft. Who is root of his own namespaces needs it too.
-const folders = (process.env['PATH'] ?? '').split(':');
-process.env['PATH'] = [...new Set([...folders, '/usr/local/sbin', '/usr/sbin', '/sbin'])].join(':');
+// A non-root user's PATH lacks the sbin directories, but a rootless cluster needs pivot_root and nft from them.
+const directories = (process.env['PATH'] ?? '').split(':');
+process.env['PATH'] = [...new Set([...directories, '/usr/local/sbin', '/usr/sbin', '/sbin'])].join(':');
 
 const [first, ...rest] = process.argv.slice(2);
 if (isDaemonName(first)) {

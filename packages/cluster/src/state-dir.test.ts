@@ -42,5 +42,5 @@ test('a folder for sockets that others can open is refused', (t) => {
   state.makeSockets();
   state.makeSockets();
   chmodSync(state.sockets, 0o755);
-  assert.throws(() => state.makeSockets(), /has to be a folder that only this user can open/);
+  assert.throws(() => state.makeSockets(), /must be a directory that only this user can access/);
 });

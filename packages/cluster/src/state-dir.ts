@@ -73,7 +73,7 @@ export class StateDir {
     mkdirSync(this.sockets, { recursive: true, mode: 0o700 });
     const { uid, mode } = lstatSync(this.sockets);
     if (uid !== process.getuid?.() || (mode & 0o077) !== 0)
-      throw new ConfigError(`${this.sockets} has to be a folder that only this user can open: remove it`);
+      throw new ConfigError(`${this.sockets} must be a directory that only this user can access; remove it and try again`);
   }
 
   get #socketsName(): string {

@@ -5,20 +5,20 @@ import { ApiClient, InformerFactory, loadKubeconfig } from '@flotilla/client';
 import { EventRecorder } from '@flotilla/controller-kit';
 import { ConfigError, type DoorAnswer, defineDaemon, integerFlag, listFlag, requiredFlag, serveHealth } from '@flotilla/process';
 import { type Options, readConfig } from './config.js';
-import { type Doorkeeper, DoorSet } from './door-set.js';
 import { nodePortDoors } from './node-ports.js';
 import { routeToPods } from './pod-routes.js';
+import { type Doorkeeper, DoorSet } from './published-ports.js';
 
 export const daemon = defineDaemon<Options>({
   name: 'doors',
-  description: "Lets this machine's own programs into hosts that are made of namespaces",
+  description: "Publishes the ports of a local cluster on this machine's loopback addresses",
   options(command) {
-    command.option('--kubeconfig <file>', 'how to reach the API servers, to learn of node ports');
+    command.option('--kubeconfig <file>', 'kubeconfig for watching Services and Nodes');
     command.option('--bind-address <ip>', 'address of the health and metrics server', '127.0.0.1');
     integerFlag(command, 'healthz-port', 'port of the health and metrics server', 10_254, { min: 0, max: 65_535 });
-    command.option('--any-node-address <ip>', 'the address whose node ports lead to any node', '127.0.0.1');
-    listFlag(command, 'doors', 'doors that are always open: outside-host:port=inside-host:port,…');
-    listFlag(command, 'nodes', 'nodes by the addresses that they have outside and inside: 127.10.1.1=172.31.241.21,…');
+    command.option('--any-node-address <ip>', 'address whose node ports are forwarded to any node', '127.0.0.1');
+    listFlag(command, 'doors', 'ports that are always published: outside-host:port=inside-host:port,…');
+    listFlag(command, 'nodes', 'loopback address and cluster address of each node: 127.10.1.1=172.31.241.21,…');
   },
   async run(options, context) {
     const { clock, random, log, metrics, signal } = context;
@@ -48,15 +48,16 @@ export const daemon = defineDaemon<Options>({
     });
     const factory = new InformerFactory(client);
     const services = factory.informer(resourceTypes.services);
-    const look = () =>
+    const sync = () =>
       services.hasSynced &&
       doors.update([...fixed, ...nodePortDoors([...services.list()], config.nodes, options.anyNodeAddress)]);
     const nodes = factory.informer(resourceTypes.nodes);
-    const route = (node: Node) => void routeToPods(node).catch((error: unknown) => log.warn({ err: error }, 'no route to pods'));
+    const route = (node: Node) =>
+      void routeToPods(node).catch((error: unknown) => log.warn({ err: error }, "failed to add the route to a node's pod CIDR"));
     nodes.addHandler({ added: route, updated: (before, node) => before.spec?.podCIDR !== node.spec?.podCIDR && route(node) });
-    services.addHandler({ added: look, updated: look, deleted: look });
-    // What the first list has is told of before it is complete.
-    services.synced(signal).then(look, () => {});
+    services.addHandler({ added: sync, updated: sync, deleted: sync });
+    // Handlers see the initial list before hasSynced is true, so sync once more when it is.
+    services.synced(signal).then(sync, () => {});
     await factory.run(signal);
     doors.close();
     await health.close();
@@ -64,15 +65,16 @@ export const daemon = defineDaemon<Options>({
   },
 });
 
-/** @throws ConfigError when nobody started this process who could open doors for it */
+/** @throws ConfigError if this process has no IPC channel to a supervisor */
 function supervisor(): Doorkeeper {
   const send = process.send?.bind(process);
-  if (send === undefined) throw new ConfigError('doors are opened by the supervisor that starts this process, and there is none');
-  process.on('disconnect', () => process.exit(0)); // without it, no door could be opened any more
+  if (send === undefined)
+    throw new ConfigError('the port forwarder needs a supervisor to open its sockets; start it with "flotilla up"');
+  process.on('disconnect', () => process.exit(0)); // no port can be published without the supervisor
   return {
     ask: (request) => void send(request),
     onAnswer: (listener) => {
-      // The supervisor sends these alone.
+      // The supervisor sends no other messages.
       process.on('message', (answer: DoorAnswer, socket) => listener(answer, socket as Server | DatagramSocket | undefined));
     },
   };

@@ -26,7 +26,7 @@ export function relayConnections(
     abortSocket(client);
   };
   server.on('connection', (client) => void serve(client));
-  server.on('error', (error) => log.warn({ err: error }, 'a door failed'));
+  server.on('error', (error) => log.warn({ err: error }, 'socket error on a published port'));
   return () => {
     server.close();
     for (const connection of relayed) connection.reset();

@@ -45,7 +45,7 @@ export function relayDatagrams(
     used(key, client);
     client.socket.send(data, target.port, target.host);
   });
-  door.on('error', (error) => log.warn({ err: error }, 'a door failed'));
+  door.on('error', (error) => log.warn({ err: error }, 'socket error on a published port'));
   return () => {
     for (const key of [...clients.keys()]) forget(key);
     door.close();

@@ -55,7 +55,7 @@ spec:
     assert.match(await create(), /^cp1 {2}\[install\] flotilla installed$/m);
     write(['cp1', 'n1']);
     const second = await create();
-    assert.match(second, /^cp1 {2}\[install\] flotilla is there$/m);
+    assert.match(second, /^cp1 {2}\[install\] flotilla is already installed$/m);
     assert.match(second, /^n1 {3}\[kubelet-start\] The cluster has signed/m);
     const nodes = await kubectl('get', 'nodes', '-o=wide');
     assert.match(nodes, /cp1 +Ready +control-plane .* containerd:.*\nn1 +Ready +<none> .* containerd:/);

@@ -49,8 +49,8 @@ describe('machines become a cluster, from the installed package', () => {
     for (const [command, message] of [
       [replaced('--token', 'abcdef.0123456789abcdef'), /does not know the token "abcdef".*flotilla token create/],
       [replaced('--discovery-token-ca-cert-hash', `sha256:${'0'.repeat(64)}`), /this is another cluster/],
-      [replaced('join', '10.77.0.11:1'), /no API server answers at 10\.77\.0\.11:1/],
-      [[...joinNode, '--node-name=cp1'], /has a node "cp1" already.*--node-name/],
+      [replaced('join', '10.77.0.11:1'), /cannot reach an API server at 10\.77\.0\.11:1/],
+      [[...joinNode, '--node-name=cp1'], /a node named "cp1" already exists.*--node-name/],
       [[...joinNode, '--node-name=no_name'], /\[ERROR Hostname\]/],
       [[...joinNode, '--control-plane', `--certificate-key=${'0'.repeat(64)}`], /encrypted with another key/],
     ] as const) {
@@ -134,7 +134,7 @@ describe('machines become a cluster, from the installed package', () => {
   test('a control plane that resets leaves the others able to go on', async () => {
     await saveSnapshot();
     const { stderr } = await machines.run('cp1', ['flotilla', 'restore', '/var/lib/snapshot']);
-    assert.match(stderr, /the control plane at 10\.77\.0\.12 still runs; "flotilla down" there first/);
+    assert.match(stderr, /the control plane at 10\.77\.0\.12 is still running; run "flotilla down"/);
     await machines.output('cp2', 'flotilla', 'reset', '--force');
     assert.equal(await machines.output('cp2', 'ls', '/var/lib'), '');
     await eventually('the first one writes alone', async () => {

@@ -21,11 +21,11 @@ describe('flotilla up, status, env, down', () => {
   test('up tells each step with its time, calls the example and ends with what to do next', () => {
     const lines = cluster.upOutput;
     for (const step of [
-      /3 store members: quorum, store-\d leads/,
+      /3 store members: quorum, store-\d is the leader/,
       /3 API servers behind/,
-      /scheduler-\d leads/,
+      /scheduler-\d is the leader/,
       /3 nodes Ready/,
-      /answers: /,
+      /responds: /,
     ]) {
       assert.match(lines, step);
       assert.match(lines.split('\n').find((line) => step.test(line)) ?? '', /^ *\d+\.\d s {2}/);
@@ -201,9 +201,9 @@ describe('flotilla up when it cannot', () => {
 
   test('bad flags are one clear line', async () => {
     for (const [flag, message] of [
-      ['--nodes=0', 'Error: --nodes: want a whole number from 1 to 200\n'],
-      ['--control-planes=2', 'Error: --control-planes: want an odd number; an even one survives no more losses\n'],
-      ['--cluster-cidr=10.0.0.1/16', 'Error: 10.0.0.1/16 has bits set behind its prefix\n'],
+      ['--nodes=0', 'Error: --nodes: want an integer from 1 to 200\n'],
+      ['--control-planes=2', 'Error: --control-planes: want an odd number; an even number tolerates no additional failures\n'],
+      ['--cluster-cidr=10.0.0.1/16', 'Error: 10.0.0.1/16 has host bits set; use the network address\n'],
     ] as const) {
       const { code, stderr } = await run(flotilla, ['up', `--state-dir=${await folder()}`, flag]);
       assert.deepEqual([code, stderr], [1, message]);

@@ -4,6 +4,7 @@ export { credentialsFor, matchesImage } from './credentials/keyring.js';
 export { parseSecretJson, runCredentialProgram } from './credentials/run-program.js';
 export type { ImageConfig, StoredImage } from './image.js';
 export { ImageError, type ImageErrorCode } from './image-error.js';
+export type { LayerProgress } from './layer-progress.js';
 export { decompress } from './layers/decompress.js';
 export { imageArchive } from './own/image-archive.js';
 export { ensureOwnImages, findOwnImage } from './own/own-images.js';

@@ -17,11 +17,16 @@ function wait(milestoneAt: (minute: number) => number) {
   return waitFor('the node', 120_000, attempt, { monotonicMs: () => nowMs, wallMs: () => nowMs, after });
 }
 
-test('a wait continues while there is progress', async () => {
+test('a wait continues while there is progress, and prints a line every few seconds', async (t) => {
+  const write = t.mock.method(process.stderr, 'write', () => true);
   assert.equal(await wait((minute) => minute), 'done');
+  const lines = write.mock.calls.map(({ arguments: [line] }) => line);
+  assert.deepEqual(lines.slice(0, 2), ['[wait] Waiting for the node (2 s)\n', '[wait] Waiting for the node (7 s)\n']);
+  assert.equal(lines.length, 120);
 });
 
-test('going in circles is no progress', async () => {
+test('going in circles is no progress', async (t) => {
+  t.mock.method(process.stderr, 'write', () => true);
   await assert.rejects(
     wait((minute) => minute % 2),
     /timed out waiting for the node/,

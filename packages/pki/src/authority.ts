@@ -190,7 +190,8 @@ function algorithmOf(key: KeyObject): webcrypto.EcKeyImportParams | webcrypto.Rs
   if (type === 'rsa') return { name: 'RSASSA-PKCS1-v1_5', hash: 'SHA-256' };
   if (type === 'ed25519') return { name: 'Ed25519' };
   const namedCurve = curves[details?.namedCurve ?? ''];
-  if (type !== 'ec' || namedCurve === undefined) throw new RangeError(`keys of type ${type} cannot sign certificates here`);
+  if (type !== 'ec' || namedCurve === undefined)
+    throw new RangeError(`unsupported signing key type ${type}; use an RSA or ECDSA key`);
   return { name: 'ECDSA', namedCurve };
 }
 

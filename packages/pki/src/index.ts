@@ -1,3 +1,3 @@
-export { type Asked, askForCertificate } from './ask-for-certificate.js';
 export { Authority, type CertificateRequest, createSigningKey, type KeyPair, type SigningPolicy } from './authority.js';
+export { type Asked, askForCertificate } from './generate-signing-request.js';
 export { SigningRequest } from './signing-request.js';

@@ -30,7 +30,7 @@ export class SigningRequest {
     } catch (error) {
       throw new RangeError(errorMessage(error));
     }
-    if (!holdsKey) throw new RangeError('x509: the signature of the request is not that of its key');
+    if (!holdsKey) throw new RangeError('x509: the signature of the certificate request does not match its public key');
     return new SigningRequest(parsed);
   }
 

@@ -6,14 +6,14 @@ import { applyEnvironment, type EnvironmentNotice } from './environment.js';
 import { checkFeatureGates, type FeatureGates, parseFeatureGates } from './feature-gates.js';
 import { addFlagTable, checkFlagTable, type FlagTable, type IgnoredSetting } from './flag-table.js';
 import { listFlag } from './flags.js';
+import { collectWhenQuiet } from './idle-gc.js';
 import { addLogFlags, logOptions } from './log-flags.js';
 import { createLogger } from './logging.js';
 import { createMetrics, type Metrics } from './metrics.js';
-import { collectWhenQuiet } from './quiet-collector.js';
 import { systemClock, systemRandom } from './system-clock.js';
 import { addVersionFlag } from './version.js';
 
-/** What the composition root of a daemon is given. */
+/** The dependencies that a daemon's `run` receives. */
 export interface DaemonContext {
   readonly name: string;
   readonly clock: Clock;
@@ -22,17 +22,17 @@ export interface DaemonContext {
   readonly metrics: Metrics;
   /** Aborts on SIGTERM and SIGINT: close everything, then return from `run`. */
   readonly signal: AbortSignal;
-  /** What `--feature-gates` set. */
+  /** The values of `--feature-gates`. */
   readonly featureGates?: FeatureGates;
 }
 
 type IsGiven = (option: string) => boolean;
 
-/** One of the processes that the `flotilla` executable can become. */
+/** A daemon that the `flotilla` executable can run. */
 export interface Daemon {
   readonly name: string;
   readonly description: string;
-  /** Flags may also come from variables that begin so: `ETCD` for `ETCD_NAME`. They lose to flags, and win over `--config`. */
+  /** Prefix of environment variables that set flags: `ETCD` for `ETCD_NAME`. Precedence: flags, variables, `--config`. */
   readonly environmentPrefix?: string;
   /** The `kind` of Kubernetes' configuration files that `--config` may name as well. */
   readonly configKind?: string;
@@ -49,16 +49,16 @@ export interface Daemon {
   /**
    * Runs until the context's signal aborts.
    * @param options the parsed flags, camel-cased as commander does
-   * @param isGiven whether somebody has set an option (`maxPods`), which may be what it is by default
-   * @throws ConfigError for what only the operator can mend
+   * @param isGiven whether an option (`maxPods`) was set explicitly, even to its default value
+   * @throws ConfigError for a problem that only the operator can fix
    */
   run(options: never, context: DaemonContext, isGiven?: IsGiven): Promise<void>;
 }
 
-/** How long a daemon may take to stop cleanly before it is ended. */
+/** How long a daemon may take to stop cleanly before it exits with an error. */
 const shutdownGraceMs = 15_000;
 
-/** Types a daemon's options; `options(command)` is the one that makes the claim true. */
+/** Types a daemon's options; `options(command)` must declare flags that match the type. */
 export function defineDaemon<Options>(
   daemon: Omit<Daemon, 'run'> & { run(options: Options, context: DaemonContext, isGiven?: IsGiven): Promise<void> },
 ): Daemon {
@@ -113,7 +113,7 @@ export function warnIgnored(log: Logger, ignored: readonly IgnoredSetting[]): vo
 
 /**
  * The `main` of every daemon: parses flags (and `--config`), sets up logs, metrics and signals, runs, exits.
- * Exit codes: 0 clean stop, 1 a mistake of the operator, 2 a bug.
+ * Exit codes: 0 clean stop, 1 a configuration error, 2 a bug.
  * @param argv the arguments after the daemon's name
  */
 export async function runDaemon(daemon: Daemon, argv: readonly string[]): Promise<never> {
@@ -174,7 +174,7 @@ function installSignals(stop: AbortController, log: Logger): void {
     if (stop.signal.aborted) process.exit(130);
     log.info({ signal }, 'stopping');
     setTimeout(() => {
-      log.error({ shutdownGraceMs }, 'did not stop in time');
+      log.error({ shutdownGraceMs }, 'shutdown timed out; exiting');
       process.exit(2);
     }, shutdownGraceMs).unref();
     stop.abort(new Error(`received ${signal}`));

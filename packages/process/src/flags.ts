@@ -73,7 +73,7 @@ function parseDurationFlag(text: string): number {
 
 function parseInteger(text: string, bounds: { readonly min?: number; readonly max?: number }): number {
   const value = Number(text);
-  if (!/^[+-]?\d+$/.test(text) || !Number.isSafeInteger(value)) throw new InvalidArgumentError(`"${text}" is not a whole number`);
+  if (!/^[+-]?\d+$/.test(text) || !Number.isSafeInteger(value)) throw new InvalidArgumentError(`"${text}" is not an integer`);
   if (bounds.min !== undefined && value < bounds.min) throw new InvalidArgumentError(`must be at least ${bounds.min}`);
   if (bounds.max !== undefined && value > bounds.max) throw new InvalidArgumentError(`must be at most ${bounds.max}`);
   return value;

@@ -119,7 +119,7 @@ async function refusalOf(
   const verified = tls?.clientCa !== undefined && (request.socket as TLSSocket).authorized;
   if (isOpen || (verified && delegation?.authorizeCertificates !== true)) return undefined;
   return access === undefined
-    ? { code: 401, text: 'Unauthorized: /metrics wants a client certificate\n' }
+    ? { code: 401, text: 'Unauthorized: /metrics requires a client certificate\n' }
     : access(request, path);
 }
 

@@ -12,12 +12,12 @@ export {
   runDaemon,
   warnIgnored,
 } from './daemon.js';
-export { type DoorAnswer, type DoorProtocol, type DoorRequest, doorKey } from './door-protocol.js';
 export { parseDuration } from './duration.js';
 export { checkFeatureGates, type FeatureGates, isFeatureGate, parseFeatureGates } from './feature-gates.js';
 export { addFlagTable, checkFlagTable, type FlagTable, type IgnoredSetting, ignoredFlags, rejectedFlags } from './flag-table.js';
 export { booleanFlag, durationFlag, hasCloudController, integerFlag, listFlag, requiredFlag } from './flags.js';
 export { type HealthCheck, type HealthOptions, type HealthServer, runChecks, serveHealth } from './health.js';
+export { collectWhenQuiet } from './idle-gc.js';
 export {
   addLeaderElectionFlags,
   electionOf,
@@ -33,7 +33,8 @@ export { metricsText } from './metrics-text.js';
 export { addAddress, announceAddress, findInterface, type NetworkInterface, removeAddress } from './network-interface.js';
 export { notifyReady } from './notify-ready.js';
 export { type NetworkFacts, ownAddress, readNetworkFacts } from './own-address.js';
-export { collectWhenQuiet } from './quiet-collector.js';
+export { type DoorAnswer, type DoorProtocol, type DoorRequest, doorKey } from './port-publishing-protocol.js';
+export { progressPrefix, progressPrinter, withProgress } from './progress.js';
 export { Buckets, type Labels, readHistogram } from './read-histogram.js';
 export { type ReloadingFile, reloadingFile } from './reloading-file.js';
 export { requestUrl } from './request-url.js';

@@ -19,8 +19,13 @@ export interface LeaderElectionFlags {
  */
 export function addLeaderElectionFlags(command: Command, lease: string): void {
   booleanFlag(command, 'leader-elect', `lead only while holding the Lease ${lease}`, true);
-  durationFlag(command, 'leader-elect-lease-duration', 'how long a silent leader keeps the lease', '15s');
-  durationFlag(command, 'leader-elect-renew-deadline', 'a leader that cannot renew for this long gives up', '10s');
+  durationFlag(
+    command,
+    'leader-elect-lease-duration',
+    'how long other candidates wait after the last renewal before they take over',
+    '15s',
+  );
+  durationFlag(command, 'leader-elect-renew-deadline', 'how long the leader retries a renewal before it stops leading', '10s');
   durationFlag(command, 'leader-elect-retry-period', 'time between attempts to acquire or renew', '2s');
   command.option('--leader-elect-resource-name <name>', 'use a Lease with this name instead');
   command.option('--leader-elect-resource-namespace <namespace>', 'use a Lease in this namespace instead');

@@ -1,5 +1,5 @@
 import { Counter, Gauge, Registry } from 'prom-client';
-import { registerProcFacts } from './proc-facts.js';
+import { registerProcFacts } from './proc-metrics.js';
 import { registerRuntime } from './runtime-metrics.js';
 
 /** A process's Prometheus registry, with what every process tells about itself. Values are read at scrape time, so an idle process stays idle. */

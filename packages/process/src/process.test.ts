@@ -77,7 +77,7 @@ test('variables fill in what the command line left out', () => {
     ['ETCD_NAME: environment variable is shadowed by the command-line flag', 'ETCD_NONSENSE: unrecognized environment variable'],
   );
   assert.throws(() => applyEnvironment(command, 'ETCD', { ETCD_HEARTBEAT_INTERVAL: 'x' }), {
-    message: 'invalid value "x" for ETCD_HEARTBEAT_INTERVAL: "x" is not a whole number',
+    message: 'invalid value "x" for ETCD_HEARTBEAT_INTERVAL: "x" is not an integer',
   });
 });
 

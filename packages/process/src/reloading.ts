@@ -35,7 +35,7 @@ export function reloading<T>({ paths, read, same, what, where }: Source<T>, log:
       for (const listener of listeners) listener(next);
       log.info(where, `${what} reloaded`);
     } catch (error) {
-      log.warn({ err: error, ...where }, `${what} not reloaded`);
+      log.warn({ err: error, ...where }, `failed to reload ${what}; keeping the previous version`);
     }
   };
   const { close } = watchFiles(paths, reload, log, everyMs);

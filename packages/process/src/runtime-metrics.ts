@@ -14,14 +14,14 @@ export function registerRuntime(registers: Registry[]): void {
     { version: process.version },
     1,
   );
-  gauge(
-    'nodejs_heap_size_total_bytes',
-    'JavaScript heap taken from the system, in bytes.',
-    () => process.memoryUsage().heapTotal,
-  );
+  gauge('nodejs_heap_size_total_bytes', 'JavaScript heap allocated, in bytes.', () => process.memoryUsage().heapTotal);
   gauge('nodejs_heap_size_used_bytes', 'JavaScript heap in use, in bytes.', () => process.memoryUsage().heapUsed);
   gauge('nodejs_external_memory_bytes', 'Memory of buffers and native objects, in bytes.', () => process.memoryUsage().external);
-  gauge('nodejs_active_resources', 'What keeps the event loop alive.', () => process.getActiveResourcesInfo().length);
+  gauge(
+    'nodejs_active_resources',
+    'Number of active resources that keep the event loop alive.',
+    () => process.getActiveResourcesInfo().length,
+  );
   new Counter({
     name: 'nodejs_eventloop_busy_seconds_total',
     help: 'Time that the event loop has spent on work, in seconds.',

@@ -27,9 +27,9 @@ export function addServingFlags(command: Command, defaultPort: number): void {
   integerFlag(command, 'secure-port', 'port of the health and metrics server', defaultPort, { min: 0, max: 65_535 });
   command.option(
     '--tls-cert-file <file>',
-    'certificate of that server (default: self-signed if another TLS, authentication or authorization flag is set, else plain HTTP)',
+    'serving certificate of the health and metrics server (default: self-signed if another TLS, authentication or authorization flag is set, else plain HTTP)',
   );
-  command.option('--tls-private-key-file <file>', 'its key');
+  command.option('--tls-private-key-file <file>', 'private key of --tls-cert-file');
   command.option('--client-ca-file <file>', 'CA that verifies client certificates; /metrics then requires authentication');
   addTlsPolicyFlags(command);
 }

@@ -23,7 +23,9 @@ export function watchFiles(paths: readonly string[], changed: () => void, log: L
       clearTimeout(settling);
       settling = setTimeout(changed, settleMs).unref();
     });
-    watcher.on('error', (error) => log.warn({ err: error, folder }, 'folder is no longer watched'));
+    watcher.on('error', (error) =>
+      log.warn({ err: error, folder }, 'failed to watch the directory; changes to its files are not reloaded'),
+    );
     watchers.push(watcher);
   }
   const looking = setInterval(changed, everyMs).unref();

@@ -24,7 +24,7 @@ export function keepCertificatesValid({ clock, log, everyMs, isDue, renew }: Ren
         log.info({}, 'certificates renewed');
       }
     } catch (error) {
-      log.warn({ err: error }, 'certificates not renewed, trying again');
+      log.warn({ err: error }, 'failed to renew certificates; retrying');
       delayMs = Math.min(everyMs, renewalRetryMs);
     }
     if (!ended) cancel = clock.after(delayMs, () => void look());

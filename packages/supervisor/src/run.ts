@@ -47,7 +47,7 @@ export async function runSupervisor(
   const log = await createLogger({ name: 'supervisor', level: 'info', format: 'json' });
   makeRoomForPods();
   const ending = new AbortController();
-  const shutdown = () => ending.abort(new Error('the cluster is going down'));
+  const shutdown = () => ending.abort(new Error('the cluster is shutting down'));
   process.on('SIGTERM', shutdown);
   process.on('SIGINT', shutdown);
   await machine?.start(log, ending.signal);
@@ -97,7 +97,7 @@ export async function runSupervisor(
   log.info({}, 'all processes stopped');
 }
 
-/** Certificates that several hosts share are their maker's to renew. In a process of its own: the library for them is large. */
+/** Renews in a child process, because the X.509 library is large. Certificates outside the state directory are renewed by their creator. */
 function renewalOf(state: StateDir, machine: MachineHooks | undefined, log: Logger): Cancel {
   if (dirname(state.pki) !== state.root) return () => {};
   const [executable, ...leading] = flotillaCommand;
@@ -109,11 +109,11 @@ function renewalOf(state: StateDir, machine: MachineHooks | undefined, log: Logg
   });
 }
 
-/** Where control groups are this user's, those of pods will lie beside the one of all processes that start here. */
+/** If this user owns the cgroup, moves its processes into a leaf, so that pod cgroups can be created beside it. */
 function makeRoomForPods(): void {
   try {
     leaveRoomForGroups();
   } catch {
-    // not this user's: kubelets say that there are no limits
+    // The cgroup is not delegated: kubelets report that limits are not enforced.
   }
 }

@@ -166,6 +166,9 @@ export class Supervisor {
       if (waiting.length === 0) return;
       await sleep(clock, stageProbeIntervalMs, signal);
     }
-    log.warn({ waiting: waiting.map(({ spec }) => spec.name) }, 'stage is not healthy, going on');
+    log.warn(
+      { waiting: waiting.map(({ spec }) => spec.name) },
+      'timed out waiting for processes to become healthy; starting the next stage',
+    );
   }
 }

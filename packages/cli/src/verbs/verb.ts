@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 
-/** One word after `flotilla`. Its folder says everything about it; `verbs/index.ts` lists it. */
+/** A subcommand of `flotilla`. Each has its own directory, and is listed in `verbs/index.ts`. */
 export interface Verb {
   readonly name: string;
   readonly description: string;
@@ -19,7 +19,7 @@ export interface Verb {
   run(positional: readonly string[], options: VerbOptions, program: Command): Promise<number>;
 }
 
-/** A word that is followed by one of several verbs: `flotilla image list`. */
+/** A command that has subcommands: `flotilla image list`. */
 export interface VerbGroup {
   readonly name: string;
   readonly description: string;

@@ -94,5 +94,5 @@ test('an authority that OpenSSL made is used, never replaced, and asked for its 
     assert.match(openssl('verify', '-CAfile', cert, join(folder, `${name}.crt`)), /: OK/);
   assert.equal(await ensureClusterPki(folder, cluster, Date.now()), 0);
   rmSync(key);
-  await assert.rejects(ensureClusterPki(folder, cluster, Date.now()), /ca\.crt has no ca\.key beside it/);
+  await assert.rejects(ensureClusterPki(folder, cluster, Date.now()), /ca\.crt exists, but ca\.key is missing/);
 });

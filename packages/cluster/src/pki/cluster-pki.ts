@@ -179,7 +179,7 @@ class Writer {
     const existing = this.#readPair(name);
     if (existing === undefined && this.#read(`${name}.crt`) !== undefined)
       throw new ConfigError(
-        `${join(this.#folder, name)}.crt has no ${name}.key beside it, which signs the cluster's certificates`,
+        `${join(this.#folder, name)}.crt exists, but ${name}.key is missing; the CA key is needed to sign certificates, so copy it to the same directory`,
       );
     const known = existing === undefined ? undefined : await Authority.load(existing);
     if (known === undefined || known.validFromMs > this.#nowMs) {

@@ -4,6 +4,7 @@ import { digestOf, verified, wrongDigest } from '../digest.js';
 import { findManifest } from '../find-manifest.js';
 import type { StoredImage } from '../image.js';
 import { ImageError, withContext } from '../image-error.js';
+import { type LayerProgress, reportingProgress } from '../layer-progress.js';
 import type { BlobUnpacker } from '../layers/blob-unpacker.js';
 import { manifestTypes, pairLayers, parseConfiguration, parseManifest } from '../manifest.js';
 import type { Reference } from '../reference.js';
@@ -29,6 +30,7 @@ export interface ResolveOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly signal?: AbortSignal | undefined;
+  readonly onProgress?: ((layer: LayerProgress) => void) | undefined;
 }
 
 /**
@@ -91,7 +93,11 @@ async function isUnchanged(
   return present.repoDigests.includes(`${repository}@${answer?.headers['docker-content-digest']}`);
 }
 
-async function openImage(reference: Reference, unpacker: BlobUnpacker, context: DownloadContext): Promise<NewImage> {
+async function openImage(
+  reference: Reference,
+  unpacker: BlobUnpacker,
+  context: DownloadContext & ResolveOptions,
+): Promise<NewImage> {
   const accept = manifestTypes.join(', ');
   const readManifest = async (object: string) => {
     const bytes = await downloadDocument(`manifests/${object}`, accept, context);
@@ -106,8 +112,11 @@ async function openImage(reference: Reference, unpacker: BlobUnpacker, context: 
   return {
     names: [`${reference.repository}@${digest}`, ...(reference.digest === undefined ? [reference.name] : [])],
     configuration,
-    layers: pairLayers(layers, parseConfiguration(configuration)).map(([{ digest: blob }, diffId]) =>
-      unpacker.layer(diffId, (signal) => verified(download(`blobs/${blob}`, { ...context, signal }), blob, 'blob')),
+    layers: pairLayers(layers, parseConfiguration(configuration)).map(([blob, diffId]) =>
+      unpacker.layer(diffId, (signal) => {
+        const chunks = download(`blobs/${blob.digest}`, { ...context, signal });
+        return verified(reportingProgress(chunks, blob, context.onProgress), blob.digest, 'blob');
+      }),
     ),
   };
 }

@@ -5,6 +5,7 @@ import type { Credentials } from '../credentials/credentials.js';
 import { readImages } from '../files/read-images.js';
 import type { StoredImage } from '../image.js';
 import { ImageError, withContext } from '../image-error.js';
+import type { LayerProgress } from '../layer-progress.js';
 import { BlobUnpacker } from '../layers/blob-unpacker.js';
 import { decompress } from '../layers/decompress.js';
 import { unpackLayer } from '../layers/unpack.js';
@@ -27,6 +28,8 @@ export interface PullOptions {
   /** Tried one after the other; without any, the registry is asked as a stranger. */
   readonly credentials?: readonly Credentials[];
   readonly signal?: AbortSignal;
+  /** Called as each missing layer downloads. */
+  readonly onProgress?: ((layer: LayerProgress) => void) | undefined;
 }
 
 /** The images of one machine, in one folder that any number of processes use at once; see this package's README. */
@@ -68,7 +71,7 @@ export class ImageStore {
    * Brings an image from its registry, or the newest one of a tag. Images that were made on this machine are there already.
    * @throws ImageError in containerd's words; the signal's reason
    */
-  async pull(text: string, { credentials = [], signal }: PullOptions = {}): Promise<StoredImage> {
+  async pull(text: string, { credentials = [], signal, onProgress }: PullOptions = {}): Promise<StoredImage> {
     const reference = parseReference(text);
     const own = await this.#index.records.ownOf(reference);
     if (own !== undefined) return own;
@@ -76,7 +79,7 @@ export class ImageStore {
     let failure: unknown;
     for (const one of credentials.length === 0 ? [{}] : credentials) {
       try {
-        return await this.#pull(reference, one, signal);
+        return await this.#pull(reference, one, signal, onProgress);
       } catch (error) {
         signal?.throwIfAborted();
         failure = withContext(`failed to pull and unpack image "${reference.name}"`, error);
@@ -146,11 +149,16 @@ export class ImageStore {
     return this.#index.collect(policy);
   }
 
-  async #pull(reference: Reference, credentials: Credentials, signal: AbortSignal | undefined): Promise<StoredImage> {
+  async #pull(
+    reference: Reference,
+    credentials: Credentials,
+    signal: AbortSignal | undefined,
+    onProgress: PullOptions['onProgress'],
+  ): Promise<StoredImage> {
     const { clock, log, registries: settings = {}, random = { next: Math.random } } = this.#options;
     const startMs = clock.monotonicMs();
     const present = (await this.#index.records.find(reference.name))?.image;
-    const options = { settings, present, log, unpacker: this.#unpacker, credentials, clock, random, signal };
+    const options = { settings, present, log, unpacker: this.#unpacker, credentials, clock, random, signal, onProgress };
     const { resolveImage } = await import('../registry/remote-image.js'); // most images are here: only who pulls needs an HTTP client
     const remote = await resolveImage(reference, options).catch((error: unknown) => {
       throw withContext(`failed to resolve reference "${reference.name}"`, error);

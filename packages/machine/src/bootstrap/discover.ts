@@ -35,7 +35,7 @@ export async function discoverCluster(endpoint: string, token: BootstrapToken, p
       if (signatureBy(token, data) !== undefined) return { info: verifyClusterInfo(data, token, pins), clusterMs };
       if (systemClock.monotonicMs() > deadlineMs)
         throw new ConfigError(
-          `the cluster at ${endpoint} does not know the token "${token.id}": it has ended, or is another cluster's; ` +
+          `the cluster at ${endpoint} does not know the token "${token.id}": it has expired or belongs to another cluster; ` +
             '"flotilla token create --print-join-command" on a control plane prints a new command',
         );
       await sleep(systemClock, pollMs);
@@ -57,7 +57,7 @@ async function readClusterInfo(endpoint: string, dispatcher: Agent): Promise<Ans
     text = await response.body.text();
   } catch (error) {
     throw new ConfigError(
-      `no API server answers at ${endpoint}: ${errorMessage(error)}; is the address right, and does the way there let TCP port ${endpoint.split(':').at(-1)} pass?`,
+      `cannot reach an API server at ${endpoint}: ${errorMessage(error)}; check the address, and that firewalls allow TCP port ${endpoint.split(':').at(-1)}`,
     );
   }
   if (code === 200) {
@@ -66,6 +66,6 @@ async function readClusterInfo(endpoint: string, dispatcher: Agent): Promise<Ans
     return { data, clusterMs: Number.isNaN(clusterMs) ? undefined : clusterMs };
   }
   throw new ConfigError(
-    `${url} answers ${code}: this is no cluster that machines can join; "flotilla init" makes one, and "flotilla up" does not`,
+    `${url} returned status ${code}: machines cannot join this cluster; create it with "flotilla init", not "flotilla up"`,
   );
 }

@@ -33,7 +33,7 @@ export async function joinAsControlPlane(
   const { host, taints } = machine;
   if (!existsSync(join(pki, `${certificateNames.storeCa}.key`)))
     await downloadCertificates(bootstrap, pki, key, machine.settings.externalStore);
-  say(`[download-certs] The cluster's authorities are in "${pki}"`);
+  say(`[download-certs] Saved the cluster's CAs to "${pki}"`);
   const cluster = clusterOf(machine);
   const { ensureStatePki } = await import('@flotilla/cluster/generate-pki');
   const written = await ensureStatePki(state, cluster, systemClock.wallMs());
@@ -67,7 +67,7 @@ export async function joinAsControlPlane(
     await applyAddonsOnAllControlPlanes(client, machine, pki);
   });
   say(
-    `\nThis machine is the control plane ${host.name} now. To use the cluster from here:\n\n  export KUBECONFIG=${state.kubeconfig}`,
+    `\nThis machine has joined the cluster as the control plane ${host.name}. To use the cluster from here:\n\n  export KUBECONFIG=${state.kubeconfig}`,
   );
 }
 

@@ -32,5 +32,5 @@ export async function joinAsNode(
   await withClient(connect(await loadKubeconfig(identity, { servers: [server] })), (client) =>
     nodeReady(state, client, host.name),
   );
-  say(`\nThis machine is the node ${host.name} now. "kubectl get nodes" on a control plane shows it.`);
+  say(`\nThis machine has joined the cluster as the node ${host.name}. Run "kubectl get nodes" on a control plane to see it.`);
 }

@@ -58,7 +58,7 @@ export function readMachineOptions(flags: MachineFlags, config: Readonly<Record<
   const wanted = flags.apiserverAdvertiseAddress ?? (configured === placeholderAddress ? undefined : configured);
   const address = wanted === undefined || wanted === '0.0.0.0' ? found : wanted;
   if (address === undefined)
-    throw new ConfigError('this machine has no address that others could reach; name one with --apiserver-advertise-address');
+    throw new ConfigError('this machine has no routable address; specify one with --apiserver-advertise-address');
   if (isIP(address) !== 4) throw new ConfigError(`--apiserver-advertise-address: "${address}" is not an IPv4 address`);
   const name = (flags.nodeName ?? textAt(config, 'nodeRegistration.name') ?? hostname()).toLowerCase();
   return {

@@ -75,6 +75,6 @@ export async function refuseTakenName(client: ApiClient, { name }: Host): Promis
 
 function nameTaken(name: string): ConfigError {
   return new ConfigError(
-    `the cluster has a node "${name}" already: give this machine another name with --node-name, or, if that node is gone for good, "kubectl delete node ${name}" first`,
+    `a node named "${name}" already exists in the cluster; choose another name with --node-name or, if that node no longer exists, run "kubectl delete node ${name}" first`,
   );
 }

@@ -106,7 +106,7 @@ export async function readClusterInfo(client: ApiClient): Promise<ClusterInfo> {
     return parseClusterInfo((await client.resource<ConfigMap>(resourceTypes.configMaps).get(name, { namespace })).data ?? {});
   } catch (error) {
     if (!hasReason(error, 'NotFound')) throw error;
-    throw new ConfigError('machines cannot join this cluster: "flotilla init" makes clusters that they can join');
+    throw new ConfigError('machines cannot join this cluster: it was not created by "flotilla init"');
   }
 }
 
@@ -124,7 +124,7 @@ export async function createToken(client: ApiClient, text: string | undefined, o
     const { id, secret } = parseToken(token);
     const existing = await secrets.get(tokenSecretName(id), { namespace: tokenNamespace });
     if (Buffer.from(existing.data?.['token-secret'] ?? '', 'base64').toString() !== secret)
-      throw new ConfigError(`a token with id "${id}" already exists; "flotilla token delete ${id}" deletes it`);
+      throw new ConfigError(`a token with id "${id}" already exists; delete it with "flotilla token delete ${id}"`);
   }
   return token;
 }
@@ -181,7 +181,7 @@ export async function downloadCertificates(
     .catch((error: unknown) => {
       if (!hasReason(error, 'NotFound')) throw error;
       throw new ConfigError(
-        `the cluster keeps its certificates for two hours only, and these are over: run "flotilla certs upload" on a control plane, and join with the key that it prints`,
+        `the uploaded certificates are missing or have expired (they are kept for two hours); run "flotilla certs upload" on a control plane, and join with the key that it prints`,
       );
     });
   // A machine may have its own client certificate for etcd.

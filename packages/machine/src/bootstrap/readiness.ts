@@ -79,7 +79,7 @@ async function withReasons(state: StateDir, wait: () => Promise<unknown>): Promi
       [
         error.message,
         ...sick,
-        `Logs are in ${state.logs}. Run the same command again to go on, or "flotilla reset" to begin anew.`,
+        `Logs are in ${state.logs}. Run the same command again to resume, or "flotilla reset" to start over.`,
       ].join('\n'),
     );
   }

@@ -17,7 +17,7 @@ import { nodeClient, nodeServer, requestCertificate } from './request-certificat
  */
 export async function renewCertificates(state: StateDir, nowMs: number, all: boolean): Promise<number> {
   const saved = state.load();
-  if (saved === undefined) throw new ConfigError(`${state.root} holds no cluster`);
+  if (saved === undefined) throw new ConfigError(`${state.root} contains no cluster; check --state-dir`);
   const { cluster, machine, storeHost } = saved;
   if (storeHost !== undefined)
     return (await import('@flotilla/cluster/generate-pki')).ensureStoreHostPki(state.pki, storeHost.host, nowMs, all);

@@ -45,13 +45,15 @@ export async function requestCertificate(client: ApiClient, wanted: Wanted): Pro
     spec: { request: Buffer.from(request).toString('base64'), signerName, usages },
   });
   const cert = await waitFor(
-    `the certificate of ${wanted.commonName}; "kubectl get csr ${metadata.name}" tells who has to approve it`,
+    `the certificate of ${wanted.commonName} (check "kubectl get csr ${metadata.name}")`,
     certificateWaitMs,
     async () => {
       const { status } = await requests.get(metadata.name);
       const refusal = status?.conditions?.find(({ type }) => type === 'Denied' || type === 'Failed');
       if (refusal !== undefined)
-        throw new ConfigError(`the cluster refuses a certificate for ${wanted.commonName}: ${refusal.message || refusal.reason}`);
+        throw new ConfigError(
+          `the cluster rejected the certificate request of ${wanted.commonName}: ${refusal.message || refusal.reason}`,
+        );
       return status?.certificate === undefined ? undefined : Buffer.from(status.certificate, 'base64').toString();
     },
   );

@@ -57,7 +57,7 @@ export class StoreMembers {
   async expect(host: Host): Promise<string> {
     const own = storePeerUrl(host.address);
     const isExpected = (members: readonly Member[]) => members.some(({ peerURLs }) => peerURLs.includes(own));
-    const members = await waitFor('the store to take in another member', promotionWaitMs, async () => {
+    const members = await waitFor('the store to accept a new member', promotionWaitMs, async () => {
       if (!isExpected(await this.list())) await this.#add(own);
       return this.list();
     });
@@ -73,7 +73,9 @@ export class StoreMembers {
     } catch (error) {
       const text = errorMessage(error);
       if (!untilOthersHaveJoined.test(text)) throw new ConfigError(text);
-      throw new Error(`${text}; if no other machine is joining now, one was interrupted: go on there, or "flotilla reset"`);
+      throw new Error(
+        `${text}; if no other machine is joining now, an earlier join was interrupted: resume it, or run "flotilla reset" on that machine`,
+      );
     }
   }
 
@@ -82,7 +84,7 @@ export class StoreMembers {
     await waitFor('the new store member to catch up', promotionWaitMs, async () => {
       const member = (await this.list()).find(({ peerURLs }) => peerURLs.includes(storePeerUrl(address)));
       if (member === undefined)
-        throw new ConfigError(`the store has no member at ${address} any more; run "flotilla reset" here and join again`);
+        throw new ConfigError(`the store no longer has a member at ${address}; run "flotilla reset" here and join again`);
       if (member.isLearner === true) await this.#call('promote', { ID: member.ID });
       return true;
     });

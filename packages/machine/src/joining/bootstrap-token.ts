@@ -31,7 +31,7 @@ const letters = 'abcdefghijklmnopqrstuvwxyz0123456789';
 export function parseToken(text: string): BootstrapToken {
   const [, id, secret] = tokenFormat.exec(text) ?? [];
   if (id === undefined || secret === undefined)
-    throw new ConfigError(`the token "${text}" is not of the form "${tokenPattern}"; "flotilla token create" makes one`);
+    throw new ConfigError(`the token "${text}" is not of the form "${tokenPattern}"; create one with "flotilla token create"`);
   return { id, secret };
 }
 
@@ -97,5 +97,5 @@ export function readTtl(flag: string, text: string | undefined): number | undefi
   } catch {
     // told below
   }
-  throw new ConfigError(`${flag}: want a time such as 24h or 30m, or 0, not "${text}"`);
+  throw new ConfigError(`${flag}: want a duration such as 24h or 30m, or 0, not "${text}"`);
 }

@@ -11,7 +11,7 @@ const keyFormat = /^[0-9a-f]{64}$/i;
 export function parseCertificateKey(text: string): Buffer {
   if (!keyFormat.test(text))
     throw new ConfigError(
-      '--certificate-key: want the 64 hexadecimal digits that "flotilla init" printed; "flotilla certs upload" makes new ones',
+      '--certificate-key: want the 64 hexadecimal digits that "flotilla init" printed; "flotilla certs upload" prints a new key',
     );
   return Buffer.from(text, 'hex');
 }
@@ -30,7 +30,7 @@ export function decrypt(data: Buffer, key: Buffer): string {
     return Buffer.concat([decipher.update(data.subarray(nonceBytes, tagAt)), decipher.final()]).toString('utf8');
   } catch {
     throw new ConfigError(
-      '--certificate-key: the uploaded certificates were encrypted with another key; "flotilla certs upload" on a control plane uploads them anew',
+      '--certificate-key: the uploaded certificates were encrypted with another key; run "flotilla certs upload" on a control plane to get a new key',
     );
   }
 }

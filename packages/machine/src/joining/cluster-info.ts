@@ -38,14 +38,14 @@ export function verifyClusterInfo(
   const { kubeconfig = '' } = data;
   if (!isSignedBy(token, kubeconfig, signatureBy(token, data) ?? ''))
     throw new ConfigError(
-      `the cluster's information is not signed with this token: its second half is wrong, or somebody else answers; ` +
+      `the cluster-info ConfigMap is not signed with this token: the token secret is wrong, or this is a different server; ` +
         `"flotilla token create --print-join-command" on a control plane prints the right command`,
     );
   const info = parseClusterInfo(data);
   const hash = publicKeyHash(info.ca);
   if (pins.length > 0 && !pins.includes(hash))
     throw new ConfigError(
-      `--discovery-token-ca-cert-hash: the cluster's authority is ${hash}, not ${pins.join(' or ')}; this is another cluster, or the hash was ` +
+      `--discovery-token-ca-cert-hash: the hash of the cluster CA is ${hash}, not ${pins.join(' or ')}; this is another cluster, or the hash was ` +
         'mistyped: "flotilla token create --print-join-command" on a control plane prints the right command',
     );
   return info;

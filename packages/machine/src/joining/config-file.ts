@@ -61,10 +61,10 @@ function partOf({ apiVersion, kind }: Fields, path: string): keyof KubeadmConfig
   if (kind === 'KubeProxyConfiguration' && apiVersion === 'kubeproxy.config.k8s.io/v1alpha1') return 'proxy';
   const [found = '', version = ''] = String(apiVersion).split('/');
   if (found !== group)
-    throw new ConfigError(`${path}: ${String(kind)} of ${String(apiVersion)} is not understood here, only ${group}`);
+    throw new ConfigError(`${path}: ${String(kind)} of ${String(apiVersion)} is not supported; the API group must be ${group}`);
   if (!versions.includes(version))
     throw new ConfigError(
-      `${path}: ${group}/${version} is not a version that this flotilla reads (${versions.join(', ')}); write the file for one of these, or update flotilla`,
+      `${path}: ${group}/${version} is not a supported version (${versions.join(', ')}); convert the file to one of these, or upgrade Flotilla`,
     );
   const part = parts[String(kind)];
   if (part === undefined) throw new ConfigError(`${path}: unknown kind "${String(kind)}", want ${Object.keys(parts).join(', ')}`);

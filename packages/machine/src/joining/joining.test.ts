@@ -39,7 +39,7 @@ describe('tokens', () => {
     assert.throws(() => checkTokenOptions({ usages: ['x'], groups: [] }), /--usages/);
     assert.throws(() => checkTokenOptions({ usages: [], groups: ['system:masters'] }), /--groups/);
     assert.equal(readTtl('--ttl', '30m'), 1_800_000);
-    for (const wrong of ['-1h', 'soon']) assert.throws(() => readTtl('--ttl', wrong), /--ttl: want a time/);
+    for (const wrong of ['-1h', 'soon']) assert.throws(() => readTtl('--ttl', wrong), /--ttl: want a duration/);
   });
 });
 
@@ -146,11 +146,11 @@ etcd: { external: { endpoints: ["https://e:2379"], caFile: /e/ca.crt } }`;
 
   test('is refused when it says what nobody here understands', () => {
     for (const [change, message] of [
-      [['v1beta4', 'v1beta9'], /v1beta9 is not a version that this flotilla reads \(v1beta3, v1beta4\)/],
+      [['v1beta4', 'v1beta9'], /v1beta9 is not a supported version \(v1beta3, v1beta4\)/],
       [['controlPlaneEndpoint', 'controlPlaneEnd'], /unknown field "controlPlaneEnd" of ClusterConfiguration/],
       [['podSubnet', 'podSub'], /unknown field "networking.podSub"/],
       [['kind: Init', 'kind: Reset'], /unknown kind "ResetConfiguration"/],
-      [['kubeadm.k8s.io', 'example.com'], /example.com\/v1beta4 is not understood/],
+      [['kubeadm.k8s.io', 'example.com'], /example.com\/v1beta4 is not supported/],
       [['networking: {', 'networking: {{'], /f: /],
     ] as const)
       assert.throws(() => parseConfig(text.replace(change[0], change[1]), 'f'), message);

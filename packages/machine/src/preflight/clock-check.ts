@@ -13,7 +13,7 @@ export function clockCheck(nowMs: number, clusterMs: number | undefined): Check 
       const aheadMs = clusterMs === undefined ? 0 : nowMs - clusterMs;
       if (Math.abs(aheadMs) <= clockDifferenceMsMax) return undefined;
       const side = aheadMs > 0 ? 'ahead of' : 'behind';
-      return `the clock of this machine is ${durationText(Math.abs(aheadMs))} ${side} the cluster's (here it is ${new Date(nowMs).toISOString()}); set it, for example by "timedatectl set-ntp true"`;
+      return `the clock of this machine is ${durationText(Math.abs(aheadMs))} ${side} the cluster's (here it is ${new Date(nowMs).toISOString()}); synchronize it, for example with "timedatectl set-ntp true"`;
     },
   };
 }

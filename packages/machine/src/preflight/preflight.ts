@@ -38,14 +38,14 @@ export async function runChecks(
   }
   if (errors.length === 0) return;
   throw new ConfigError(
-    `[preflight] nothing was changed, since these checks failed:\n${errors.join('\n')}\n` +
-      '--ignore-preflight-errors=NAME,… makes errors warnings',
+    `[preflight] nothing was changed, because these checks failed:\n${errors.join('\n')}\n` +
+      'To treat errors as warnings, use --ignore-preflight-errors=NAME,…',
   );
 }
 
 export const rootCheck: Check = {
   name: 'IsPrivilegedUser',
-  problem: () => (isRoot() ? undefined : 'user is not running as root; run the same with sudo'),
+  problem: () => (isRoot() ? undefined : 'user is not running as root; run the command with sudo'),
 };
 
 /** The kubelet would run these static pods of kubeadm's, and they would compete for the same ports. */
@@ -68,7 +68,7 @@ export function machineChecks(state: StateDir, machine: Machine, specs: readonly
       problem: () =>
         nodeName.test(host.name) && host.name.length <= 253
           ? undefined
-          : `"${host.name}" cannot name a node: want lower-case letters, digits, "-" and "."; give --node-name`,
+          : `"${host.name}" is not a valid node name: want lower-case letters, digits, "-" and "."; set --node-name`,
     },
     {
       name: 'FileExisting-ip',
@@ -109,9 +109,9 @@ export function portChecks(state: StateDir, specs: readonly ProcessSpec[]): Chec
         const error = await tryListen(host, port);
         if (error === undefined) return undefined;
         if (error.code === 'EADDRNOTAVAIL')
-          return `${host} is no address of this machine; name one with --apiserver-advertise-address`;
+          return `${host} is not an address of this machine; specify one with --apiserver-advertise-address`;
         const holder = portHolder(port);
-        return `Port ${port} is in use${holder === undefined ? '' : ` by ${holder}`}; stop it: ${name} listens there`;
+        return `Port ${port} is in use${holder === undefined ? '' : ` by ${holder}`}; stop that program, because ${name} needs the port`;
       },
     };
   });
@@ -143,19 +143,19 @@ export function refuseOtherCluster(state: StateDir, machine: Machine): void {
   if (saved === undefined) return;
   const { machine: before } = saved;
   const other = (what: string) =>
-    new ConfigError(`${state.root} ${what}; "flotilla reset" makes this machine as new, and another --state-dir leaves it alone`);
-  if (saved.storeHost !== undefined) throw other('holds a store member');
-  if (before === undefined) throw other('holds a cluster that "flotilla up" made');
+    new ConfigError(`${state.root} ${what}; run "flotilla reset" to delete it, or use another --state-dir`);
+  if (saved.storeHost !== undefined) throw other('contains a store member');
+  if (before === undefined) throw other('contains a local cluster created by "flotilla up"');
   const shape = ({ host, controlPlane, settings }: Machine) =>
     [host.name, host.address, controlPlane, settings.controlPlaneEndpoint, settings.podSubnet, settings.serviceSubnet].join(' ');
   if (shape(before) === shape(machine)) {
     if (hasStoreMember(before) !== hasStoreMember(machine))
-      throw other('holds a control plane with the other etcd topology, and its data would not move');
-    if (before.settings.dnsDomain !== machine.settings.dnsDomain) throw other('holds a cluster with another DNS domain');
+      throw other('contains a control plane with a different etcd topology, and its data cannot be migrated');
+    if (before.settings.dnsDomain !== machine.settings.dnsDomain) throw other('contains a cluster with a different DNS domain');
     return;
   }
   const what = before.controlPlane ? 'a control plane' : 'a node';
   throw other(
-    `says that this machine is already ${what} of the cluster at ${before.settings.controlPlaneEndpoint}, as "${before.host.name}" (${before.host.address})`,
+    `shows that this machine is already ${what} of the cluster at ${before.settings.controlPlaneEndpoint}, as "${before.host.name}" (${before.host.address})`,
   );
 }

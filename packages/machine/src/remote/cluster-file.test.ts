@@ -85,8 +85,8 @@ test('the sample has no warnings, and init understands it with its options uncom
 
 for (const [from, to, message] of [
   ['kind: Cluster', 'kind: Other', /f: want a document of kind Cluster/],
-  ['name: n3', 'name: n2', /"n2" is there twice/],
-  ['master: [cp1]', 'master: []', /control-plane: name at least one host/],
+  ['name: n3', 'name: n2', /"n2" is listed twice/],
+  ['master: [cp1]', 'master: []', /control-plane: list at least one host/],
   ['etcd: [cp1]', 'etcd: [n3]', /list either all control planes, or only hosts that have no other role/],
   ['[2:3]', '[2:4]', /there is no host "n4"/],
   ['kube-vip', 'nginx', /want haproxy or kube-vip/],
@@ -100,9 +100,9 @@ for (const [from, to, message] of [
   ['012345', '!secret x', /Unresolved tag/],
   ['2222', 'ssh', /hosts\[1\].port: want a port/],
   ['[2:3]', '[3:2]', /range "n\[3:2\]" is empty/],
-  ['10.0.0.13', '10.0.0.12', /"10.0.0.12" is there twice/],
+  ['10.0.0.13', '10.0.0.12', /"10.0.0.12" is listed twice/],
   ['lb.local', '"lb.local; x"', /controlPlaneEndpoint.domain: want/],
-  ['internalAddress: 10.0.0.11, ', '', /"host.example.com" is not an IPv4 address; give internalAddress/],
+  ['internalAddress: 10.0.0.11, ', '', /"host.example.com" is not an IPv4 address; set internalAddress/],
   ['metadata: {', 'metadata: {{', /^f: /],
 ] as const)
   test(`${to || 'a name without an address'} is refused`, () => {

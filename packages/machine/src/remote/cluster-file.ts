@@ -84,7 +84,7 @@ function readRoles(file: Fields) {
   const hosts = listAt(file, 'spec.hosts').map(readHost);
   for (const field of ['name', 'internalAddress'] as const) {
     const twice = hosts.find((host, i) => hosts.findIndex((other) => other[field] === host[field]) !== i);
-    if (twice !== undefined) throw new ConfigError(`spec.hosts: "${twice[field]}" is there twice`);
+    if (twice !== undefined) throw new ConfigError(`spec.hosts: "${twice[field]}" is listed twice`);
   }
   const members = (...groups: readonly string[]) =>
     hostsOf(
@@ -92,7 +92,7 @@ function readRoles(file: Fields) {
       hosts,
     );
   const [controlPlanes, workers, etcd] = [members('control-plane', 'master'), members('worker'), members('etcd')];
-  if (controlPlanes.length === 0) throw new ConfigError('spec.roleGroups.control-plane: name at least one host');
+  if (controlPlanes.length === 0) throw new ConfigError('spec.roleGroups.control-plane: list at least one host');
   const isStacked = etcd.length === controlPlanes.length && etcd.every((host) => controlPlanes.includes(host));
   if (!isStacked && etcd.some((host) => controlPlanes.includes(host) || workers.includes(host)))
     throw new ConfigError('spec.roleGroups.etcd: list either all control planes, or only hosts that have no other role');
@@ -114,7 +114,7 @@ function readHost(host: unknown, index: number): RemoteHost {
   if (name === undefined || address === undefined) throw new ConfigError(`${where}: want name and address`);
   const internalAddress = text('internalAddress')?.split(',')[0] ?? address;
   if (isIP(internalAddress) !== 4)
-    throw new ConfigError(`${where}: "${internalAddress}" is not an IPv4 address; give internalAddress`);
+    throw new ConfigError(`${where}: "${internalAddress}" is not an IPv4 address; set internalAddress`);
   if (isRecord(host) && host['password'] === null)
     throw new ConfigError(`${where}.password is empty; quote it, or remove the field`);
   const [password, key, user = 'root'] = [text('password'), text('privateKeyPath'), text('user')];

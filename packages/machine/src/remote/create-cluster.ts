@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { errorMessage } from '@flotilla/base';
 import { shellQuote } from '@flotilla/cluster';
-import { ConfigError } from '@flotilla/process';
+import { ConfigError, withProgress } from '@flotilla/process';
 import { hostsEntryScript } from '../bootstrap/hosts-entry.js';
 import type { ClusterFile, RemoteHost } from './cluster-file.js';
 import { createStore } from './create-store.js';
@@ -92,7 +92,7 @@ async function refuseLostFirst(machines: RemoteMachines, first: RemoteHost, othe
   const running = others.find((_, i) => saved[i]?.machine?.controlPlane === true);
   if (running !== undefined)
     throw new ConfigError(
-      `${first.name}: is empty, but ${running.name} is already a control plane; list that one first in spec.roleGroups, or run "flotilla reset" there`,
+      `${first.name}: is not part of a cluster yet, but ${running.name} is already a control plane; list that one first in spec.roleGroups, or run "flotilla reset" there`,
     );
 }
 
@@ -118,16 +118,16 @@ async function installEverywhere(machines: RemoteMachines, stores: readonly Remo
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-package-'));
   const running: RemoteShell[] = [];
   try {
-    const file = await packOwn(folder);
+    const file = await withProgress(() => 'Packing flotilla', packOwn(folder));
     const digest = createHash('sha256').update(readFileSync(file)).digest('hex').slice(0, 16);
     const install = async (shell: RemoteShell) => {
-      await installPackage(shell, file, digest);
+      await withProgress(() => `Installing flotilla on ${shell.host.name}`, installPackage(shell, file, digest));
       machines.report(shell.host.name, '[install] flotilla installed');
     };
     const bringRunc = runcSupplier(folder);
     await allOrFirstError(
       machines.shells.map(async (shell) => {
-        if (await hasPackage(shell, digest)) machines.report(shell.host.name, '[install] flotilla is there');
+        if (await hasPackage(shell, digest)) machines.report(shell.host.name, '[install] flotilla is already installed');
         else if ((await machines.saved(shell.host)) === undefined) await install(shell);
         else running.push(shell);
         if (!stores.includes(shell.host) && (await bringRunc(shell))) machines.report(shell.host.name, '[install] runc copied');
@@ -149,7 +149,11 @@ async function isMember(machines: RemoteMachines, host: RemoteHost, endpoint: st
   const other = saved.machine?.settings.controlPlaneEndpoint;
   if (other !== endpoint) {
     const what =
-      saved.storeHost !== undefined ? 'a store' : other === undefined ? 'a cluster of "flotilla up"' : `the cluster at ${other}`;
+      saved.storeHost !== undefined
+        ? 'a store'
+        : other === undefined
+          ? 'a local cluster created by "flotilla up"'
+          : `the cluster at ${other}`;
     throw new ConfigError(`${host.name}: belongs to ${what}; run "flotilla reset" there first`);
   }
   await machines.run(host, `${flotilla} start`);

@@ -2,8 +2,9 @@ import { spawn } from 'node:child_process';
 import { createReadStream, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { shellQuote } from '@flotilla/cluster';
-import { ConfigError } from '@flotilla/process';
+import { ConfigError, progressPrefix } from '@flotilla/process';
 import type { RemoteHost } from './cluster-file.js';
 
 const connectTimeoutSeconds = 10;
@@ -31,7 +32,8 @@ export class RemoteShell {
    * @param input a file that the script reads
    * @param text or the text that it reads
    * @param tell is given each line as it comes
-   * @returns what the script printed @throws ConfigError with its last words when it fails
+   * @returns the script's standard output; its progress lines are forwarded to standard error
+   * @throws ConfigError with the rest of its standard error if it fails
    */
   async run(
     script: string,
@@ -55,8 +57,9 @@ export class RemoteShell {
     if (input === undefined) child.stdin.end(text);
     else createReadStream(input).pipe(child.stdin);
     let [output, errors, line] = ['', '', ''];
-    child.stderr.setEncoding('utf8').on('data', (text: string) => {
-      errors += text;
+    createInterface({ input: child.stderr, crlfDelay: Number.POSITIVE_INFINITY }).on('line', (text) => {
+      if (text.startsWith(progressPrefix)) console.error(`${name}  ${text}`);
+      else errors += `${text}\n`;
     });
     child.stdout.setEncoding('utf8').on('data', (text: string) => {
       output += text;
@@ -65,12 +68,14 @@ export class RemoteShell {
       for (const complete of lines) tell?.(complete);
     });
     const code = await new Promise<number | null>((resolve, reject) => {
-      child.once('error', (error) => reject(new ConfigError(`ssh cannot be run: ${error.message}; apt install openssh-client`)));
+      child.once('error', (error) =>
+        reject(new ConfigError(`failed to run ssh: ${error.message}; install the OpenSSH client (apt install openssh-client)`)),
+      );
       child.once('close', resolve);
     });
     if (code === 0) return output;
     const words = errors.trim().replace(/^Error: /, '') || output.trim().split('\n').at(-1) || `exit code ${code}`;
-    throw new ConfigError(`${name}: ${code === noConnection ? `no SSH to ${user}@${address}: ` : ''}${words}`);
+    throw new ConfigError(`${name}: ${code === noConnection ? `cannot connect to ${user}@${address} over SSH: ` : ''}${words}`);
   }
 
   close(): void {

@@ -12,5 +12,5 @@ export function lastLogLine(state: StateDir, name: string): string {
   const lines = readFileSync(file, 'utf8').trimEnd().split('\n').slice(-lastLines);
   const plain = lines.findLast((line) => line.startsWith('Error: '));
   if (plain !== undefined) return plain;
-  return lines.at(-1) ?? 'an empty log';
+  return lines.at(-1) ?? 'the log is empty';
 }

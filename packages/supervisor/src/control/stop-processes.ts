@@ -21,7 +21,7 @@ export async function stopProcesses(state: StateDir): Promise<boolean> {
     while (isAlive(supervisor)) {
       graceMs = Math.max(graceMs, longestGraceMs(terminatingPods(specs)));
       if (systemClock.monotonicMs() > deadlineMs + graceMs)
-        throw new ConfigError(`the supervisor (pid ${supervisor.pid}) does not stop; see ${state.logs}`);
+        throw new ConfigError(`the supervisor (pid ${supervisor.pid}) did not stop in time; see its log in ${state.logs}`);
       await sleep(systemClock, pollMs);
     }
   }

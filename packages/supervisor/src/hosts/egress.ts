@@ -78,11 +78,13 @@ export class Internet {
     child.stderr.setEncoding('utf8').on('data', (text: string) => {
       problem = `${problem}${text}`.slice(-1_000);
     });
-    child.once('error', (error) => this.#log.warn({ err: error }, 'pods do not reach the internet'));
+    child.once('error', (error) =>
+      this.#log.warn({ err: error }, 'failed to start the egress helper; pods cannot reach external networks'),
+    );
     child.once('exit', (code) => {
       if (this.#child !== child) return;
       rmSync(this.#pidFile, { force: true });
-      this.#log.warn({ code, problem: problem.trim() }, 'pods no longer reach the internet');
+      this.#log.warn({ code, problem: problem.trim() }, 'the egress helper exited; pods cannot reach external networks');
     });
     const identity = child.pid === undefined ? undefined : identify(child.pid);
     if (identity !== undefined) writeFileSync(this.#pidFile, JSON.stringify(identity));

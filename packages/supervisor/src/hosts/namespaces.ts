@@ -52,7 +52,7 @@ export class Namespaces {
       ended = true;
     });
     while (this.holder === undefined) {
-      if (ended) throw new ConfigError(`the cluster's hosts cannot be made: ${problem.trim()}`);
+      if (ended) throw new ConfigError(`failed to create the cluster's namespaces: ${problem.trim()}; run "flotilla doctor"`);
       await sleep(clock, pollMs);
     }
     child.stderr.destroy();
@@ -63,7 +63,8 @@ export class Namespaces {
   /** The words before a command that make it run on a host, or between them. @throws ConfigError when there are no hosts */
   enter(host: string | undefined): readonly string[] {
     const { holder } = this;
-    if (holder === undefined) throw new ConfigError("the cluster's hosts are gone");
+    if (holder === undefined)
+      throw new ConfigError(`the cluster's namespaces no longer exist; run "flotilla down", then "flotilla up"`);
     return [
       'nsenter',
       `--target=${holder.pid}`,

@@ -60,7 +60,7 @@ export class FaultLab {
   async breakHost(name: string, fault: HostFault): Promise<void> {
     const separable = this.#hosts?.separable ?? [];
     if (!separable.includes(name))
-      throw new Error(`no host "${name}" with a network of its own; there are ${separable.join(', ') || 'none'}`);
+      throw new Error(`no host "${name}" has its own network namespace; available hosts: ${separable.join(', ') || 'none'}`);
     if (fault !== 'cut') await this.#slowDown(name, fault === 'slow');
     if (fault === 'slow') return;
     await this.#hosts?.connect?.(name, fault === 'join');

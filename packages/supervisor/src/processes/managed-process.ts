@@ -89,7 +89,7 @@ export class ManagedProcess {
   async stop(): Promise<void> {
     if (!(await this.requestExit('SIGTERM'))) return;
     const cancel = this.#deps.clock.after(stopGraceMs, () => {
-      this.#deps.log.warn({ process: this.spec.name, pid: this.pid }, 'did not stop in time, killed');
+      this.#deps.log.warn({ process: this.spec.name, pid: this.pid }, 'process did not stop in time; sent SIGKILL');
       this.signal('SIGKILL');
     });
     await this.#exited;

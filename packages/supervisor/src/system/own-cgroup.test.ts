@@ -9,7 +9,7 @@ test('who is likely to log out hears what becomes of the cluster, and what to do
   const lingering = mkdtempSync(join(tmpdir(), 'flotilla-linger-'));
   t.after(() => rmSync(lingering, { recursive: true }));
   const remote = { SSH_CONNECTION: '10.0.0.2 50316 10.0.0.3 22' };
-  assert.match(endsAtLogout(remote, lingering, () => true) ?? '', /ends when you log out; "sudo loginctl enable-linger \S+"/);
+  assert.match(endsAtLogout(remote, lingering, () => true) ?? '', /stops when you log out; .*"sudo loginctl enable-linger \S+"/);
   assert.equal(
     endsAtLogout({}, lingering, () => true),
     undefined,

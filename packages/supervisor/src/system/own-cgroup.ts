@@ -36,5 +36,5 @@ export function endsAtLogout(
 ): string | undefined {
   const { username } = userInfo();
   if (env['SSH_CONNECTION'] === undefined || existsSync(join(lingering, username)) || !isLent()) return undefined;
-  return `The cluster ends when you log out; "sudo loginctl enable-linger ${username}" lets it run on.`;
+  return `The cluster stops when you log out; to keep it running, run "sudo loginctl enable-linger ${username}".`;
 }

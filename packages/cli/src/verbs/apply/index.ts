@@ -2,7 +2,7 @@ import { hasReason, type KubernetesObject } from '@flotilla/api';
 import type { ApiClient, ServedResource } from '@flotilla/client';
 import { checkAppliedName, openCluster, readManifests } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
-import { displayName, resourceOf } from '../../served-kinds.js';
+import { displayName, resourceMapper } from '../../resources.js';
 import { addKubeconfigFlag } from '../kubeconfig-flag.js';
 import type { Verb } from '../verb.js';
 
@@ -19,8 +19,9 @@ export const apply: Verb = {
       const path = String(options['filename']);
       const objects = readManifests(path);
       if (objects.length === 0) throw new ConfigError('no objects passed to apply');
+      const resourceOf = resourceMapper(client);
       for (const object of objects) {
-        const type = await resourceOf(client, object);
+        const type = await resourceOf(object);
         checkAppliedName(object, type, client.defaultNamespace, path);
         console.log(`${displayName(type)}/${object.metadata.name} ${await applyOnServer(client, type, object)}`);
       }

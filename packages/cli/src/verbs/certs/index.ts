@@ -41,7 +41,7 @@ const renew: Verb = {
   async run([which], options) {
     if (which !== undefined && which !== 'all') throw new ConfigError(`want "all" or nothing, not "${which}"`);
     const written = await renewCertificates(openState(options['stateDir']), systemClock.wallMs(), which === 'all');
-    console.log(written === 0 ? 'No certificate ends soon.' : `${written} certificates and kubeconfig files renewed.`);
+    console.log(written === 0 ? 'No certificate expires soon.' : `${written} certificates and kubeconfig files renewed.`);
     return 0;
   },
 };
@@ -62,12 +62,12 @@ const upload: Verb = {
   async run(_, options) {
     const state = openState(options['stateDir']);
     if (state.load()?.machine?.controlPlane !== true)
-      throw new ConfigError('this machine is no control plane that others can join');
+      throw new ConfigError('this machine is not a control plane; run this command on one that "flotilla init" or "join" set up');
     const text = String(options['certificateKey'] ?? randomBytes(32).toString('hex'));
     const key = parseCertificateKey(text);
     return withClient(connectAsAdmin(state.pki), async (client) => {
       await uploadCertificates(client, state.pki, key, state.load()?.cluster.externalStore);
-      const token = await createToken(client, undefined, nodeToken('For further control planes.', tokenTtlMs));
+      const token = await createToken(client, undefined, nodeToken('For additional control planes.', tokenTtlMs));
       const { server, ca } = await readClusterInfo(client);
       console.log(joinCommand(new URL(server).host, token, ca, text));
       return 0;
@@ -78,7 +78,7 @@ const upload: Verb = {
 function openState(folder: unknown): StateDir {
   const state = new StateDir(String(folder));
   if (state.load() === undefined)
-    throw new ConfigError(`${state.root} holds no cluster; "flotilla init" or "flotilla up" makes one`);
+    throw new ConfigError(`${state.root} contains no cluster; create one with "flotilla init" or "flotilla up"`);
   return state;
 }
 

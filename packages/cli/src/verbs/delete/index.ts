@@ -1,6 +1,6 @@
 import { openCluster, readManifests } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
-import { displayName, findResources, resourceOf } from '../../served-kinds.js';
+import { displayName, findResources, resourceMapper } from '../../resources.js';
 import { addKubeconfigFlag } from '../kubeconfig-flag.js';
 import type { Verb } from '../verb.js';
 
@@ -22,19 +22,18 @@ export const deleteVerb: Verb = {
         const path = String(options['filename']);
         const objects = readManifests(path);
         if (objects.length === 0) console.log('No resources found');
+        const resourceOf = resourceMapper(client);
         for (const object of objects) {
           const { name = '' } = object.metadata;
           if (name === '') throw new ConfigError(`error when deleting "${path}": resource name may not be empty`);
-          await client
-            .resource(await resourceOf(client, object))
-            .delete(name, { namespace: object.metadata.namespace ?? namespace });
+          await client.resource(await resourceOf(object)).delete(name, { namespace: object.metadata.namespace ?? namespace });
           console.log(`${object.kind.toLowerCase()} "${name}" deleted`);
         }
         return 0;
       }
       if (kind === undefined || names.length === 0) throw new ConfigError('specify a kind and names, or --filename');
       const [type, ...more] = await findResources(client, kind);
-      if (type === undefined || more.length > 0) throw new ConfigError(`"${kind}" names several kinds; give one`);
+      if (type === undefined || more.length > 0) throw new ConfigError(`"${kind}" names several kinds; specify one`);
       for (const name of names) {
         await client.resource(type).delete(name, { namespace });
         console.log(`${displayName(type)} "${name}" deleted`);

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { isMachine, StateDir } from '@flotilla/cluster';
-import { ConfigError } from '@flotilla/process';
+import { ConfigError, withProgress } from '@flotilla/process';
 import { removeTree } from '@flotilla/supervisor';
 import type { Verb } from '../verb.js';
 import { forceHelp, stopCluster } from './stop-cluster.js';
@@ -18,8 +18,11 @@ export const down: Verb = {
     const state = new StateDir(String(options['stateDir']));
     const onMachine = isMachine(state.load());
     if (onMachine && options['wipe'] === true)
-      throw new ConfigError(`${state.root} makes this machine part of a cluster; "flotilla reset" takes it out and deletes that`);
-    const stopped = await stopCluster(state, { force: options['force'] === true, remove: options['wipe'] === true });
+      throw new ConfigError(
+        `cannot wipe ${state.root}: this machine is part of a cluster; run "flotilla reset" to remove it from the cluster and delete its data`,
+      );
+    const stopping = stopCluster(state, { force: options['force'] === true, remove: options['wipe'] === true });
+    const stopped = await withProgress(() => 'Stopping pods and processes', stopping);
     if (!stopped && !existsSync(state.root)) {
       console.log(`No cluster in ${state.root}.`);
       return 0;
@@ -37,7 +40,7 @@ export const down: Verb = {
 /** Deletes only a folder that holds a cluster. */
 export async function wipe(state: StateDir): Promise<void> {
   if (state.load() === undefined && !existsSync(state.pki))
-    throw new ConfigError(`${state.root} is no cluster's folder; not deleted`);
+    throw new ConfigError(`${state.root} was not deleted: it is not a cluster's state directory; check --state-dir`);
   try {
     await removeTree(state.root);
   } catch (error) {

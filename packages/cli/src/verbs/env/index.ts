@@ -9,7 +9,7 @@ export const env: Verb = {
   async run(_, options) {
     const state = new StateDir(String(options['stateDir']));
     const saved = state.load();
-    if (saved === undefined) throw new ConfigError(`${state.root} holds no cluster; "flotilla up" makes one`);
+    if (saved === undefined) throw new ConfigError(`${state.root} contains no cluster; create one with "flotilla up"`);
     const { endpoints, caFile, certFile, keyFile } = storeOf(saved.cluster, state, certificateNames.storeClient, 'outside');
     const variables = {
       FLOTILLA_STATE_DIR: state.root,

@@ -3,7 +3,7 @@ import { type ApiClient, resourcePath, type ServedResource } from '@flotilla/cli
 import { openCluster } from '@flotilla/cluster';
 import { Option } from 'commander';
 import { stringify } from 'yaml';
-import { displayName, findResources } from '../../served-kinds.js';
+import { displayName, findResources } from '../../resources.js';
 import { renderColumns } from '../columns.js';
 import { addKubeconfigFlag } from '../kubeconfig-flag.js';
 import type { Verb } from '../verb.js';

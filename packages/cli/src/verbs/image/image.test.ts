@@ -24,13 +24,15 @@ test('images are pulled, listed and removed by the command line', requires(progr
     const { status, stdout, stderr } = spawnSync(executable, [...leading, 'image', verb, '--state-dir', dir, ...args], {
       encoding: 'utf8',
     });
-    // A non-root user without subordinate IDs gets this warning.
-    return { status, stdout, stderr: stderr.replace(/^Warning: .*\/etc\/subuid.*\n/, '') };
+    // A non-root user without subordinate IDs gets this warning, and a slow machine prints [wait] lines.
+    return { status, stdout, stderr: stderr.replace(/^(Warning: .*\/etc\/subuid|\[wait\] ).*\n/gm, '') };
   };
 
   const titles = 'IMAGE   TAG   IMAGE ID   SIZE\n';
   assert.deepEqual(flotilla('list'), { status: 0, stdout: titles, stderr: '' });
-  assert.deepEqual(flotilla('pull', `${name}:1`), { status: 0, stdout: `Image is up to date for ${id}\n`, stderr: '' });
+  const pulled = flotilla('pull', `${name}:1`);
+  assert.deepEqual([pulled.status, pulled.stdout], [0, `Image is up to date for ${id}\n`]);
+  assert.match(pulled.stderr, /^Downloading layer [\da-f]{12} \([\d.]+k?B\)\n$/);
   const [header, row] = flotilla('list')
     .stdout.split('\n')
     .map((line) => line.split(/ {2,}/));

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { errorMessage, type Logger, silentLogger } from '@flotilla/base';
 import { StateDir } from '@flotilla/cluster';
-import type { ImageStore, StoredImage } from '@flotilla/images';
-import { ConfigError, systemClock } from '@flotilla/process';
+import type { ImageStore, LayerProgress, StoredImage } from '@flotilla/images';
+import { ConfigError, systemClock, withProgress } from '@flotilla/process';
 import type { CriNodeImages } from '@flotilla/runtimes/cri';
 import { renderColumns } from '../columns.js';
 import type { VerbOptions } from '../verb.js';
@@ -60,7 +60,7 @@ async function run(store: Store, action: ImageAction, positional: readonly strin
 
 /** As `crictl images` shows them. */
 function list(images: readonly ListedImage[], { output, quiet }: VerbOptions): number {
-  if (output !== undefined && output !== 'json') throw new ConfigError(`unknown output format "${output}": json`);
+  if (output !== undefined && output !== 'json') throw new ConfigError(`unknown output format "${output}"; use json`);
   if (output === 'json') {
     const items = images.map(({ id, repoTags, repoDigests, sizeBytes }) => ({
       id,
@@ -117,7 +117,17 @@ async function pull(store: Store, name: string, creds: string | undefined): Prom
   const { dockerCredentials } = await import('@flotilla/images');
   const credentials =
     creds === undefined ? [...(await dockerCredentials(name, log)), {}] : [{ username: username ?? '', password }];
-  const { id } = await store.pull(name, { credentials });
+  const layers = new Map<string, LayerProgress>();
+  const onProgress = (layer: LayerProgress) => {
+    if (!layers.has(layer.digest))
+      console.error(`Downloading layer ${layer.digest.slice(7, 19)} (${humanSize(layer.sizeBytes)})`);
+    layers.set(layer.digest, layer);
+  };
+  const total = (field: 'doneBytes' | 'sizeBytes') =>
+    humanSize([...layers.values()].reduce((sum, layer) => sum + layer[field], 0));
+  // A CRI runtime reports no layers.
+  const describe = () => `Pulling ${name}${layers.size === 0 ? '' : `: ${total('doneBytes')} of ${total('sizeBytes')}`}`;
+  const { id } = await withProgress(describe, store.pull(name, { credentials, onProgress }));
   console.log(`Image is up to date for ${id}`);
   return 0;
 }

@@ -38,7 +38,7 @@ export const initStore: Verb = {
     const host = ownMember(members);
     const saved = state.load();
     if (saved !== undefined && !isDeepStrictEqual(saved.storeHost?.host, host))
-      throw new ConfigError(`${state.root} already holds part of a cluster; run "flotilla reset" first`);
+      throw new ConfigError(`${state.root} already contains part of a cluster; run "flotilla reset" first`);
     let storeHost: StoreHost = saved?.storeHost ?? { host, members, state: flags.join ? 'existing' : 'new' };
     const ca = key(state, certificateNames.storeCa);
     const needsCa = (flags.join || host !== members[0]) && !existsSync(ca);
@@ -105,6 +105,9 @@ function readMembers(entries: readonly string[]): readonly Host[] {
 function ownMember(members: readonly Host[]): Host {
   const own = Object.values(readNetworkFacts().interfaces).flatMap((addresses = []) => addresses.map(({ address }) => address));
   const found = members.find(({ address }) => own.includes(address));
-  if (found === undefined) throw new ConfigError(`--members: none has an address of this machine (${own.join(', ')})`);
+  if (found === undefined)
+    throw new ConfigError(
+      `--members: no member has an address of this machine (${own.join(', ')}); add this machine to the list`,
+    );
   return found;
 }

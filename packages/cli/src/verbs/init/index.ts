@@ -128,7 +128,7 @@ export const init: Verb = {
     const cluster = clusterOf(machine);
     const { ensureStatePki } = await import('@flotilla/cluster/generate-pki');
     const written = await ensureStatePki(state, cluster, systemClock.wallMs());
-    say(`[certs] ${written} certificates, keys and kubeconfig files written to "${pki}"; what was there and good stays`);
+    say(`[certs] ${written} certificates, keys and kubeconfig files written to "${pki}"; existing valid files were kept`);
     await configureMachine(state, machine);
     say(`[control-plane] ${specs.map(({ name }) => name).join(', ')} run by ${await startService(state)}`);
 
@@ -149,7 +149,9 @@ export const init: Verb = {
       );
       await openForMachines(client, settings, pki);
       const [usable = ''] = await Promise.all(tokens.map(({ token, options: given }) => createToken(client, token, given)));
-      say('[bootstrap-token] Machines can join with a token, and get their certificates by themselves');
+      say(
+        '[bootstrap-token] Configured RBAC rules so that machines can join with a token and get their certificates automatically',
+      );
       await applyAddons(client, cluster, pki, addonsEverywhere(await controlPlaneHosts(client, machine, pki)));
       say('[addons] Applied essential addons: cluster DNS, metrics, ingress, volumes');
       const authority = readFileSync(join(pki, `${certificateNames.ca}.crt`), 'utf8');
@@ -175,13 +177,13 @@ function goodbye(kubeconfig: string, forNodes: string, forControlPlanes: string 
     forControlPlanes === undefined
       ? ''
       : `
-Further control planes join with this, as root, within two hours; then "flotilla certs upload" prints a new key. Whoever has the key can
-read the cluster's authorities: keep it secret.
+To join additional control planes, run this on each as root. The key gives access to the cluster's CA keys, so keep it secret.
+It expires in two hours; "flotilla certs upload" prints a new one.
 
   ${forControlPlanes}
 `;
   return `
-The control plane is up. To use it as an ordinary user:
+The control plane is up. To use it as a regular user:
 
   mkdir -p $HOME/.kube
   sudo cp -i ${kubeconfig} $HOME/.kube/config
@@ -191,7 +193,7 @@ or as root:
 
   export KUBECONFIG=${kubeconfig}
 ${controlPlanes}
-Nodes join with this, as root:
+To join nodes, run this on each as root:
 
   ${forNodes}`;
 }

@@ -141,10 +141,11 @@ async function readPlan(argument: string | undefined, flags: Flags, { join: fiel
   const endpoint = argument ?? textAt(fields, 'discovery.bootstrapToken.apiServerEndpoint');
   if (endpoint === undefined)
     throw new ConfigError(
-      'name the cluster to join: "flotilla token create --print-join-command" on a control plane prints the whole command',
+      'the API server endpoint is required; run "flotilla token create --print-join-command" on a control plane to get the full command',
     );
   const text = flags.discoveryToken ?? flags.token ?? textAt(fields, 'discovery.bootstrapToken.token') ?? bootstrapToken;
-  if (text === undefined) throw new ConfigError('--token is required; "flotilla token create" on a control plane makes one');
+  if (text === undefined)
+    throw new ConfigError('--token is required; create one with "flotilla token create" on a control plane');
   const hashes = [...flags.discoveryTokenCaCertHash, ...listAt(fields, 'discovery.bootstrapToken.caCertHashes').map(String)];
   const pins = hashes.map((hash) => hash.toLowerCase());
   const wrong = pins.find((hash) => !/^sha256:[0-9a-f]{64}$/.test(hash));
@@ -154,7 +155,7 @@ async function readPlan(argument: string | undefined, flags: Flags, { join: fiel
     flags.discoveryTokenUnsafeSkipCaVerification || valueAt(fields, 'discovery.bootstrapToken.unsafeSkipCAVerification') === true;
   if (pins.length === 0 && !unverified)
     throw new ConfigError(
-      '--discovery-token-ca-cert-hash is required, so that nobody can pretend to be the cluster; --discovery-token-unsafe-skip-ca-verification does without',
+      '--discovery-token-ca-cert-hash is required to verify the cluster CA; to join without verification, use --discovery-token-unsafe-skip-ca-verification',
     );
   const [address, token] = [checkEndpoint(endpoint, 'endpoint'), parseToken(text)];
   return {
@@ -179,7 +180,7 @@ async function readCluster(client: ApiClient, tokenId: string) {
   } catch (error) {
     if (!hasReason(error, 'Unauthorized', 'Forbidden')) throw error;
     throw new ConfigError(
-      `the cluster does not let the token "${tokenId}" in: it has ended, or was not made for machines; "flotilla token create" on a control plane makes a new one`,
+      `the cluster rejected the token "${tokenId}": it has expired or is not valid for joining; create a new one with "flotilla token create" on a control plane`,
     );
   }
 }

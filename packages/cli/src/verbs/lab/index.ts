@@ -68,7 +68,7 @@ const hosts: Verb = {
       HOST: name,
       NETWORK: cut ? 'cut' : isSlow ? 'slow' : 'joined',
     }));
-    console.log(rows.length === 0 ? 'No host of this cluster has a network of its own.' : renderColumns(rows));
+    console.log(rows.length === 0 ? 'No host of this cluster has its own network namespace.' : renderColumns(rows));
     return 0;
   },
 };

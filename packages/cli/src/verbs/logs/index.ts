@@ -1,10 +1,9 @@
 import { pipeline } from 'node:stream/promises';
-import { hasReason } from '@flotilla/api';
+import { hasReason, resourceTypes } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { type ApiClient, resourcePath } from '@flotilla/client';
 import { openCluster } from '@flotilla/cluster';
 import { ConfigError, parseDuration } from '@flotilla/process';
-import { findKind } from '../../kinds.js';
 import { addKubeconfigFlag } from '../kubeconfig-flag.js';
 import type { Verb } from '../verb.js';
 import { type LogSearch, searchLogs } from './search-logs.js';
@@ -41,9 +40,11 @@ export const logs: Verb = {
   async run([pod], options) {
     const flags = options as unknown as LogFlags; // declared above
     const isSearch = flags.selector !== undefined || flags.since !== undefined || flags.grep !== undefined;
-    if (pod === undefined && flags.selector === undefined) throw new ConfigError('name a pod, or choose pods with --selector');
+    if (pod === undefined && flags.selector === undefined) throw new ConfigError('specify a pod, or select pods with --selector');
     if (isSearch && (flags.follow || flags.previous))
-      throw new ConfigError('--follow and --previous are for one pod, without --selector, --since and --grep');
+      throw new ConfigError(
+        '--follow and --previous need a single pod, and cannot be combined with --selector, --since or --grep',
+      );
     const client = await openCluster(options);
     const search: LogSearch = {
       ...{ pod, namespace: flags.namespace ?? client.defaultNamespace, container: flags.container },
@@ -76,7 +77,7 @@ async function copy(client: ApiClient, search: LogSearch, flags: LogFlags): Prom
     ...{ follow: flags.follow ? true : undefined, previous: flags.previous ? true : undefined },
   };
   try {
-    const path = resourcePath(findKind('pods'), namespace, pod, 'log');
+    const path = resourcePath(resourceTypes.pods, namespace, pod, 'log');
     const { body } = await client.stream({ method: 'GET', path, query });
     await pipeline(body, process.stdout, { end: false });
   } catch (error) {

@@ -22,7 +22,7 @@ function processVerb(name: 'start' | 'stop' | 'restart', description: string): V
 /** After `down`, or after a boot where systemd does not start it. */
 async function startMachine(state: StateDir): Promise<number> {
   if (!isMachine(state.load()))
-    throw new ConfigError('name processes as "status" shows them; "flotilla up" starts a whole cluster');
+    throw new ConfigError('specify process names as shown by "flotilla status"; to start a whole cluster, run "flotilla up"');
   console.log(`The processes of this machine are run by ${await startService(state)}.`);
   return 0;
 }

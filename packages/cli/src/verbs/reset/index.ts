@@ -24,7 +24,7 @@ import {
   StoreMembers,
   withClient,
 } from '@flotilla/machine';
-import { ConfigError } from '@flotilla/process';
+import { ConfigError, withProgress } from '@flotilla/process';
 import { ControlClient } from '@flotilla/supervisor';
 import { wipe } from '../down/index.js';
 import { stopCluster } from '../down/stop-cluster.js';
@@ -40,16 +40,18 @@ export const reset: Verb = {
     const state = new StateDir(String(options['stateDir']));
     const saved = state.load();
     if (saved !== undefined && !isMachine(saved))
-      throw new ConfigError(`${state.root} holds a cluster of "flotilla up"; "flotilla down --wipe" deletes it`);
+      throw new ConfigError(
+        `${state.root} contains a local cluster created by "flotilla up"; delete it with "flotilla down --wipe"`,
+      );
     if (saved === undefined && !existsSync(state.pki)) {
-      say(`[reset] Nothing to do: ${state.root} holds no cluster`);
+      say(`[reset] Nothing to do: ${state.root} contains no cluster`);
       return 0;
     }
     if (options['force'] !== true && !(await confirmed(state))) return 1;
     if (saved?.machine !== undefined) await leave(state, saved.machine);
     if (saved?.storeHost !== undefined) await leaveStore(state, saved.storeHost);
     removeService();
-    await stopCluster(state, { force: true, remove: true });
+    await withProgress(() => 'Stopping pods and processes', stopCluster(state, { force: true, remove: true }));
     removePodCgroups();
     say('[reset] Stopped all processes and pods');
     const { status } = spawnSync(flotillaCommand[0], [...flotillaCommand.slice(1), 'proxy', '--cleanup'], { stdio: 'ignore' });
@@ -63,9 +65,11 @@ export const reset: Verb = {
 
 async function confirmed({ root }: StateDir): Promise<boolean> {
   if (!process.stdin.isTTY)
-    throw new ConfigError(`--force is required where nobody can be asked: all data in ${root} will be deleted`);
+    throw new ConfigError(`--force is required when standard input is not a terminal: all data in ${root} will be deleted`);
   const terminal = createInterface({ input: process.stdin, output: process.stdout });
-  const answer = await terminal.question(`[reset] All data in ${root} will be deleted, and pods here stopped. Go on? [y/N] `);
+  const answer = await terminal.question(
+    `[reset] All data in ${root} will be deleted, and this machine's pods stopped. Continue? [y/N] `,
+  );
   terminal.close();
   return /^y(es)?$/i.test(answer.trim());
 }
@@ -98,7 +102,7 @@ async function leaveStore({ pki }: StateDir, { host, members }: StoreHost): Prom
 async function leave(state: StateDir, machine: Machine): Promise<void> {
   const { host, controlPlane } = machine;
   if (!controlPlane) {
-    say(`[reset] The cluster keeps the node ${host.name} until somebody deletes it: kubectl delete node ${host.name}`);
+    say(`[reset] The node ${host.name} is still registered in the cluster; delete it with: kubectl delete node ${host.name}`);
     return;
   }
   try {
@@ -126,7 +130,7 @@ async function leave(state: StateDir, machine: Machine): Promise<void> {
     });
   } catch (error) {
     say(
-      `[reset] The cluster could not be told (${errorMessage(error)}); remove the node and the store member ${host.name} elsewhere`,
+      `[reset] Failed to leave the cluster (${errorMessage(error)}); remove the node and the store member ${host.name} from another control plane`,
     );
   }
 }

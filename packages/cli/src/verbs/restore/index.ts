@@ -40,14 +40,14 @@ export const restore: Verb = {
   async run([file = ''], options) {
     const state = new StateDir(String(options['stateDir']));
     const saved = state.load();
-    if (saved === undefined) throw new ConfigError(`${state.root} holds no cluster`);
+    if (saved === undefined) throw new ConfigError(`${state.root} contains no cluster; check --state-dir`);
     if (!saved.specs.some(({ component }) => component === 'store'))
-      throw new ConfigError('this machine has no member of the store');
+      throw new ConfigError('this machine runs no store member; run "flotilla restore" on a machine that does');
     const snapshot = resolve(file);
     flotilla('store', 'snapshot', 'status', snapshot); // a file that is none is found out before anything stops
     for (const { address } of saved.storeHost?.members ?? [])
       if (address !== saved.storeHost?.host.address && (await answers(address)))
-        throw new ConfigError(`the store member at ${address} still runs; run "flotilla down" on every store host first`);
+        throw new ConfigError(`the store member at ${address} is still running; run "flotilla down" on every store host first`);
     const now = saved.machine === undefined ? saved : await aloneAgain(state, saved, saved.machine);
     if (saved.machine === undefined) await stopCluster(state, { force: options['force'] === true });
     else {
@@ -56,17 +56,17 @@ export const restore: Verb = {
     }
     for (const spec of now.specs.filter(({ component }) => component === 'store')) restoreMember(spec, snapshot);
     state.save(now);
-    console.log('[restore] The store is what it was; what it held before lies beside it');
+    console.log('[restore] Restored the store from the snapshot; its previous data is kept next to the data directory');
     if (now.machine === undefined) {
       const onStoreHosts = 'Restore the same file on every other store host, then run "flotilla start" on each.';
-      console.log(now.storeHost === undefined ? '"flotilla up" starts the cluster.' : onStoreHosts);
+      console.log(now.storeHost === undefined ? 'Run "flotilla up" to start the cluster.' : onStoreHosts);
       return 0;
     }
     console.log(`[restore] Processes run by ${await startService(state)}`);
     await withClient(connectAsAdmin(state.pki), (client) => controlPlaneReady(state, client));
     await allHealthy(state);
     console.log(
-      '[restore] The cluster is back. Further control planes: "flotilla reset --force" there, then the command that "flotilla certs upload" prints here.',
+      '[restore] The cluster is restored. On each other control plane, run "flotilla reset --force", then the join command that "flotilla certs upload" prints here.',
     );
     return 0;
   },
@@ -79,7 +79,9 @@ async function aloneAgain(state: StateDir, saved: SavedCluster, machine: Machine
   const others = (await memberAddresses(machine, pki, store)).filter((address) => address !== machine.host.address);
   for (const address of others)
     if (await answers(address))
-      throw new ConfigError(`the control plane at ${address} still runs; "flotilla down" there first, and on every other one`);
+      throw new ConfigError(
+        `the control plane at ${address} is still running; run "flotilla down" on every other control plane first`,
+      );
   const token = `restored-${systemClock.wallMs()}`;
   const member = {
     name: machine.host.name,

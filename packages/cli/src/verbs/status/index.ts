@@ -14,15 +14,15 @@ export const status: Verb = {
     const [running, checks] = await Promise.all([control.processes(), control.checks()]);
     const processes = running ?? stopped(state);
     if (options['output'] === 'json') console.log(JSON.stringify({ processes, checks }, null, 2));
-    else if (processes.length === 0) console.log(`No cluster in ${state.root}; "flotilla up" makes one.`);
+    else if (processes.length === 0) console.log(`No cluster in ${state.root}; create one with "flotilla up".`);
     else console.log(renderColumns(processes.map(row)));
     const warnings = warningText(state, checks);
     if (warnings !== undefined && options['output'] !== 'json') console.error(warnings);
     if (running === undefined && processes.length > 0) {
       console.error(
         isMachine(state.load())
-          ? 'This machine is stopped; "flotilla start" starts it.'
-          : 'The cluster is not running; "flotilla up" starts it.',
+          ? 'This machine is stopped; start it with "flotilla start".'
+          : 'The cluster is not running; start it with "flotilla up".',
       );
     }
     return running !== undefined && processes.every(({ healthy }) => healthy) ? 0 : 1;

@@ -12,7 +12,7 @@ export const supervise: Verb = {
   async run(_, options) {
     const state = new StateDir(String(options['stateDir']));
     const saved = state.load();
-    if (saved === undefined) throw new ConfigError(`${state.root} holds no cluster; "flotilla up" makes one`);
+    if (saved === undefined) throw new ConfigError(`${state.root} contains no cluster; create one with "flotilla up"`);
     const current = followAddress(state, saved);
     await runSupervisor(state, current, {
       output: 'files',

@@ -71,7 +71,7 @@ const list: Verb = {
         .resource<Secret>(resourceTypes.secrets)
         .list({ namespace: tokenNamespace, fieldSelector: `type=${tokenSecretType}` });
       const rows = items.map(describeToken).map((known) => rowOf(known, systemClock.wallMs()));
-      console.log(rows.length === 0 ? 'No tokens; "flotilla token create" makes one.' : renderColumns(rows));
+      console.log(rows.length === 0 ? 'No tokens; create one with "flotilla token create".' : renderColumns(rows));
       return 0;
     });
   },
@@ -114,7 +114,7 @@ const remove: Verb = {
           await client.resource<Secret>(resourceTypes.secrets).delete(tokenSecretName(id), { namespace: tokenNamespace });
         } catch (error) {
           if (!hasReason(error, 'NotFound')) throw error;
-          throw new ConfigError(`the cluster has no token "${id}"; "flotilla token list" shows those that it has`);
+          throw new ConfigError(`the cluster has no token "${id}"; list the tokens with "flotilla token list"`);
         }
         console.log(`bootstrap token "${id}" deleted`);
       }

@@ -13,10 +13,10 @@ export async function bringUp(context: WaitContext, cluster: Cluster, progress: 
   await until('the API', context, () => client.requestText({ method: 'GET', path: '/readyz' }));
   progress.step(`${plural(count, 'API server')} behind ${adminUrl(cluster)}`);
   for (const component of ['controller-manager', 'scheduler']) {
-    const leading = await until(`a leading ${component}`, context, async () =>
+    const leading = await until(`a ${component} leader`, context, async () =>
       (await processesOf(context, component))?.find(({ role }) => role === 'leader'),
     );
-    progress.step(`${leading.name} leads`);
+    progress.step(`${leading.name} is the leader`);
   }
   return client;
 }
@@ -30,7 +30,7 @@ async function storeReady(context: WaitContext, { controlPlanes, externalStore }
     const healthy = stores?.filter((store) => store.healthy).length ?? 0;
     return healthy > count / 2 ? stores?.find(({ role }) => role === 'leader') : undefined;
   });
-  return `${plural(count, 'store member')}: quorum, ${leader.name} leads`;
+  return `${plural(count, 'store member')}: quorum, ${leader.name} is the leader`;
 }
 
 /** Waits until every node says that it is Ready. */

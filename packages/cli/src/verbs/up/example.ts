@@ -15,10 +15,10 @@ export async function runExample(context: WaitContext, client: ApiClient, cluste
   progress.step(`applied ${relative(checkoutRoot, manifest)}`);
   const [node] = cluster.nodes;
   const url = `http://${node === undefined ? '' : outsideAddress(node)}:${helloNodePort}/`;
-  const answer = await until(`an answer from ${url}`, context, async () => {
+  const answer = await until(`a response from ${url}`, context, async () => {
     const response = await request(url, { headersTimeout: 2_000, bodyTimeout: 2_000 });
     const text = (await response.body.text()).trim();
     return response.statusCode === 200 ? text : undefined;
   });
-  progress.step(`${url} answers: ${answer}`);
+  progress.step(`${url} responds: ${answer}`);
 }

@@ -62,7 +62,8 @@ async function runningCluster(state: StateDir): Promise<SavedCluster | undefined
   if (responding === undefined && origin !== undefined)
     throw new ConfigError(`this cluster is still running under its previous path, ${origin.root}; run "flotilla down" first`);
   const saved = state.load();
-  if (saved === undefined) throw new ConfigError(`a supervisor runs, but ${state.root} has no cluster; stop it first`);
+  if (saved === undefined)
+    throw new ConfigError(`a supervisor is running, but ${state.root} contains no cluster; run "flotilla down" first`);
   return saved;
 }
 

@@ -52,10 +52,10 @@ test('a trace collector is known to clusters with hosts of either kind', () => {
 test('mistakes are named', () => {
   for (const [args, message] of [
     [['--control-planes=2'], /--control-planes: want an odd number/],
-    [['--nodes=0'], /--nodes: want a whole number from 1 to 200/],
+    [['--nodes=0'], /--nodes: want an integer from 1 to 200/],
     [['--etcd-servers=a:2379'], /--etcd-servers: invalid URL "a:2379", want https:\/\/host:port/],
     [['--etcd-servers=https://a:2379', '--etcd-keyfile=/no/such'], /open \/no\/such: cannot be read/],
-    [['--etcd-cafile', file], /go with --etcd-servers/],
+    [['--etcd-cafile', file], /require --etcd-servers/],
     [['--tracing-endpoint=http://localhost:4317'], /--tracing-endpoint: want host:port, such as localhost:4317, not "http:/],
     [['--tracing-endpoint=localhost:99999'], /--tracing-endpoint: want host:port/],
     [['--tracing-endpoint=localhost'], /--tracing-endpoint: want host:port/],
@@ -68,5 +68,5 @@ test('mistakes are named', () => {
 
 test('ranges that are none are refused, whatever the hosts are made of', () => {
   for (const flag of ['--cluster-cidr', '--service-cluster-ip-range', '--outside-cidr'])
-    assert.throws(() => read(`${flag}=10.0.0.1/16`), { message: '10.0.0.1/16 has bits set behind its prefix' }, flag);
+    assert.throws(() => read(`${flag}=10.0.0.1/16`), { message: '10.0.0.1/16 has host bits set; use the network address' }, flag);
 });

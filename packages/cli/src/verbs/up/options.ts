@@ -86,7 +86,7 @@ export function readUpOptions(flags: VerbOptions, instance?: Instance): UpOption
     const value = Number(given[name]);
     if (!Number.isInteger(value) || value < min || value > max) {
       throw new ConfigError(
-        `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}: want a whole number from ${min} to ${max}`,
+        `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}: want an integer from ${min} to ${max}`,
       );
     }
     return value;
@@ -94,7 +94,7 @@ export function readUpOptions(flags: VerbOptions, instance?: Instance): UpOption
   const controlPlanes = count('controlPlanes', 1, controlPlanesMax);
   const externalStore = readExternalStore(given);
   if (controlPlanes % 2 === 0 && externalStore === undefined)
-    throw new ConfigError('--control-planes: want an odd number; an even one survives no more losses');
+    throw new ConfigError('--control-planes: want an odd number; an even number tolerates no additional failures');
   const size = { controlPlanes, nodes: count('nodes', 1, nodesMax), apiPort: count('apiPort', 1, 65_535) };
   const range = (name: string, otherwise: string) => String(given[name] ?? otherwise);
   const loopback = (name: string, otherwise: string) => {
@@ -184,7 +184,7 @@ function readExternalStore(given: VerbOptions): ExternalStore | undefined {
   const [servers, ca, cert, key] = ['etcdServers', 'etcdCafile', 'etcdCertfile', 'etcdKeyfile'].map((name) => given[name]);
   if (servers === undefined) {
     if (ca !== undefined || cert !== undefined || key !== undefined)
-      throw new ConfigError('--etcd-cafile, --etcd-certfile and --etcd-keyfile go with --etcd-servers');
+      throw new ConfigError('--etcd-cafile, --etcd-certfile and --etcd-keyfile require --etcd-servers');
     return undefined;
   }
   const endpoints = String(servers).split(',');

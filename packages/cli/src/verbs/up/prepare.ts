@@ -20,7 +20,7 @@ export async function prepare(options: UpOptions, state: StateDir, progress: Pro
   const before = state.load();
   if (isMachine(before))
     throw new ConfigError(
-      `${state.root} makes this machine part of a cluster; give another --state-dir, or "flotilla reset" first`,
+      `${state.root} belongs to "flotilla init" or "join": this machine is part of a cluster; use another --state-dir, or run "flotilla reset" first`,
     );
   const cluster = await chooseCluster(options, before);
   // A new name, as for a copy that is to run beside its original, changes the published addresses and so the certificates.
@@ -32,7 +32,7 @@ export async function prepare(options: UpOptions, state: StateDir, progress: Pro
   state.save(saved);
   if (cluster.bridge !== undefined) writeFileSync(state.resolvConf, Internet.resolvConf);
   progress.step(before === undefined ? `new cluster in ${state.root}` : `cluster found in ${state.root}`);
-  if (written > 0) progress.step(`CA, certificates and kubeconfigs made (${written} files)`);
+  if (written > 0) progress.step(`CA, certificates and kubeconfigs created (${written} files)`);
   return saved;
 }
 
@@ -64,7 +64,7 @@ function refuseOtherShape(before: SavedCluster, cluster: Cluster, folder: string
     `${addresses(controlPlanes)}, nodes ${addresses(nodes)}, services ${serviceCidr}, store ${externalStore?.endpoints.join(' ')}`;
   if (shape(before.cluster) === shape(cluster)) return;
   throw new ConfigError(
-    `${folder} holds a cluster of another shape (${before.cluster.controlPlanes.length} control planes, ${before.cluster.nodes.length} nodes); ` +
-      'give the same flags, another --state-dir, or delete it with "flotilla down --wipe"',
+    `${folder} contains a cluster with a different topology (${before.cluster.controlPlanes.length} control planes, ${before.cluster.nodes.length} nodes); ` +
+      'use the same flags or another --state-dir, or delete it with "flotilla down --wipe"',
   );
 }

@@ -8,6 +8,7 @@ export function summary(state: StateDir, cluster: Cluster, link: string | undefi
   const curl = process.env['http_proxy'] === undefined ? 'curl' : "curl --noproxy '*'";
   const [firstNode] = cluster.nodes;
   return [
+    // Scripts find the dashboard link by this label.
     ...(link === undefined ? [] : [`Page      ${link}`]),
     `API       ${adminUrl(cluster)}`,
     `kubectl   export KUBECONFIG=${shellQuote(state.kubeconfig)}`,

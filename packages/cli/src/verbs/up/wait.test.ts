@@ -25,7 +25,10 @@ test('waiting ends at once when the supervisor has ended, with its last words an
     until('what never comes', context, async () => undefined),
     (error) => {
       assert.ok(error instanceof ConfigError);
-      assert.match(error.message, /^the supervisor has ended; was the cluster stopped meanwhile\?\n {2}.*all processes stopped/);
+      assert.match(
+        error.message,
+        /^the supervisor exited; was the cluster stopped by another command\?\n {2}.*all processes stopped/,
+      );
       return true;
     },
   );

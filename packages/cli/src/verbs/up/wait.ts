@@ -46,7 +46,7 @@ async function failOnHopeless(context: WaitContext): Promise<void> {
   const processes = await context.control.processes();
   if (processes === undefined && context.state.loadSupervisor() === undefined)
     throw new ConfigError(
-      `the supervisor has ended; was the cluster stopped meanwhile?\n  ${lastLogLine(context.state, 'supervisor')}`,
+      `the supervisor exited; was the cluster stopped by another command?\n  ${lastLogLine(context.state, 'supervisor')}`,
     );
   const hopeless = processes?.find(({ restarts, healthy }) => restarts >= hopelessRestarts && !healthy);
   if (hopeless === undefined) return;

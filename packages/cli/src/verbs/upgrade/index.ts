@@ -14,7 +14,7 @@ import {
   storeHostProcesses,
 } from '@flotilla/cluster';
 import { allHealthy, controlPlaneHosts, startService, stopService, withClient } from '@flotilla/machine';
-import { ConfigError } from '@flotilla/process';
+import { ConfigError, progressPrefix, withProgress } from '@flotilla/process';
 import { stopProcesses } from '@flotilla/supervisor';
 import { buildFacts } from '../../build-info.js';
 import type { Verb, VerbGroup } from '../verb.js';
@@ -28,7 +28,7 @@ const plan: Verb = {
     console.log(`Installed here   ${version}, built ${buildDate || 'from a checkout'}`);
     if (saved.storeHost !== undefined) {
       console.log(
-        '\nOn each store host, one after the other and before the control planes: install the package, then "flotilla upgrade apply".',
+        '\nOn each store host, one at a time and before the control planes: install the package, then run "flotilla upgrade apply".',
       );
       return 0;
     }
@@ -42,7 +42,7 @@ const plan: Verb = {
       const { items } = await client.resource<Node>(resourceTypes.nodes).list();
       const isControlPlane = ({ metadata }: Node) => metadata.labels?.['node-role.kubernetes.io/control-plane'] !== undefined;
       const order = [...items].sort((a, b) => Number(isControlPlane(b)) - Number(isControlPlane(a)));
-      console.log('\nOn each machine, one after the other: install the package, then "flotilla upgrade apply".');
+      console.log('\nOn each machine, one at a time: install the package, then run "flotilla upgrade apply".');
       for (const node of order) console.log(`  ${node.metadata.name}${isControlPlane(node) ? '  (control plane)' : ''}`);
     });
     return 0;
@@ -59,8 +59,9 @@ const apply: Verb = {
     if (machine !== undefined)
       state.save({ cluster: clusterOf(machine), specs: machineProcesses(machine, { pki, data }), machine });
     if (storeHost !== undefined) state.save({ ...saved, specs: storeHostProcesses(storeHost, { pki, data }) });
+    console.error(`${progressPrefix}Stopping the processes of this machine`); // stopService blocks the event loop
     stopService();
-    await stopProcesses(state);
+    await withProgress(() => 'Stopping processes', stopProcesses(state));
     console.log(`[upgrade] Processes run by ${await startService(state)}`);
     await allHealthy(state);
     if (machine?.controlPlane === true) await upgradeAddons(machine, pki);
@@ -82,7 +83,9 @@ function openMachine(folder: unknown): { readonly state: StateDir; readonly save
   const state = new StateDir(String(folder));
   const saved = state.load();
   if (saved === undefined || !isMachine(saved))
-    throw new ConfigError(`${state.root} makes this no machine of a cluster; "flotilla down" and "up" upgrade what "up" made`);
+    throw new ConfigError(
+      `${state.root} was not created by "flotilla init" or "join"; to upgrade a local cluster, run "flotilla down", then "flotilla up"`,
+    );
   return { state, saved };
 }
 

@@ -1,9 +1,9 @@
-import { hasReason, type Persisted, type ResourceNames, resourceTypes } from '@flotilla/api';
-import { type ApiClient, discover } from '@flotilla/client';
+import { hasReason, type Persisted, resourceTypes } from '@flotilla/api';
+import type { ApiClient } from '@flotilla/client';
 import { openCluster } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { diagnose, diagnoseCluster, diagnoseConnection, type Report, renderReport } from '@flotilla/why';
-import { findKind } from '../../kinds.js';
+import { findResource } from '../../resources.js';
 import { renderColumns } from '../columns.js';
 import { addKubeconfigFlag } from '../kubeconfig-flag.js';
 import type { Verb } from '../verb.js';
@@ -14,8 +14,6 @@ interface Flags {
   readonly output?: string;
   readonly scores?: boolean;
 }
-
-const discoveryTimeoutMs = 30_000;
 
 export const why: Verb = {
   name: 'why',
@@ -49,7 +47,7 @@ async function reportOn(client: ApiClient, object: string | undefined, flags: Fl
   const [, kind = 'pods', name] = /^(?:([^/]+)\/)?([^/]+)$/.exec(object ?? '') ?? [];
   if (object !== undefined && name === undefined)
     throw new ConfigError(`"${object}" is not an object; use KIND/NAME, such as deploy/web`);
-  const type = name === undefined ? undefined : await typeOf(client, kind);
+  const type = name === undefined ? undefined : await findResource(client, kind);
   if ((flags.to !== undefined || flags.scores) && type?.plural !== 'pods')
     throw new ConfigError(`${flags.scores ? '--scores' : '--to'} needs a pod: flotilla why pod/NAME`);
   if (flags.to !== undefined && flags.scores) throw new ConfigError('--to and --scores cannot be combined');
@@ -78,18 +76,4 @@ async function reportOn(client: ApiClient, object: string | undefined, flags: Fl
   }
   const found: Persisted = await client.resource(type).get(name, type.namespaced ? { namespace } : {});
   return diagnose(client, type, found, { placement: flags.scores ? 'always' : 'unschedulable' });
-}
-
-/** A built-in kind, or else a custom resource. */
-async function typeOf(client: ApiClient, text: string): Promise<ResourceNames> {
-  try {
-    return findKind(text);
-  } catch (error) {
-    const { resources } = await discover(client, AbortSignal.timeout(discoveryTimeoutMs));
-    const found = resources.find(({ kind, plural, group }) =>
-      [kind.toLowerCase(), plural].some((word) => [word, `${word}.${group}`].includes(text.toLowerCase())),
-    );
-    if (found === undefined) throw error;
-    return found;
-  }
 }

@@ -5,8 +5,8 @@ import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { silentLogger } from '@flotilla/base';
 import { type DoorAnswer, type DoorRequest, doorKey, systemClock, systemRandom } from '@flotilla/process';
-import { type Doorkeeper, DoorSet } from './door-set.js';
 import { nodePortDoors } from './node-ports.js';
+import { type Doorkeeper, DoorSet } from './published-ports.js';
 
 /** Opens doors in this process, at free ports, and refuses each first try for a port that is "taken". */
 class TestDoorkeeper implements Doorkeeper {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ManualClock } from '@flotilla/base';
-import { collectWhenQuiet, ownHeap } from './quiet-collector.js';
+import { collectWhenQuiet, ownHeap } from './idle-gc.js';
 
 const mebibyte = 1_048_576;
 const minuteMs = 60_000;

@@ -1,0 +1,32 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { ApiClient } from '@flotilla/client';
+import { findResource, resourceMapper } from './resources.js';
+
+function setUp() {
+  const kinds = ['Widget'];
+  const paths: string[] = [];
+  const request = async ({ path }: { readonly path: string }) => {
+    paths.push(path);
+    return { resources: kinds.map((kind) => ({ kind, name: `${kind.toLowerCase()}s` })) };
+  };
+  return { kinds, paths, client: { request } as unknown as ApiClient };
+}
+
+test('a manifest needs one discovery request per group version, and another for a kind that was just defined', async () => {
+  const { kinds, paths, client } = setUp();
+  const resourceOf = resourceMapper(client);
+  const pluralOf = async (kind: string) => (await resourceOf({ apiVersion: 'example.com/v1', kind, metadata: {} })).plural;
+  assert.deepEqual([await pluralOf('Widget'), await pluralOf('Widget')], ['widgets', 'widgets']);
+  assert.deepEqual(paths, ['/apis/example.com/v1']);
+  kinds.push('Gadget');
+  assert.equal(await pluralOf('Gadget'), 'gadgets');
+  await assert.rejects(pluralOf('Gizmo'), /no matches for kind "Gizmo"/);
+});
+
+test('built-in resources are found without discovery', async () => {
+  const { paths, client } = setUp();
+  for (const word of ['deploy', 'Deployment', 'deployments.apps', 'deployments.v1.apps'])
+    assert.equal((await findResource(client, word)).plural, 'deployments');
+  assert.deepEqual(paths, []);
+});

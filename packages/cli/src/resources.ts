@@ -1,0 +1,60 @@
+import { definitions, type KubernetesObject, type ResourceNames } from '@flotilla/api';
+import { type ApiClient, discover, discoverVersion, type ServedResource } from '@flotilla/client';
+import { ConfigError } from '@flotilla/process';
+
+const discoveryTimeoutMs = 30_000;
+
+/**
+ * Finds resources by what users type: `pods`, `pod`, `po`, `deployments.apps`, a category such as `all`, or several with commas.
+ * @throws ConfigError with kubectl's message
+ */
+export async function findResources(client: ApiClient, text: string): Promise<readonly ServedResource[]> {
+  const { resources, failed } = await discover(client, AbortSignal.timeout(discoveryTimeoutMs));
+  return text.split(',').flatMap((word) => {
+    const inCategory = resources.filter(({ categories }) => categories?.includes(word));
+    const found = inCategory.length > 0 ? inCategory : resources.filter((resource) => isNamed(resource, word)).slice(0, 1);
+    if (found.length > 0) return found;
+    const unavailable = failed.size === 0 ? '' : `; discovery failed for ${[...failed.keys()].join(', ')}`;
+    throw new ConfigError(`the server doesn't have a resource type "${word}"${unavailable}`);
+  });
+}
+
+/** Finds one resource by name. A built-in one needs no discovery, so it is found even if an aggregated API is down. */
+export async function findResource(client: ApiClient, word: string): Promise<ResourceNames> {
+  const builtIn = definitions.find((definition) => isNamed(definition, word));
+  if (builtIn !== undefined) return builtIn;
+  const [found, ...more] = await findResources(client, word);
+  if (found === undefined || more.length > 0) throw new ConfigError(`"${word}" names several kinds; specify one`);
+  return found;
+}
+
+type Names = Pick<ServedResource, 'group' | 'version' | 'kind' | 'plural' | 'singular' | 'shortNames'>;
+
+function isNamed({ group, version, kind, plural, singular, shortNames = [] }: Names, word: string): boolean {
+  const [name = '', ...suffix] = word.toLowerCase().split('.');
+  const inGroup = suffix.length === 0 || [group, `${version}.${group}`].includes(suffix.join('.'));
+  return inGroup && [plural, singular, kind.toLowerCase(), ...shortNames].includes(name);
+}
+
+/**
+ * @returns a function that finds the resource of a manifest's object, and throws a ConfigError with kubectl's message if there is none.
+ *   It requests each group version once, and again only for a kind that is missing: an earlier object may have been its CRD.
+ */
+export function resourceMapper(client: ApiClient): (object: KubernetesObject) => Promise<ServedResource> {
+  const cache = new Map<string, readonly ServedResource[]>();
+  return async ({ apiVersion, kind }) => {
+    const cached = () => cache.get(apiVersion)?.find((candidate) => candidate.kind === kind);
+    const [, group = '', version] = /^(?:([a-z0-9][-a-z0-9.]*)\/)?([a-z0-9][-a-z0-9]*)$/.exec(apiVersion) ?? [];
+    if (cached() === undefined && version !== undefined)
+      cache.set(apiVersion, await discoverVersion(client, group, version, AbortSignal.timeout(discoveryTimeoutMs)));
+    const resource = cached();
+    if (resource === undefined)
+      throw new ConfigError(`no matches for kind "${kind}" in version "${apiVersion}"; ensure CRDs are installed first`);
+    return resource;
+  };
+}
+
+/** As kubectl prints it: `pod`, `deployment.apps`. */
+export function displayName({ kind, group }: ServedResource): string {
+  return group === '' ? kind.toLowerCase() : `${kind.toLowerCase()}.${group}`;
+}
