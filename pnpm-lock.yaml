@@ -470,6 +470,9 @@ importers:
       '@flotilla/why':
         specifier: workspace:*
         version: link:../why
+      fastify:
+        specifier: 5.12.8
+        version: 5.12.8
       ws:
         specifier: 8.23.0
         version: 8.23.0
@@ -705,6 +708,12 @@ importers:
 
   packages/http:
     dependencies:
+      ajv:
+        specifier: 8.20.0
+        version: 8.20.0
+      fastify:
+        specifier: 5.12.8
+        version: 5.12.8
       undici:
         specifier: 7.30.2
         version: 7.30.2(patch_hash=c11fe38049797c58647bbbad15954b813e2a08deb8fc909cd8c4f840bd0933f1)
@@ -770,6 +779,9 @@ importers:
       '@flotilla/tracing':
         specifier: workspace:*
         version: link:../tracing
+      fastify:
+        specifier: 5.12.8
+        version: 5.12.8
       prom-client:
         specifier: 15.1.3
         version: 15.1.3
@@ -801,6 +813,9 @@ importers:
       '@flotilla/process':
         specifier: workspace:*
         version: link:../process
+      fastify:
+        specifier: 5.12.8
+        version: 5.12.8
       prom-client:
         specifier: 15.1.3
         version: 15.1.3

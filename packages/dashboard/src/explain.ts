@@ -4,12 +4,11 @@ import { type Told, why } from '@flotilla/why';
 
 const kinds: readonly ResourceNames[] = Object.values(resourceTypes);
 
-/**
- * `/why/pods/default/web-1`, `/why/namespaces//old`: why an object is as it is, as far as the person may know.
- * @throws StatusError
- */
-export async function explain(path: string, client: ApiClient): Promise<Told> {
-  const [, , plural, namespace = '', name = ''] = path.split('/').map(decodeURIComponent);
+/** The namespace of a cluster-scoped object is empty: `/why/namespaces//old`. */
+export type ExplainPath = Readonly<Record<'plural' | 'namespace' | 'name', string>>;
+
+/** Explains an object's state from what the user may read. @throws StatusError */
+export async function explain({ plural, namespace, name }: ExplainPath, client: ApiClient): Promise<Told> {
   const type = kinds.find((one) => one.plural === plural);
   if (type === undefined || name === '') throw statusErrors.notFoundPath();
   const object: Persisted<KubernetesObject> = await client.resource(type).get(name, type.namespaced ? { namespace } : {});

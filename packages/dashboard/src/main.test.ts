@@ -64,7 +64,10 @@ test('a link signs in once', async () => {
   assert.equal((await signIn('never')).status, 401);
   assert.equal((await signIn({ a: 1 })).status, 401);
   const bad = await fetch(`${url}/sign-in`, { method: 'POST', body: 'no JSON' });
-  assert.deepEqual([bad.status, ((await bad.json()) as { message: string }).message], [400, 'the body is no JSON object']);
+  assert.deepEqual(
+    [bad.status, ((await bad.json()) as { message: string }).message],
+    [400, 'the request body is not valid JSON'],
+  );
 });
 
 test('the API answers whoever asks, never this process', async () => {
@@ -78,7 +81,14 @@ test('the API answers whoever asks, never this process', async () => {
   assert.equal((await fetch(`${url}/k8s/api/v1/namespaces/default/configmaps/none`)).status, 404);
   assert.equal((await fetch(`${url}/why/configmaps/default/settings`)).status, 401, 'a reason needs a person');
   const why = await fetch(`${url}/why/namespaces//default`, { headers: { authorization: 'Bearer mine' } });
-  assert.equal(why.status, 404);
+  assert.deepEqual([why.status, ((await why.json()) as { message: string }).message], [404, 'namespaces "default" not found']);
+  for (const path of ['/why/none', '/findings/none', '/lab/none', '/%63apacity'])
+    assert.equal((await fetch(url + path)).status, 401, path);
+  const body = JSON.stringify({ metadata: { name: 'large' }, data: { a: 'x'.repeat(100_000) } });
+  const post = { method: 'POST', headers: { authorization: 'Bearer mine', 'content-type': 'application/json' }, body };
+  const created = await fetch(`${url}/k8s/api/v1/namespaces/default/configmaps`, post);
+  assert.equal(((await created.json()) as { data: { a: string } }).data.a.length, 100_000, 'a proxied body has no size limit');
+  assert.equal((await fetch(`${url}/sign-in`, post)).status, 413);
 });
 
 test('findings and capacity need a user, and the text route still returns lines', async () => {
@@ -108,7 +118,7 @@ test('capacity sums the requests of the pods on each node', async () => {
 });
 
 test('the page may load its own files only, and every place in it is the page', async () => {
-  for (const path of ['/', '/list/core/v1/pods', '/object/core/v1/pods/default/web.1']) {
+  for (const path of ['/', '/lab', '/raft', '/list/core/v1/pods', '/object/core/v1/pods/default/web.1']) {
     const answer = await fetch(url + path);
     assert.equal(answer.status, 200);
     assert.match(answer.headers.get('content-type') ?? '', /^text\/html/);

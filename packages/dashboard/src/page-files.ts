@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { IncomingHttpHeaders } from 'node:http';
 import { extname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
+import type { FastifyReply } from 'fastify';
 
 const types: Readonly<Record<string, string>> = {
   '.html': 'text/html; charset=utf-8',
@@ -44,32 +45,23 @@ export class PageFiles {
     }
   }
 
-  /** Whatever has no file is a place in the page, which finds its way itself. */
-  answer(request: IncomingMessage, response: ServerResponse, path: string): void {
+  /** A path without a file is a client-side route, and gets `index.html`. */
+  send(path: string, requested: IncomingHttpHeaders, reply: FastifyReply): FastifyReply {
     const name = this.#files.has(path) ? path : '/index.html';
     const file = this.#files.get(name);
-    if (file === undefined) {
-      response.writeHead(404, { 'content-type': 'text/plain' }).end('Not found\n');
-      return;
-    }
-    const headers = {
+    if (file === undefined) return reply.code(404).type('text/plain').send('Not found\n');
+    reply.headers({
       'content-type': file.type,
       'cache-control': 'no-cache',
-      'content-security-policy': policy(name, request.headers.host ?? ''),
+      'content-security-policy': policy(name, requested.host ?? ''),
       'x-content-type-options': 'nosniff',
       'referrer-policy': 'no-referrer',
       etag: file.tag,
       vary: 'accept-encoding',
-    };
-    if (request.headers['if-none-match'] === file.tag) {
-      response.writeHead(304, headers).end();
-      return;
-    }
-    const isCompressed = String(request.headers['accept-encoding']).includes('gzip');
-    if (isCompressed) file.compressed ??= gzipSync(file.bytes);
-    const body = (isCompressed && file.compressed) || file.bytes;
-    response
-      .writeHead(200, { ...headers, 'content-length': body.length, ...(isCompressed && { 'content-encoding': 'gzip' }) })
-      .end(request.method === 'HEAD' ? undefined : body);
+    });
+    if (requested['if-none-match'] === file.tag) return reply.code(304).send();
+    if (!String(requested['accept-encoding']).includes('gzip')) return reply.send(file.bytes);
+    file.compressed ??= gzipSync(file.bytes);
+    return reply.header('content-encoding', 'gzip').send(file.compressed);
   }
 }

@@ -1,10 +1,10 @@
 import type { ApiClient } from '@flotilla/client';
+import { requirePermission } from './access-review.js';
 import { memberTimeoutMs } from './limits.js';
-import { demand } from './may.js';
 
 const metrics = {
   spec: { nonResourceAttributes: { path: '/metrics', verb: 'get' } },
-  refusal: 'the store is shown to those who may read /metrics',
+  denial: 'viewing the store members requires the permission to get /metrics',
 };
 
 /** How one store member sees consensus. */
@@ -27,7 +27,7 @@ export interface RaftMember {
  * @throws StatusError for people who may not read the cluster's metrics, which say the same
  */
 export async function raftMembers(urls: readonly string[], client: ApiClient): Promise<readonly RaftMember[]> {
-  await demand(metrics, client);
+  await requirePermission(metrics, client);
   return Promise.all(urls.map(readMember));
 }
 

@@ -32,8 +32,7 @@ import { PodWorkers } from './pods/pod-workers.js';
 import { sysctlRefusal } from './pods/sysctls.js';
 import { ProbeManager } from './probes/probe-manager.js';
 import { Access, accessTtls } from './server/access/access.js';
-import { routes } from './server/routes.js';
-import { type RunningServer, startServer } from './server/server.js';
+import type { RunningServer } from './server/server.js';
 import { planShutdown } from './shutdown/plan-shutdown.js';
 import { shutDownPods, shutdownRefusal } from './shutdown/shutdown.js';
 import { reportProgress } from './shutdown/termination-progress.js';
@@ -355,17 +354,18 @@ export class Kubelet {
     );
   }
 
-  #serve(): Promise<RunningServer> {
+  async #serve(): Promise<RunningServer> {
     const { address, port, tls, nodeName, rootDir, settings } = this.#config;
     const { client, clock, log, metrics } = this.#deps;
     const pods = () => this.#workers.list().map((pod) => this.#statuses.withNewestStatus(pod));
-    if (!settings.enableServer) return Promise.resolve({ port, close: async () => {} });
+    if (!settings.enableServer) return { port, close: async () => {} };
+    const { startServer } = await import('./server/server.js');
     return startServer({
       address,
       port,
       tlsPolicy: tlsPolicy(settings),
       tls: reloadingTls({ cert: tls.cert, key: tls.key, ...(tls.clientCa !== undefined && { ca: tls.clientCa }) }, log),
-      routes: routes({
+      routes: {
         runtime: this.#runtime,
         metrics,
         probeMetrics: this.#probeResults.metrics,
@@ -379,7 +379,7 @@ export class Kubelet {
         pods,
         readiness: () => this.#readiness,
         volumeStats: () => this.#volumeStats(),
-      }),
+      },
       access: new Access(client, nodeName, clock, accessTtls(settings), settings.authentication.webhook.enabled),
       tracer: this.#deps.tracer,
       log,

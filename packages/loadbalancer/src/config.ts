@@ -9,7 +9,7 @@ import { readText, type Warn } from './config-lines.js';
 import { type HaproxyConfig, parseHaproxyConfig } from './haproxy/haproxy-config.js';
 import { parseKeepalivedConfig } from './keepalived/keepalived-config.js';
 import { parseServerOptions, readTime, type ServerOptions, serverDefaults } from './server-options.js';
-import { type Login, readLogin } from './stats-server.js';
+import { type Login, readLogin } from './stats-login.js';
 import type { VirtualIpConfig } from './virtual-address/virtual-ip-config.js';
 
 /** The flags as commander hands them over. */

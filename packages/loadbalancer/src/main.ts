@@ -14,7 +14,7 @@ import { type Config, type Options, readConfig, readProxies } from './config.js'
 import { connectionsMaxDefault } from './limits.js';
 import { Proxies } from './proxies.js';
 import { registerStats } from './stats-metrics.js';
-import { type StatsServer, serveStats, serveStatsListener } from './stats-server.js';
+import type { StatsServer } from './stats-server.js';
 import { FloatingAddress } from './virtual-address/floating-address.js';
 
 export const daemon = defineDaemon<Options>({
@@ -93,7 +93,9 @@ async function run(options: Options, context: DaemonContext, isGiven?: (option: 
   await Promise.all(stats.map((server) => server.close()));
 }
 
-function serveAllStats(config: Config, proxies: Proxies, { metrics, log }: DaemonContext): Promise<readonly StatsServer[]> {
+async function serveAllStats(config: Config, proxies: Proxies, { metrics, log }: DaemonContext): Promise<readonly StatsServer[]> {
+  if (config.stats === undefined && config.statsListeners.length === 0) return [];
+  const { serveStats, serveStatsListener } = await import('./stats-server.js');
   const read = () => proxies.stats();
   registerStats(metrics, read);
   const backends = () => {

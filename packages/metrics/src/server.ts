@@ -1,52 +1,75 @@
-import type { IncomingMessage } from 'node:http';
 import { createServer } from 'node:https';
 import type { TLSSocket } from 'node:tls';
+import { StatusError, statusErrors } from '@flotilla/api';
 import { errorMessage, type Logger } from '@flotilla/base';
-import { listen, type ReloadingTls, requestUrl } from '@flotilla/process';
-import { type Answer, answer, failure, type Source } from './answers.js';
+import { createApp, rejectionCode } from '@flotilla/http/server';
+import { listen, type ReloadingTls } from '@flotilla/process';
+import {
+  apiGroup,
+  apiResources,
+  apiVersion,
+  type MetricsQuery,
+  readMetrics,
+  type Selection,
+  type Source,
+} from './metrics-api.js';
 
 export interface ServerOptions {
   readonly address: string;
   readonly port: number;
   readonly tls: ReloadingTls;
-  /** Common names of the clients that are believed; all that the authority vouches for when empty. */
+  /** Allowed common names of client certificates. If empty, any certificate from the CA is accepted. */
   readonly proxies: readonly string[];
   readonly source: Source;
   readonly log: Logger;
 }
 
+const healthPaths: ReadonlySet<string | undefined> = new Set(['/healthz', '/livez', '/readyz']);
+
 /**
- * Serves `metrics.k8s.io` to API servers, which have authenticated and authorized whoever asks, and `/healthz`, `/livez`, `/readyz` to anybody.
- * @returns how to close it @throws ConfigError when the port cannot be bound
+ * Serves `metrics.k8s.io` to API servers, which have already authenticated and authorized the user. Health endpoints are public.
+ * @returns a function that closes the server @throws ConfigError when the port cannot be bound
  */
 export async function serveMetrics({ address, port, tls, proxies, source, log }: ServerOptions): Promise<() => Promise<void>> {
-  const server = createServer({ ...tls.current(), requestCert: true, rejectUnauthorized: false }, (request, response) => {
-    const { code, body } = respond(request);
-    response.writeHead(code, { 'content-type': 'application/json' }).end(JSON.stringify(body));
-  });
+  const server = createServer({ ...tls.current(), requestCert: true, rejectUnauthorized: false });
   tls.onChange((next) => server.setSecureContext(next));
-  const respond = (request: IncomingMessage): Answer => {
-    const url = requestUrl(request);
-    if (/^\/(?:healthz|livez)$/.test(url.pathname)) return { code: 200, body: { status: 'ok' } };
-    if (url.pathname === '/readyz')
-      return { code: source.ready ? 200 : 503, body: { status: source.ready ? 'ok' : 'no metrics to serve' } };
-    if (!isProxy(request.socket as TLSSocket, proxies)) return failure(401, 'Unauthorized', 'Unauthorized');
-    if (request.method !== 'GET')
-      return failure(405, 'MethodNotAllowed', 'the server does not allow this method on the requested resource');
-    try {
-      return answer(source, url);
-    } catch (error) {
-      log.error({ err: error, url: request.url }, 'request failed');
-      return failure(500, 'InternalError', errorMessage(error));
-    }
-  };
+  const app = createApp(server, {
+    ignoreTrailingSlash: true,
+    onRequest({ routeOptions, method, socket }) {
+      if (healthPaths.has(routeOptions.url)) return;
+      if (!isProxy(socket as TLSSocket, proxies)) throw statusErrors.unauthorized(); // an HTTPS server has TLS sockets
+      if (method !== 'GET') throw statusErrors.methodNotAllowed();
+    },
+    onError(error, { url }, reply) {
+      const code = rejectionCode(error) ?? 500;
+      const { status } =
+        error instanceof StatusError
+          ? error
+          : new StatusError(code, code === 500 ? 'InternalError' : 'BadRequest', errorMessage(error));
+      if (status.code === 500) log.error({ err: error, url }, 'request failed');
+      reply.code(status.code ?? 500).send(status);
+    },
+  });
+  app.setNotFoundHandler(() => {
+    throw statusErrors.notFoundPath();
+  });
+  for (const path of ['/healthz', '/livez']) app.all(path, async () => ({ status: 'ok' }));
+  app.all('/readyz', (_request, reply) =>
+    source.ready ? reply.send({ status: 'ok' }) : reply.code(503).send({ status: 'no metrics to serve' }),
+  );
+  app.get('/apis/metrics.k8s.io', async () => apiGroup);
+  app.get(`/apis/${apiVersion}`, async () => apiResources);
+  for (const scope of ['', '/namespaces/:namespace'])
+    for (const plural of ['nodes', 'pods'] as const)
+      app.get<{ Params: Selection; Querystring: MetricsQuery }>(`/apis/${apiVersion}${scope}/${plural}/:name?`, async (request) =>
+        readMetrics(source, plural, request.params, request.query),
+      );
+  await app.ready();
   await listen(server, port, address);
-  return () =>
-    new Promise((resolve) => {
-      server.close(() => resolve());
-      server.closeAllConnections();
-      tls.close();
-    });
+  return () => {
+    tls.close();
+    return app.close();
+  };
 }
 
 function isProxy(socket: TLSSocket, names: readonly string[]): boolean {

@@ -2,19 +2,31 @@ import { type Pod, resourceTypes, StatusError, statusErrors } from '@flotilla/ap
 import type { ApiClient } from '@flotilla/client';
 import type { PodPort } from './pod-connection.js';
 
+/** A port of a pod or of a Service. */
+export interface PortTarget {
+  readonly namespace: string;
+  readonly pod?: string;
+  readonly service?: string;
+  readonly port: number;
+}
+
+const text = { type: 'string' };
+export const portTargetSchema = {
+  type: 'object',
+  required: ['namespace', 'port'],
+  properties: { namespace: text, pod: text, service: text, port: { type: 'integer', minimum: 1, maximum: 65_535 } },
+};
+
 /**
- * Where a link to a port leads: `{namespace, pod, port}`, or `{namespace, service, port}`, of which a ready pod is taken, as `kubectl
- * port-forward` does.
- * @throws StatusError for what is no such thing, and when the person may not look
+ * Resolves a target to a pod's port. For a Service it picks a ready pod, as `kubectl port-forward` does.
+ * @throws StatusError if the target does not exist or the user may not read it
  */
-export async function findPodPort(client: ApiClient, asked: Readonly<Record<string, unknown>>): Promise<PodPort> {
-  const { namespace, pod, service, port } = asked;
-  if (typeof namespace !== 'string' || !isPort(port)) throw statusErrors.badRequest('a namespace and a port are needed');
-  if (typeof pod === 'string') {
+export async function findPodPort(client: ApiClient, { namespace, pod, service, port }: PortTarget): Promise<PodPort> {
+  if (pod !== undefined) {
     await client.resource(resourceTypes.pods).get(pod, { namespace });
     return { namespace, pod, port };
   }
-  if (typeof service !== 'string') throw statusErrors.badRequest('a pod or a service is needed');
+  if (service === undefined) throw statusErrors.badRequest('the request must name a pod or a service');
   const { spec } = await client.resource(resourceTypes.services).get(service, { namespace });
   const selector = Object.entries(spec?.selector ?? {}).map(([key, value]) => `${key}=${value}`);
   const wanted = spec?.ports?.find((one) => one.port === port);
@@ -23,10 +35,6 @@ export async function findPodPort(client: ApiClient, asked: Readonly<Record<stri
   const ready = selector.length === 0 ? undefined : items.find(isReady);
   if (ready === undefined) throw new StatusError(503, 'ServiceUnavailable', `no pod of Service ${service} is ready`);
   return { namespace, pod: ready.metadata.name, port: numberOf(wanted.targetPort ?? port, ready) };
-}
-
-function isPort(value: unknown): value is number {
-  return typeof value === 'number' && Number.isInteger(value) && value > 0 && value <= 65_535;
 }
 
 function isReady({ metadata, status }: Pod): boolean {

@@ -3,7 +3,7 @@ import { request as httpRequest, type IncomingHttpHeaders, type IncomingMessage,
 import type { Duplex } from 'node:stream';
 import { networkErrorText } from '@flotilla/base';
 import { endToEndHeaders } from '@flotilla/http';
-import { joinUpgraded, refuseUpgrade } from '../leave-http.js';
+import { joinUpgraded, refuseUpgrade } from '../upgrade-tunnel.js';
 import { connectPod } from './pod-connection.js';
 import type { PodPage, PodPages } from './pod-pages.js';
 

@@ -1,13 +1,14 @@
 import { once } from 'node:events';
-import type { ServerResponse } from 'node:http';
 import type { Pod } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
+import { closeSignal } from '@flotilla/http/server';
 import type { ContainerRuntime, ContainerStatus } from '@flotilla/runtimes';
+import type { FastifyInstance, FastifyReply } from 'fastify';
 import { type LogOptions, readLog } from '../logs/read-log.js';
 import { attemptsOf } from '../pods/pod-state.js';
 import { runtimePodOf } from '../pods/pod-workers.js';
+import type { ContainerPath } from './find-container.js';
 import { HttpError } from './http-error.js';
-import type { RouteRequest } from './server.js';
 
 export interface LogDeps {
   readonly runtime: ContainerRuntime;
@@ -15,31 +16,60 @@ export interface LogDeps {
   pods(): readonly Pod[];
 }
 
-/** `GET /containerLogs/{namespace}/{pod}/{container}` with the options of `PodLogOptions`. */
-export async function containerLogs(deps: LogDeps, request: RouteRequest, response: ServerResponse): Promise<void> {
-  const [namespace = '', name = '', containerName = ''] = request.parameters;
-  const options = logOptions(request.query, deps.clock.wallMs());
-  const status = await findContainer(deps, namespace, name, containerName, request.query.get('previous') === 'true');
+/** The fields of `PodLogOptions`. */
+interface LogQuery extends Partial<Record<'follow' | 'previous' | 'timestamps' | 'sinceTime', string>> {
+  readonly sinceSeconds?: number;
+  readonly tailLines?: number;
+  readonly limitBytes?: number;
+}
+
+const integerFrom = (minimum: number) => ({ type: 'integer', minimum });
+const querystring = {
+  type: 'object',
+  properties: { sinceSeconds: integerFrom(1), tailLines: integerFrom(0), limitBytes: integerFrom(1) },
+};
+
+export function addContainerLogRoute(app: FastifyInstance, deps: LogDeps): void {
+  app.get<{ Params: ContainerPath; Querystring: LogQuery }>('/containerLogs/:namespace/:pod/:container', {
+    schema: { querystring },
+    // As in Kubernetes, an empty parameter is unset.
+    async preValidation(request) {
+      request.query = Object.fromEntries(Object.entries(request.query).filter(([, value]) => value !== ''));
+    },
+    async handler({ params, query }, reply) {
+      const options = logOptions(query, deps.clock.wallMs());
+      const status = await findContainer(deps, params, query.previous === 'true');
+      await streamLog(deps.runtime, status, options, reply);
+    },
+  });
+}
+
+/** Writes to the raw response, because a client that follows an empty log needs the headers before the first line. */
+async function streamLog(
+  runtime: ContainerRuntime,
+  status: ContainerStatus,
+  options: LogOptions,
+  reply: FastifyReply,
+): Promise<void> {
+  const response = reply.raw;
+  const signal = closeSignal(reply);
   response.writeHead(200, { 'content-type': 'text/plain; charset=utf-8', 'transfer-encoding': 'chunked' });
   response.flushHeaders();
-  const { runtime } = deps;
   const source = {
     path: status.logPath,
     isRunning: async () => ((await runtime.containerStatus(status.id))?.state ?? 'CONTAINER_EXITED') !== 'CONTAINER_EXITED',
     onChange: (listener: () => void) => runtime.onChange((uid) => uid === status.podUid && listener()),
   };
-  for await (const piece of readLog(source, options, request.signal)) {
+  for await (const piece of readLog(source, options, signal)) {
     if (!response.write(piece)) await Promise.race([once(response, 'drain'), once(response, 'close')]);
-    if (request.signal.aborted) return;
+    if (signal.aborted) return;
   }
   response.end();
 }
 
 async function findContainer(
   { runtime, pods }: LogDeps,
-  namespace: string,
-  name: string,
-  container: string,
+  { namespace, pod: name, container }: ContainerPath,
   previous: boolean,
 ): Promise<ContainerStatus> {
   const pod = pods().find(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
@@ -60,7 +90,7 @@ async function findContainer(
   throw new HttpError(400, `container "${container}" in pod "${name}" ${whyNoLog(pod, container)}`);
 }
 
-/** In the words of Kubernetes. */
+/** Kubernetes' messages. */
 function whyNoLog({ status = {} }: Pod, container: string): string {
   const { containerStatuses = [], initContainerStatuses = [], ephemeralContainerStatuses = [] } = status;
   const all = [...containerStatuses, ...initContainerStatuses, ...ephemeralContainerStatuses];
@@ -77,27 +107,16 @@ const imageProblems = new Map([
 ]);
 
 /** @throws HttpError 400 */
-function logOptions(query: URLSearchParams, nowMs: number): LogOptions {
-  const sinceSeconds = wholeNumber(query, 'sinceSeconds', 1);
-  const sinceTime = query.get('sinceTime');
-  const sinceTimeMs = sinceTime === null ? undefined : Date.parse(sinceTime);
-  if (sinceTimeMs !== undefined && Number.isNaN(sinceTimeMs)) throw new HttpError(400, `invalid sinceTime: ${sinceTime}`);
-  if (sinceSeconds !== undefined && sinceTimeMs !== undefined)
+function logOptions({ follow, timestamps, sinceTime, sinceSeconds, tailLines, limitBytes }: LogQuery, nowMs: number): LogOptions {
+  if (sinceSeconds !== undefined && sinceTime !== undefined)
     throw new HttpError(400, 'at most one of `sinceTime` or `sinceSeconds` may be specified');
-  return {
-    follow: query.get('follow') === 'true',
-    timestamps: query.get('timestamps') === 'true',
-    tailLines: wholeNumber(query, 'tailLines', 0),
-    sinceMs: sinceTimeMs ?? (sinceSeconds === undefined ? undefined : nowMs - sinceSeconds * 1_000),
-    limitBytes: wholeNumber(query, 'limitBytes', 1),
-  };
+  const sinceMs = sinceSeconds === undefined ? parseSinceTime(sinceTime) : nowMs - sinceSeconds * 1_000;
+  return { follow: follow === 'true', timestamps: timestamps === 'true', tailLines, sinceMs, limitBytes };
 }
 
-function wholeNumber(query: URLSearchParams, name: string, min: number): number | undefined {
-  const text = query.get(name);
-  if (text === null || text === '') return undefined;
-  const value = Number(text);
-  if (!Number.isInteger(value) || value < min)
-    throw new HttpError(400, `${name}: Invalid value: "${text}": must be a whole number of at least ${min}`);
-  return value;
+/** @returns milliseconds since the epoch @throws HttpError 400 */
+export function parseSinceTime(text: string | undefined): number | undefined {
+  const ms = text === undefined ? undefined : Date.parse(text);
+  if (Number.isNaN(ms)) throw new HttpError(400, `invalid sinceTime: ${text}`);
+  return ms;
 }

@@ -1,35 +1,36 @@
 import { parseLabelSelector, SelectorError } from '@flotilla/api';
+import { closeSignal } from '@flotilla/http/server';
+import type { FastifyInstance } from 'fastify';
 import { endedLinesAnswer } from '../limits.js';
 import type { EndedLogs } from '../logs/ended-logs.js';
 import { searchEndedLogs } from '../logs/search-ended-logs.js';
+import { parseSinceTime } from './container-logs.js';
 import { HttpError } from './http-error.js';
-import type { Route } from './server.js';
 
-/**
- * `GET /endedLogs/{namespace}`: lines of containers that are gone, one JSON object a line, the oldest first. `pod`, `container`,
- * `labelSelector`, `sinceTime`, `grep` and `tailLines` choose.
- */
-export function endedLogRoute(logs: EndedLogs): Route {
-  return {
-    path: /^\/endedLogs\/([^/]+)$/,
-    async handle({ parameters: [namespace = ''], query, signal }, response) {
-      const sinceMs = Date.parse(query.get('sinceTime') ?? '1970-01-01T00:00:00Z');
-      const linesMax = Number(query.get('tailLines') ?? endedLinesAnswer.linesMax);
-      if (Number.isNaN(sinceMs) || !Number.isInteger(linesMax) || linesMax < 0)
-        throw new HttpError(400, 'sinceTime has to be a time, and tailLines a whole number');
-      const lines = await searchEndedLogs(
-        logs,
-        {
-          ...{ namespace, sinceMs, linesMax, labels: selectorOf(query.get('labelSelector') ?? '') },
-          ...{ pod: query.get('pod') ?? undefined, container: query.get('container') ?? undefined },
-          text: query.get('grep') ?? '',
-        },
-        signal,
-      );
-      response.writeHead(200, { 'content-type': 'application/x-ndjson; charset=utf-8' });
-      response.end(lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
-    },
-  };
+interface EndedLogRequest {
+  Params: { namespace: string };
+  Querystring: Partial<Record<'pod' | 'container' | 'labelSelector' | 'sinceTime' | 'grep', string>> & { tailLines?: number };
+}
+
+const schema = { querystring: { type: 'object', properties: { tailLines: { type: 'integer', minimum: 0 } } } };
+
+/** Serves the log lines of deleted containers, oldest first, as one JSON object per line. */
+export function addEndedLogRoute(app: FastifyInstance, logs: EndedLogs): void {
+  app.get<EndedLogRequest>('/endedLogs/:namespace', { schema }, async ({ params: { namespace }, query }, reply) => {
+    const {
+      pod,
+      container,
+      labelSelector = '',
+      sinceTime,
+      grep: text = '',
+      tailLines: linesMax = endedLinesAnswer.linesMax,
+    } = query;
+    const sinceMs = parseSinceTime(sinceTime) ?? 0;
+    const search = { namespace, pod, container, labels: selectorOf(labelSelector), sinceMs, text, linesMax };
+    const lines = await searchEndedLogs(logs, search, closeSignal(reply));
+    reply.type('application/x-ndjson; charset=utf-8');
+    return lines.map((line) => `${JSON.stringify(line)}\n`).join('');
+  });
 }
 
 function selectorOf(text: string): ReturnType<typeof parseLabelSelector> {

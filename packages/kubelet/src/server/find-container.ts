@@ -10,6 +10,13 @@ export interface PodDeps {
   pods(): readonly Pod[];
 }
 
+/** Route parameters that name a container. */
+export interface ContainerPath {
+  readonly namespace: string;
+  readonly pod: string;
+  readonly container: string;
+}
+
 /** @throws HttpError 404 */
 function findPod({ pods }: PodDeps, namespace: string, name: string): Pod {
   const pod = pods().find(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
@@ -18,7 +25,7 @@ function findPod({ pods }: PodDeps, namespace: string, name: string): Pod {
 }
 
 /** @throws HttpError 404 when there is no such pod, 500 when no such container of it runs */
-export async function findRunning(deps: PodDeps, namespace: string, name: string, container: string): Promise<ContainerStatus> {
+export async function findRunning(deps: PodDeps, { namespace, pod: name, container }: ContainerPath): Promise<ContainerStatus> {
   const pod = findPod(deps, namespace, name);
   const status = latestOf(await runtimePodOf(deps.runtime, pod.metadata.uid ?? ''), container);
   if (status?.state !== 'CONTAINER_RUNNING') throw new HttpError(500, `container not found (${JSON.stringify(container)})`);

@@ -3,20 +3,18 @@ import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { localVolumes } from './local-volumes.js';
+import { fastify } from 'fastify';
+import type { HttpError } from './http-error.js';
+import { addLocalVolumeRoutes } from './local-volumes.js';
 
 test('folders are made and deleted by name, and no name leads elsewhere', async (context) => {
   const root = mkdtempSync(join(tmpdir(), 'flotilla-local-'));
   context.after(() => rmSync(root, { recursive: true }));
-  const [route] = localVolumes(root);
-  assert.ok(route);
-  const ask = async (method: string, name: string) => {
-    const answers: string[] = [];
-    const response = { writeHead: () => response, end: (text: string) => answers.push(text) };
-    const request = { method, parameters: [name], query: new URLSearchParams(), signal: new AbortController().signal };
-    await route.handle(request, response as never);
-    return JSON.parse(answers[0] ?? '').path;
-  };
+  const app = fastify();
+  app.setErrorHandler((error: HttpError, _request, reply) => reply.code(error.code).send());
+  addLocalVolumeRoutes(app, root);
+  const send = (method: 'PUT' | 'DELETE', name: string) => app.inject({ method, url: `/localVolumes/${name}` });
+  const ask = async (method: 'PUT' | 'DELETE', name: string) => (await send(method, name)).json().path;
   const path = await ask('PUT', 'pvc-1');
   writeFileSync(join(path, 'file'), 'data');
   assert.equal(await ask('PUT', 'pvc-1'), path);
@@ -25,5 +23,6 @@ test('folders are made and deleted by name, and no name leads elsewhere', async 
   await ask('DELETE', 'pvc-1');
   await ask('DELETE', 'pvc-1');
   assert.ok(!existsSync(path));
-  for (const name of ['..', '.', '', 'a/b', '%2e%2e', 'A']) assert.equal(route.path.test(`/localVolumes/${name}`), false, name);
+  for (const name of ['..', '.', '', 'a/b', '%2e%2e', '..%2f', 'a%2fb', 'A'])
+    assert.equal((await send('DELETE', name)).statusCode, 404, name);
 });

@@ -1,30 +1,27 @@
 import { chmod, mkdir, rm } from 'node:fs/promises';
-import type { ServerResponse } from 'node:http';
 import { join } from 'node:path';
-import type { Route, RouteRequest } from './server.js';
+import type { FastifyInstance } from 'fastify';
+import { HttpError } from './http-error.js';
+
+const volumeName = /^[a-z0-9](?:[a-z0-9.-]{0,251}[a-z0-9])?$/;
 
 /**
- * `PUT /localVolumes/NAME` makes a folder for a volume and tells its path, `DELETE` deletes it with all that it holds; both may be repeated.
- * This is Flotilla's own: the controller that makes volumes on nodes asks, through the API server, whoever may use the kubelet's `proxy`.
+ * `PUT /localVolumes/NAME` creates a volume's directory and returns its path; `DELETE` removes it with its contents. Both are idempotent.
+ * Flotilla's local volume provisioner calls them through the API server, with the `nodes/proxy` permission.
  */
-export function localVolumes(rootDir: string): readonly Route[] {
-  const path = /^\/localVolumes\/([a-z0-9](?:[a-z0-9.-]{0,251}[a-z0-9])?)$/;
-  const folderOf = ({ parameters: [name = ''] }: RouteRequest) => join(rootDir, 'volumes', name);
-  const answer = (response: ServerResponse, folder: string) =>
-    response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify({ path: folder }));
-  return [
-    {
-      path,
-      methods: ['PUT', 'DELETE'],
-      async handle(request, response) {
-        const folder = folderOf(request);
-        if (request.method === 'DELETE') await rm(folder, { recursive: true, force: true });
-        else {
-          await mkdir(folder, { recursive: true });
-          await chmod(folder, 0o777); // whatever the umask says; pods' users differ
-        }
-        answer(response, folder);
-      },
+export function addLocalVolumeRoutes(app: FastifyInstance, rootDir: string): void {
+  app.route<{ Params: { name: string } }>({
+    method: ['PUT', 'DELETE'],
+    url: '/localVolumes/:name',
+    async handler({ method, params: { name } }) {
+      if (!volumeName.test(name)) throw new HttpError(404, '404 page not found');
+      const path = join(rootDir, 'volumes', name);
+      if (method === 'DELETE') await rm(path, { recursive: true, force: true });
+      else {
+        await mkdir(path, { recursive: true });
+        await chmod(path, 0o777); // regardless of the umask, because pods run as different users
+      }
+      return { path };
     },
-  ];
+  });
 }

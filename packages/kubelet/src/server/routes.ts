@@ -2,18 +2,17 @@ import { jsonText, type Pod } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
 import { type Metrics, metricsText } from '@flotilla/process';
 import type { ContainerRuntime } from '@flotilla/runtimes';
+import type { FastifyInstance, FastifyReply } from 'fastify';
 import type { EndedLogs } from '../logs/ended-logs.js';
 import type { Readiness } from '../node/node-object.js';
 import type { VolumeStats } from '../volumes/csi/volume-stats.js';
-import { containerLogs } from './container-logs.js';
-import { endedLogRoute } from './ended-log-route.js';
-import { HttpError } from './http-error.js';
-import { localVolumes } from './local-volumes.js';
+import { addContainerLogRoute } from './container-logs.js';
+import { addEndedLogRoute } from './ended-log-route.js';
+import { addLocalVolumeRoutes } from './local-volumes.js';
 import { resourceMetrics } from './resource-metrics.js';
-import type { Route } from './server.js';
 import { statsSummary } from './stats-summary.js';
-import { streamRoutes } from './streams/stream-routes.js';
-import { systemLogs } from './system-logs.js';
+import { addStreamRoutes } from './streams/stream-routes.js';
+import { addSystemLogRoutes } from './system-logs.js';
 import { volumeMetrics } from './volume-metrics.js';
 
 export interface RouteDeps {
@@ -22,13 +21,13 @@ export interface RouteDeps {
   readonly probeMetrics: Metrics;
   readonly nodeName: string;
   readonly rootDir: string;
-  /** Undefined where the machine's logs are not served. */
+  /** Undefined if `enableSystemLogHandler` is off. */
   readonly systemLogDir: string | undefined;
-  /** False: logs, exec, attach, port forwarding and `/configz` are refused. */
-  readonly debuggingHandlers?: boolean;
+  /** Enables logs, exec, attach, port forwarding and `/configz`. */
+  readonly debuggingHandlers: boolean;
   readonly endedLogs: EndedLogs;
   readonly clock: Pick<Clock, 'wallMs'>;
-  /** The `KubeletConfiguration` that is in force. */
+  /** The effective `KubeletConfiguration`. */
   readonly configuration: Readonly<Record<string, unknown>>;
   readiness(): Readiness;
   /** Every pod of this node with its newest status. */
@@ -36,89 +35,39 @@ export interface RouteDeps {
   volumeStats(): Promise<ReadonlyMap<string, readonly VolumeStats[]>>;
 }
 
-const plainText = { 'content-type': 'text/plain; charset=utf-8' };
-const prometheusText = { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' };
+const prometheusText = 'text/plain; version=0.0.4; charset=utf-8';
 
-/** Everything but health, `/pods`, metrics, statistics and volume provisioning. It comes first, and so hides the routes below. */
-const debuggingDisabled: Route = {
-  path: /^\/(?!(?:healthz|livez|readyz|pods|metrics|stats|localVolumes)(?:\/|$))/,
-  methods: ['GET', 'HEAD', 'POST'],
-  handle: () => Promise.reject(new HttpError(405, 'Debug endpoints are disabled.')),
-  upgrade: () => Promise.reject(new HttpError(405, 'Debug endpoints are disabled.')),
-};
+/** Registers the kubelet's routes. `access/attributes.ts` maps each path to the permission it needs. */
+export function addRoutes(app: FastifyInstance, deps: RouteDeps): void {
+  const anonymous = { config: { anonymous: true } };
+  for (const path of ['/healthz', '/livez'])
+    for (const check of ['', '/ping', '/log', '/syncloop']) app.get(path + check, anonymous, async () => 'ok');
+  app.get('/readyz', anonymous, (_request, reply) => {
+    const { ready, message } = deps.readiness();
+    reply.code(ready ? 200 : 503).send(ready ? 'ok' : message);
+  });
 
-/** The kubelet's paths. A new one is one more entry here. */
-export function routes(deps: RouteDeps): readonly Route[] {
-  return [
-    ...(deps.debuggingHandlers === false ? [debuggingDisabled] : []),
-    {
-      path: /^\/(?:healthz|livez)(?:\/(?:ping|log|syncloop))?$/,
-      anonymous: true,
-      async handle(_request, response) {
-        response.writeHead(200, plainText).end('ok');
-      },
-    },
-    {
-      path: /^\/readyz$/,
-      anonymous: true,
-      async handle(_request, response) {
-        const { ready, message } = deps.readiness();
-        response.writeHead(ready ? 200 : 503, plainText).end(ready ? 'ok' : message);
-      },
-    },
-    {
-      path: /^\/(?:pods|runningpods)\/?$/,
-      async handle(_request, response) {
-        const body = jsonText({ kind: 'PodList', apiVersion: 'v1', metadata: {}, items: deps.pods() });
-        response.writeHead(200, { 'content-type': 'application/json' }).end(body);
-      },
-    },
-    {
-      path: /^\/configz$/,
-      async handle(_request, response) {
-        const body = JSON.stringify({ kubeletconfig: deps.configuration });
-        response.writeHead(200, { 'content-type': 'application/json' }).end(body);
-      },
-    },
-    {
-      path: /^\/containerLogs\/([^/]+)\/([^/]+)\/([^/]+)$/,
-      handle: (request, response) => containerLogs(deps, request, response),
-    },
-    endedLogRoute(deps.endedLogs),
-    systemLogs(deps.systemLogDir),
-    ...streamRoutes(deps),
-    ...localVolumes(deps.rootDir),
-    {
-      path: /^\/metrics$/,
-      async handle(_request, response) {
-        const [own, volumes] = await Promise.all([metricsText(deps.metrics), deps.volumeStats()]);
-        response.writeHead(200, prometheusText).end(own + volumeMetrics(volumes));
-      },
-    },
-    {
-      path: /^\/metrics\/probes$/,
-      async handle(_request, response) {
-        response.writeHead(200, prometheusText).end(await metricsText(deps.probeMetrics));
-      },
-    },
-    {
-      path: /^\/metrics\/cadvisor$/,
-      async handle(_request, response) {
-        const { cadvisorMetrics } = await import('./cadvisor/cadvisor-metrics.js'); // not every cluster draws dashboards
-        response.writeHead(200, prometheusText).end(await cadvisorMetrics(deps));
-      },
-    },
-    {
-      path: /^\/metrics\/resource$/,
-      async handle(_request, response) {
-        response.writeHead(200, prometheusText).end(await resourceMetrics(deps));
-      },
-    },
-    {
-      path: /^\/stats\/summary$/,
-      async handle(_request, response) {
-        response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(await statsSummary(deps)));
-      },
-    },
-  ];
+  const podList = async (_request: unknown, reply: FastifyReply) =>
+    reply.type('application/json').send(jsonText({ kind: 'PodList', apiVersion: 'v1', metadata: {}, items: deps.pods() }));
+  app.get('/pods', podList).get('/pods/', podList);
+  app.get('/stats/summary', () => statsSummary(deps));
+  const metrics = (path: string, read: () => Promise<string>) =>
+    app.get(path, async (_request, reply) => reply.type(prometheusText).send(await read()));
+  metrics('/metrics', async () => {
+    const [own, volumes] = await Promise.all([metricsText(deps.metrics), deps.volumeStats()]);
+    return own + volumeMetrics(volumes);
+  });
+  metrics('/metrics/probes', () => metricsText(deps.probeMetrics));
+  metrics('/metrics/resource', () => resourceMetrics(deps));
+  // Loaded on demand: few clusters scrape it.
+  metrics('/metrics/cadvisor', async () => (await import('./cadvisor/cadvisor-metrics.js')).cadvisorMetrics(deps));
+  addLocalVolumeRoutes(app, deps.rootDir);
+
+  if (!deps.debuggingHandlers) return;
+  app.get('/runningpods', podList).get('/runningpods/', podList);
+  app.get('/configz', async () => ({ kubeletconfig: deps.configuration }));
+  addContainerLogRoute(app, deps);
+  addEndedLogRoute(app, deps.endedLogs);
+  addSystemLogRoutes(app, deps.systemLogDir);
+  addStreamRoutes(app, deps);
 }

@@ -1,28 +1,22 @@
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { fastify } from 'fastify';
 import { HttpError } from './http-error.js';
-import { systemLogs } from './system-logs.js';
+import { addSystemLogRoutes } from './system-logs.js';
 
 async function serve(t: TestContext, dir: string | undefined) {
-  const route = systemLogs(dir);
-  const server = createServer((request, response) => {
-    const parameters = (route.path.exec(request.url ?? '') ?? []).slice(1).map((text) => decodeURIComponent(text));
-    const routeRequest = { method: 'GET', parameters, query: new URLSearchParams(), signal: new AbortController().signal };
-    route.handle(routeRequest, response).catch((error) => {
-      response.writeHead(error instanceof HttpError ? error.code : 500).end(String(error.message));
-    });
-  }).listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  t.after(() => server.close());
+  const app = fastify();
+  app.setErrorHandler((error: Error, _request, reply) =>
+    reply.code(error instanceof HttpError ? error.code : 500).send(error.message),
+  );
+  addSystemLogRoutes(app, dir);
+  const origin = await app.listen({ host: '127.0.0.1', port: 0 });
+  t.after(() => app.close());
   return async (path: string) => {
-    const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}${path}`;
-    const response = await fetch(url, { redirect: 'manual', headers: { connection: 'close' } });
+    const response = await fetch(origin + path, { redirect: 'manual', headers: { connection: 'close' } });
     return { code: response.status, location: response.headers.get('location'), text: await response.text() };
   };
 }

@@ -1,50 +1,40 @@
-import { createReadStream } from 'node:fs';
-import { readdir, realpath, stat } from 'node:fs/promises';
-import type { ServerResponse } from 'node:http';
+import { open, readdir, realpath, stat } from 'node:fs/promises';
 import { basename, join, sep } from 'node:path';
-import { pipeline } from 'node:stream/promises';
 import { compareText, escapeHtml } from '@flotilla/base';
+import type { FastifyInstance, FastifyReply } from 'fastify';
 import { HttpError } from './http-error.js';
-import type { Route, RouteRequest } from './server.js';
 
 /**
- * `GET /logs/PATH`: the files below the machine's `/var/log`; a folder is a page of links. Links that lead out of it are not followed, as pods
- * may have written them.
- * @param dir undefined where `enableSystemLogHandler` is off
+ * `GET /logs/PATH` serves the files under the host's `/var/log`, and a directory as a page of links. Symlinks that point outside are not
+ * followed, because pods may have created them.
+ * @param dir undefined if `enableSystemLogHandler` is off
  */
-export function systemLogs(dir: string | undefined): Route {
-  return {
-    path: /^\/logs(|\/.*)$/,
-    async handle(request, response) {
-      if (dir === undefined) throw new HttpError(405, 'logs endpoint is disabled.');
-      try {
-        await answer(dir, request, response);
-      } catch (error) {
-        if (!request.signal.aborted) throw withStatus(error);
-      }
-    },
+export function addSystemLogRoutes(app: FastifyInstance, dir: string | undefined): void {
+  const serve = async (path: string, reply: FastifyReply) => {
+    if (dir === undefined) throw new HttpError(405, 'logs endpoint is disabled.');
+    return sendPath(dir, path, reply).catch((error: unknown) => Promise.reject(withStatus(error)));
   };
+  app.get('/logs', (_request, reply) => serve('', reply));
+  app.get<{ Params: { '*': string } }>('/logs/*', ({ params }, reply) => serve(`/${params['*']}`, reply));
 }
 
-async function answer(dir: string, { parameters: [path = ''], signal }: RouteRequest, response: ServerResponse): Promise<void> {
+async function sendPath(dir: string, path: string, reply: FastifyReply): Promise<FastifyReply> {
   const root = await realpath(dir);
   const file = await realpath(join(root, path));
   if (file !== root && !file.startsWith(`${root}${sep}`)) throw new HttpError(404, '404 page not found');
-  const facts = await stat(file);
-  if (facts.isDirectory()) {
-    if (path.endsWith('/')) response.writeHead(200, { 'content-type': 'text/html; charset=utf-8' }).end(await linksOf(file));
-    else response.writeHead(301, { location: `${encodeURIComponent(basename(path) || 'logs')}/` }).end();
-  } else if (!facts.isFile())
-    throw new HttpError(403, '403 Forbidden'); // a pipe would never end
-  else {
-    response.writeHead(200, { 'content-type': 'text/plain; charset=utf-8' });
-    if (facts.size === 0) response.end();
-    else await pipeline(createReadStream(file, { end: facts.size - 1 }), response, { signal }); // what is written meanwhile is for the next request
+  const stats = await stat(file);
+  if (stats.isDirectory()) {
+    if (!path.endsWith('/')) return reply.redirect(`${encodeURIComponent(basename(path) || 'logs')}/`, 301);
+    return reply.type('text/html; charset=utf-8').send(await linksOf(file));
   }
+  if (!stats.isFile()) throw new HttpError(403, '403 Forbidden'); // reading a pipe would never end
+  // Stops at the current size, because the file may keep growing.
+  const body = stats.size === 0 ? '' : (await open(file)).createReadStream({ end: stats.size - 1 });
+  return reply.type('text/plain; charset=utf-8').send(body);
 }
 
-async function linksOf(folder: string): Promise<string> {
-  const entries = await readdir(folder, { withFileTypes: true });
+async function linksOf(dir: string): Promise<string> {
+  const entries = await readdir(dir, { withFileTypes: true });
   const names = entries.map((entry) => `${entry.name}${entry.isDirectory() ? '/' : ''}`).sort(compareText);
   const links = names.map(
     (name) => `<a href="./${encodeURI(name).replace(/[?#]/g, encodeURIComponent)}">${escapeHtml(name)}</a>\n`,

@@ -3,9 +3,19 @@ import { type Address, parseAddress } from '../address.js';
 import { type Balance, readBalance } from '../balance.js';
 import { type Line, lookUp, readInteger, type Warn } from '../config-lines.js';
 import { readTime } from '../server-options.js';
-import { type Login, readLogin } from '../stats-server.js';
+import { type Login, readLogin } from '../stats-login.js';
 import { whyIgnored } from './ignored.js';
 import type { Section } from './sections.js';
+
+/** A section of haproxy.cfg that serves `stats uri` or `monitor-uri`. */
+export interface StatsListener {
+  readonly address: Address;
+  readonly uri: string | undefined;
+  /** With none, the page is public. */
+  readonly logins: readonly Login[];
+  readonly refreshMs: number | undefined;
+  readonly monitorUri: string | undefined;
+}
 
 /** What the lines of a section set, on top of the `defaults` section before it. */
 export interface Settings {

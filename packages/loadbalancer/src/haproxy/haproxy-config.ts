@@ -3,7 +3,7 @@ import { checkServers } from '../backend-section.js';
 import type { Warn } from '../config-lines.js';
 import { connectionsMaxDefault, connectTimeoutMs } from '../limits.js';
 import type { ProxyConfig } from '../proxies.js';
-import type { StatsListener } from '../stats-server.js';
+import type { StatsListener } from './directives.js';
 import { initialSettings, readSettings, type Settings } from './directives.js';
 import { type Section, splitSections } from './sections.js';
 import { readServers } from './servers.js';

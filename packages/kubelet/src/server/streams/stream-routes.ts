@@ -1,61 +1,55 @@
-import type { ServerResponse } from 'node:http';
+import { upgradeOf } from '@flotilla/http/server';
+import { requestUrl } from '@flotilla/process';
 import type { AttachedProcess, StreamOptions } from '@flotilla/runtimes';
+import type { FastifyInstance, FastifyReply } from 'fastify';
 import { runCommandTimeoutMs } from '../../limits.js';
-import { findRunning, findSandbox, type PodDeps } from '../find-container.js';
+import { type ContainerPath, findRunning, findSandbox, type PodDeps } from '../find-container.js';
 import { HttpError } from '../http-error.js';
-import type { Route, RouteRequest } from '../server.js';
 import { runSession } from './command-session.js';
 import { forwardPorts } from './port-forward.js';
 import { acceptStreams } from './remote-streams.js';
 import type { UpgradeRequest } from './upgrade.js';
 
-/** `/exec`, `/attach`, `/portForward` and `/run`: what leads into the pods of this node. A pod may be named with its uid too. */
-export function streamRoutes(deps: PodDeps): readonly Route[] {
-  return [
-    {
-      path: /^\/exec\/([^/]+)\/([^/]+)(?:\/[^/]+)?\/([^/]+)$/,
-      methods: streaming,
-      handle: upgradeRequired,
-      upgrade: (request, upgrade) => exec(deps, request, upgrade),
-    },
-    {
-      path: /^\/attach\/([^/]+)\/([^/]+)(?:\/[^/]+)?\/([^/]+)$/,
-      methods: streaming,
-      handle: upgradeRequired,
-      upgrade: (request, upgrade) => attach(deps, request, upgrade),
-    },
-    {
-      path: /^\/portForward\/([^/]+)\/([^/]+)(?:\/[^/]+)?$/,
-      methods: streaming,
-      handle: upgradeRequired,
-      upgrade: (request, upgrade) => portForward(deps, request, upgrade),
-    },
-    {
-      path: /^\/run\/([^/]+)\/([^/]+)(?:\/[^/]+)?\/([^/]+)$/,
-      methods: ['POST'],
-      handle: (request, response) => run(deps, request, response),
-    },
-  ];
+type StreamHandler = (deps: PodDeps, path: ContainerPath, query: URLSearchParams, upgrade: UpgradeRequest) => Promise<void>;
+
+/** Registers `/exec`, `/attach`, `/portForward` and `/run`. As in Kubernetes, the pod's UID may follow its name. */
+export function addStreamRoutes(app: FastifyInstance, deps: PodDeps): void {
+  const stream = (url: string, handle: StreamHandler) =>
+    app.route<{ Params: ContainerPath }>({
+      method: ['GET', 'POST'],
+      url,
+      exposeHeadRoute: false,
+      config: { upgrades: true },
+      async handler(request, reply) {
+        const upgrade = upgradeOf(request.raw);
+        if (upgrade === undefined) throw new HttpError(400, 'Upgrade request required');
+        // `request.query` has one value per name, but `command` and `port` repeat.
+        await handle(deps, request.params, requestUrl(request).searchParams, upgrade);
+        reply.hijack();
+      },
+    });
+  for (const pod of [':namespace/:pod', ':namespace/:pod/:uid']) {
+    stream(`/exec/${pod}/:container`, exec);
+    stream(`/attach/${pod}/:container`, attach);
+    stream(`/portForward/${pod}`, portForward);
+    app.post<{ Params: ContainerPath; Querystring: { cmd?: string } }>(`/run/${pod}/:container`, ({ params, query }, reply) =>
+      run(deps, params, query.cmd ?? '', reply),
+    );
+  }
 }
 
-const streaming = ['GET', 'POST'] as const;
-
-async function upgradeRequired(): Promise<never> {
-  throw new HttpError(400, 'Upgrade request required');
-}
-
-async function exec(deps: PodDeps, { parameters, query }: RouteRequest, upgrade: UpgradeRequest): Promise<void> {
+async function exec(deps: PodDeps, path: ContainerPath, query: URLSearchParams, upgrade: UpgradeRequest): Promise<void> {
   const streams = streamOptions(query);
-  const { id } = await findRunning(deps, ...names(parameters));
+  const { id } = await findRunning(deps, path);
   const command = query.getAll('command');
   if (command.length === 0) throw new HttpError(400, 'command is required');
   const start = () => deps.runtime.exec(id, command, streams);
   await session(upgrade, streams, 'error executing command in container: failed to exec in container', start);
 }
 
-async function attach(deps: PodDeps, { parameters, query }: RouteRequest, upgrade: UpgradeRequest): Promise<void> {
+async function attach(deps: PodDeps, path: ContainerPath, query: URLSearchParams, upgrade: UpgradeRequest): Promise<void> {
   const streams = streamOptions(query);
-  const { id } = await findRunning(deps, ...names(parameters));
+  const { id } = await findRunning(deps, path);
   await session(upgrade, streams, 'error attaching to container', () => deps.runtime.attach(id, streams));
 }
 
@@ -64,23 +58,20 @@ async function session(upgrade: UpgradeRequest, wanted: StreamOptions, what: str
   if (remote !== undefined) await runSession(remote, what, start);
 }
 
-async function portForward(deps: PodDeps, { parameters, query }: RouteRequest, upgrade: UpgradeRequest): Promise<void> {
-  const [namespace = '', name = ''] = parameters;
-  const { id, podUid } = await findSandbox(deps, namespace, name);
+async function portForward(deps: PodDeps, path: ContainerPath, query: URLSearchParams, upgrade: UpgradeRequest): Promise<void> {
+  const { id, podUid } = await findSandbox(deps, path.namespace, path.pod);
   const description = `to pod ${id}, uid ${podUid}`;
   await forwardPorts(upgrade, query, { description, connect: (port) => deps.runtime.portForward(id, port) });
 }
 
-/** Output and errors together, once the command of `cmd` has ended; a failed one is a 500 with them. */
-async function run(deps: PodDeps, { parameters, query }: RouteRequest, response: ServerResponse): Promise<void> {
-  const { id } = await findRunning(deps, ...names(parameters));
-  const command = (query.get('cmd') ?? '').split(' ').filter((word) => word !== '');
+/** Responds with stdout and stderr once the command has exited, with status 500 if it failed. */
+async function run(deps: PodDeps, path: ContainerPath, commandLine: string, reply: FastifyReply): Promise<string> {
+  const { id } = await findRunning(deps, path);
+  const command = commandLine.split(' ').filter((word) => word !== '');
   const { stdout, stderr, exitCode } = await deps.runtime.execSync(id, command, runCommandTimeoutMs);
-  const failed = exitCode !== 0;
-  response.writeHead(failed ? 500 : 200, { 'content-type': 'text/plain; charset=utf-8' });
-  response.end(
-    failed ? `command '${command.join(' ')}' exited with ${exitCode ?? 'a timeout'}: ${stderr}${stdout}` : stdout + stderr,
-  );
+  if (exitCode === 0) return stdout + stderr;
+  reply.code(500);
+  return `command '${command.join(' ')}' exited with ${exitCode ?? 'a timeout'}: ${stderr}${stdout}`;
 }
 
 /** @throws HttpError 400 */
@@ -92,8 +83,4 @@ function streamOptions(query: URLSearchParams): StreamOptions {
   if (!streams.stdin && !streams.stdout && !streams.stderr)
     throw new HttpError(400, 'you must specify at least 1 of stdin, stdout, stderr');
   return streams;
-}
-
-function names([namespace = '', pod = '', container = '']: readonly string[]): [string, string, string] {
-  return [namespace, pod, container];
 }

@@ -1,16 +1,11 @@
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
+import type { Upgrade } from '@flotilla/http/server';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { webSocketMessageBytesMax } from '../../limits.js';
 import { HttpError } from '../http-error.js';
 
-/** A request that asks to leave HTTP. */
-export interface UpgradeRequest {
-  readonly request: IncomingMessage;
-  readonly socket: Duplex;
-  /** What came behind the headers. */
-  readonly head: Buffer;
-}
+export type UpgradeRequest = Upgrade;
 
 export type UpgradeKind = 'spdy' | 'websocket';
 

@@ -1,17 +1,17 @@
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 
-/** A server that has agreed to leave HTTP. */
+/** A server that has accepted an upgrade. */
 export interface Upgraded {
   readonly socket: Duplex;
-  /** What has come of its side already. */
+  /** Bytes already received from it. */
   readonly first: Buffer;
 }
 
 /**
- * Tells a browser that its connection leaves HTTP, and joins it with the server's until one of them ends.
- * @param headers of the answer, `name: value`
- * @param head what has come of the browser's side already
+ * Accepts the browser's upgrade and pipes both connections together until one closes.
+ * @param headers of the response, `name: value`
+ * @param head bytes already received from the browser
  */
 export function joinUpgraded(
   client: Duplex,
@@ -33,7 +33,7 @@ export function joinUpgraded(
   }
 }
 
-/** Tells a browser that its connection stays with HTTP, and ends it. Browsers show no more of the answer than this. */
+/** Rejects the browser's upgrade and closes the connection. Browsers show only the status. */
 export function refuseUpgrade(client: Duplex, { statusCode = 502, statusMessage = '' }: Partial<IncomingMessage>): void {
   client.end(`HTTP/1.1 ${statusCode} ${statusMessage}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`);
 }

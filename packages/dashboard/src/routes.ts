@@ -1,0 +1,97 @@
+import { statusErrors } from '@flotilla/api';
+import type { ApiClient } from '@flotilla/client';
+import { diagnoseCluster } from '@flotilla/why';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { ApiClients } from './api-clients.js';
+import { capacity } from './capacity.js';
+import { type ExplainPath, explain } from './explain.js';
+import { type FindingsPath, findings } from './findings.js';
+import { callSupervisor } from './lab.js';
+import { bodyBytesMax } from './limits.js';
+import { findPodPort, type PortTarget, portTargetSchema } from './pod-pages/find-pod-port.js';
+import type { PodPages } from './pod-pages/pod-pages.js';
+import { raftMembers } from './raft.js';
+import { redeem } from './sign-in.js';
+
+export interface RouteDeps {
+  /** The dashboard's own client, used only to redeem sign-in links. */
+  readonly client: ApiClient;
+  /** The clients of signed-in users. */
+  readonly clients: ApiClients;
+  readonly podPages: PodPages;
+  /** Metrics URLs of the store members. */
+  readonly storeUrls: readonly string[];
+  /** Control socket of a local cluster's supervisor. */
+  readonly supervisorSocket: string | undefined;
+}
+
+export const jsonHeaders = { 'cache-control': 'no-store', 'x-content-type-options': 'nosniff' };
+
+/** The dashboard's own JSON API. Everything but `/sign-in` runs with the user's bearer token. */
+export function jsonRoutes(app: FastifyInstance, deps: RouteDeps): void {
+  const { client } = deps;
+  app.addHook('onRequest', async (_request, reply) => void reply.headers(jsonHeaders));
+  // Bodies are JSON regardless of their content type.
+  app.removeAllContentTypeParsers();
+  app.addContentTypeParser(
+    '*',
+    { parseAs: 'string', bodyLimit: bodyBytesMax },
+    async (_request: FastifyRequest, text: string) => {
+      try {
+        return text === '' ? undefined : JSON.parse(text);
+      } catch {
+        throw statusErrors.badRequest('the request body is not valid JSON');
+      }
+    },
+  );
+  app.post<{ Body: { code?: unknown } }>('/sign-in', { schema: { body: { type: 'object' } } }, async ({ body: { code } }) => {
+    const token = typeof code === 'string' ? await redeem(client, code, client.clock.wallMs()) : undefined;
+    if (token === undefined) throw statusErrors.unauthorized();
+    return { token };
+  });
+  app.register(async (scope) => userRoutes(scope, deps));
+}
+
+function userRoutes(app: FastifyInstance, { clients, podPages, storeUrls, supervisorSocket }: RouteDeps): void {
+  app.decorateRequest('user');
+  app.addHook('onRequest', async (request) => {
+    const token = /^Bearer (\S+)$/i.exec(request.headers.authorization ?? '')?.[1];
+    if (token === undefined) throw statusErrors.unauthorized();
+    request.setDecorator('user', clients.of(token));
+  });
+  const user = (request: FastifyRequest) => request.getDecorator<ApiClient>('user');
+
+  app.post<{ Body: PortTarget }>('/pod-pages', { schema: { body: portTargetSchema } }, async (request) =>
+    podPages.open(user(request), await findPodPort(user(request), request.body)),
+  );
+  app.delete('/pod-pages', async (request) => {
+    podPages.endOf(user(request));
+    return {};
+  });
+  app.get('/capacity', (request) => capacity(user(request)));
+  app.get('/raft/members', (request) => raftMembers(storeUrls, user(request)));
+
+  const openPorts = new Set<string>();
+  app.get<{ Params: ExplainPath }>('/why/:plural/:namespace/:name', (request) => explain(request.params, user(request)));
+  app.get('/findings', (request) => diagnoseCluster(user(request), { openPorts }));
+  app.get<{ Params: FindingsPath; Querystring: { placement?: string } }>(
+    '/findings/:group(^[a-z0-9][a-z0-9.-]*$)/:version(^[a-z0-9]+$)/:plural(^[a-z0-9-]+$)/:namespace(^[a-z0-9-]+$)/:name(^.+$)',
+    (request) => findings(request.params, user(request), openPorts, request.query.placement !== undefined),
+  );
+
+  if (supervisorSocket !== undefined) {
+    const lab = (request: FastifyRequest, path: string) => callSupervisor(supervisorSocket, request.method, path, user(request));
+    app.post('/lab/undo', (request) => lab(request, '/undo'));
+    for (const kind of ['processes', 'hosts']) {
+      app.get(`/lab/${kind}`, { exposeHeadRoute: false }, (request) => lab(request, `/${kind}`));
+      app.post<{ Params: { name: string; action: string } }>(
+        `/lab/${kind}/:name(^[\\w.-]+$)/:action(^start$|^stop$|^restart$|^kill$|^pause$|^slow$|^resume$|^cut$|^join$)`,
+        (request) => lab(request, `/${kind}/${request.params.name}/${request.params.action}`),
+      );
+    }
+  }
+
+  // Without these, unknown paths would get index.html.
+  const notFound = () => Promise.reject(statusErrors.notFoundPath());
+  app.get('/why/*', notFound).get('/findings/*', notFound).all('/lab/*', notFound);
+}

@@ -1,0 +1,136 @@
+import { type IncomingMessage, type Server, ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
+import { type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from 'fastify';
+
+export interface AppOptions {
+  /** Runs first for every request, including upgrades, unknown paths and malformed URLs. Throw to reject the request. */
+  onRequest(request: FastifyRequest, reply: FastifyReply): Promise<void> | void;
+  /** Logs an error and sends the response. If a response has already begun, the connection is closed instead. */
+  onError(error: unknown, request: FastifyRequest, reply: FastifyReply): void;
+  /** Routes upgrade requests, which `upgradeOf` then identifies. By default they are treated as ordinary requests. */
+  readonly upgrades?: boolean;
+  readonly ignoreTrailingSlash?: boolean;
+  /** Runs before routing. @returns true if the request is for another virtual host, which now owns it */
+  divert?(request: IncomingMessage, response: ServerResponse): boolean;
+}
+
+/** A request to switch protocols. A handler that accepts it calls `reply.hijack()` before it returns. */
+export interface Upgrade {
+  readonly request: IncomingMessage;
+  readonly socket: Duplex;
+  /** Bytes received after the headers. */
+  readonly head: Buffer;
+}
+
+const upgrades = new WeakMap<IncomingMessage, Upgrade>();
+
+export function upgradeOf(request: IncomingMessage): Upgrade | undefined {
+  return upgrades.get(request);
+}
+
+/**
+ * Attaches fastify to a server, which keeps its own TLS settings and Node.js' timeouts. Add routes, await `app.ready()`, then listen on
+ * the server. `app.close()` closes the server and all its connections. Request bodies stay unread unless a plugin adds a parser.
+ */
+export function createApp(server: Server, options: AppOptions): FastifyInstance {
+  const fail = (error: unknown, request: FastifyRequest, reply: FastifyReply) => {
+    if (reply.raw.headersSent) reply.hijack().raw.destroy();
+    options.onError(error, request, reply);
+  };
+  const app = fastify({
+    serverFactory: () => server,
+    // The default of 10 s would fail a start on an overloaded machine.
+    pluginTimeout: 0,
+    routerOptions: {
+      // The default of 100 is shorter than a Kubernetes name. The server's header limit already bounds the URL.
+      maxParamLength: Number.MAX_SAFE_INTEGER,
+      ignoreTrailingSlash: options.ignoreTrailingSlash ?? false,
+      // As in Go, the first of repeated parameters wins, so every value is a string.
+      querystringParser: (text) => Object.fromEntries([...new URLSearchParams(text)].reverse()),
+    },
+    schemaController: { compilersFactory: { buildValidator: () => lazyValidator, buildSerializer: () => noSerializer } } as never, // typed for Ajv only
+    // fastify runs no hooks for a malformed URL.
+    async frameworkErrors(error, request, reply) {
+      try {
+        await options.onRequest(request, reply);
+        throw error;
+      } catch (first) {
+        fail(first, request, reply);
+      }
+    },
+  });
+  server.removeAllListeners('clientError'); // keeps Node.js' responses to malformed HTTP
+  app.removeAllContentTypeParsers();
+  app.addContentTypeParser('*', (_request, _body, done) => done(null));
+  app.setErrorHandler(fail);
+  app.addHook('onRequest', async (request, reply) => options.onRequest(request, reply));
+  app.addHook('onSend', (_request, reply, payload, done) => {
+    // fastify appends a charset, which JSON does not define and Kubernetes does not send.
+    if (typeof payload === 'string' && reply.getHeader('content-type') === 'application/json; charset=utf-8')
+      reply.header('content-type', 'application/json');
+    done();
+  });
+
+  const route = (request: IncomingMessage, response: ServerResponse) => {
+    if (options.divert?.(request, response) !== true) app.routing(request, response);
+  };
+  server.on('request', route);
+  const upgraded = new Set<Duplex>();
+  if (options.upgrades === true)
+    server.on('upgrade', (request: IncomingMessage, socket: Socket, head: Buffer) => {
+      upgraded.add(socket);
+      socket.once('close', () => upgraded.delete(socket));
+      socket.on('error', () => socket.destroy());
+      upgrades.set(request, { request, socket, head });
+      route(request, rejectionResponse(request, socket));
+    });
+  app.addHook('onClose', (_app, done) => {
+    server.close(() => done());
+    server.closeAllConnections();
+    for (const socket of upgraded) socket.destroy();
+  });
+  return app;
+}
+
+/** A rejected upgrade gets an ordinary response, after which the connection closes. */
+function rejectionResponse(request: IncomingMessage, socket: Socket): ServerResponse {
+  const response = new ServerResponse(request);
+  response.shouldKeepAlive = false;
+  try {
+    response.assignSocket(socket);
+  } catch {
+    socket.destroy(); // the upgrade was pipelined behind a request that is still being served
+  }
+  response.once('finish', () => socket.end());
+  return response;
+}
+
+/** Loads Ajv and compiles the schema on the route's first request, so that an idle daemon pays for neither. */
+function lazyValidator({ schema, httpPart = 'body' }: { readonly schema: object; readonly httpPart?: string }) {
+  let compiled: Promise<(data: unknown) => void> | undefined;
+  return async (data: unknown) => {
+    compiled ??= import('./compile-schema.js').then(({ compileSchema }) => compileSchema(schema, httpPart));
+    (await compiled)(data);
+    return true;
+  };
+}
+
+function noSerializer(): never {
+  throw new Error('response schemas are not supported');
+}
+
+/** The 4xx status with which fastify rejected a request: a malformed URL, a body that is too large, or a schema violation. */
+export function rejectionCode(error: unknown): number | undefined {
+  if (!(error instanceof Error && 'code' in error && 'statusCode' in error && String(error.code).startsWith('FST_')))
+    return undefined;
+  return Number(error.statusCode) < 500 ? Number(error.statusCode) : undefined;
+}
+
+/** Aborts when the response has ended or the client has disconnected. */
+export function closeSignal({ raw }: FastifyReply): AbortSignal {
+  if (raw.destroyed) return AbortSignal.abort();
+  const closed = new AbortController();
+  raw.once('close', () => closed.abort());
+  return closed.signal;
+}

@@ -1,0 +1,1 @@
+export { type AppOptions, closeSignal, createApp, rejectionCode, type Upgrade, upgradeOf } from './create-app.js';
