@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { createServer } from 'node:https';
+import type { IncomingMessage } from 'node:http';
+import { createServer, get } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import type { TLSSocket } from 'node:tls';
 import { kinds } from '@flotilla/api';
 import { silentLogger } from '@flotilla/base';
 import { eventually, FakeCluster, testClock, testRandom } from '@flotilla/client/testing';
@@ -58,7 +60,7 @@ interface Answer {
   readonly resources: readonly { readonly name: string }[];
 }
 
-async function setUp(context: TestContext) {
+async function setUp(context: TestContext, requestheaderAllowedNames = ['front-proxy-client']) {
   const cluster = await FakeCluster.start();
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-metrics-'));
   const kubeconfig = cluster.writeKubeconfig(folder);
@@ -78,7 +80,7 @@ async function setUp(context: TestContext) {
   const options = {
     ...{ kubeconfig, securePort, bindAddress: host, metricResolution: 100 },
     ...{ tlsCertFile: served.certFile, tlsPrivateKeyFile: served.keyFile },
-    ...{ requestheaderClientCaFile: authority.pair.certFile, requestheaderAllowedNames: ['front-proxy-client'] },
+    ...{ requestheaderClientCaFile: authority.pair.certFile, requestheaderAllowedNames },
     ...{
       kubeletCertificateAuthority: authority.pair.certFile,
       kubeletClientCertificate: served.certFile,
@@ -144,4 +146,21 @@ test('API servers, and they alone, are told what nodes and pods use', async (con
     (await ask(root)).answer.resources.map(({ name }) => name),
     ['nodes', 'pods'],
   );
+});
+
+test('a client without a certificate is rejected in a resumed TLS session too', async (context) => {
+  const ask = await setUp(context, []);
+  await eventually('it serves', async () => (await ask('/healthz').catch(() => undefined))?.statusCode === 200);
+  const options = {
+    host,
+    port: securePort,
+    path: '/apis/metrics.k8s.io',
+    ca: authority.pair.cert,
+    headers: { connection: 'close' },
+  };
+  for (const resumed of [false, true]) {
+    const [response] = (await once(get(options), 'response')) as [IncomingMessage];
+    assert.deepEqual([(response.socket as TLSSocket).isSessionReused(), response.statusCode], [resumed, 401]);
+    await response.toArray();
+  }
 });

@@ -73,7 +73,7 @@ export async function serveMetrics({ address, port, tls, proxies, source, log }:
 }
 
 function isProxy(socket: TLSSocket, names: readonly string[]): boolean {
-  if (!socket.authorized) return false;
-  const name = socket.getPeerCertificate().subject?.CN;
-  return names.length === 0 || names.includes(String(name));
+  // A resumed TLS 1.3 session is `authorized` even if it never had a certificate.
+  const subject = socket.authorized ? socket.getPeerCertificate().subject : undefined;
+  return subject !== undefined && (names.length === 0 || names.includes(String(subject.CN)));
 }

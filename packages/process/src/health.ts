@@ -116,7 +116,9 @@ async function refusalOf(
 ): Promise<HealthPage | undefined> {
   const matches = (open: string) => (open.endsWith('*') ? path.startsWith(open.slice(0, -1)) : path === open);
   const isOpen = delegation?.openPaths.some(matches) ?? (tls?.clientCa === undefined || path !== '/metrics');
-  const verified = tls?.clientCa !== undefined && (request.socket as TLSSocket).authorized;
+  const socket = request.socket as TLSSocket; // read only under TLS
+  // A resumed TLS 1.3 session is `authorized` even if it never had a certificate.
+  const verified = tls?.clientCa !== undefined && socket.authorized && socket.getPeerCertificate().subject !== undefined;
   if (isOpen || (verified && delegation?.authorizeCertificates !== true)) return undefined;
   return access === undefined
     ? { code: 401, text: 'Unauthorized: /metrics requires a client certificate\n' }

@@ -49,8 +49,10 @@ export class DelegatedAccess {
   /** @returns undefined for who shows no credential, or none that is good @throws when the API server cannot be asked */
   async userOf(request: IncomingMessage): Promise<AccessUser | undefined> {
     const socket = request.socket as TLSSocket; // an HTTPS server's sockets are TLS sockets
-    if (socket.authorized) {
-      const { CN: name, O: organizations = [] } = socket.getPeerCertificate().subject;
+    // A resumed TLS 1.3 session is `authorized` even if it never had a certificate.
+    const subject = socket.authorized ? socket.getPeerCertificate().subject : undefined;
+    if (subject !== undefined) {
+      const { CN: name, O: organizations = [] } = subject;
       return { username: String(name), groups: [organizations].flat().concat('system:authenticated') };
     }
     const token = /^Bearer +(\S+)$/i.exec(request.headers.authorization ?? '')?.[1];

@@ -20,7 +20,9 @@ export class Access {
 
   /** @throws HttpError 401 or 403; another error when the API server cannot be asked */
   async check(request: IncomingMessage, path: string): Promise<void> {
-    const hasCertificate = (request.socket as TLSSocket).authorized; // an HTTPS server's sockets are TLS sockets
+    const socket = request.socket as TLSSocket; // an HTTPS server's sockets are TLS sockets
+    // A resumed TLS 1.3 session is `authorized` even if it never had a certificate.
+    const hasCertificate = socket.authorized && socket.getPeerCertificate().subject !== undefined;
     const user = hasCertificate || this.#acceptsTokens ? await this.#access.userOf(request) : undefined;
     if (user === undefined) throw new HttpError(401, 'Unauthorized');
     const { verb, subresources } = accessOf(request.method ?? '', path);
