@@ -106,9 +106,16 @@ const directoryLayers = {
 
   gateway: [['forward'], ['access'], ['routing'], ['tls'], ['gateway-api', 'ingress']],
 
-  images: null,
+  images: [['credentials', 'layers'], ['files', 'registry'], ['store'], ['own']],
 
-  kubelet: null,
+  kubelet: [
+    ['configuration', 'credentials', 'logs', 'tracing'],
+    ['pod-model'],
+    ['metrics', 'status', 'volumes'],
+    ['node', 'probes', 'static-pods'],
+    ['pods'],
+    ['eviction', 'server', 'shutdown'],
+  ],
 
   loadbalancer: [['haproxy', 'virtual-address'], ['keepalived']],
 

@@ -6,8 +6,8 @@ import { findManifest } from '../find-manifest.js';
 import { ImageError } from '../image-error.js';
 import type { BlobUnpacker } from '../layers/blob-unpacker.js';
 import { type Descriptor, pairLayers, parseConfiguration, parseManifest } from '../manifest.js';
+import type { NewImage } from '../new-image.js';
 import { parseReference } from '../reference.js';
-import type { NewImage } from '../store/new-image.js';
 
 /** One image in `manifest.json`, which `docker save` writes; paths are from the folder. */
 interface SavedImage {

@@ -1,7 +1,7 @@
 import type { Logger } from '@flotilla/base';
 import { verified } from '../digest.js';
 import { withContext } from '../image-error.js';
-import type { NewLayer } from '../store/new-image.js';
+import type { NewLayer } from '../new-image.js';
 import { decompress } from './decompress.js';
 import { unpackLayer } from './unpack.js';
 import { fileRights } from './user-namespace.js';

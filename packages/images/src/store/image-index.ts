@@ -6,13 +6,13 @@ import type { StoredImage } from '../image.js';
 import { ImageError } from '../image-error.js';
 import { orphanAgeMsMin, parallelLayersMax } from '../limits.js';
 import { parseConfiguration } from '../manifest.js';
+import type { NewImage, NewLayer } from '../new-image.js';
 import { withLock } from './file-lock.js';
 import { ImageRecords } from './image-records.js';
 import { inParallel } from './in-parallel.js';
 import { InUse } from './in-use.js';
 import { inheritedDirectories } from './inherited-directories.js';
 import { LayerFolders, layerName } from './layer-folders.js';
-import type { NewImage, NewLayer } from './new-image.js';
 import { type CollectionPlan, type CollectionPolicy, planCollection } from './plan-collection.js';
 
 export interface RemovedImage {

@@ -9,10 +9,10 @@ import type { LayerProgress } from '../layer-progress.js';
 import { BlobUnpacker } from '../layers/blob-unpacker.js';
 import { decompress } from '../layers/decompress.js';
 import { unpackLayer } from '../layers/unpack.js';
+import type { NewImage } from '../new-image.js';
 import { parseReference, type Reference } from '../reference.js';
 import type { RegistrySettings } from '../registry/settings.js';
 import { ImageIndex, type RemovedImage } from './image-index.js';
-import type { NewImage } from './new-image.js';
 import type { CollectionPlan, CollectionPolicy } from './plan-collection.js';
 
 export interface ImageStoreOptions {

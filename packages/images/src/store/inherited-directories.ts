@@ -4,8 +4,8 @@ import { digestOf } from '../digest.js';
 import { runTar } from '../layers/run-tar.js';
 import { type TarEntry, writeTar } from '../layers/tar-writer.js';
 import { fileRights } from '../layers/user-namespace.js';
+import type { NewLayer } from '../new-image.js';
 import type { LayerFolders } from './layer-folders.js';
-import type { NewLayer } from './new-image.js';
 
 interface Layer {
   readonly dir: string;

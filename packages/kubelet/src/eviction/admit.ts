@@ -1,8 +1,8 @@
 import type { Pod } from '@flotilla/api';
 import { tolerates } from '@flotilla/controller-kit';
-import type { Refusal } from '../pods/admission.js';
-import { isCritical } from '../pods/critical.js';
-import type { PressureCondition } from './thresholds.js';
+import type { PressureCondition } from '../configuration/eviction-thresholds.js';
+import type { Refusal } from '../pod-model/admission.js';
+import { isCritical } from '../pod-model/critical.js';
 
 const memoryTaint = { key: 'node.kubernetes.io/memory-pressure', effect: 'NoSchedule' };
 

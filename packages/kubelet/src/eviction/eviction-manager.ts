@@ -1,13 +1,13 @@
 import type { Pod } from '@flotilla/api';
 import { type Clock, errorMessage, type Logger, sleep } from '@flotilla/base';
+import { type PressureCondition, type StarvedResource, signals, type Threshold } from '../configuration/eviction-thresholds.js';
 import { evictionLookMs, hardEvictionGraceSeconds } from '../limits.js';
-import { isCritical } from '../pods/critical.js';
+import { isCritical } from '../pod-model/critical.js';
 import type { Termination } from '../pods/pod-worker.js';
 import type { NodeSignals } from './node-signals.js';
 import { isRelieved, judge, noPressure, type PressureState } from './pressure.js';
 import { evictionMessage, type PodUse, rankForEviction } from './rank.js';
 import type { Excess } from './storage-uses.js';
-import { type PressureCondition, type StarvedResource, signals, type Threshold } from './thresholds.js';
 
 export interface EvictionOptions {
   readonly thresholds: readonly Threshold[];

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Pod, PodSpec } from '@flotilla/api';
 import { ManualClock, silentLogger } from '@flotilla/base';
+import { type PressureCondition, readThresholds, type Signal, type Threshold } from '../configuration/eviction-thresholds.js';
 import type { Termination } from '../pods/pod-worker.js';
 import { pressureRefusal } from './admit.js';
 import { EvictionManager } from './eviction-manager.js';
 import { judge, noPressure, type Observations, type PressureState } from './pressure.js';
 import { evictionMessage, type PodUse, rankForEviction } from './rank.js';
 import { hasStorageLimit, storageExcess } from './storage-limits.js';
-import { type PressureCondition, readThresholds, type Signal, type Threshold } from './thresholds.js';
 
 const mebi = 1_024 * 1_024;
 

@@ -6,7 +6,7 @@ import type { ContainerRuntime } from '@flotilla/runtimes';
 import type { KubeletConfig } from '../config.js';
 import { PodLogs } from '../logs/pod-logs.js';
 import { readMachine } from '../node/machine.js';
-import type { EventSink } from '../pods/event-sink.js';
+import type { EventSink } from '../pod-model/event-sink.js';
 import type { PodWorkers } from '../pods/pod-workers.js';
 import { EvictionManager } from './eviction-manager.js';
 import { readSignals } from './node-signals.js';

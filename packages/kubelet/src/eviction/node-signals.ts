@@ -1,7 +1,7 @@
 import { stat, statfs } from 'node:fs/promises';
+import type { Signal } from '../configuration/eviction-thresholds.js';
 import type { Machine } from '../node/machine.js';
 import type { Observation, Observations } from './pressure.js';
-import type { Signal } from './thresholds.js';
 
 export interface SignalSource {
   /** The node as a whole; its disk is the one with the kubelet's folder. */

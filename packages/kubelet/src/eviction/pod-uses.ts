@@ -1,8 +1,8 @@
 import type { Pod } from '@flotilla/api';
 import type { ContainerRuntime, ContainerStats, DiskUse } from '@flotilla/runtimes';
+import type { StarvedResource } from '../configuration/eviction-thresholds.js';
 import { bytesIn, filesIn, noDiskUse, writtenBy } from './disk-use.js';
 import type { PodUse } from './rank.js';
-import type { StarvedResource } from './thresholds.js';
 
 export interface PodUsesDeps {
   readonly runtime: ContainerRuntime;

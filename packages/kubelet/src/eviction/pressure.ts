@@ -1,4 +1,4 @@
-import { absolute, type PressureCondition, type Signal, signals, type Threshold } from './thresholds.js';
+import { absolute, type PressureCondition, type Signal, signals, type Threshold } from '../configuration/eviction-thresholds.js';
 
 /** How much of something is left, and how much there is in all. */
 export interface Observation {

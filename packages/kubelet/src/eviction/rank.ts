@@ -1,6 +1,6 @@
 import { type Draft, type Pod, type PodSpec, podAmounts, quantityText, quantityValue } from '@flotilla/api';
+import { absolute, type StarvedResource, signals, type Threshold } from '../configuration/eviction-thresholds.js';
 import type { Observation } from './pressure.js';
-import { absolute, type StarvedResource, signals, type Threshold } from './thresholds.js';
 
 /** What a pod uses of each resource, by container where that is known. */
 export interface PodUse {

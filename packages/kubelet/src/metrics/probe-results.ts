@@ -1,7 +1,7 @@
 import type { Container, Pod } from '@flotilla/api';
 import { Buckets, type Metrics, readHistogram } from '@flotilla/process';
 import { Counter, Registry } from 'prom-client';
-import { podUid } from '../pods/pod-state.js';
+import { podUid } from '../pod-model/pod-state.js';
 import { secondsBuckets } from './seconds-buckets.js';
 
 type ProbeResult = 'successful' | 'failed' | 'unknown';

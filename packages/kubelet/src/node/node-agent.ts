@@ -1,7 +1,7 @@
 import { type ContainerImage, hasReason, type Lease, type Node, type NodeStatus } from '@flotilla/api';
 import { backoffMs, type Cancel, type Clock, type Logger, type Random, sleep } from '@flotilla/base';
 import type { Informer, ResourceClient } from '@flotilla/client';
-import type { PressureCondition } from '../eviction/thresholds.js';
+import type { PressureCondition } from '../configuration/eviction-thresholds.js';
 import { heartbeatTimeoutMs, leaseRenewMs } from '../limits.js';
 import { apiMicroTime } from '../status/api-time.js';
 import { readMachine } from './machine.js';

@@ -1,6 +1,6 @@
 import type { ContainerImage, Node, NodeAddress, NodeCondition, NodeStatus, Taint } from '@flotilla/api';
 import type { KubeletConfig } from '../config.js';
-import type { PressureCondition } from '../eviction/thresholds.js';
+import type { PressureCondition } from '../configuration/eviction-thresholds.js';
 import { apiTime } from '../status/api-time.js';
 import type { Machine, MachineInfo } from './machine.js';
 

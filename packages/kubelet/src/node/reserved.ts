@@ -1,6 +1,6 @@
 import { quantityMilliValue, quantityValue } from '@flotilla/api';
+import { absolute, type Threshold } from '../configuration/eviction-thresholds.js';
 import type { KubeletSettings } from '../configuration/kubelet-configuration.js';
-import { absolute, type Threshold } from '../eviction/thresholds.js';
 
 const signalOf: Readonly<Record<string, Threshold['signal']>> = {
   memory: 'memory.available',

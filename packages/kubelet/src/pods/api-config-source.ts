@@ -1,6 +1,6 @@
 import { type ConfigMap, hasReason, type Secret } from '@flotilla/api';
 import type { ResourceClient } from '@flotilla/client';
-import type { ConfigSource } from './environment.js';
+import type { ConfigSource } from '../pod-model/environment.js';
 
 /** Objects whose last answer is kept for when no API server answers. */
 const rememberedMax = 1_000;

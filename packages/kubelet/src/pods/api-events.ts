@@ -1,6 +1,6 @@
 import type { Persisted, Pod } from '@flotilla/api';
 import type { EventRecorder } from '@flotilla/controller-kit';
-import type { EventSink } from './event-sink.js';
+import type { EventSink } from '../pod-model/event-sink.js';
 
 /** Events about pods, in the API. Pods that the API has never seen (orphans) get none. */
 export function podEvents(recorder: EventRecorder): EventSink {

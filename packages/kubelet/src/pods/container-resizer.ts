@@ -1,11 +1,11 @@
 import { type Container, equalJson, jsonText, type Pod, type PodSpec, type ResourceRequirements } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import type { ContainerRuntime, PodResources } from '@flotilla/runtimes';
-import type { Refusal } from './admission.js';
-import type { EventSink } from './event-sink.js';
-import { isSidecar, latestOf, type RuntimePod } from './pod-state.js';
-import { planResizes, type Resize, type ResizeState } from './resize.js';
-import { type CgroupSettings, containerResources, podResources } from './resources.js';
+import type { Refusal } from '../pod-model/admission.js';
+import type { EventSink } from '../pod-model/event-sink.js';
+import { isSidecar, latestOf, type RuntimePod } from '../pod-model/pod-state.js';
+import { planResizes, type Resize, type ResizeState } from '../pod-model/resize.js';
+import { type CgroupSettings, containerResources, podResources } from '../pod-model/resources.js';
 
 export interface ResizerDeps {
   readonly runtime: ContainerRuntime;

@@ -14,15 +14,15 @@ import {
   RuntimeConfigError,
 } from '@flotilla/runtimes';
 import { imagePullBackoff } from '../limits.js';
-import { type ConfigSource, containerEnv } from './environment.js';
-import type { EventSink } from './event-sink.js';
-import { expand } from './expansion.js';
-import type { Start } from './plan.js';
-import { podText, podUid, specHashOf } from './pod-state.js';
-import { type CgroupSettings, containerResources } from './resources.js';
+import { type ConfigSource, containerEnv } from '../pod-model/environment.js';
+import type { EventSink } from '../pod-model/event-sink.js';
+import { expand } from '../pod-model/expansion.js';
+import type { Start } from '../pod-model/plan.js';
+import { podText, podUid, specHashOf } from '../pod-model/pod-state.js';
+import { type CgroupSettings, containerResources } from '../pod-model/resources.js';
+import { containerProblem, ignoredFields, type NodeFeatures } from '../pod-model/unsupported-fields.js';
 import { RestartBackoff } from './restart-backoff.js';
 import { containerSecurity } from './security.js';
-import { containerProblem, ignoredFields, type NodeFeatures } from './unsupported-fields.js';
 
 export interface ContainerStarterOptions {
   readonly runtime: ContainerRuntime;

@@ -2,9 +2,9 @@ import type { Pod } from '@flotilla/api';
 import { type Clock, errorMessage } from '@flotilla/base';
 import type { ContainerRuntime, ContainerStatus } from '@flotilla/runtimes';
 import { StopDeadline } from '@flotilla/runtimes';
-import type { EventSink } from './event-sink.js';
+import type { EventSink } from '../pod-model/event-sink.js';
+import { isSidecar, type RuntimePod } from '../pod-model/pod-state.js';
 import { runHook } from './lifecycle-hooks.js';
-import { isSidecar, type RuntimePod } from './pod-state.js';
 
 /** Kubernetes' least time between SIGTERM and SIGKILL, whatever the deletion says and a `preStop` hook took. */
 const graceMsMin = 2_000;

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Container, Pod, Service } from '@flotilla/api';
-import { podField } from './downward-fields.js';
-import { ContainerConfigError, containerEnv, type EnvironmentInput } from './environment.js';
-import { expand } from './expansion.js';
+import { podField } from '../pod-model/downward-fields.js';
+import { ContainerConfigError, containerEnv, type EnvironmentInput } from '../pod-model/environment.js';
+import { expand } from '../pod-model/expansion.js';
 import { serviceEnv } from './service-environment.js';
 
 test('$(NAME) is expanded by the rules of the Pod API', () => {

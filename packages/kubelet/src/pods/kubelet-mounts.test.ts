@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import type { Container, Pod } from '@flotilla/api';
 import type { PodSandbox } from '@flotilla/runtimes';
-import { kubeletMounts, terminationMessageFile } from './kubelet-mounts.js';
+import { terminationMessageFile } from '../status/termination-messages.js';
+import { kubeletMounts } from './kubelet-mounts.js';
 
 test('anybody may write the termination message, wherever the container wants it', async (t) => {
   const dir = await mkdtemp(join(tmpdir(), 'flotilla-mounts-'));

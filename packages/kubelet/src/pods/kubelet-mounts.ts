@@ -2,6 +2,7 @@ import { chmod, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import type { Container, Pod } from '@flotilla/api';
 import type { Mount } from '@flotilla/runtimes';
+import { terminationMessageFile } from '../status/termination-messages.js';
 import type { ContainerPlace } from './container-starter.js';
 import { hostsFile } from './hosts-file.js';
 
@@ -27,9 +28,4 @@ export async function kubeletMounts(
   const hosts = join(podDir, 'etc-hosts');
   await writeFile(hosts, hostsFile(pod, sandbox.ips, clusterDomain, hostsOfNode), { mode: 0o644 });
   return [...mounts, { hostPath: hosts, containerPath: '/etc/hosts', readOnly: false, selinuxRelabel: true }];
-}
-
-/** Where the container's `terminationMessagePath` lies on the node. */
-export function terminationMessageFile(podDir: string, container: string, attempt: number): string {
-  return join(podDir, 'containers', container, `${attempt}.message`);
 }

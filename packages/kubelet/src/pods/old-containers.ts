@@ -1,5 +1,5 @@
 import type { ContainerRuntime } from '@flotilla/runtimes';
-import { attemptsOf, type RuntimePod } from './pod-state.js';
+import { attemptsOf, type RuntimePod } from '../pod-model/pod-state.js';
 
 /** Of each container the last run and the one before it stay, for `kubectl logs --previous`. */
 export async function removeOldContainers(

@@ -3,16 +3,16 @@ import { type Clock, errorMessage, type Logger } from '@flotilla/base';
 import { type ContainerRuntime, type PodSandbox, StopDeadline } from '@flotilla/runtimes';
 import { attachLookMs, postStartTimeoutMs } from '../limits.js';
 import type { PodLogs } from '../logs/pod-logs.js';
+import type { EventSink } from '../pod-model/event-sink.js';
+import type { Plan, Start } from '../pod-model/plan.js';
+import { graceMs, podKey, podUid, type RuntimePod } from '../pod-model/pod-state.js';
+import { type CgroupSettings, podResources } from '../pod-model/resources.js';
+import { type NodeFeatures, nodeFeatures, sandboxProblem } from '../pod-model/unsupported-fields.js';
 import { VolumeError, type VolumeManager, VolumePending } from '../volumes/volume-manager.js';
 import { type ContainerStarter, StartError } from './container-starter.js';
-import type { EventSink } from './event-sink.js';
 import { runHook } from './lifecycle-hooks.js';
-import type { Plan, Start } from './plan.js';
-import { graceMs, podKey, podUid, type RuntimePod } from './pod-state.js';
-import { type CgroupSettings, podResources } from './resources.js';
 import type { RestartBackoff } from './restart-backoff.js';
 import { type NodeIdentity, sandboxConfig } from './sandbox-config.js';
-import { type NodeFeatures, nodeFeatures, sandboxProblem } from './unsupported-fields.js';
 import { allocateIdRange } from './user-namespaces.js';
 
 export interface PodStarterDeps {

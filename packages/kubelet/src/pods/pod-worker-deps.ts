@@ -3,15 +3,15 @@ import type { Clock, Logger, Random } from '@flotilla/base';
 import type { ContainerRuntime } from '@flotilla/runtimes';
 import type { EndedLogs } from '../logs/ended-logs.js';
 import type { PodTimes } from '../metrics/pod-times.js';
+import type { Refusal } from '../pod-model/admission.js';
+import type { EventSink } from '../pod-model/event-sink.js';
+import type { RuntimePod } from '../pod-model/pod-state.js';
+import type { CgroupSettings } from '../pod-model/resources.js';
 import type { ProbeManager } from '../probes/probe-manager.js';
 import type { StatusWriter } from '../status/status-writer.js';
 import type { PodTraces } from '../tracing/pod-traces.js';
 import type { VolumeManager } from '../volumes/volume-manager.js';
-import type { Refusal } from './admission.js';
-import type { EventSink } from './event-sink.js';
 import type { PodStarter } from './pod-starter.js';
-import type { RuntimePod } from './pod-state.js';
-import type { CgroupSettings } from './resources.js';
 import type { RestartBackoff } from './restart-backoff.js';
 
 export interface PodWorkerDeps {

@@ -2,16 +2,16 @@ import { durationMs, equalJson, type Pod } from '@flotilla/api';
 import { backoffMs, type Cancel } from '@flotilla/base';
 import { RuntimeError, StopDeadline } from '@flotilla/runtimes';
 import { podRetry, slowStartMs } from '../limits.js';
-import { saveCheckpoint } from '../shutdown/pod-checkpoint.js';
+import { type Finish, type Plan, plan } from '../pod-model/plan.js';
+import { graceMs, isFinished, isTerminating, podKey, podText, podUid, type RuntimePod } from '../pod-model/pod-state.js';
+import { featureRefusal, type NodeFeatures, nodeFeatures } from '../pod-model/unsupported-fields.js';
 import { podStatus } from '../status/pod-status.js';
 import { withTerminationMessages } from '../status/termination-messages.js';
 import { ContainerResizer } from './container-resizer.js';
 import { stopContainers, stopPod } from './container-stopper.js';
 import { removeOldContainers } from './old-containers.js';
-import { type Finish, type Plan, plan } from './plan.js';
-import { graceMs, isFinished, isTerminating, podKey, podText, podUid, type RuntimePod } from './pod-state.js';
+import { saveCheckpoint } from './pod-checkpoint.js';
 import type { PodWorkerDeps } from './pod-worker-deps.js';
-import { featureRefusal, type NodeFeatures, nodeFeatures } from './unsupported-fields.js';
 
 /** The node puts an end to a pod that the API still wants. */
 export interface Termination {

@@ -1,14 +1,14 @@
 import type { Node, Pod } from '@flotilla/api';
 import type { ContainerRuntime, PodSandbox } from '@flotilla/runtimes';
 import { orphanGraceSeconds, podSyncsMax } from '../limits.js';
-import { readCheckpoint } from '../shutdown/pod-checkpoint.js';
-import type { TerminatingPod } from '../shutdown/termination-progress.js';
-import { type Refusal, refusalOf, resizeRefusalOf } from './admission.js';
+import { type Refusal, refusalOf, resizeRefusalOf } from '../pod-model/admission.js';
+import { graceMs, podKey, podUid, type RuntimePod } from '../pod-model/pod-state.js';
 import { stopPod } from './container-stopper.js';
-import { graceMs, podKey, podUid, type RuntimePod } from './pod-state.js';
+import { readCheckpoint } from './pod-checkpoint.js';
 import { PodWorker, type Termination } from './pod-worker.js';
 import type { PodWorkerDeps } from './pod-worker-deps.js';
 import { preempted, victimsOf } from './preemption.js';
+import type { TerminatingPod } from './termination-progress.js';
 
 export interface PodWorkersDeps extends Omit<PodWorkerDeps, 'limit' | 'finished' | 'runtimePod' | 'refusal' | 'resizeRefusal'> {
   /** This node, as the API shows it. */

@@ -1,6 +1,6 @@
 import type { Node, Pod } from '@flotilla/api';
-import { refusalOf } from './admission.js';
-import { isCritical } from './critical.js';
+import { refusalOf } from '../pod-model/admission.js';
+import { isCritical } from '../pod-model/critical.js';
 import type { Termination } from './pod-worker.js';
 
 /** For a pod that has to make room: in the words of Kubernetes. */

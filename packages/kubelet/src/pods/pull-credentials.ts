@@ -1,8 +1,8 @@
 import type { Pod } from '@flotilla/api';
 import { credentialsFor } from '@flotilla/images';
 import type { RegistryCredentials } from '@flotilla/runtimes';
-import type { ConfigSource } from './environment.js';
-import type { EventSink } from './event-sink.js';
+import type { ConfigSource } from '../pod-model/environment.js';
+import type { EventSink } from '../pod-model/event-sink.js';
 
 /** What the pod's `imagePullSecrets` say of an image's registry; a Secret that is not there is told of and passed over, as in Kubernetes. */
 export async function pullCredentials(

@@ -1,8 +1,8 @@
 import type { Pod } from '@flotilla/api';
 import type { PodSandboxConfig, PortMapping } from '@flotilla/runtimes';
+import { podUid } from '../pod-model/pod-state.js';
 import { type ClusterDns, podDns, readHostDns } from './dns-config.js';
 import { kernelHostname } from './hosts-file.js';
-import { podUid } from './pod-state.js';
 import { sandboxSecurity } from './security.js';
 
 export interface NodeIdentity {

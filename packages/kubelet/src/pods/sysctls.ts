@@ -1,5 +1,5 @@
 import type { Pod } from '@flotilla/api';
-import type { Refusal } from './admission.js';
+import type { Refusal } from '../pod-model/admission.js';
 
 /** Those that no pod can harm its neighbours with: Kubernetes' list. */
 const safe = new Set([

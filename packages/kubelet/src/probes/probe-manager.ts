@@ -2,8 +2,8 @@ import type { Container, Pod, Probe } from '@flotilla/api';
 import type { Clock, Random } from '@flotilla/base';
 import type { ContainerRuntime, ContainerStatus } from '@flotilla/runtimes';
 import type { ProbeResults } from '../metrics/probe-results.js';
-import type { EventSink } from '../pods/event-sink.js';
-import type { RuntimePod } from '../pods/pod-state.js';
+import type { EventSink } from '../pod-model/event-sink.js';
+import type { RuntimePod } from '../pod-model/pod-state.js';
 import { check } from './check.js';
 import { type ProbeKind, ProbeWorker } from './probe-worker.js';
 

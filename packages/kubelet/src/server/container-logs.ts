@@ -5,7 +5,7 @@ import { closeSignal } from '@flotilla/http/server';
 import type { ContainerRuntime, ContainerStatus } from '@flotilla/runtimes';
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import { type LogOptions, readLog } from '../logs/read-log.js';
-import { attemptsOf } from '../pods/pod-state.js';
+import { attemptsOf } from '../pod-model/pod-state.js';
 import { runtimePodOf } from '../pods/pod-workers.js';
 import type { ContainerPath } from './find-container.js';
 import { HttpError } from './http-error.js';

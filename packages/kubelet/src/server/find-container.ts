@@ -1,6 +1,6 @@
 import type { Pod } from '@flotilla/api';
 import type { ContainerRuntime, ContainerStatus, PodSandbox } from '@flotilla/runtimes';
-import { latestOf } from '../pods/pod-state.js';
+import { latestOf } from '../pod-model/pod-state.js';
 import { runtimePodOf } from '../pods/pod-workers.js';
 import { HttpError } from './http-error.js';
 

@@ -1,6 +1,6 @@
 import { type Pod, systemPriorityClasses } from '@flotilla/api';
 import type { KubeletSettings } from '../configuration/kubelet-configuration.js';
-import { criticalPriority } from '../pods/critical.js';
+import { criticalPriority } from '../pod-model/critical.js';
 
 /** Pods that end together, and what they get for it. */
 export interface ShutdownGroup {

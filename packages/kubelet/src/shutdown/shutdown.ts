@@ -1,6 +1,6 @@
 import type { Pod } from '@flotilla/api';
 import { type Clock, type Logger, sleep } from '@flotilla/base';
-import type { Refusal } from '../pods/admission.js';
+import type { Refusal } from '../pod-model/admission.js';
 import type { Termination } from '../pods/pod-worker.js';
 import type { ShutdownGroup } from './plan-shutdown.js';
 

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import type { Pod } from '@flotilla/api';
 import { type Cancel, type Clock, errorMessage, type Logger } from '@flotilla/base';
 import { manifestSettleMs } from '../limits.js';
-import { podKey } from '../pods/pod-state.js';
+import { podKey } from '../pod-model/pod-state.js';
 import { apiTime } from '../status/api-time.js';
 import { readManifest } from './manifest.js';
 

@@ -1,5 +1,5 @@
 import { mirrorAnnotation, type Node, type Pod } from '@flotilla/api';
-import { podUid } from '../pods/pod-state.js';
+import { podUid } from '../pod-model/pod-state.js';
 
 /** A static pod that runs here, or that is on its way out. */
 export interface RunningPod {

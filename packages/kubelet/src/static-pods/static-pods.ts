@@ -3,7 +3,7 @@ import type { Clock, Logger } from '@flotilla/base';
 import type { ResourceClient } from '@flotilla/client';
 import { done, type ReconcileResult, runController, WorkQueue } from '@flotilla/controller-kit';
 import { nodeWaitMs } from '../limits.js';
-import { podKey, podUid } from '../pods/pod-state.js';
+import { podKey, podUid } from '../pod-model/pod-state.js';
 import { mirrorPod, planMirror, type RunningPod, withMirror } from './plan-mirror.js';
 
 export interface StaticPodsDeps {

@@ -1,6 +1,6 @@
 import type { ContainerStatus as ApiContainerStatus, Pod, PodCondition } from '@flotilla/api';
-import { isSidecar, type RuntimePod } from '../pods/pod-state.js';
-import type { ResizeState } from '../pods/resize.js';
+import { isSidecar, type RuntimePod } from '../pod-model/pod-state.js';
+import type { ResizeState } from '../pod-model/resize.js';
 import { apiTime } from './api-time.js';
 
 export interface ConditionsInput {

@@ -8,8 +8,8 @@ import type {
   VolumeMountStatus,
 } from '@flotilla/api';
 import type { ContainerStatus } from '@flotilla/runtimes';
-import { attemptsOf, type RuntimePod } from '../pods/pod-state.js';
-import type { NodeFeatures } from '../pods/unsupported-fields.js';
+import { attemptsOf, type RuntimePod } from '../pod-model/pod-state.js';
+import type { NodeFeatures } from '../pod-model/unsupported-fields.js';
 import { apiTime } from './api-time.js';
 
 /** What a container's status needs to know beside the runtime. */

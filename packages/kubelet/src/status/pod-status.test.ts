@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Pod, PodStatus } from '@flotilla/api';
 import type { PodSandbox } from '@flotilla/runtimes';
-import type { Finish } from '../pods/plan.js';
+import type { Finish } from '../pod-model/plan.js';
 import { podStatus } from './pod-status.js';
 
 /** What a kubelet says of a pod of which its runtime knows nothing. */

@@ -1,7 +1,7 @@
 import type { ContainerStatus as ApiContainerStatus, Container, Pod, PodStatus } from '@flotilla/api';
-import { type Finish, isInitialized } from '../pods/plan.js';
-import { isSidecar, type RuntimePod } from '../pods/pod-state.js';
-import type { ResizeState } from '../pods/resize.js';
+import { type Finish, isInitialized } from '../pod-model/plan.js';
+import { isSidecar, type RuntimePod } from '../pod-model/pod-state.js';
+import type { ResizeState } from '../pod-model/resize.js';
 import { apiTime } from './api-time.js';
 import { podConditions } from './conditions.js';
 import { containerStatusOf, type StatusFacts } from './container-status.js';

@@ -1,11 +1,11 @@
 import { open } from 'node:fs/promises';
+import { join } from 'node:path';
 import type { Container, Pod } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import type { ContainerStatus } from '@flotilla/runtimes';
 import { terminationLogTail, terminationMessageBytesMax, terminationMessagesOfPodBytesMax } from '../limits.js';
 import { readLog } from '../logs/read-log.js';
-import { terminationMessageFile } from '../pods/kubelet-mounts.js';
-import type { RuntimePod } from '../pods/pod-state.js';
+import type { RuntimePod } from '../pod-model/pod-state.js';
 
 /**
  * Adds to each ended container the last word that it left at its `terminationMessagePath`; or the end of its log, if it failed without one
@@ -60,4 +60,9 @@ async function endOfLog(path: string): Promise<string> {
   for await (const piece of readLog(source, options, new AbortController().signal))
     end = Buffer.concat([end, piece]).subarray(-bytesMax);
   return end.toString();
+}
+
+/** The file on the node that is mounted at the container's `terminationMessagePath`. */
+export function terminationMessageFile(podDir: string, container: string, attempt: number): string {
+  return join(podDir, 'containers', container, `${attempt}.message`);
 }

@@ -11,7 +11,7 @@ import {
 } from '@flotilla/api';
 import type { ResourceClient } from '@flotilla/client';
 import { controllerOf, volumeAnnotations } from '@flotilla/controller-kit';
-import { podUid } from '../pods/pod-state.js';
+import { podUid } from '../pod-model/pod-state.js';
 import { VolumeError } from './payload.js';
 
 /** A pod's volume with what its claim has got, so that plugins need not know of claims. */

@@ -1,6 +1,6 @@
 import type { DownwardAPIVolumeFile, KeyToPath, Pod, VolumeProjection } from '@flotilla/api';
-import { containerResource, podField } from '../pods/downward-fields.js';
-import type { ConfigSource } from '../pods/environment.js';
+import { containerResource, podField } from '../pod-model/downward-fields.js';
+import type { ConfigSource } from '../pod-model/environment.js';
 
 /** A file of a volume: where it is below the volume's root, what it holds, its permission bits. */
 export interface VolumeFile {

@@ -2,7 +2,7 @@ import { stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { quantityValue } from '@flotilla/api';
 import { mountTmpfs } from '@flotilla/runtimes';
-import { podResources } from '../pods/resources.js';
+import { podResources } from '../pod-model/resources.js';
 import type { PayloadContext } from './payload.js';
 
 /** Cheaper than reading the mount table, which grows with every pod. Each tmpfs has its own device number. */

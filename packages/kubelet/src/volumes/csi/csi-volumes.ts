@@ -4,7 +4,7 @@ import { type CSIDriver, hasReason, type Pod } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
 import type { ResourceClient } from '@flotilla/client';
 import { attachedVolumeName, attachmentName } from '@flotilla/controller-kit';
-import { podUid } from '../../pods/pod-state.js';
+import { podUid } from '../../pod-model/pod-state.js';
 import type { SourcedVolume } from '../claims.js';
 import { applyFsGroup } from '../ownership.js';
 import { type PayloadContext, VolumeError } from '../payload.js';

@@ -1,5 +1,5 @@
 import type { CSIDriver, Pod } from '@flotilla/api';
-import { podUid } from '../../pods/pod-state.js';
+import { podUid } from '../../pod-model/pod-state.js';
 import type { PayloadContext } from '../payload.js';
 import type { VolumeFacts } from './volume-facts.js';
 

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Pod } from '@flotilla/api';
-import { podUid } from '../../pods/pod-state.js';
+import { podUid } from '../../pod-model/pod-state.js';
 import type { PersistentSource, SourcedVolume } from '../claims.js';
 import type { AccessMode } from './protocol.js';
 

@@ -1,5 +1,5 @@
 import { parseGoDuration, quantityValue } from '@flotilla/api';
-import type { KubeletSettings } from '../configuration/kubelet-configuration.js';
+import type { KubeletSettings } from './kubelet-configuration.js';
 
 /** What a node can run short of: the condition that tells of it, and how the resource is called in messages. */
 export const signals = {

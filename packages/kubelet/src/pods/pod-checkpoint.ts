@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { type Container, jsonText, type Pod } from '@flotilla/api';
 import type { Logger } from '@flotilla/base';
 import { writeFileAtomic } from '@flotilla/process';
-import { podKey } from '../pods/pod-state.js';
+import { podKey } from '../pod-model/pod-state.js';
 
 const fileName = 'termination.json';
 
