@@ -144,7 +144,7 @@ test('a host of pods’ pages shows nothing of the dashboard, and lets nobody in
   for (const path of ['/', '/main.js', '/k8s/api/v1/pods', '/.flotilla/0123456789abcdef0123456789abcdef']) {
     const [code, text] = await ask(path, { host: `${'0'.repeat(32)}.localhost:8480`, authorization: 'Bearer mine' });
     assert.equal(code, 403);
-    assert.match(text, /^This link has ended/);
+    assert.match(text, /^This link has expired/);
   }
   const open = (body: object) =>
     fetch(`${url}/pod-pages`, { method: 'POST', headers: { authorization: 'Bearer mine' }, body: JSON.stringify(body) });

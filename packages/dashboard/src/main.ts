@@ -23,16 +23,16 @@ const pageFolder = fileURLToPath(new URL('../page/bundle', import.meta.url));
 
 export const daemon = defineDaemon<Options>({
   name: 'dashboard',
-  description: 'the cluster in a browser, with the rights of whoever looks',
+  description: 'Serves the web dashboard, which acts with the permissions of the signed-in user',
   options(command) {
     command
-      .option('--kubeconfig <file>', 'how to reach the API servers; its user takes sign-in links')
-      .option('--bind-address <ip>', 'address to serve on', '127.0.0.1')
-      .option('--supervisor-socket <path>', "of a local cluster's supervisor, for the fault lab")
-      .option('--tls-cert-file <file>', 'certificate to serve with; without it, there is no HTTPS')
-      .option('--tls-private-key-file <file>', 'its key');
-    listFlag(command, 'store-metrics-urls', 'where members of the store tell about themselves: http://host:2381,…');
-    integerFlag(command, 'port', 'port to serve on', 8_480, { min: 0, max: 65_535 });
+      .option('--kubeconfig <file>', 'kubeconfig for the API server; its credentials only redeem sign-in links')
+      .option('--bind-address <ip>', 'IP address to listen on', '127.0.0.1')
+      .option('--supervisor-socket <path>', "control socket of a local cluster's supervisor, for the fault lab")
+      .option('--tls-cert-file <file>', 'TLS serving certificate (default: plain HTTP)')
+      .option('--tls-private-key-file <file>', 'private key for --tls-cert-file');
+    listFlag(command, 'store-metrics-urls', 'metrics URLs of the store members: http://host:2381,…');
+    integerFlag(command, 'port', 'port to listen on', 8_480, { min: 0, max: 65_535 });
   },
   async run(options, { clock, random, log, signal }) {
     const connection = await loadKubeconfig(requiredFlag('kubeconfig', options.kubeconfig));

@@ -123,7 +123,7 @@ export function readConfig(flags: KubeletFlags, given: GivenConfiguration = {}):
   tlsPolicy(settings);
   if (nodeIp === undefined || isIP(nodeIp) === 0)
     throw new ConfigError(
-      `--node-ip: ${nodeIp === undefined ? 'this machine has no address but loopback; give one' : `"${nodeIp}" is not an IP address`}`,
+      `--node-ip: ${nodeIp === undefined ? 'this host has only loopback addresses; set one explicitly' : `"${nodeIp}" is not an IP address`}`,
     );
   return {
     kubeconfig: requiredFlag('kubeconfig', flags.kubeconfig),

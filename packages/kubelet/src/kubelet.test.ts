@@ -192,7 +192,7 @@ test('an image that nobody knows says what to do', { timeout }, async (t) => {
   await started(subject);
   subject.addPod('unknown', { containers: [{ name: 'main', image: 'nginx:1.27' }] });
   const pod = await subject.untilPod('unknown', (seen) => main(seen)?.state?.waiting?.reason === 'ImagePullBackOff');
-  assert.match(main(pod)?.state?.waiting?.message ?? '', /name a command in the container, or add a JSON file/);
+  assert.match(main(pod)?.state?.waiting?.message ?? '', /set a command in the container, or add a JSON file/);
   assert.equal(pod.status?.phase, 'Pending');
   const log = await subject.get('/containerLogs/default/unknown/main', 'admin');
   assert.match(

@@ -197,7 +197,7 @@ export class Kubelet {
     await this.#agent.report();
     const terminate = (pod: Pod, termination: Termination) => this.#workers.terminate(pod, termination);
     await shutDownPods(groups, { clock, log, terminate });
-    log.info({}, 'the machine may go down');
+    log.info({}, 'graceful node shutdown is complete');
   }
 
   /** What the API and others are told of whether the node can run pods. */
@@ -230,7 +230,7 @@ export class Kubelet {
     const { staticPodPath: path, fileCheckFrequency: everyMs } = settings;
     if (path === '') return;
     const { clock, log, signal } = this.#deps;
-    this.#range.recall().catch((error: unknown) => log.warn({ err: error }, 'no pod range yet'));
+    this.#range.recall().catch((error: unknown) => log.warn({ err: error }, 'failed to restore the saved pod CIDR'));
     const { ManifestFolder } = await import('./static-pods/manifest-folder.js'); // few nodes have any
     new ManifestFolder({ path, nodeName, everyMs, clock, log }).follow((pods) => this.#staticPods.set(pods), signal);
   }

@@ -24,63 +24,62 @@ export const daemon = defineDaemon<KubeletFlags>({
   featureGates: alwaysEnabledGates,
   options(command) {
     command
-      .option('--kubeconfig <file>', 'how to reach the API servers, and as whom')
+      .option('--kubeconfig <file>', 'kubeconfig with the API server address and the credentials of the node')
       .option('--master <url>', "the API server's URL; overrides the one in the kubeconfig")
-      .option('--hostname-override <name>', "the node's name (default: the host's name)")
-      .option('--node-ip <address>', "the node's address (default: the first that is not loopback)")
-      .option(
-        '--cloud-provider <name>',
-        'external: a controller of the cloud says which addresses the node has, and when it may run pods',
-      )
-      .option('--provider-id <id>', 'how the cloud calls this machine')
-      .option('--address <address>', "where to serve (default: the node's address)")
-      .option('--tls-cert-file <file>', 'certificate to serve with')
-      .option('--tls-private-key-file <file>', 'its key')
-      .option('--root-dir <dir>', 'where pods, logs and records live', '/var/lib/flotilla/kubelet')
+      .option('--hostname-override <name>', 'node name (default: the hostname)')
+      .option('--node-ip <address>', 'IP address of the node (default: the first non-loopback address)')
+      .option('--cloud-provider <name>', '"external" lets a cloud controller manager initialize the node and set its addresses')
+      .option('--provider-id <id>', 'ID of this machine at the cloud provider')
+      .option('--address <address>', "IP address to listen on (default: the node's address)")
+      .option('--tls-cert-file <file>', 'TLS serving certificate')
+      .option('--tls-private-key-file <file>', 'private key for --tls-cert-file')
+      .option('--root-dir <dir>', 'directory for volumes, logs and the kubelet state', '/var/lib/flotilla/kubelet')
       .option(
         '--container-runtime-endpoint <endpoint>',
-        'builtin:// runs images in containers of its own; process:// runs programs of this machine as plain processes; ' +
-          'unix:///run/containerd/containerd.sock leaves it to containerd or CRI-O; auto takes containerd if it is there, else builtin://',
+        'container runtime: builtin:// for the built-in one; process:// for plain host processes; ' +
+          'unix:///PATH for the CRI socket of containerd or CRI-O; auto for containerd if it is running, otherwise builtin://',
         'process://',
       )
-      .option('--cgroup-root <path>', 'control group below which containerd and CRI-O run pods', '/')
+      .option('--cgroup-root <path>', 'parent cgroup of pods under containerd and CRI-O', '/')
       .option(
         '--pod-infra-container-image <image>',
-        'stays when unused images are deleted; which one pods get is set in the configuration of containerd or CRI-O',
+        'sandbox image to exclude from garbage collection; the configuration of containerd or CRI-O selects the one that pods use',
         'registry.k8s.io/pause:3.10.1',
       )
-      .option('--image-dir <dir>', 'where images are kept (default: images/ in --root-dir); several kubelets may share it')
-      .option('--image-proxy <url>', 'unix:///path of a proxy that reaches registries, for hosts without a way out')
+      .option('--image-dir <dir>', 'image store, which several kubelets may share (default: images/ in --root-dir)')
+      .option('--image-proxy <url>', 'unix:///PATH of an HTTP CONNECT proxy for image pulls, for hosts without egress')
       .option(
         '--registries <file>',
-        'mirrors and certificates of registries: {"docker.io": {"mirrors": ["http://localhost:5000"]}}',
+        'file with registry mirrors and CAs, such as {"docker.io": {"mirrors": ["http://localhost:5000"]}}',
       )
       .option('--image-credential-provider-config <path>', 'CredentialProviderConfig file, or a directory of them')
       .option('--image-credential-provider-bin-dir <dir>', 'directory of the credential provider programs')
-      .option('--resolv-conf <file>', 'what pods get that use the DNS of this host', '/etc/resolv.conf')
+      .option('--resolv-conf <file>', 'resolver configuration for pods that use the DNS of the node', '/etc/resolv.conf')
       .option('--pod-logs-dir <dir>', 'directory of container logs, such as /var/log/pods (default: logs/pods in --root-dir)')
-      .option('--pod-manifest-path <path>', 'folder of pod manifests, or one, that run here whatever the API says')
-      .option('--cluster-domain <domain>', 'domain of the cluster DNS', 'cluster.local')
-      .option('--image-catalog <dir>', 'folder of JSON files that describe further images of the process runtime')
+      .option('--pod-manifest-path <path>', 'static pod manifest, or a directory of them')
+      .option('--cluster-domain <domain>', 'DNS domain of the cluster', 'cluster.local')
+      .option('--image-catalog <dir>', 'directory of JSON files that define additional images for process://')
       .option(
         '--pod-network <kind>',
-        'loopback, or host-routes to make the pod range local to this host (CAP_NET_ADMIN)',
+        'loopback, or host-routes to make the pod CIDR local to this host (needs CAP_NET_ADMIN)',
         'loopback',
       );
-    integerFlag(command, 'port', 'where to serve', 10_250, { min: 0, max: 65_535 });
-    integerFlag(command, 'max-pods', 'how many pods may run here', 110, { min: 1 });
-    listFlag(command, 'eviction-hard', 'thresholds at which pods are evicted: memory.available<100Mi,nodefs.available<10%');
-    durationFlag(command, 'ended-logs-max-age', 'how long logs of containers that are gone can be searched', '24h');
-    integerFlag(command, 'ended-logs-max-mib', 'how many MiB of them are kept, the newest; 0 for none', 256, { min: 0 });
-    listFlag(command, 'node-labels', 'key=value labels to register with');
-    listFlag(command, 'cluster-dns', 'addresses of the cluster DNS, for resolv.conf of pods');
-    listFlag(command, 'register-with-taints', 'key=value:Effect taints to register with');
+    integerFlag(command, 'port', 'HTTPS port to listen on', 10_250, { min: 0, max: 65_535 });
+    integerFlag(command, 'max-pods', 'maximum number of pods on this node', 110, { min: 1 });
+    listFlag(command, 'eviction-hard', 'hard eviction thresholds, such as memory.available<100Mi,nodefs.available<10%');
+    durationFlag(command, 'ended-logs-max-age', 'how long to keep the logs of deleted containers', '24h');
+    integerFlag(command, 'ended-logs-max-mib', 'maximum size in MiB of the logs of deleted containers; 0 keeps none', 256, {
+      min: 0,
+    });
+    listFlag(command, 'node-labels', 'labels to add when registering the node, as key=value');
+    listFlag(command, 'cluster-dns', 'IP addresses of the cluster DNS, written to the resolv.conf of pods');
+    listFlag(command, 'register-with-taints', 'taints to add when registering the node, as key=value:Effect');
     durationFlag(command, 'node-status-update-frequency', "how often the node's status is computed", '10s');
     addFieldFlags(command);
     command
       .command('stop-pods')
-      .description('stops every container that a kubelet with this --root-dir left running, without asking the API')
-      .option('--remove', 'leaves nothing of them in the container runtime', false)
+      .description('Stops all containers that a kubelet with this --root-dir left running, without contacting the API server')
+      .option('--remove', 'also remove the pods from the container runtime', false)
       .action(async ({ remove }: { readonly remove: boolean }, self: typeof command) =>
         stopPodsOf((self.optsWithGlobals() as KubeletFlags).rootDir, remove),
       );

@@ -69,7 +69,7 @@ export async function openRuntime(
     if (error instanceof RuntimeError) throw new ConfigError(error.message);
     const { code } = error as NodeJS.ErrnoException; // fs errors carry a code
     if (code === 'EACCES' || code === 'EROFS' || code === 'ENOTDIR' || code === 'EEXIST')
-      throw new ConfigError(`--root-dir: ${rootDir} cannot be written to: ${code}`);
+      throw new ConfigError(`--root-dir: cannot write to ${rootDir}: ${code}; fix its permissions or choose another directory`);
     throw error;
   }
 }

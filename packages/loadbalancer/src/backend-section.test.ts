@@ -25,13 +25,13 @@ test("the lines of HAProxy's backends are understood", () => {
 
 for (const [line, message] of [
   ['server a 10.0.0.1', /f:1: want host:port/],
-  ['server a a:1 weight 300', /f:1: weight: want a whole number from 0 to 256, not "300"/],
-  ['server a a:1 rise 0', /f:1: rise: want a whole number of at least 1/],
+  ['server a a:1 weight 300', /f:1: weight: want an integer from 0 to 256, not "300"/],
+  ['server a a:1 rise 0', /f:1: rise: want an integer of at least 1/],
   ['server a a:1 inter soon', /f:1: inter: want a time such as 2s/],
   ['server a a:1 cookie x', /f:1: unknown option "cookie"/],
   ['balance uri', /f:1: want roundrobin, .* not "uri"/],
   ['stick-table x', /f:1: unknown keyword "stick-table"/],
-  ['# nothing', /f: name at least one/],
+  ['# nothing', /f: list at least one/],
   ['server a a:1\nserver b a:1', /f: a backend is listed twice/],
 ] as const)
   test(`${line} is refused`, () => {

@@ -57,7 +57,7 @@ export function parseBackendSection(
 /** @throws ConfigError when there is none, or one twice */
 export function checkServers(section: BackendSection, where: string): BackendSection {
   const { servers } = section;
-  if (servers.length === 0) throw new ConfigError(`${where}: name at least one host:port`);
+  if (servers.length === 0) throw new ConfigError(`${where}: list at least one backend as host:port`);
   const names = new Set(servers.map(({ address: { host, port } }) => `${host} ${port}`));
   if (names.size < servers.length) throw new ConfigError(`${where}: a backend is listed twice`);
   return section;

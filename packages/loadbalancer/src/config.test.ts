@@ -33,14 +33,14 @@ test('addresses of both families are understood', () => {
 });
 
 for (const [change, message] of [
-  [{ backends: [] }, /--backends: name at least one host:port/],
+  [{ backends: [] }, /--backends: list at least one backend/],
   [{ backends: ['127.0.0.1'] }, /--backends: want host:port, not "127.0.0.1"/],
   [{ backends: ['a:1', 'a:1'] }, /--backends: a backend is listed twice/],
   [{ backends: ['a:70000'] }, /--backends: want host:port/],
   [{ backends: ['https://a:1'] }, /--backends: want host:port/],
   [{ balance: 'random' }, /--balance: want roundrobin, static-rr, leastconn, source or first, not "random"/],
   [{ healthCheckPath: 'readyz' }, /--health-check-path: must start with \//],
-  [{ healthCheckInterval: 0 }, /--health-check-interval: must be more than 0/],
+  [{ healthCheckInterval: 0 }, /--health-check-interval: must be greater than 0/],
   [{ healthCheckCa: '/nowhere/ca.crt' }, /--health-check-ca: ENOENT/],
   [{ virtualIp: 'x' }, /--virtual-ip: "x" is not an IPv4 address/],
   [{ statsAddress: '8404' }, /--stats-address: want host:port, not "8404"/],

@@ -83,8 +83,8 @@ export function readConfig(options: Options, isGiven: (option: string) => boolea
   if (!options.healthCheckPath.startsWith('/')) throw new ConfigError('--health-check-path: must start with /');
   if (options.virtualIp !== undefined && isIP(options.virtualIp) !== 4)
     throw new ConfigError(`--virtual-ip: "${options.virtualIp}" is not an IPv4 address`);
-  if (options.healthCheckInterval <= 0) throw new ConfigError('--health-check-interval: must be more than 0');
-  if (options.healthCheckTimeout <= 0) throw new ConfigError('--health-check-timeout: must be more than 0');
+  if (options.healthCheckInterval <= 0) throw new ConfigError('--health-check-interval: must be greater than 0');
+  if (options.healthCheckTimeout <= 0) throw new ConfigError('--health-check-timeout: must be greater than 0');
   return {
     ...proxies,
     virtualIp: readVirtualIp(options, warn),
@@ -130,7 +130,7 @@ function readBackend(options: Options): BackendSection {
   const queueTimeoutMs = timeout === undefined ? queueTimeoutMsDefault : readTime('--timeout-queue', 'timeout queue', timeout, 1);
   const { backendFile: file } = options;
   if (file !== undefined) {
-    if (options.backends.length > 0) throw new ConfigError('--backends and --backend-file do not go together');
+    if (options.backends.length > 0) throw new ConfigError('--backends cannot be combined with --backend-file');
     return parseBackendSection(readText('--backend-file', file), file, { options: defaults, balance, queueTimeoutMs });
   }
   const servers = options.backends.map((text) => {
@@ -146,7 +146,8 @@ function wordsOf(text: string): string[] {
 
 function readCa(path: string): string {
   const pem = readText('--health-check-ca', path);
-  if (!pem.includes('-----BEGIN CERTIFICATE-----')) throw new ConfigError(`--health-check-ca: ${path} holds no PEM certificate`);
+  if (!pem.includes('-----BEGIN CERTIFICATE-----'))
+    throw new ConfigError(`--health-check-ca: ${path} contains no PEM certificate`);
   return pem;
 }
 

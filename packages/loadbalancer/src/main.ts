@@ -31,38 +31,50 @@ export const daemon = defineDaemon<Options>({
     command
       .option(
         '--backend-file <file>',
-        "the lines of HAProxy's backend instead: balance, default-server, server …; read again when it changes",
+        "file with an HAProxy backend's balance, default-server and server lines, instead of --backends; reloaded on change",
       )
       .option('--balance <algorithm>', balances.join(', '), 'leastconn')
       .option(
         '--default-server <options>',
-        "HAProxy's options of every server: 'weight 1 maxconn 0 maxqueue 0 inter 2s downinter 2s slowstart 0 …'",
+        "HAProxy options for every server: 'weight 1 maxconn 0 maxqueue 0 inter 2s downinter 2s slowstart 0 …'",
       )
-      .option('--timeout-queue <time>', 'how long a connection waits where all servers have reached their maxconn (default: 5s)')
-      .option('--stats-auth <user:password>', 'who may see the statistics (default: everybody who gets there)');
-    integerFlag(command, 'max-connections', 'connections at a time; more are refused', connectionsMaxDefault, { min: 1 });
-    command.option('--health-check-path <path>', 'HTTPS path that answers 2xx when a backend is ready', '/readyz');
-    durationFlag(command, 'health-check-interval', 'time between checks of a backend', '2s');
-    durationFlag(command, 'health-check-timeout', 'time a check may take', '2s');
-    integerFlag(command, 'health-check-fall', 'failures in a row that take a backend out', 3, { min: 1 });
-    integerFlag(command, 'health-check-rise', 'successes in a row that put it back in', 2, { min: 1 });
+      .option('--timeout-queue <time>', 'how long a connection is queued when all servers have reached maxconn (default: 5s)')
+      .option('--stats-auth <user:password>', 'basic authentication for the statistics (default: none)');
+    integerFlag(
+      command,
+      'max-connections',
+      'maximum concurrent connections; additional ones are refused',
+      connectionsMaxDefault,
+      { min: 1 },
+    );
+    command.option('--health-check-path <path>', 'HTTPS path that returns 2xx when a backend is ready', '/readyz');
+    durationFlag(command, 'health-check-interval', 'interval between health checks of a backend', '2s');
+    durationFlag(command, 'health-check-timeout', 'timeout of a health check', '2s');
+    integerFlag(command, 'health-check-fall', 'consecutive failures that mark a backend down', 3, { min: 1 });
+    integerFlag(command, 'health-check-rise', 'consecutive successes that mark a backend up', 2, { min: 1 });
     command.option('--health-check-ca <file>', 'verify backends against this CA (default: not verified)');
     command
-      .option(
-        '--virtual-ip <address>',
-        'an address that one of several balancers has: the highest --priority with a backend that is up',
-      )
-      .option('--virtual-ip-interface <name>', 'where it lives (default: the interface whose network it is in)')
+      .option('--virtual-ip <address>', 'virtual IP, held by the balancer with the highest --priority that has a healthy backend')
+      .option('--virtual-ip-interface <name>', 'interface for the virtual IP (default: the one whose subnet contains it)')
       .option('--virtual-ip-key-file <file>', 'secret shared by the balancers, which authenticates their advertisements')
-      .option('--no-preempt', 'leave it where it is when a balancer of higher priority comes back');
-    integerFlag(command, 'virtual-router-id', 'tells the balancers of one address from others in the network', 51, {
+      .option('--no-preempt', 'do not take the virtual IP back from a balancer with a lower priority');
+    integerFlag(command, 'virtual-router-id', 'ID shared by the balancers of one virtual IP; unique on the network', 51, {
       min: 1,
       max: 255,
     });
-    integerFlag(command, 'priority', 'whose it is: the highest', 100, { min: 1, max: 254 });
-    durationFlag(command, 'advert-int', 'time between signs of life of who has it; three lost ones move it', '500ms');
-    durationFlag(command, 'drain-timeout', 'time that open connections get on SIGTERM', '2s');
-    command.option('--stats-address <host:port>', 'stats page, /stats.json, /metrics, /healthz; "" for none', '127.0.0.1:8404');
+    integerFlag(command, 'priority', 'priority in the virtual IP election; the highest wins', 100, { min: 1, max: 254 });
+    durationFlag(
+      command,
+      'advert-int',
+      'interval between advertisements; the virtual IP fails over after three missed ones',
+      '500ms',
+    );
+    durationFlag(command, 'drain-timeout', 'how long open connections may continue after SIGTERM', '2s');
+    command.option(
+      '--stats-address <host:port>',
+      'address for the statistics page, /stats.json, /metrics and /healthz; "" disables them',
+      '127.0.0.1:8404',
+    );
   },
   run,
 });
@@ -136,7 +148,7 @@ function followFiles(options: Options, proxies: Proxies, log: Logger): { close()
       if (pages() !== served) throw new ConfigError('a stats section has changed; restart the balancer to apply the file');
       proxies.replace(readProxies(options, (message) => log.warn({}, message)).proxies);
     } catch (error) {
-      log.error({ reason: errorMessage(error) }, 'backends stay as they were');
+      log.error({ reason: errorMessage(error) }, 'failed to reload the backends; keeping the previous ones');
     }
   });
   return {

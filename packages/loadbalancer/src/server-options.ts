@@ -77,7 +77,7 @@ function readCount(where: string, name: string, text: string, min: number, max: 
   const value = Number(text);
   if (!/^\d+$/.test(text) || value < min || value > max)
     throw new ConfigError(
-      `${where}: ${name}: want a whole number${max < 1_000 ? ` from ${min} to ${max}` : ` of at least ${min}`}, not "${text}"`,
+      `${where}: ${name}: want an integer${max < 1_000 ? ` from ${min} to ${max}` : ` of at least ${min}`}, not "${text}"`,
     );
   return value;
 }

@@ -27,12 +27,20 @@ export function registerStats(metrics: Metrics, read: () => Stats): void {
   total('loadbalancer_connections_active', 'Connections being relayed.', (stats) => stats.active);
   total('loadbalancer_connections_accepted_total', 'Connections accepted.', (stats) => stats.accepted);
   total('loadbalancer_connections_refused_total', 'Connections refused at the limit.', (stats) => stats.refused);
-  total('loadbalancer_connections_unserved_total', 'Connections reset for want of a backend.', (stats) => stats.unserved);
-  total('loadbalancer_connections_queued', 'Connections that wait for a backend with room.', (stats) => stats.queued);
+  total(
+    'loadbalancer_connections_unserved_total',
+    'Connections reset because no backend was available.',
+    (stats) => stats.unserved,
+  );
+  total('loadbalancer_connections_queued', 'Connections queued for a backend.', (stats) => stats.queued);
   perBackend('loadbalancer_backend_up', '1 while health checks pass.', (backend) => (backend.state === 'up' ? 1 : 0));
   perBackend('loadbalancer_backend_connections_active', 'Connections relayed to the backend.', (backend) => backend.active);
-  perBackend('loadbalancer_backend_connections_total', 'Connections ever relayed.', (backend) => backend.connections);
-  perBackend('loadbalancer_backend_connect_failures_total', 'Connects that failed.', (backend) => backend.connectFailures);
+  perBackend(
+    'loadbalancer_backend_connections_total',
+    'Total connections relayed to the backend.',
+    (backend) => backend.connections,
+  );
+  perBackend('loadbalancer_backend_connect_failures_total', 'Failed connection attempts.', (backend) => backend.connectFailures);
   perBackend('loadbalancer_backend_bytes_in_total', 'Bytes from clients.', (backend) => backend.bytesFromClients);
   perBackend('loadbalancer_backend_bytes_out_total', 'Bytes to clients.', (backend) => backend.bytesFromBackend);
 }

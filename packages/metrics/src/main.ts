@@ -7,20 +7,20 @@ import { serveMetrics } from './server.js';
 
 export const daemon = defineDaemon<Options>({
   name: 'metrics',
-  description: 'what nodes and pods use, for kubectl top and autoscalers: metrics.k8s.io behind an APIService',
+  description: 'Serves node and pod resource usage as metrics.k8s.io, for kubectl top and autoscalers',
   options(command) {
     command
-      .option('--kubeconfig <file>', 'how to reach the API servers')
-      .option('--bind-address <ip>', 'address to serve on', '0.0.0.0')
-      .option('--tls-cert-file <file>', 'certificate to serve with')
-      .option('--tls-private-key-file <file>', 'its key')
-      .option('--requestheader-client-ca-file <file>', 'the authority of API servers that ask for others')
-      .option('--kubelet-certificate-authority <file>', 'the authority of the kubelets')
-      .option('--kubelet-client-certificate <file>', 'the certificate to ask them with')
-      .option('--kubelet-client-key <file>', 'its key');
-    integerFlag(command, 'secure-port', 'port to serve on', 10_250, { min: 0, max: 65_535 });
-    listFlag(command, 'requestheader-allowed-names', 'common names of those API servers (default: any)');
-    durationFlag(command, 'metric-resolution', 'time between looks at the kubelets', '15s');
+      .option('--kubeconfig <file>', 'kubeconfig for the API server')
+      .option('--bind-address <ip>', 'IP address to listen on', '0.0.0.0')
+      .option('--tls-cert-file <file>', 'TLS serving certificate')
+      .option('--tls-private-key-file <file>', 'private key for --tls-cert-file')
+      .option('--requestheader-client-ca-file <file>', 'CA that verifies the front-proxy client certificates of API servers')
+      .option('--kubelet-certificate-authority <file>', 'CA that verifies the serving certificates of kubelets')
+      .option('--kubelet-client-certificate <file>', 'client certificate for requests to kubelets')
+      .option('--kubelet-client-key <file>', 'private key for --kubelet-client-certificate');
+    integerFlag(command, 'secure-port', 'HTTPS port to listen on', 10_250, { min: 0, max: 65_535 });
+    listFlag(command, 'requestheader-allowed-names', 'allowed common names of front-proxy client certificates (default: any)');
+    durationFlag(command, 'metric-resolution', 'interval between scrapes of each kubelet', '15s');
   },
   async run(options, context) {
     const { clock, random, log, metrics, signal } = context;

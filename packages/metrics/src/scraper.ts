@@ -101,7 +101,7 @@ export class Scraper {
         method: 'GET',
       });
       const text = await readAtMost(body);
-      if (statusCode !== 200) throw new Error(`the kubelet answers ${statusCode}: ${text.slice(0, 200)}`);
+      if (statusCode !== 200) throw new Error(`the kubelet responded with ${statusCode}: ${text.slice(0, 200)}`);
       const now = readingsOf(parseMetrics(text), this.#options.clock.wallMs());
       const before = this.#nodes.get(name)?.now;
       this.#nodes.set(name, { before, now });
@@ -109,7 +109,7 @@ export class Scraper {
       for (const [key, reading] of now.containers) this.#remember(key, before?.containers.get(key), reading);
     } catch (error) {
       this.#nodes.delete(name); // old figures would be taken for present ones
-      this.#options.log.warn({ err: error, node: name }, 'a node does not tell what it uses');
+      this.#options.log.warn({ err: error, node: name }, 'failed to scrape node');
     }
   }
 
@@ -125,7 +125,7 @@ async function readAtMost(body: AsyncIterable<Buffer>): Promise<string> {
   let bytes = 0;
   for await (const chunk of body) {
     bytes += chunk.length;
-    if (bytes > answerBytesMax) throw new Error(`the answer has more than ${answerBytesMax} bytes`);
+    if (bytes > answerBytesMax) throw new Error(`the response is larger than ${answerBytesMax} bytes`);
     chunks.push(chunk);
   }
   return Buffer.concat(chunks).toString('utf8');

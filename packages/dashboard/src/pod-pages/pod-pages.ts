@@ -84,7 +84,8 @@ export class PodPages {
   }
 
   #add(client: ApiClient, target: PodPort): Entry {
-    if (this.#pages.size >= podPagesMax) throw new StatusError(429, 'TooManyRequests', 'too many pages of pods are open');
+    if (this.#pages.size >= podPagesMax)
+      throw new StatusError(429, 'TooManyRequests', 'too many pod web pages are open; try again later');
     // Names of hosts know no case.
     const name = randomBytes(16).toString('hex');
     const stop = new AbortController();

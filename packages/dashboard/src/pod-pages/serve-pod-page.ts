@@ -29,13 +29,13 @@ export function servePodPage(pages: PodPages, name: string, request: IncomingMes
     return;
   }
   if (page === undefined || !isLetIn(page, request.headers)) {
-    tell(response, 403, 'This link has ended. The page of the pod or Service in the dashboard has a new one.');
+    tell(response, 403, 'This link has expired. Open the pod or Service in the dashboard to get a new one.');
     return;
   }
   response.once('close', pages.use(name));
   passOn(page, request, response).catch((error: unknown) => {
     if (response.headersSent) response.destroy();
-    else tell(response, 502, `The pod does not answer: ${networkErrorText(error)}`);
+    else tell(response, 502, `Cannot reach the pod: ${networkErrorText(error)}`);
   });
 }
 

@@ -36,7 +36,7 @@ export async function readImages(folder: string, unpacker: BlobUnpacker): Promis
       'neither a "docker save" archive nor an OCI layout: it has no manifest.json and no index.json',
     );
   const list = parseManifest(index);
-  if (!('manifests' in list)) throw new ImageError('InvalidArgument', 'index.json is no image index');
+  if (!('manifests' in list)) throw new ImageError('InvalidArgument', 'index.json is not an OCI image index');
   return Promise.all(list.manifests.map((entry) => readLayout(folder, entry, unpacker)));
 }
 

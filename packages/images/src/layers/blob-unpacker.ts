@@ -39,6 +39,9 @@ export class BlobUnpacker {
   #sayOwners(): void {
     if (this.#rights.owners || this.#saidOwners) return;
     this.#saidOwners = true;
-    this.#log.warn({}, 'only one user id is mapped here: all files of images belong to it (see /etc/subuid)');
+    this.#log.warn(
+      {},
+      'only one user ID is mapped, so it owns all files in images; add a range to /etc/subuid to preserve owners',
+    );
   }
 }

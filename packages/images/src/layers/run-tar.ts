@@ -56,7 +56,7 @@ export async function runTar(
 }
 
 function explain(said: string, exitCode: number | null): ImageError {
-  const first = said.split('\n').find((line) => line !== '') ?? `tar ended with ${exitCode}`;
+  const first = said.split('\n').find((line) => line !== '') ?? `tar exited with ${exitCode}`;
   if (/No space left on device|Disk quota exceeded/.test(said)) return new ImageError('ResourceExhausted', first);
   if (/Cannot change ownership to uid \d+, gid \d+: Invalid argument/.test(said)) {
     return new ImageError(

@@ -84,6 +84,6 @@ async function findProgram(name: string): Promise<string | undefined> {
     )
       return path;
   }
-  if (name === 'sh') throw new ImageError('FailedPrecondition', 'this machine has no program "sh"');
+  if (name === 'sh') throw new ImageError('FailedPrecondition', 'cannot build the image: "sh" was not found on this host');
   return undefined;
 }

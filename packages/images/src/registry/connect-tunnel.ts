@@ -20,14 +20,15 @@ function connectTunnel(socketPath: string, host: string, port: number, timeoutMs
       answer += chunk.toString('latin1');
       const end = answer.indexOf('\r\n\r\n');
       if (end < 0) {
-        if (answer.length > answerCharsMax) fail(new Error(`proxy ${socketPath}: no HTTP answer`));
+        if (answer.length > answerCharsMax) fail(new Error(`proxy ${socketPath}: invalid HTTP response`));
         return;
       }
       socket.off('data', onData).off('error', fail).off('end', onEnd).setTimeout(0);
       socket.removeAllListeners('timeout');
       const status = /^HTTP\/1\.[01] (\d{3}) ?([^\r]*)/.exec(answer);
       const rest = answer.slice(end + 4);
-      if (status?.[1] !== '200') return fail(new Error(rest.trim() || `proxy ${socketPath}: ${status?.[0] ?? 'no HTTP answer'}`));
+      if (status?.[1] !== '200')
+        return fail(new Error(rest.trim() || `proxy ${socketPath}: ${status?.[0] ?? 'invalid HTTP response'}`));
       socket.pause();
       if (rest !== '') socket.unshift(Buffer.from(rest, 'latin1'));
       resolve(socket);

@@ -55,7 +55,7 @@ export async function resolveImage(reference: Reference, options: ResolveOptions
       failure = error;
       await transport.destroy();
       if (signal?.aborted) break;
-      log.info({ url: endpoint.url, error: errorMessage(error) }, 'image not found here');
+      log.info({ url: endpoint.url, error: errorMessage(error) }, 'failed to resolve the image at this registry endpoint');
     }
   }
   signal?.throwIfAborted();

@@ -25,10 +25,10 @@ test('settings of registries are YAML or JSON', async () => {
 
 const wrong = {
   '- a': 'must have one entry for each registry',
-  'a.io: http://b': '"a.io" must have members: mirrors, insecure, ca',
-  'a.io: { mirrors: [b.io] }': '"a.io": "mirrors" must be a list of addresses that begin with http:// or https://',
+  'a.io: http://b': '"a.io" must be a mapping with the fields mirrors, insecure or ca',
+  'a.io: { mirrors: [b.io] }': '"a.io": "mirrors" must be a list of URLs that begin with http:// or https://',
   'a.io: { insecure: yes }': '"a.io": "insecure" must be true or false',
-  'a.io: { mirror: [] }': '"a.io": "mirror" is unknown; known are mirrors, insecure, ca',
+  'a.io: { mirror: [] }': '"a.io": "mirror" is an unknown field; use mirrors, insecure or ca',
 };
 
 for (const [text, problem] of Object.entries(wrong)) {

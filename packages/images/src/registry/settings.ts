@@ -42,7 +42,7 @@ function findProblem(value: unknown): string | undefined {
   if (value === null || value === undefined) return undefined;
   if (!isRecord(value)) return 'must have one entry for each registry';
   for (const [host, settings] of Object.entries(value)) {
-    if (!isRecord(settings)) return `"${host}" must have members: mirrors, insecure, ca`;
+    if (!isRecord(settings)) return `"${host}" must be a mapping with the fields mirrors, insecure or ca`;
     for (const [name, member] of Object.entries(settings)) {
       const isGood =
         (name === 'mirrors' &&
@@ -50,14 +50,14 @@ function findProblem(value: unknown): string | undefined {
           member.every((url) => typeof url === 'string' && /^https?:\/\/[^/]/.test(url))) ||
         (name === 'insecure' && typeof member === 'boolean') ||
         (name === 'ca' && typeof member === 'string');
-      if (!isGood) return `"${host}": "${name}" ${expectations[name] ?? 'is unknown; known are mirrors, insecure, ca'}`;
+      if (!isGood) return `"${host}": "${name}" ${expectations[name] ?? 'is an unknown field; use mirrors, insecure or ca'}`;
     }
   }
   return undefined;
 }
 
 const expectations: Readonly<Record<string, string>> = {
-  mirrors: 'must be a list of addresses that begin with http:// or https://',
+  mirrors: 'must be a list of URLs that begin with http:// or https://',
   insecure: 'must be true or false',
   ca: 'must be the path of a file',
 };

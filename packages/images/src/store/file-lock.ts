@@ -50,7 +50,7 @@ export async function lockFile(
     const outcome = await Promise.race([locked, closed]);
     signal?.throwIfAborted();
     if (outcome === busyExitCode) return undefined;
-    if (outcome !== 'locked') throw failed(said.trim() || `flock ended with ${outcome}`);
+    if (outcome !== 'locked') throw failed(said.trim() || `flock exited with ${outcome}`);
   } finally {
     signal?.removeEventListener('abort', onAbort);
   }

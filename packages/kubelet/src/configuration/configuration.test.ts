@@ -66,7 +66,7 @@ test('what changes nothing is named, what nobody knows and what makes no sense i
       { maxpods: 5, authentication: { x509: { ca: 1 } } },
       'strict decoding error: unknown field "maxpods", unknown field "authentication.x509.ca"',
     ],
-    [{ maxPods: 'many' }, 'maxPods: "many" is not a whole number'],
+    [{ maxPods: 'many' }, 'maxPods: "many" is not an integer'],
     [{ imageGCHighThresholdPercent: 101 }, 'imageGCHighThresholdPercent: 101 must be between 0 and 100, inclusive'],
     [{ syncFrequency: '5' }, 'syncFrequency: time: missing unit in duration "5"'],
     [{ evictionHard: ['memory.available'] }, 'evictionHard: want a mapping'],

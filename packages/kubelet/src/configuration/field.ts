@@ -52,7 +52,7 @@ export function duration(byDefault: string): Field<number> {
 export function integer(byDefault: number, bounds: { readonly min: number; readonly max?: number; readonly zero?: 'unset' }) {
   const { min, max = 2 ** 31 - 1, zero } = bounds;
   const read = (value: unknown) => {
-    if (!Number.isInteger(value)) throw new RangeError(`${JSON.stringify(value)} is not a whole number`);
+    if (!Number.isInteger(value)) throw new RangeError(`${JSON.stringify(value)} is not an integer`);
     const number = value as number; // as just seen
     if (number < min || number > max) throw new RangeError(`${number} must be between ${min} and ${max}, inclusive`);
     return number;
@@ -104,7 +104,7 @@ export function taints(): Field<readonly Taint[]> {
     return value.map((taint: unknown) => {
       const { key, value: of = '', effect } = isRecord(taint) ? taint : {};
       if (typeof key !== 'string' || typeof of !== 'string' || typeof effect !== 'string')
-        throw new TypeError('a taint has a key and an effect');
+        throw new TypeError('each taint needs a key and an effect');
       return { key, effect, ...(of !== '' && { value: of }) };
     });
   });
@@ -128,6 +128,6 @@ export function graceByPriority(): Field<readonly PriorityGrace[]> {
 }
 
 function readText(value: unknown): string {
-  if (typeof value !== 'string') throw new TypeError(`${JSON.stringify(value)} is not a text`);
+  if (typeof value !== 'string') throw new TypeError(`${JSON.stringify(value)} is not a string`);
   return value;
 }

@@ -60,7 +60,7 @@ export class EvictionManager {
       this.#isBlind = false;
       return evicted;
     } catch (error) {
-      const problem = 'the node could not be looked at for what it is short of';
+      const problem = 'failed to check the eviction thresholds';
       if (!this.#isBlind) this.#options.log.warn({ error: errorMessage(error) }, problem);
       this.#isBlind = true;
       return false;
@@ -77,7 +77,7 @@ export class EvictionManager {
     if (await this.#evictGreedy()) return true;
     if (pressure.act === undefined) return false;
     const { resource } = signals[pressure.act.signal];
-    log.warn({ resource, signal: pressure.act.signal }, 'the node is short of a resource');
+    log.warn({ resource, signal: pressure.act.signal }, 'an eviction threshold is exceeded');
     tellNode('EvictionThresholdMet', `Attempting to reclaim ${resource}`);
     if (await this.#reclaim(pressure.act, seen)) return false;
     return this.#evictOne(pressure.act, seen);
@@ -108,7 +108,7 @@ export class EvictionManager {
     const pod = rankForEviction(running, resource, used).find((one) => !isCritical(one));
     const seen = observations.get(threshold.signal);
     if (pod === undefined || seen === undefined) {
-      log.warn({ resource }, 'no pod of this node may be evicted');
+      log.warn({ resource }, 'eviction thresholds are exceeded, but no pod can be evicted');
       return false;
     }
     const message = evictionMessage(pod, threshold, seen, used.get(pod.metadata.uid ?? ''));

@@ -101,7 +101,7 @@ export class EndedLogs {
         );
       }
     } catch (error) {
-      log.warn({ pod: `${namespace}/${name}`, error: errorMessage(error) }, 'a log is not kept');
+      log.warn({ pod: `${namespace}/${name}`, error: errorMessage(error) }, 'failed to archive the log of a deleted container');
     }
   }
 
@@ -126,7 +126,9 @@ export class EndedLogs {
     const { clock, log } = this.#options;
     this.#cancel = clock.after(endedLogsLookMs, async () => {
       const cancel = this.#cancel;
-      await this.trim().catch((error: unknown) => log.warn({ error: errorMessage(error) }, 'old logs are not deleted'));
+      await this.trim().catch((error: unknown) =>
+        log.warn({ error: errorMessage(error) }, 'failed to delete expired container logs'),
+      );
       if (this.#cancel === cancel) this.#lookLater();
     });
   }

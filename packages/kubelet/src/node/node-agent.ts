@@ -185,7 +185,7 @@ export class NodeAgent {
   async #soon<T>(ask: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const abort = new AbortController();
     const cancel = this.#options.clock.after(heartbeatTimeoutMs, () =>
-      abort.abort(new Error(`the API server has not answered for ${heartbeatTimeoutMs} ms`)),
+      abort.abort(new Error(`the API server did not respond within ${heartbeatTimeoutMs} ms`)),
     );
     try {
       return await ask(abort.signal);

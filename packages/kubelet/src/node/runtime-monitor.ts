@@ -122,7 +122,7 @@ export class RuntimeMonitor {
     this.#tellWaiting(); // of those who need the runtime alone
     if (message === this.#readiness.message) return;
     const ready = message === '';
-    if (ready) log.info({ podCIDR: this.#podCidr }, 'pods may run');
+    if (ready) log.info({ podCIDR: this.#podCidr }, 'the node is ready to run pods');
     else if (this.#readiness.ready) log.warn({ message }, 'the node is not ready');
     this.#readiness = { ready, message };
     this.#tellWaiting();

@@ -31,7 +31,9 @@ export function kernelHostname(pod: Pod, clusterDomain: string): string {
   if (pod.spec.setHostnameAsFQDN !== true || domain === '') return hostname;
   const full = `${hostname}.${domain}`;
   if (full.length > kernelNameMax)
-    throw new Error(`the pod's full name ${full} is too long: ${full.length} characters, of which there may be ${kernelNameMax}`);
+    throw new Error(
+      `the pod's FQDN ${full} is too long: ${full.length} characters, at most ${kernelNameMax} are allowed; shorten it or unset setHostnameAsFQDN`,
+    );
   return full;
 }
 

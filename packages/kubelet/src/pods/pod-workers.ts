@@ -73,7 +73,7 @@ export class PodWorkers {
     const directories = (await this.#deps.volumes.podUids()).map((uid) => ({ podUid: uid, namespace: '', name: '' }));
     for (const sandbox of [...(await this.#deps.runtime.listPodSandboxes()), ...directories]) {
       if (this.#workers.has(sandbox.podUid) || this.#deps.expects(sandbox.podUid)) continue;
-      this.#removeOrphan(sandbox, 'removing a pod that the API does not know');
+      this.#removeOrphan(sandbox, 'removing an orphaned pod that is not in the API');
     }
   }
 

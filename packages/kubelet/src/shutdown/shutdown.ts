@@ -20,7 +20,7 @@ export interface ShutdownDeps {
 /** Ends the pods of a machine that is about to go down, one group after the other, each within its time. */
 export async function shutDownPods(groups: readonly ShutdownGroup[], { clock, log, terminate }: ShutdownDeps): Promise<void> {
   for (const { graceSeconds, pods } of groups) {
-    log.info({ pods: pods.length, graceSeconds }, 'ending pods, since the node is shutting down');
+    log.info({ pods: pods.length, graceSeconds }, 'terminating pods because the node is shutting down');
     const termination = {
       reason: 'Terminated',
       message: 'Pod was terminated in response to imminent node shutdown.',

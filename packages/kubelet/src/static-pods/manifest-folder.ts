@@ -71,7 +71,7 @@ export class ManifestFolder {
       const key = podKey(pod);
       if (!byKey.has(key)) byKey.set(key, pod);
       else if (this.#problems.get(file) !== key) {
-        this.#options.log.error({ file, pod: key }, 'another manifest has a pod of this name already');
+        this.#options.log.error({ file, pod: key }, 'skipping a static pod: another manifest already defines this name');
         this.#problems.set(file, key);
       }
     }
@@ -124,7 +124,7 @@ export class ManifestFolder {
     const { nodeName, clock, log } = this.#options;
     const { pod, warnings } = readManifest(text, { file, nodeName, seenAt: apiTime(clock.wallMs()) });
     this.#problems.delete(file);
-    if (warnings.length > 0) log.warn({ file, warnings }, 'the manifest of a static pod has members that mean nothing');
+    if (warnings.length > 0) log.warn({ file, warnings }, 'ignoring unknown fields in a static pod manifest');
     return pod;
   }
 

@@ -101,7 +101,7 @@ export class StaticPods {
     const pod = this.#wanted.get(key);
     if (pod === undefined || this.#running.has(key)) return;
     const { ready, workers, log } = this.#deps;
-    log.info({ pod: key, uid: podUid(pod) }, 'running a pod of this machine');
+    log.info({ pod: key, uid: podUid(pod) }, 'starting a static pod');
     const running = { pod, ending: false };
     this.#running.set(key, running);
     this.#queue.add(key);

@@ -108,7 +108,7 @@ export class ClaimedVolumes {
       this.#resources.volumes.get(volumeName),
       `persistentvolume "${volumeName}" not found`,
     );
-    if (spec.claimRef?.uid !== uid) throw new VolumeError(`PV ${volumeName} is bound to another claim than ${name}`);
+    if (spec.claimRef?.uid !== uid) throw new VolumeError(`PV ${volumeName} is not bound to claim ${name}`);
     const isBlock = spec.volumeMode === 'Block';
     if (isBlock && spec.local === undefined) throw new VolumeError(`PV ${volumeName} is a block device, which is not supported`);
     if (spec.csi !== undefined)

@@ -13,7 +13,8 @@ const nothingFound = 2;
  */
 export async function mountDevice(device: string, folder: string, fsType: string, options: readonly string[]): Promise<void> {
   if (await isEmpty(device)) {
-    if (options.includes('ro')) throw new Error(`${device} has no file system, and is to be mounted read-only`);
+    if (options.includes('ro'))
+      throw new Error(`${device} has no file system and cannot be formatted, because the volume is read-only`);
     const type = fsType || 'ext4';
     await run(`mkfs.${type}`, [...(/^ext[34]$/.test(type) ? ['-F', '-m0'] : []), device]);
   } else if (!options.includes('ro')) await repair(device);

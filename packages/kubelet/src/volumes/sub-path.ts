@@ -20,7 +20,7 @@ export async function resolveSubPath(volume: string, subPath: string): Promise<s
     if (found === undefined) {
       await mkdir(next).catch((error: unknown) => {
         // Such as a link that leads nowhere, or a file where there should be a folder.
-        throw new VolumeError(`subPath "${subPath}" cannot be made: ${errorMessage(error)}`);
+        throw new VolumeError(`failed to create subPath "${subPath}": ${errorMessage(error)}`);
       });
       await chmod(next, (await stat(root)).mode & 0o7777); // whoever may write to the volume may write there, whatever the umask says
     }

@@ -174,7 +174,7 @@ test('a claim leads to what it has got, which outlives the pod', async (t) => {
   assert.deepEqual(problems, [
     'persistentvolumeclaim "data" not found',
     'PVC default/data is not bound',
-    'PV disk is bound to another claim than data',
+    'PV disk is not bound to claim data',
     'persistent volumes of type glusterfs are not supported',
     `path "${path}" does not exist`,
   ]);

@@ -69,7 +69,7 @@ export class FloatingAddress {
     if (networkInterface === undefined)
       throw new ConfigError(
         interfaceName === undefined
-          ? `--virtual-ip: ${addresses[0].address} is in the network of no interface of this host; name one with ${where}`
+          ? `--virtual-ip: ${addresses[0].address} is not in the subnet of any interface on this host; select one with ${where}`
           : `${where}: this host has no interface "${interfaceName}" with an IPv4 address`,
       );
     const scripts = config.scripts.map((script) => new TrackedScript(script, deps));
@@ -142,10 +142,10 @@ export class FloatingAddress {
         else if (action === 'leave') await removeAddress(networkInterface, `${address}/${prefixLength}`);
         else {
           await addAddress(networkInterface, `${address}/${prefixLength}`, ipOptions);
-          log.info(where, 'the virtual address is here');
+          log.info(where, 'acquired the virtual IP');
         }
       } catch (error) {
-        log.error({ err: error, ...where }, `the virtual address: ${action} failed`);
+        log.error({ err: error, ...where }, `failed to ${action === 'leave' ? 'release' : action} the virtual IP`);
       }
     }
   }

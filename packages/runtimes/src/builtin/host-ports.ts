@@ -107,7 +107,7 @@ function renderHostPorts(table: string, pods: readonly Pick<SandboxRecord, 'ip' 
     }),
   );
   return `table ip ${table} {
-comment "ports of this node that lead to pods, by flotilla kubelet"
+comment "hostPort mappings, managed by flotilla kubelet"
 ${canaryChain}
 chain translate {
 ${translations.join('\n')}

@@ -45,7 +45,7 @@ export class ImageUse {
   #collectLater(): void {
     const { clock, log, collection } = this.#options;
     this.#cancel = clock.after(imageCollectionMs, () => {
-      this.#store.collect(collection).catch((error: unknown) => log.warn({ err: error }, 'images could not be cleaned up'));
+      this.#store.collect(collection).catch((error: unknown) => log.warn({ err: error }, 'image garbage collection failed'));
       this.#collectLater();
     });
   }

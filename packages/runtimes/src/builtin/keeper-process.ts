@@ -59,7 +59,7 @@ export class KeeperProcess {
       env: allocatorSettings(),
     });
     closeSync(errors);
-    child.on('error', (error) => this.#log.error({ err: error }, 'the keeper of the logs cannot be started'));
+    child.on('error', (error) => this.#log.error({ err: error }, 'failed to start the log keeper'));
     child.unref();
     const identity = child.pid === undefined ? undefined : identify(child.pid);
     if (identity !== undefined) writeJson(this.#dir, file, identity);

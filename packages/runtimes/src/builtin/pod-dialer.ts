@@ -83,14 +83,14 @@ export class PodDialer {
         if (waiting === undefined) socket.destroy();
         socket.allowHalfOpen = true;
         waiting?.resolve(socket);
-      } else waiting?.reject(new RuntimeError(refused ?? 'the connection was closed at once'));
+      } else waiting?.reject(new RuntimeError(refused ?? 'the pod closed the connection immediately'));
     });
     const leave = (problem: string) => {
       if (this.#child === child) this.#child = undefined;
       for (const { reject } of this.#waiting.values()) reject(new RuntimeError(problem));
     };
     child.once('error', (error) => leave(error.message));
-    child.once('exit', () => leave('the network of the pod is gone'));
+    child.once('exit', () => leave('the network namespace of the pod no longer exists'));
     child.unref();
     child.channel?.unref();
     return child;

@@ -32,12 +32,12 @@ export async function isOwnCniConfig(confDir: string): Promise<boolean> {
 export async function writeCniConfig({ podCidr, confDir, binDirs, leasesDir, log }: CniConfigOptions): Promise<void> {
   const foreign = (await configsIn(confDir)).find((name) => !ownPattern.test(name) && !singleHostPattern.test(name));
   if (foreign !== undefined) {
-    log.info({ file: join(confDir, foreign) }, 'pods get their network from the configuration that is there');
+    log.info({ file: join(confDir, foreign) }, 'using the existing CNI configuration');
     return;
   }
   const missing = ['ptp', 'host-local'].filter((plugin) => !binDirs.some((dir) => existsSync(join(dir, plugin))));
   if (missing.length > 0) {
-    log.warn({ missing, binDirs }, 'pods get no network: CNI plugins are not installed');
+    log.warn({ missing, binDirs }, 'pods have no network: the CNI plugins are missing; install them on this node');
     return;
   }
   const hasPortMap = binDirs.some((dir) => existsSync(join(dir, 'portmap')));
@@ -50,7 +50,7 @@ export async function writeCniConfig({ podCidr, confDir, binDirs, leasesDir, log
     else if (name < fileName)
       log.warn({ file: join(confDir, name) }, "this CNI file takes precedence over the cluster's; rename or remove it");
   }
-  log.info({ file: path, podCIDR: podCidr }, 'network configuration for pods written');
+  log.info({ file: path, podCIDR: podCidr }, 'wrote the CNI configuration');
 }
 
 /** Removes the configuration if the kubelet with this directory of leases has written it. */

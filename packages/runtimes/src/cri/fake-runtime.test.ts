@@ -49,10 +49,10 @@ test('auto takes containerd if that speaks CRI, and says why not', async (t) => 
   const { socketPath, service } = await fakeRuntime(t);
   const { log, said } = recorder();
   assert.equal(await chooseRuntime(socketPath, log), 'builtin');
-  assert.match(said.pop() ?? '', /no containerd here/);
+  assert.match(said.pop() ?? '', /containerd not found/);
   await service.listen(socketPath);
   assert.equal(await chooseRuntime(socketPath, log), 'builtin');
-  assert.match(said.pop() ?? '', /CRI plugin switched off .* as Docker installs it/);
+  assert.match(said.pop() ?? '', /CRI plugin of containerd is disabled .* as Docker installs it/);
   service.on(runtimeService.version, () => version);
   assert.equal(await chooseRuntime(socketPath, log), 'cri');
 });
@@ -179,7 +179,7 @@ test('pods get a network where nobody else gives them one', async (t) => {
   const { log, said } = recorder();
   const options = { podCidr: '10.244.3.0/24', confDir, binDirs: [dir], leasesDir: '/leases', log };
   await writeCniConfig(options);
-  assert.match(said.pop() ?? '', /CNI plugins are not installed/);
+  assert.match(said.pop() ?? '', /CNI plugins are missing/);
   for (const plugin of ['ptp', 'host-local', 'portmap']) await writeFile(join(dir, plugin), '');
   await mkdir(confDir);
   for (const name of ['87-podman-bridge.conflist', '99-flotilla.conflist']) await writeFile(join(confDir, name), '{}');

@@ -63,7 +63,7 @@ export class ImageCollector {
     const unused = seen.filter(({ stays }) => !stays);
     const { remove, freedBytes, wantedBytes } = planCollection(unused, await diskOf(path), policy, nowMs);
     for (const id of remove) await client.find(imageService.removeImage, { image: { image: id } });
-    if (remove.length > 0) log.info({ images: remove.length, freedBytes }, 'images that nobody uses were deleted');
+    if (remove.length > 0) log.info({ images: remove.length, freedBytes }, 'deleted unused images');
     if (freedBytes < wantedBytes)
       log.warn({ wantedBytes, freedBytes }, 'failed to garbage collect required amount of images: not enough of them are unused');
     return remove;
@@ -78,7 +78,7 @@ export class ImageCollector {
     const { clock, log } = this.#options;
     return clock.after(imageCollectionMs, async () => {
       const cancel = this.#cancel;
-      await this.collect().catch((error: unknown) => log.warn({ error: errorMessage(error) }, 'images could not be cleaned up'));
+      await this.collect().catch((error: unknown) => log.warn({ error: errorMessage(error) }, 'image garbage collection failed'));
       if (this.#cancel === cancel) this.#cancel = this.#later();
     });
   }

@@ -51,7 +51,7 @@ export class Images {
   async import(image: LocalImage): Promise<void> {
     await importImage(this.#client.endpoint, image);
     for (let tries = 0; (await this.status({ image: image.name })) === undefined; tries++) {
-      if (tries === noticeTries) throw new Error(`${image.name} was imported, but the runtime does not show it`);
+      if (tries === noticeTries) throw new Error(`${image.name} was imported, but the runtime does not list it`);
       await sleep(this.#clock, 50);
     }
   }

@@ -42,7 +42,7 @@ export class LogRotation {
         await this.#options.reopen(id);
       } catch (error) {
         renameSync(moved, logPath); // it still writes there
-        log.warn({ container: id, error: errorMessage(error) }, 'failed to rotate the log of a container');
+        log.warn({ container: id, error: errorMessage(error) }, 'failed to rotate a container log');
       }
     }
   }
@@ -51,7 +51,9 @@ export class LogRotation {
     const { clock, log, everyMs } = this.#options;
     return clock.after(everyMs, async () => {
       const cancel = this.#cancel;
-      await this.rotate().catch((error: unknown) => log.debug({ error: errorMessage(error) }, 'logs are not looked at'));
+      await this.rotate().catch((error: unknown) =>
+        log.debug({ error: errorMessage(error) }, 'failed to check container logs for rotation'),
+      );
       if (this.#cancel === cancel) this.#cancel = this.#later();
     });
   }

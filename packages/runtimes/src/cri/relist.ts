@@ -40,7 +40,7 @@ export class Relist {
   }
 
   close(): void {
-    this.#stop?.abort(new Error('the kubelet has stopped listening'));
+    this.#stop?.abort(new Error('the kubelet stopped watching the runtime'));
     this.#stop = undefined;
     this.#cancel?.();
     this.#states = undefined;
@@ -59,11 +59,11 @@ export class Relist {
     try {
       const periodMs = this.#hasEvents ? eventedRelistMs : 0;
       if (clock.monotonicMs() - this.#comparedAtMs >= periodMs) await this.#compare(signal);
-      if (this.#isDown) this.#options.log.info({}, 'the container runtime answers again');
+      if (this.#isDown) this.#options.log.info({}, 'the container runtime is responding again');
       this.#isDown = false;
     } catch (error) {
       if (signal.aborted) return;
-      if (!this.#isDown) this.#options.log.warn({ error: errorMessage(error) }, 'the container runtime does not answer');
+      if (!this.#isDown) this.#options.log.warn({ error: errorMessage(error) }, 'the container runtime is not responding');
       this.#isDown = true;
     }
     if (signal.aborted) return;

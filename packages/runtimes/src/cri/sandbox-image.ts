@@ -14,12 +14,12 @@ export async function ensureSandboxImage(image: string, images: Images, log: Log
     await images.pull({ image }, [], sandboxImagePullTimeoutMs);
     return;
   } catch (error) {
-    log.info({ image, error: errorMessage(error) }, 'the image for pod sandboxes cannot be pulled; importing one made here');
+    log.info({ image, error: errorMessage(error) }, 'failed to pull the sandbox image; importing a locally built one');
   }
   try {
     const files = (await findOwnImage(pauseImage))?.files ?? [];
     await images.import({ name: image, files, config: { Entrypoint: pauseCommand, User: `${pauseUser}:${pauseUser}` } });
   } catch (error) {
-    log.warn({ image, error: errorMessage(error) }, 'the image for pod sandboxes cannot be imported');
+    log.warn({ image, error: errorMessage(error) }, 'failed to import the sandbox image');
   }
 }

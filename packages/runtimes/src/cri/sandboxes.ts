@@ -60,7 +60,7 @@ export class Sandboxes {
         throw error;
       });
     const sandbox = (await this.list(config.podUid)).find(({ id }) => id === podSandboxId);
-    if (sandbox === undefined) throw new RuntimeError(`sandbox ${podSandboxId} has gone`);
+    if (sandbox === undefined) throw new RuntimeError(`sandbox ${podSandboxId} disappeared after it was created`);
     return sandbox;
   }
 

@@ -17,5 +17,8 @@ test('addresses go round the range, from .2 to the last but one', () => {
     assert.equal(nextAddress(cidr, new Set(used), last), expected);
   }
   const all = new Set([2, 3, 4, 5, 6].map((host) => `127.10.1.${host}`));
-  assert.throws(() => nextAddress(cidr, all, undefined), new RuntimeError('no address left in the pod range 127.10.1.0/29'));
+  assert.throws(
+    () => nextAddress(cidr, all, undefined),
+    new RuntimeError('no IP addresses available in the pod CIDR 127.10.1.0/29'),
+  );
 });

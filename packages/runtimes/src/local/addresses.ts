@@ -10,11 +10,11 @@ import { RuntimeError } from '../runtime.js';
 export function nextAddress(cidr: string, used: ReadonlySet<string>, last: string | undefined): string {
   const range = ipv4Range(cidr);
   const count = range.size - 3;
-  assert(count > 0, `pod range ${cidr} has room for at least one pod`);
+  assert(count > 0, `pod CIDR ${cidr} has room for at least one pod`);
   const before = last === undefined || !inRange(range, last) ? 1 : ipv4Number(last) - range.first;
   for (let i = 0; i < count; i++) {
     const address = addressAt(range, 2 + ((Math.max(before, 1) - 1 + i) % count));
     if (!used.has(address)) return address;
   }
-  throw new RuntimeError(`no address left in the pod range ${cidr}`);
+  throw new RuntimeError(`no IP addresses available in the pod CIDR ${cidr}`);
 }

@@ -45,7 +45,7 @@ test('who comes before the socket is there waits for it, unless the container ha
   const dir = mkdtempSync(join(tmpdir(), 'flotilla-attach-'));
   context.after(() => rmSync(dir, { recursive: true }));
   const ended = { ...containerIn(dir), exit: { exitCode: 0 } } as ContainerProcess;
-  await assert.rejects(attachToContainer(ended, all), { message: 'container c cannot be attached to' });
+  await assert.rejects(attachToContainer(ended, all), { message: 'failed to attach to container c' });
   const early = attachToContainer(containerIn(dir), all);
   await new Promise((resolve) => setTimeout(resolve, 50));
   const server = new AttachServer(dir, { stdinOnce: true });

@@ -66,7 +66,7 @@ async function connectWhileRunning(container: ContainerProcess): Promise<Socket>
       return await connectInFolder(container.dir);
     } catch (error) {
       if (container.exit !== undefined || performance.now() > deadlineMs)
-        throw new RuntimeError(`container ${container.record.id} cannot be attached to`, { cause: error });
+        throw new RuntimeError(`failed to attach to container ${container.record.id}`, { cause: error });
     }
     await new Promise((resolve) => setTimeout(resolve, socketRetryMs));
   }

@@ -147,10 +147,10 @@ export class ContainerSet {
   #watch(dir: string, onEvent: () => void): FSWatcher | undefined {
     try {
       const watcher = watch(dir, { persistent: false }, onEvent);
-      watcher.on('error', (error) => this.#log.warn({ err: error, dir }, 'container folder is no longer watched'));
+      watcher.on('error', (error) => this.#log.warn({ err: error, dir }, 'the watch on a container directory failed'));
       return watcher;
     } catch (error) {
-      this.#log.warn({ err: error, dir }, 'container folder cannot be watched');
+      this.#log.warn({ err: error, dir }, 'failed to watch a container directory');
       return undefined;
     }
   }

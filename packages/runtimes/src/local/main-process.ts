@@ -38,7 +38,8 @@ async function onPipes({ argv, cwd, env, stdin }: ContainerRecord): Promise<Main
     child.once('spawn', resolve);
     child.once('error', (error) => reject(new RuntimeError(describeSpawnError(file, error))));
   });
-  if (stdout === null || stderr === null || pid === undefined) throw new RuntimeError('the process has no outputs');
+  if (stdout === null || stderr === null || pid === undefined)
+    throw new RuntimeError('the process started without stdout and stderr pipes');
   return {
     pid,
     stdout,

@@ -14,7 +14,7 @@ test('names are found with registry, tag and digest, the most exact first', asyn
     assert.ok(catalog.get(name) !== undefined, name);
   }
   const spec = { image: 'registry.example.org:5000/shop/cart:v2', command: [] };
-  assert.throws(() => catalog.pull(spec), /not in the catalogue.*name a command.*or add a JSON file/);
+  assert.throws(() => catalog.pull(spec), /not in the catalog.*set a command.*or add a JSON file/);
   await writeFile(
     join(folder, 'cart.json'),
     JSON.stringify({ name: 'registry.example.org:5000/shop/cart', command: ['node', './cart.mjs'] }),

@@ -61,8 +61,8 @@ export class ImageCatalog {
     if (image !== undefined) return image;
     const folder = this.#folders.at(-1);
     throw new RuntimeError(
-      `image "${spec.image}" is not in the catalogue of the process runtime, which runs programs of this machine instead of images: ` +
-        `name a command in the container, or add a JSON file {"name": "${spec.image}", "command": [...]} to ${folder} (--image-catalog)`,
+      `image "${spec.image}" is not in the catalog of the process runtime, which runs host programs instead of images: ` +
+        `set a command in the container, or add a JSON file {"name": "${spec.image}", "command": [...]} to ${folder} (--image-catalog)`,
     );
   }
 
@@ -85,7 +85,7 @@ function toImage({ name, digest }: CatalogImage): Image {
 /** @throws RuntimeError naming the file and what is wrong in it */
 export function parseCatalogImage(file: string, text: string): CatalogImage {
   const fail = (what: string): never => {
-    throw new RuntimeError(`image catalogue: ${file}: ${what}`);
+    throw new RuntimeError(`image catalog: ${file}: ${what}`);
   };
   let value: Record<string, unknown>;
   try {

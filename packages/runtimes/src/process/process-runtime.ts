@@ -69,7 +69,7 @@ export class ProcessRuntime extends LocalRuntime {
 
   async removeImage({ image }: ImageSpec): Promise<void> {
     if (this.#catalog.get(image) !== undefined)
-      throw new RuntimeError(`image "${image}" is a file of the catalogue (--image-catalog); delete it there`);
+      throw new RuntimeError(`image "${image}" is defined by a file in --image-catalog; delete that file instead`);
   }
 
   async updateContainerResources(): Promise<void> {} // there are none

@@ -72,7 +72,7 @@ export class CsiVolumes {
   async setUp(volume: SourcedVolume, podDir: string, context: PayloadContext): Promise<string> {
     const { pod } = context;
     const facts = factsOf(pod, volume);
-    if (facts === undefined) throw new VolumeError('CSI volume without a driver');
+    if (facts === undefined) throw new VolumeError('the CSI volume names no driver');
     const path = targetPathOf(podDir, facts.specName);
     return this.#lock.run(attachedVolumeName(facts), async () => {
       const known = this.#published.get(path);

@@ -45,7 +45,7 @@ export class Expansion {
       const done = { capacity: { storage: wanted }, conditions, allocatedResourceStatuses: null };
       await this.#options.claims.patchStatus(claim.claimName, { status: done }, { namespace, type: 'merge' });
     } catch (error) {
-      this.#options.log.warn({ volume: facts.specName, error: errorMessage(error) }, 'the file system has not grown yet');
+      this.#options.log.warn({ volume: facts.specName, error: errorMessage(error) }, 'failed to expand the file system');
     }
   }
 }

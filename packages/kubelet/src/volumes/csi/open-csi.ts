@@ -52,8 +52,8 @@ export function openCsi({ client, nodeName, rootDir, canOwn, clock, log, report 
     volumes,
     volumesInUse: () => attachments.inUse,
     async start() {
-      await nodeDrivers.begin().catch((error) => log.warn({ err: error }, 'the CSINode could not be written'));
-      await registrar.start().catch((error) => log.warn({ err: error }, 'CSI drivers cannot be registered'));
+      await nodeDrivers.begin().catch((error) => log.warn({ err: error }, 'failed to initialize the CSINode'));
+      await registrar.start().catch((error) => log.warn({ err: error }, 'failed to start CSI driver registration'));
     },
     close() {
       registrar.close();

@@ -46,7 +46,7 @@ export class Registrar {
     await mkdir(this.#registryDir, { recursive: true, mode: 0o755 });
     if (this.#closed) return;
     this.#watcher = watch(this.#registryDir, () => void this.look());
-    this.#watcher.on('error', (error) => log.warn({ err: error }, 'plugins are looked for less often'));
+    this.#watcher.on('error', (error) => log.warn({ err: error }, 'failed to watch the plugin registry; relying on polling'));
     await this.look();
   }
 
@@ -85,7 +85,7 @@ export class Registrar {
       const info = await plugin.call(registration.getInfo, {}, call);
       if (info.type !== 'CSIPlugin') throw new Error(`plugins of type ${info.type} are not supported`);
       if (!info.supportedVersions.some((version) => /^v?1\./.test(version)))
-        throw new Error(`none of the versions ${info.supportedVersions.join(', ')} is 1.x`);
+        throw new Error(`the driver supports CSI ${info.supportedVersions.join(', ')}, but 1.x is required`);
       driver = new CsiDriver({ name: info.name, endpoint: info.endpoint === '' ? path : info.endpoint, rootDir });
       await nodeDrivers.add(info.name, await driver.call(node.getInfo, {}));
       drivers.set(driver);
@@ -95,7 +95,7 @@ export class Registrar {
       await plugin.call(registration.notifyRegistrationStatus, { pluginRegistered: true }, call);
     } catch (error) {
       const message = errorMessage(error);
-      if (this.#refused.get(path) !== message) log.warn({ socket: path, error: message }, 'a plugin cannot be registered');
+      if (this.#refused.get(path) !== message) log.warn({ socket: path, error: message }, 'failed to register a plugin');
       this.#refused.set(path, message);
       if (this.#registered.has(path)) return; // it is in use, and only missed the news
       driver?.close();
@@ -109,9 +109,9 @@ export class Registrar {
     const { drivers, nodeDrivers, log } = this.#options;
     this.#registered.delete(path);
     drivers.delete(driver);
-    log.info({ driver: driver.name }, 'CSI driver has gone');
+    log.info({ driver: driver.name }, 'CSI driver unregistered');
     // Kubernetes, too, forgets a driver that is only being replaced: it is back a moment later.
-    await nodeDrivers.remove(driver.name).catch((error) => log.warn({ err: error }, 'the CSINode could not be updated'));
+    await nodeDrivers.remove(driver.name).catch((error) => log.warn({ err: error }, 'failed to update the CSINode'));
   }
 }
 

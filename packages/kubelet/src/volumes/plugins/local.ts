@@ -18,7 +18,8 @@ export const local: VolumePlugin = {
     if (found === undefined) throw new VolumeError(`path "${path}" does not exist`);
     if (isBlock && !found.isBlockDevice()) throw new VolumeError(`path "${path}" is not a block device`);
     if (isBlock || !found.isBlockDevice()) return path;
-    if (!canMount) throw new VolumeError(`this node may not mount, which ${path} needs`);
+    if (!canMount)
+      throw new VolumeError(`cannot mount ${path}: this node lacks the privilege to mount; use a node that runs as root`);
     if (!(await readMounts()).some((mount) => mount.path === dir)) await mountDevice(path, dir, fsType, mountOptions);
     return dir;
   },

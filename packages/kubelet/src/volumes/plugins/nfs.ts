@@ -8,7 +8,8 @@ export const nfs: VolumePlugin = {
   ownedByPod: false,
   handles: (volume) => volume.nfs !== undefined,
   async setUp({ nfs: source = { server: '', path: '' }, mountOptions = [] }, dir, { canMount }) {
-    if (!canMount) throw new VolumeError('this node may not mount, which volumes of type nfs need');
+    if (!canMount)
+      throw new VolumeError('cannot mount the NFS volume: this node lacks the privilege to mount; use a node that runs as root');
     if ((await readMounts()).some(({ path }) => path === dir)) return dir;
     await mountNfs(`${source.server}:${source.path}`, dir, [...(source.readOnly === true ? ['ro'] : []), ...mountOptions]);
     return dir;
