@@ -117,7 +117,7 @@ const directoryLayers = {
     ['eviction', 'server', 'shutdown'],
   ],
 
-  loadbalancer: [['haproxy', 'virtual-address'], ['keepalived']],
+  loadbalancer: [['haproxy', 'virtual-ip'], ['keepalived']],
 
   mvcc: [['codec'], ['auth']],
 

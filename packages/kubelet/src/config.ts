@@ -6,8 +6,8 @@ import { errorMessage } from '@flotilla/base';
 import { ConfigError, hasCloudController, requiredFlag, tlsPolicy } from '@flotilla/process';
 import { readThresholds, type Threshold } from './configuration/eviction-thresholds.js';
 import { withFieldFlags } from './configuration/field-flags.js';
+import { fieldsFromFlags } from './configuration/fields-from-flags.js';
 import { type KubeletSettings, kubeletConfiguration } from './configuration/kubelet-configuration.js';
-import { membersOfFlags } from './configuration/members-of-flags.js';
 import { resolveConfiguration } from './configuration/resolve.js';
 import { endedLogsByDefault } from './limits.js';
 import { defaultAddress } from './node/machine.js';
@@ -170,7 +170,7 @@ export function readConfig(flags: KubeletFlags, given: GivenConfiguration = {}):
 }
 
 function resolveSettings(flags: KubeletFlags, { members = {}, isGiven = () => true, warn }: GivenConfiguration) {
-  const fields = withFieldFlags({ ...members, ...membersOfFlags(flags, isGiven) }, flags);
+  const fields = withFieldFlags({ ...members, ...fieldsFromFlags(flags, isGiven) }, flags);
   try {
     const resolved = resolveConfiguration(kubeletConfiguration, fields);
     if (resolved.ineffective.length > 0) warn?.(resolved.ineffective);

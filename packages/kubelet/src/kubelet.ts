@@ -18,10 +18,10 @@ import { podTimes } from './metrics/pod-times.js';
 import { ProbeResults } from './metrics/probe-results.js';
 import { registerMetrics } from './metrics/register-metrics.js';
 import { NodeAgent } from './node/node-agent.js';
-import { nodeFacts } from './node/node-facts.js';
 import { NodeImages } from './node/node-images.js';
+import { nodeFacts } from './node/node-info.js';
 import type { Readiness } from './node/node-object.js';
-import { PodRange } from './node/pod-range.js';
+import { PodCidr } from './node/pod-cidr.js';
 import { RuntimeMonitor } from './node/runtime-monitor.js';
 import { podUid } from './pod-model/pod-state.js';
 import { podEvents } from './pods/api-events.js';
@@ -53,14 +53,14 @@ export interface KubeletDeps {
   readonly random: Random;
   readonly log: Logger;
   readonly metrics: Metrics;
-  /** Absent: nothing is traced. */
+  /** Undefined if tracing is off. */
   readonly tracer?: Tracer | undefined;
   readonly signal: AbortSignal;
-  /** Aborts when the machine is about to go down. */
+  /** Aborts when the host is about to shut down. */
   readonly hostShutdown: AbortSignal;
 }
 
-/** One node's agent: builds the parts, ties them together and runs them. */
+/** The kubelet's composition root: creates, connects and runs its components. */
 export class Kubelet {
   readonly #config: KubeletConfig;
   readonly #deps: KubeletDeps;
@@ -75,7 +75,7 @@ export class Kubelet {
   readonly #staticPods: StaticPods;
   readonly #eviction: EvictionManager;
   readonly #csi: Csi;
-  readonly #range: PodRange;
+  readonly #range: PodCidr;
   readonly #endedLogs: EndedLogs;
   readonly #claims: ClaimedVolumes;
   readonly #probeResults = new ProbeResults();
@@ -91,7 +91,7 @@ export class Kubelet {
     this.#factory = new InformerFactory(client);
     this.#nodes = this.#factory.informer(resourceTypes.nodes, { fieldSelector: `metadata.name=${config.nodeName}` });
     this.#monitor = new RuntimeMonitor({ runtime: this.#runtime, clock, log, onChange: () => void this.#agent.report() });
-    this.#range = new PodRange({
+    this.#range = new PodCidr({
       rootDir: config.rootDir,
       monitor: this.#monitor,
       isLocal: config.hostRoutes && this.#runtime.name === 'process',
@@ -148,7 +148,7 @@ export class Kubelet {
     registerMetrics(deps.metrics, { nodeName: config.nodeName, runtime: this.#runtime, pods: () => this.#workers.list() });
   }
 
-  /** Runs until the signal aborts. Pods go on running then: stopping a kubelet stops no container. @throws ConfigError */
+  /** Runs until the signal aborts. Pods keep running: stopping a kubelet stops no container. @throws ConfigError */
   async run(): Promise<void> {
     const { signal, hostShutdown } = this.#deps;
     const stopListening = this.#runtime.onChange((uid) => this.#workers.wake(uid));
@@ -158,7 +158,7 @@ export class Kubelet {
       this.#monitor.start(signal);
       hostShutdown.addEventListener('abort', () => void this.#shutDown(), { once: true });
       await this.#csi.volumes.recover();
-      void this.#eviction.tryLook(); // what the node is short of is known before pods are
+      void this.#eviction.tryLook(); // detect resource pressure before admitting pods
       await this.#followManifests();
       await this.#agent.start(signal, (node) => this.#seeNode(node));
       void this.#csi.start();
@@ -189,7 +189,7 @@ export class Kubelet {
     await Promise.race([reported, sleep(clock, lastStatusTimeoutMs, signal).catch(() => {})]);
   }
 
-  /** Ends the node's pods in order, if it was given time for that; from then on it takes none. */
+  /** Graceful node shutdown: terminates pods by priority if a grace period is configured, and admits no new ones. */
   async #shutDown(): Promise<void> {
     const { clock, log } = this.#deps;
     const groups = planShutdown(this.#config.settings, this.#workers.active());
@@ -200,7 +200,7 @@ export class Kubelet {
     log.info({}, 'graceful node shutdown is complete');
   }
 
-  /** What the API and others are told of whether the node can run pods. */
+  /** The readiness reported in the Node's status and at `/readyz`. */
   get #readiness(): Readiness {
     return this.#deps.hostShutdown.aborted ? { ready: false, message: 'node is shutting down' } : this.#monitor.readiness;
   }
@@ -208,7 +208,7 @@ export class Kubelet {
   async #runPods(): Promise<void> {
     const { signal } = this.#deps;
     const workers = this.#workers;
-    // A consistent list: pods that a stale cache left out would be taken down as unknown.
+    // A consistent list: pods missing from a stale cache would be removed as orphans.
     const pods = this.#factory.informer(resourceTypes.pods, {
       fieldSelector: `spec.nodeName=${this.#config.nodeName}`,
       initialResourceVersion: '',
@@ -224,15 +224,15 @@ export class Kubelet {
     await this.#monitor.insist(() => workers.removeOrphans(), signal);
   }
 
-  /** The pods of this machine's own files need no API. */
+  /** Starts static pods, which need no API server. */
   async #followManifests(): Promise<void> {
     const { nodeName, settings } = this.#config;
     const { staticPodPath: path, fileCheckFrequency: everyMs } = settings;
     if (path === '') return;
     const { clock, log, signal } = this.#deps;
     this.#range.recall().catch((error: unknown) => log.warn({ err: error }, 'failed to restore the saved pod CIDR'));
-    const { ManifestFolder } = await import('./static-pods/manifest-folder.js'); // few nodes have any
-    new ManifestFolder({ path, nodeName, everyMs, clock, log }).follow((pods) => this.#staticPods.set(pods), signal);
+    const { ManifestDirectory } = await import('./static-pods/manifest-directory.js'); // few nodes have any
+    new ManifestDirectory({ path, nodeName, everyMs, clock, log }).follow((pods) => this.#staticPods.set(pods), signal);
   }
 
   #makeStaticPods(): StaticPods {
@@ -260,7 +260,7 @@ export class Kubelet {
     return this.#factory.informer(resourceTypes.services);
   }
 
-  /** Resolves once pods may run; what the runtime needs to know of the node reaches it all the while. */
+  /** Resolves once pods may run; changes to the node's pod CIDR keep reaching the runtime. */
   #runtimeReady(): Promise<void> {
     const { signal } = this.#deps;
     return new Promise((resolve, reject) => {

@@ -147,8 +147,8 @@ export const daemon = defineDaemon<KubeletFlags>({
 });
 
 /**
- * Room for new objects grows with every burst of pods and is never given back: 40 MB of a process that is idle most of the time. As small
- * as it is at first, it is cleaned up more often, which costs a busy kubelet a few percent of its time.
+ * V8's young generation grows with every burst of pods and never shrinks, which costs a mostly idle process 40 MB. Keeping its initial
+ * size makes collections more frequent, which costs a busy kubelet a few percent of CPU time.
  */
 function keepHeapSmall(): void {
   setFlagsFromString('--semi-space-growth-factor=1');

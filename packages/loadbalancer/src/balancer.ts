@@ -3,9 +3,9 @@ import { type Clock, errorMessage, type Logger } from '@flotilla/base';
 import { abortSocket, connectTcp, listen, relaySockets } from '@flotilla/process';
 import type { Backend, Transition } from './backend.js';
 import type { Timeouts } from './backend-section.js';
+import { ConnectionQueue } from './connection-queue.js';
 import { connectTimeoutMs as defaultConnectTimeoutMs, keepAliveDelayMs } from './limits.js';
 import type { Pool } from './pool.js';
-import { WaitingRoom } from './waiting-room.js';
 
 export interface Listener {
   readonly host: string;
@@ -27,14 +27,14 @@ export class Balancer {
   readonly #servers: Server[] = [];
   readonly #deps: BalancerDeps;
   readonly #clients = new Set<Socket>();
-  readonly #waitingRoom: WaitingRoom;
+  readonly #waitingRoom: ConnectionQueue;
   #drained: (() => void) | undefined;
   /** Connections accepted; refused because too many were open; closed because no backend could be reached. */
   readonly totals = { accepted: 0, refused: 0, unserved: 0 };
 
   constructor(deps: BalancerDeps) {
     this.#deps = deps;
-    this.#waitingRoom = new WaitingRoom(deps.clock);
+    this.#waitingRoom = new ConnectionQueue(deps.clock);
   }
 
   get active(): number {

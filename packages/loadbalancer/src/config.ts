@@ -10,7 +10,7 @@ import { type HaproxyConfig, parseHaproxyConfig } from './haproxy/haproxy-config
 import { parseKeepalivedConfig } from './keepalived/keepalived-config.js';
 import { parseServerOptions, readTime, type ServerOptions, serverDefaults } from './server-options.js';
 import { type Login, readLogin } from './stats-login.js';
-import type { VirtualIpConfig } from './virtual-address/virtual-ip-config.js';
+import type { VirtualIpConfig } from './virtual-ip/virtual-ip-config.js';
 
 /** The flags as commander hands them over. */
 export interface Options {

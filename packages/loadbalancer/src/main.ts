@@ -15,7 +15,7 @@ import { connectionsMaxDefault } from './limits.js';
 import { Proxies } from './proxies.js';
 import { registerStats } from './stats-metrics.js';
 import type { StatsServer } from './stats-server.js';
-import { FloatingAddress } from './virtual-address/floating-address.js';
+import { VirtualIp } from './virtual-ip/virtual-ip.js';
 
 export const daemon = defineDaemon<Options>({
   name: 'loadbalancer',
@@ -96,7 +96,7 @@ async function run(options: Options, context: DaemonContext, isGiven?: (option: 
     log.warn({}, 'any host on this network can claim the virtual IP; set --virtual-ip-key-file');
   // With keepalived.conf, its tracked scripts alone decide.
   const isFit = () => options.keepalivedConfig !== undefined || proxies.areReady;
-  const floating = virtualIp && (await FloatingAddress.open(virtualIp, { clock, log, isFit }));
+  const floating = virtualIp && (await VirtualIp.open(virtualIp, { clock, log, isFit }));
 
   await aborted(context.signal);
   follow.close();

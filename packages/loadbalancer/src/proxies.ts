@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Clock, Logger } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
+import { BackendGroup } from './backend-group.js';
 import type { BackendSection } from './backend-section.js';
 import { Balancer, type Listener } from './balancer.js';
-import { Fleet } from './fleet.js';
 import type { HealthCheck } from './health-checker.js';
 import { collectStats, type Stats } from './stats.js';
 
@@ -17,7 +17,7 @@ export interface ProxyConfig {
 
 interface Running {
   readonly config: ProxyConfig;
-  readonly fleet: Fleet;
+  readonly fleet: BackendGroup;
   readonly balancer: Balancer;
 }
 
@@ -30,7 +30,7 @@ export class Proxies {
   constructor(configs: readonly ProxyConfig[], check: HealthCheck, { clock, log }: { clock: Clock; log: Logger }) {
     this.#log = log;
     this.#running = configs.map((config) => {
-      const fleet: Fleet = new Fleet(config.backend, check, { clock, log }, (backend, change) =>
+      const fleet: BackendGroup = new BackendGroup(config.backend, check, { clock, log }, (backend, change) =>
         balancer.checked(backend, change),
       );
       const balancer = new Balancer({

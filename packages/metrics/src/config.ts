@@ -13,7 +13,7 @@ export interface Options extends ServingFlags {
 export interface Config {
   readonly kubeconfig: string;
   readonly tls: { readonly cert: string; readonly key: string; readonly ca: string };
-  /** Whose word is taken for who a client is: API servers. Anybody with a certificate of the authority when empty. */
+  /** Allowed common names of the API servers. If empty, any certificate from the CA is accepted. */
   readonly proxies: readonly string[];
   readonly kubelets: { readonly cert: string; readonly key: string; readonly ca: string };
   readonly intervalMs: number;

@@ -63,7 +63,7 @@ export const daemon = defineDaemon<Options>({
     });
     factory.synced(signal).then(
       () => scraper.start(),
-      () => {}, // told to stop before
+      () => {}, // stopped before the caches synced
     );
     await factory.run(signal);
     await Promise.all([close(), scraper.close(), client.close()]);

@@ -7,13 +7,13 @@ import { HostPorts } from './builtin/host-ports.js';
 import { KeeperProcess } from './builtin/keeper-process.js';
 import { parentLauncher } from './builtin/parent-launcher.js';
 import { releaseSandbox, sandboxDir } from './builtin/pod-sandbox.js';
-import { stopLeftPods } from './cri/left-pods.js';
+import { stopLeftPods } from './cri/stop-without-kubelet.js';
 import type { Launcher } from './local/container-process.js';
 import { ContainerSet } from './local/container-set.js';
 import { containersDir } from './local/local-runtime.js';
 import { SandboxStore } from './local/sandbox-store.js';
 import { shimLauncher } from './process/shim-launcher.js';
-import { stopStrays } from './process/strays.js';
+import { stopStrays } from './process/stray-processes.js';
 import { StopDeadline } from './runtime.js';
 import { runtimeDir } from './runtime-dir.js';
 

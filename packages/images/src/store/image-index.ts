@@ -12,7 +12,7 @@ import { ImageRecords } from './image-records.js';
 import { inParallel } from './in-parallel.js';
 import { InUse } from './in-use.js';
 import { inheritedDirectories } from './inherited-directories.js';
-import { LayerFolders, layerName } from './layer-folders.js';
+import { LayerDirectories, layerName } from './layer-directories.js';
 import { type CollectionPlan, type CollectionPolicy, planCollection } from './plan-collection.js';
 
 export interface RemovedImage {
@@ -27,7 +27,7 @@ export interface RemovedImage {
  * lock meanwhile. Layers are unpacked before, and their files deleted after.
  */
 export class ImageIndex {
-  readonly layers: LayerFolders;
+  readonly layers: LayerDirectories;
   readonly records: ImageRecords;
   readonly #inUse: InUse;
   readonly #dir: string;
@@ -36,7 +36,7 @@ export class ImageIndex {
   #lastMark: Promise<void> = Promise.resolve();
 
   constructor(dir: string, clock: Clock) {
-    this.layers = new LayerFolders(dir);
+    this.layers = new LayerDirectories(dir);
     this.records = new ImageRecords(dir);
     this.#inUse = new InUse(dir);
     this.#dir = dir;

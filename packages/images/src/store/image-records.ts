@@ -3,7 +3,7 @@ import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ImageConfig, StoredImage } from '../image.js';
 import { parseReference, type Reference } from '../reference.js';
-import { readAll, readWhole, writeWhole } from './whole-files.js';
+import { readAll, readJson, writeJson } from './json-files.js';
 
 export interface ImageRecord {
   readonly id: string;
@@ -74,8 +74,8 @@ export class ImageRecords {
   }
 
   async write(record: ImageRecord, names: readonly string[]): Promise<StoredImage> {
-    await writeWhole(this.#imageFile(record.id), record);
-    for (const name of names) await writeWhole(this.#nameFile(name), { name, id: record.id } satisfies NameRecord);
+    await writeJson(this.#imageFile(record.id), record);
+    for (const name of names) await writeJson(this.#nameFile(name), { name, id: record.id } satisfies NameRecord);
     return this.#stored(record);
   }
 
@@ -88,8 +88,8 @@ export class ImageRecords {
   }
 
   async #named(name: string): Promise<ImageRecord | undefined> {
-    const found = await readWhole<NameRecord>(this.#nameFile(name));
-    return found && readWhole<ImageRecord>(this.#imageFile(found.id));
+    const found = await readJson<NameRecord>(this.#nameFile(name));
+    return found && readJson<ImageRecord>(this.#imageFile(found.id));
   }
 
   async #stored(record: ImageRecord): Promise<StoredImage> {

@@ -20,19 +20,19 @@ export interface ImageStoreOptions {
   readonly log: Logger;
   readonly clock: Clock;
   readonly registries?: RegistrySettings;
-  /** For the pauses between attempts; `Math.random` when absent. */
+  /** Jitter for retries; defaults to `Math.random`. */
   readonly random?: Random;
 }
 
 export interface PullOptions {
-  /** Tried one after the other; without any, the registry is asked as a stranger. */
+  /** Tried in order. Without any, the pull is anonymous. */
   readonly credentials?: readonly Credentials[];
   readonly signal?: AbortSignal;
   /** Called as each missing layer downloads. */
   readonly onProgress?: ((layer: LayerProgress) => void) | undefined;
 }
 
-/** The images of one machine, in one folder that any number of processes use at once; see this package's README. */
+/** The images of one machine, in a directory that processes may use concurrently; see this package's README. */
 export class ImageStore {
   readonly #index: ImageIndex;
   readonly #options: ImageStoreOptions;
@@ -50,13 +50,13 @@ export class ImageStore {
     return store;
   }
 
-  /** The layers of every image lie directly in here. */
+  /** The directory that holds all unpacked layers. */
   get layersDir(): string {
     return this.#index.layers.dir;
   }
 
   /**
-   * @param text a name as people write it (`nginx`, `localhost:5000/a/b@sha256:…`), or an id or its beginning
+   * @param text an image reference (`nginx`, `localhost:5000/a/b@sha256:…`), or an image ID or its prefix
    * @throws ImageError `InvalidArgument` when it is neither
    */
   async find(text: string): Promise<StoredImage | undefined> {
@@ -68,8 +68,8 @@ export class ImageStore {
   }
 
   /**
-   * Brings an image from its registry, or the newest one of a tag. Images that were made on this machine are there already.
-   * @throws ImageError in containerd's words; the signal's reason
+   * Pulls an image, or updates a tag. Images built on this machine are never pulled.
+   * @throws ImageError with containerd's messages; the signal's reason
    */
   async pull(text: string, { credentials = [], signal, onProgress }: PullOptions = {}): Promise<StoredImage> {
     const reference = parseReference(text);
@@ -83,7 +83,7 @@ export class ImageStore {
       } catch (error) {
         signal?.throwIfAborted();
         failure = withContext(`failed to pull and unpack image "${reference.name}"`, error);
-        // Some registries say of images that one may not see that they are not there.
+        // Some registries report a private image as not found.
         if (!(error instanceof ImageError && ['PermissionDenied', 'NotFound'].includes(error.code))) break;
       }
     }
@@ -91,7 +91,7 @@ export class ImageStore {
   }
 
   /**
-   * Adds the images of a file that `docker save`, `podman save` or `skopeo` wrote, compressed or not, or of an OCI layout's folder.
+   * Adds the images of a file that `docker save`, `podman save` or `skopeo` wrote, compressed or not, or of an OCI layout directory.
    * @param options `name` is for an image that the file does not name
    * @throws ImageError when it has none, or is damaged
    */
@@ -121,13 +121,13 @@ export class ImageStore {
     }
   }
 
-  /** Unpacks the layers that are missing, then makes the image known under its names, which other images may lose by it. */
+  /** Unpacks the layers that are missing, then tags the image, moving its names from other images if necessary. */
   add(image: NewImage, signal?: AbortSignal): Promise<StoredImage> {
     return this.#index.add(image, signal);
   }
 
   /**
-   * Takes a name from its image. With its last tag, or when `text` is its id, the image goes with all its names.
+   * Untags an image. If that was its last tag, or `text` is its ID, deletes the image and all its names.
    * @returns undefined when there is no such image
    */
   remove(text: string): Promise<RemovedImage | undefined> {
@@ -135,16 +135,16 @@ export class ImageStore {
   }
 
   /**
-   * Tells on which images a node's containers run, or are about to. Their layers stay until the node says otherwise, whoever removes the
-   * image: say so only when the containers' file systems are unmounted.
-   * @param node tells the nodes apart that share this folder
-   * @throws ImageError `NotFound` when an image has gone meanwhile
+   * Records the images that a node's containers use or are about to use. Their layers are kept even if the image is removed, so
+   * drop an image from the set only after its containers' file systems are unmounted.
+   * @param node distinguishes the nodes that share this directory
+   * @throws ImageError `NotFound` when an image was removed in the meantime
    */
   markInUse(node: string, imageIds: ReadonlySet<string>): Promise<void> {
     return this.#index.markInUse(node, imageIds);
   }
 
-  /** Deletes images that no node uses, by the kubelet's rules, and what processes that were killed have left. */
+  /** Deletes images that no node uses, by the kubelet's rules, and the leftovers of killed processes. */
   collect(policy: CollectionPolicy): Promise<CollectionPlan> {
     return this.#index.collect(policy);
   }
@@ -159,7 +159,7 @@ export class ImageStore {
     const startMs = clock.monotonicMs();
     const present = (await this.#index.records.find(reference.name))?.image;
     const options = { settings, present, log, unpacker: this.#unpacker, credentials, clock, random, signal, onProgress };
-    const { resolveImage } = await import('../registry/remote-image.js'); // most images are here: only who pulls needs an HTTP client
+    const { resolveImage } = await import('../registry/remote-image.js'); // only a pull needs the HTTP client
     const remote = await resolveImage(reference, options).catch((error: unknown) => {
       throw withContext(`failed to resolve reference "${reference.name}"`, error);
     });

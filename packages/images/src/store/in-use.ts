@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { readAll, readWhole, writeWhole } from './whole-files.js';
+import { readAll, readJson, writeJson } from './json-files.js';
 
 /** What one node says of the images that its containers run on. */
 interface NodeRecord {
@@ -29,11 +29,11 @@ export class InUse {
   }
 
   async of(node: string): Promise<NodeRecord> {
-    return (await readWhole<NodeRecord>(this.#file(node))) ?? { node, inUse: {}, lastUsedMs: {} };
+    return (await readJson<NodeRecord>(this.#file(node))) ?? { node, inUse: {}, lastUsedMs: {} };
   }
 
   async write(record: NodeRecord): Promise<void> {
-    await writeWhole(this.#file(record.node), record);
+    await writeJson(this.#file(record.node), record);
   }
 
   #file(node: string): string {

@@ -5,7 +5,7 @@ import { runTar } from '../layers/run-tar.js';
 import { type TarEntry, writeTar } from '../layers/tar-writer.js';
 import { fileRights } from '../layers/user-namespace.js';
 import type { NewLayer } from '../new-image.js';
-import type { LayerFolders } from './layer-folders.js';
+import type { LayerDirectories } from './layer-directories.js';
 
 interface Layer {
   readonly dir: string;
@@ -18,7 +18,7 @@ interface Layer {
  * @param names the image's layers, the lowest first
  * @returns undefined if the image needs none, as most do
  */
-export async function inheritedDirectories(store: LayerFolders, names: readonly string[]): Promise<NewLayer | undefined> {
+export async function inheritedDirectories(store: LayerDirectories, names: readonly string[]): Promise<NewLayer | undefined> {
   const root = await realpath(store.dir);
   const layers = await Promise.all(
     names.toReversed().map(async (name) => ({ dir: join(root, name), implicit: new Set(await store.implicitDirectories(name)) })),

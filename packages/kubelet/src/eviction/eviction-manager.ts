@@ -7,7 +7,7 @@ import type { Termination } from '../pods/pod-worker.js';
 import type { NodeSignals } from './node-signals.js';
 import { isRelieved, judge, noPressure, type PressureState } from './pressure.js';
 import { evictionMessage, type PodUse, rankForEviction } from './rank.js';
-import type { Excess } from './storage-uses.js';
+import type { Excess } from './storage-usage.js';
 
 export interface EvictionOptions {
   readonly thresholds: readonly Threshold[];

@@ -10,8 +10,8 @@ import type { EventSink } from '../pod-model/event-sink.js';
 import type { PodWorkers } from '../pods/pod-workers.js';
 import { EvictionManager } from './eviction-manager.js';
 import { readSignals } from './node-signals.js';
-import { podUses } from './pod-uses.js';
-import { storageExcesses } from './storage-uses.js';
+import { podUses } from './pod-usage.js';
+import { storageExcesses } from './storage-usage.js';
 
 export interface EvictionDeps {
   readonly config: KubeletConfig;

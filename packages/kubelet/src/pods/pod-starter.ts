@@ -26,29 +26,29 @@ export interface PodStarterDeps {
   readonly backoff: RestartBackoff;
   readonly node: NodeIdentity;
   readonly cgroups: CgroupSettings;
-  /** What the pod's RuntimeClass names. */
+  /** The runtime handler of the pod's RuntimeClass. */
   runtimeHandler(pod: Pod): Promise<string>;
 }
 
-/** Something that did not start. */
+/** A sandbox, volume or container that failed to start. */
 export interface StartFailure {
-  /** Undefined when it was the pod's sandbox or a volume. */
+  /** Undefined if the sandbox or a volume failed. */
   readonly container: string | undefined;
   readonly reason: string;
   readonly message: string;
-  /** When to try again, where that is known. */
+  /** The retry delay, if known. */
   readonly retryMs: number | undefined;
 }
 
-/** What goes on around a start. */
+/** Cancellation and concurrency limits of a start. */
 export interface StartContext {
-  /** Aborts when the pod is not to run any more: no further container is started then, and what takes long is not waited for. */
+  /** Aborts when the pod should no longer run. No more containers start, and slow steps are abandoned. */
   readonly signal: AbortSignal;
-  /** Runs a piece of work when the node has room for it. */
+  /** Runs work within the node's limit on concurrent starts. */
   limit<T>(work: () => Promise<T>): Promise<T>;
 }
 
-/** Carries out the starts of a plan: sandbox, volumes, then one container after the other. */
+/** Carries out the starts of a plan: sandbox, volumes, then the containers in order. */
 export class PodStarter {
   readonly #deps: PodStarterDeps;
   readonly #features = new Map<string, NodeFeatures>();
@@ -59,7 +59,7 @@ export class PodStarter {
 
   async start(pod: Pod, next: Plan, runtime: RuntimePod, context: StartContext): Promise<StartFailure[]> {
     try {
-      // Volumes first: a pod without them gets neither an address nor a process.
+      // Volumes first: until they are mounted, the pod gets no IP and no process.
       const volumes = await this.#deps.volumes.prepare(pod, { isRunning: !next.createSandbox });
       if (context.signal.aborted) return [];
       const known = next.createSandbox ? undefined : runtime.sandbox;
@@ -81,7 +81,7 @@ export class PodStarter {
     }
   }
 
-  /** Those of the pod's runtime handler; undefined until this kubelet has started a container of the pod. */
+  /** Features of the pod's runtime handler; undefined until this kubelet has started a container of the pod. */
   featuresOf(pod: Pod): NodeFeatures | undefined {
     return this.#features.get(podUid(pod));
   }
@@ -124,7 +124,7 @@ export class PodStarter {
     const { container, attempt, previousFinishedAtMs } = start;
     if (previousFinishedAtMs !== undefined) backoff.next(`${podUid(pod)}/${container.name}`, previousFinishedAtMs);
     try {
-      // Registries and hooks may take their time: other pods start meanwhile.
+      // Pulls and hooks can be slow, so they do not block other pods.
       if (start.createdId === undefined) await unlessAborted(containers.pull(pod, container), signal);
       if (signal.aborted) return undefined;
       const id = await limit(async () =>
@@ -151,7 +151,7 @@ export class PodStarter {
     try {
       await runHook(handler, { runtime, clock, container, containerId, podIp }, postStartTimeoutMs);
     } catch (error) {
-      if (signal.aborted) return; // it went with its container
+      if (signal.aborted) return; // the hook ended because its container was stopped
       const message = `PostStartHook failed: ${errorMessage(error)}`;
       events.record(pod, 'Warning', 'FailedPostStartHook', message, container.name);
       events.record(pod, 'Normal', 'Killing', 'FailedPostStartHook', container.name);
@@ -161,7 +161,7 @@ export class PodStarter {
   }
 }
 
-/** Waits for the work, but no longer than its outcome matters. */
+/** Waits for the work, or until the signal aborts. */
 function unlessAborted(work: Promise<void>, signal: AbortSignal): Promise<void> {
   const aborted = new Promise<void>((resolve) => {
     if (signal.aborted) resolve();

@@ -13,17 +13,17 @@ import { removeOldContainers } from './old-containers.js';
 import { saveCheckpoint } from './pod-checkpoint.js';
 import type { PodWorkerDeps } from './pod-worker-deps.js';
 
-/** The node puts an end to a pod that the API still wants. */
+/** The node terminates a pod that has not been deleted: an eviction, a preemption or a shutdown. */
 export interface Termination {
   readonly reason: string;
   readonly message: string;
-  /** What the pod gets to end by itself, if it does not ask for less. */
+  /** The grace period, unless the pod's own is shorter. */
   readonly graceSeconds: number;
-  /** It has broken a rule of its own: that is no disruption, which controllers would forgive. */
+  /** The pod exceeded its own limits, so it gets no `DisruptionTarget` condition. */
   readonly deserved?: boolean;
 }
 
-/** Makes one pod real. Only ever does one thing at a time; whatever happens in the meantime makes it look again afterwards. */
+/** Reconciles one pod. Syncs never overlap; a change during a sync triggers another one. */
 export class PodWorker {
   readonly #deps: PodWorkerDeps;
   #pod: Pod;
@@ -31,7 +31,7 @@ export class PodWorker {
   #dirty = false;
   #busy = false;
   #cancelTimer: Cancel | undefined;
-  /** Of the containers that are ending right now; once the whole pod is, there is one for all. */
+  /** Deadlines of the containers that are stopping. A terminating pod has one for all its containers. */
   #deadlines: readonly StopDeadline[] = [];
   #stopping: Promise<void> = Promise.resolve();
   /** The node is being stopped: the worker syncs no more. */
@@ -40,20 +40,20 @@ export class PodWorker {
   #terminated = false;
   #admitted: boolean;
   #finish: Finish | undefined;
-  /** The most that the pod gets to end by itself. */
+  /** Upper bound on the pod's grace period. */
   #graceMaxMs = Number.POSITIVE_INFINITY;
   readonly #endListeners: (() => void)[] = [];
-  /** Attempts in a row that did not get where the pod is to be. */
+  /** Consecutive failed syncs. */
   #failures = 0;
   #refreshVolumesAtMs: number;
-  /** Aborts what the pod's start waits for. */
+  /** Cancels a start in progress. */
   #starting = new AbortController();
   #looks = 0;
   #lookPublished = 0;
   #waiting = new Map<string, { reason: string; message: string }>();
   readonly #startTimeMs: number;
   readonly #firstSeenMs: number;
-  /** Why the next look is taken. */
+  /** What triggered the next sync. */
   #operation: 'create' | 'update' | 'sync' = 'create';
   #hasRun: boolean;
   readonly #resizer: ContainerResizer;
@@ -79,13 +79,13 @@ export class PodWorker {
     return this.#gone;
   }
 
-  /** Whether the node has given the pod room and ports. */
+  /** Whether the pod was admitted, and so holds resources and host ports. */
   get occupiesNode(): boolean {
     return this.#admitted && !this.#gone && !this.#terminated && !isFinished(this.#deps.statuses.withNewestStatus(this.#pod));
   }
 
   update(pod: Pod): void {
-    // Volumes of the downward API show both.
+    // Downward API volumes expose both.
     const { labels, annotations } = this.#pod.metadata;
     if (!equalJson([labels, annotations], [pod.metadata.labels, pod.metadata.annotations])) this.#refreshVolumesAtMs = 0;
     this.#pod = pod;
@@ -94,14 +94,14 @@ export class PodWorker {
     this.wake();
   }
 
-  /** The API has it no more. */
+  /** The pod was removed from the API. */
   remove(): void {
     this.#gone = true;
     this.#hurry();
     this.wake();
   }
 
-  /** Ends the pod for good, as failed. Resolves when nothing of it runs any more. */
+  /** Terminates the pod and marks it Failed. Resolves when all its containers have stopped. */
   terminate({ reason, message, graceSeconds, deserved = false }: Termination): Promise<void> {
     this.#finish ??= { phase: 'Failed', reason, message, disrupted: !deserved };
     this.#graceMaxMs = graceSeconds * 1_000;
@@ -128,7 +128,7 @@ export class PodWorker {
   wake(): void {
     this.#dirty = true;
     if (!this.#busy) void this.#run();
-    else if (this.#deadlines.length > 0) void this.#publish(); // containers end one by one while the worker waits for all of them
+    else if (this.#deadlines.length > 0) void this.#publish(); // report each container's exit while the worker waits for the rest
   }
 
   #hurry(): void {
@@ -153,13 +153,13 @@ export class PodWorker {
       try {
         againMs = await (traces === undefined ? this.#sync() : traces.sync(this.#pod, operation, () => this.#sync()));
       } catch (error) {
-        // While the runtime is away all pods fail, again and again: once is enough.
+        // While the runtime is down every sync fails; log that once.
         if (this.#failures === 0 || !(error instanceof RuntimeError))
           log.error({ err: error, pod: podKey(this.#pod) }, 'pod sync failed');
         againMs = this.#retryMs();
       }
       times.synced(operation, (clock.monotonicMs() - beginMs) / 1_000);
-      if (againMs === undefined) return; // the pod is gone for good
+      if (againMs === undefined) return; // the pod is deleted
       this.#cancelTimer = this.#deps.clock.after(Math.max(againMs, 1), () => this.wake());
     }
     if (shutdown.aborted) this.#cancelTimer?.();
@@ -170,7 +170,7 @@ export class PodWorker {
     this.#cancelTimer?.();
   }
 
-  /** @returns when to look again, or undefined when there is nothing left to look at */
+  /** @returns the delay until the next sync, or undefined if the pod is deleted */
   async #sync(): Promise<number | undefined> {
     const { runtimePod, statuses } = this.#deps;
     const runtime = await runtimePod(podUid(this.#pod));
@@ -225,7 +225,7 @@ export class PodWorker {
     });
   }
 
-  /** Containers that take other resources only with a new start are stopped for it. */
+  /** Stops the containers whose `resizePolicy` requires a restart. */
   async #withResizes(next: Plan, runtime: RuntimePod): Promise<Plan> {
     if (this.#halted) return next;
     const pod = this.#deps.statuses.withNewestStatus(this.#pod);
@@ -237,7 +237,7 @@ export class PodWorker {
     return restarts.length === 0 ? next : { ...next, kill: [...next.kill, ...restarts] };
   }
 
-  /** @returns after how many milliseconds each failed start is to be tried again */
+  /** @returns the retry delay of each failed start, in milliseconds */
   async #carryOut(next: Plan, runtime: RuntimePod): Promise<number[]> {
     const { clock, events, limit, starter, statuses } = this.#deps;
     if (this.#halted) return [];
@@ -255,26 +255,26 @@ export class PodWorker {
       this.#stopping = stopContainers(this.#deps, this.#pod, runtime, stops);
       await this.#stopping;
       this.#deadlines = [];
-      this.#dirty = true; // what was killed may have to be started again
+      this.#dirty = true; // killed containers may need a restart
       return [];
     }
     if (next.start.length === 0) return [];
     this.#starting = new AbortController();
     const { signal } = this.#starting;
-    if (this.#gone || isTerminating(this.#pod) || this.#finish !== undefined) this.#starting.abort(); // since the plan was made
+    if (this.#gone || isTerminating(this.#pod) || this.#finish !== undefined) this.#starting.abort(); // changed after the plan was computed
     this.#resizer.starting(this.#pod);
-    // As the runtime had it: a container whose postStart hook goes on has not started yet.
+    // Use the earlier runtime state: a container has not started until its postStart hook ends.
     const isUntold = statuses.withNewestStatus(this.#pod).status?.containerStatuses === undefined;
     const cancelTelling = isUntold ? clock.after(slowStartMs, () => void this.#publish(runtime)) : () => {};
     const failures = await starter.start(this.#pod, next, runtime, { signal, limit }).finally(cancelTelling);
     return failures.map(({ container, reason, message, retryMs }) => {
       if (container !== undefined) this.#waiting.set(container, { reason, message });
-      this.#dirty ||= reason === 'RunContainerError'; // it counts as an exit: the next look decides on a restart
+      this.#dirty ||= reason === 'RunContainerError'; // it counts as an exit: the next sync decides on a restart
       return retryMs ?? this.#retryMs();
     });
   }
 
-  /** The pod is over (Succeeded or Failed) but stays in the API: nothing of it may run, and its address is free again. */
+  /** The pod is Succeeded or Failed but stays in the API: stops what still runs and releases its IP. */
   async #end(runtime: RuntimePod): Promise<number> {
     await this.#stopAll(runtime);
     if (runtime.sandbox !== undefined) await this.#deps.runtime.stopPodSandbox(runtime.sandbox.id);
@@ -282,7 +282,7 @@ export class PodWorker {
     this.#waiting.clear();
     await this.#publish();
     for (const tell of this.#endListeners.splice(0)) tell();
-    await this.#deps.volumes.release(this.#pod); // which may fail; the pod has ended all the same
+    await this.#deps.volumes.release(this.#pod); // may fail, so the final status is published first
     return this.#deps.resyncMs;
   }
 
@@ -297,9 +297,9 @@ export class PodWorker {
     await this.#publish();
     for (const tell of this.#endListeners.splice(0)) tell();
     if (!(await this.#deps.statuses.flush(uid))) return this.#retryMs();
-    await this.#deps.volumes.release(this.#pod); // before the pod is gone: its successor may want them on another node
+    await this.#deps.volumes.release(this.#pod); // before deletion: its replacement may need them on another node
     await this.#deps.deletePod(this.#pod);
-    return this.#deps.resyncMs; // the watch tells when it is gone; finalizers may keep it for longer
+    return this.#deps.resyncMs; // the watch reports the deletion, which finalizers may delay
   }
 
   async #tearDown(runtime: RuntimePod): Promise<undefined> {
@@ -329,7 +329,7 @@ export class PodWorker {
     await this.#stopping;
   }
 
-  /** @param known what the runtime has of the pod, if it is not to be asked */
+  /** @param known the pod's runtime state; queried if omitted */
   async #publish(known?: RuntimePod): Promise<void> {
     if (this.#gone) return;
     const {
@@ -344,7 +344,7 @@ export class PodWorker {
     const look = ++this.#looks;
     const seen = known ?? (await runtimePod(podUid(this.#pod)));
     const runtime = await withTerminationMessages(this.#pod, seen, volumes.podDir(this.#pod));
-    if (this.#gone || look < this.#lookPublished) return; // a later one was faster
+    if (this.#gone || look < this.#lookPublished) return; // a newer status was already published
     this.#lookPublished = look;
     const pod = statuses.withNewestStatus(this.#pod);
     probes.sync(pod, runtime);
@@ -374,7 +374,7 @@ export class PodWorker {
     return backoffMs(++this.#failures, podRetry, this.#deps.random);
   }
 
-  /** ConfigMaps, Secrets and tokens change while the pod runs; what it sees of them follows within a resync. */
+  /** Refreshes ConfigMap, Secret and token volumes, once per resync. */
   async #refreshVolumes({ sandbox }: RuntimePod): Promise<void> {
     const nowMs = this.#deps.clock.monotonicMs();
     if (sandbox === undefined || nowMs < this.#refreshVolumesAtMs) return;

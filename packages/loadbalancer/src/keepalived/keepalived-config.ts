@@ -1,8 +1,8 @@
 import { isIPv4 } from 'node:net';
 import { ConfigError } from '@flotilla/process';
 import { type Line, readInteger, type Warn } from '../config-lines.js';
-import type { ScriptConfig } from '../virtual-address/tracked-script.js';
-import type { VirtualIp, VirtualIpConfig } from '../virtual-address/virtual-ip-config.js';
+import type { ScriptConfig } from '../virtual-ip/tracked-script.js';
+import type { VirtualIp, VirtualIpConfig } from '../virtual-ip/virtual-ip-config.js';
 import { BlockReader } from './block-reader.js';
 import { type Block, parseBlocks } from './blocks.js';
 

@@ -5,11 +5,11 @@ import { mountsBelow, readMounts } from '../mount-table.js';
 import { oomFiles, removeGroups } from './cgroups.js';
 import type { Bundle, Engine } from './engine.js';
 import { fallbackEngine } from './fallback/fallback-engine.js';
-import { launchFile } from './launch-folder.js';
+import { launchFile } from './launch-scripts.js';
 import { OciEngine } from './oci/oci-engine.js';
 import { rootfsName, stagedName } from './oci/spec.js';
 import { programEnvironment, runProgram } from './run-program.js';
-import { quote } from './shell-words.js';
+import { quote } from './shell-quote.js';
 
 type EngineChoice = ContainerRecord['engine'];
 

@@ -1,4 +1,4 @@
 export { BuiltinRuntime } from './builtin-runtime.js';
+export { canLimitResources } from './cgroup-support.js';
 export { findOciRuntime, obtainedRuntimePath, ociRuntimeVariable } from './oci/find-runtime.js';
 export { findPrograms } from './run-program.js';
-export { canLimitResources } from './try-limits.js';

@@ -3,16 +3,16 @@
 import { readdirSync, watch } from 'node:fs';
 import { join } from 'node:path';
 import { collectWhenQuiet, systemClock } from '@flotilla/process';
-import { KeptContainer } from './kept-container.js';
+import { ContainerPipes } from './container-pipes.js';
 
 const dir = process.argv[2] ?? '';
-const kept = new Map<string, KeptContainer>();
+const kept = new Map<string, ContainerPipes>();
 
 function look(): void {
   const names = new Set(readdirSync(dir).filter((name) => !name.includes('.')));
   for (const name of names) {
     if (kept.has(name)) continue;
-    const container = new KeptContainer(join(dir, name));
+    const container = new ContainerPipes(join(dir, name));
     kept.set(name, container);
     container.look();
   }

@@ -4,7 +4,7 @@ import { closeSync, readFileSync } from 'node:fs';
 import { identify, type ProcessIdentity } from '../local/proc.js';
 import type { PodSandboxConfig } from '../runtime.js';
 import { RuntimeError } from '../runtime.js';
-import { launchFile } from './launch-folder.js';
+import { launchFile } from './launch-scripts.js';
 import { programEnvironment } from './run-program.js';
 import { openUserNamespace } from './user-namespace.js';
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { readText } from '../local/container-files.js';
 import type { ContainerProcess } from '../local/container-process.js';
 import { listPids } from '../local/proc.js';
-import { sumOf } from '../local/process-sums.js';
+import { sumOf } from '../local/process-usage.js';
 import type { ContainerStats } from '../runtime.js';
 import { writableName } from './prepare/rootfs.js';
 

@@ -14,9 +14,9 @@ import { pod, type RuntimeUnderTest, run, runtimeContract, shell, untilLog, unti
 import { whyNoContainerd } from '../testing/containerd.js';
 import { ContainerdHost } from '../testing/containerd-runtime.js';
 import type { CriRuntime } from './cri-runtime.js';
-import { rememberPods } from './left-pods.js';
 import { LogRotation } from './log-rotation.js';
 import { CriNodeImages } from './node-images.js';
+import { rememberPods } from './stop-without-kubelet.js';
 
 const missing = requires(longRun).skip || whyNoContainerd();
 const options = { skip: missing ?? false, timeout: 60_000 };

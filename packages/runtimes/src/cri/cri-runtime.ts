@@ -32,7 +32,7 @@ import { LogRotation } from './log-rotation.js';
 import { imageService } from './protocol/image-service.js';
 import { runtimeService } from './protocol/runtime-service.js';
 import { Relist } from './relist.js';
-import { type RuntimeFacts, readRuntimeFacts } from './runtime-facts.js';
+import { type RuntimeFacts, readRuntimeFacts } from './runtime-info.js';
 import { ensureSandboxImage } from './sandbox-image.js';
 import { Sandboxes } from './sandboxes.js';
 import { connectCommand, connectPort } from './streaming.js';

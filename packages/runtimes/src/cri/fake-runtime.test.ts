@@ -20,7 +20,7 @@ import { openCri } from './open-cri.js';
 import { imageService } from './protocol/image-service.js';
 import { runtimeService } from './protocol/runtime-service.js';
 import { Relist } from './relist.js';
-import { readRuntimeFacts } from './runtime-facts.js';
+import { readRuntimeFacts } from './runtime-info.js';
 
 /** A runtime of which a test says what it answers. */
 async function fakeRuntime(t: TestContext) {

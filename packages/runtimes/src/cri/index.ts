@@ -1,3 +1,3 @@
-export { rememberPods } from './left-pods.js';
 export { CriNodeImages } from './node-images.js';
 export { openCri } from './open-cri.js';
+export { rememberPods } from './stop-without-kubelet.js';

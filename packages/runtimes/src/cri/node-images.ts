@@ -6,8 +6,8 @@ import { decompress, type PullOptions, parseReference, type RemovedImage, type S
 import { CriClient } from './cri-client.js';
 import { Images } from './images.js';
 import { importArchive } from './import-image.js';
-import { readRecord } from './left-pods.js';
 import { imageService } from './protocol/image-service.js';
+import { readRecord } from './stop-without-kubelet.js';
 
 /** The images of a node's CRI runtime, for `flotilla image`. Every method throws RuntimeError if the runtime fails. */
 export class CriNodeImages {

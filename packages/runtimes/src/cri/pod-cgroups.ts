@@ -14,7 +14,7 @@ import {
   removePodCgroup,
 } from '../pod-cgroups.js';
 import { type PodResources, RuntimeError } from '../runtime.js';
-import type { CgroupDriver } from './runtime-facts.js';
+import type { CgroupDriver } from './runtime-info.js';
 
 // A CRI runtime manages the cgroups of containers only. Those of pods and QoS classes are the kubelet's job.
 

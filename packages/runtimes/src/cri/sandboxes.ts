@@ -7,7 +7,7 @@ import { labels } from './labels.js';
 import { cgroupParent, configureCgroup, releaseCgroup } from './pod-cgroups.js';
 import { runtimeService } from './protocol/runtime-service.js';
 import type { sandboxItem } from './protocol/sandbox-messages.js';
-import type { RuntimeFacts } from './runtime-facts.js';
+import type { RuntimeFacts } from './runtime-info.js';
 import { type CriSandboxConfig, criSandboxConfig, readSandboxConfig } from './sandbox-config.js';
 
 export interface SandboxesOptions {

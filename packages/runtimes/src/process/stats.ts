@@ -1,5 +1,5 @@
 import { listPids, readStat } from '../local/proc.js';
-import { sumOf } from '../local/process-sums.js';
+import { sumOf } from '../local/process-usage.js';
 import type { ContainerStats } from '../runtime.js';
 
 /** Sums up /proc over the session that each container's main process leads. One pass over all processes, made only when somebody asks. */

@@ -4,7 +4,7 @@ import type { ResourceClient } from '@flotilla/client';
 import { attachedVolumeName, attachmentName } from '@flotilla/controller-kit';
 import { attachWaitMs } from '../../limits.js';
 import { VolumeError, VolumePending } from '../payload.js';
-import type { VolumeFacts } from './volume-facts.js';
+import type { VolumeFacts } from './volume-info.js';
 
 export interface AttachmentsOptions {
   readonly nodeName: string;

@@ -23,7 +23,7 @@ import {
   type VolumeData,
   writeVolumeData,
 } from './volume-data.js';
-import { factsOf, sha256, type VolumeFacts } from './volume-facts.js';
+import { factsOf, sha256, type VolumeFacts } from './volume-info.js';
 import { readVolumeStats, type VolumeStats } from './volume-stats.js';
 
 export interface CsiVolumesOptions {

@@ -5,7 +5,7 @@ import type { PayloadContext } from '../payload.js';
 import type { CsiDriver } from './drivers.js';
 import { node } from './protocol.js';
 import { capabilityOf, secretOf } from './request-parts.js';
-import type { VolumeFacts } from './volume-facts.js';
+import type { VolumeFacts } from './volume-info.js';
 
 export interface ExpansionOptions {
   readonly claims: Pick<ResourceClient<PersistentVolumeClaim>, 'get' | 'patchStatus'>;

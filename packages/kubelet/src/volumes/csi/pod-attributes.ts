@@ -1,7 +1,7 @@
 import type { CSIDriver, Pod } from '@flotilla/api';
 import { podUid } from '../../pod-model/pod-state.js';
 import type { PayloadContext } from '../payload.js';
-import type { VolumeFacts } from './volume-facts.js';
+import type { VolumeFacts } from './volume-info.js';
 
 /** What a driver wants to know of the pod that it publishes a volume for, as its CSIDriver says. */
 export async function podAttributes(

@@ -1,7 +1,7 @@
 import type { Pod } from '@flotilla/api';
 import { type PayloadContext, VolumeError } from '../payload.js';
 import type { CsiDriver } from './drivers.js';
-import { accessModeOf, type VolumeFacts } from './volume-facts.js';
+import { accessModeOf, type VolumeFacts } from './volume-info.js';
 
 /** How a volume is to be used, as most calls tell the driver. */
 export async function capabilityOf(facts: VolumeFacts, driver: CsiDriver, pod: Pod) {

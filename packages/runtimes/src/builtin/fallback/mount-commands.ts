@@ -2,7 +2,7 @@ import { existsSync, statSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import type { Spec, SpecMount } from '../oci/spec.js';
 import { resolveInRoot } from '../prepare/rootfs.js';
-import { quote } from '../shell-words.js';
+import { quote } from '../shell-quote.js';
 import { toolsMountPoint } from './tools.js';
 
 const standardDevices = ['null', 'zero', 'full', 'random', 'urandom', 'tty'].map((name) => `/dev/${name}`);

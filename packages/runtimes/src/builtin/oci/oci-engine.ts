@@ -8,7 +8,7 @@ import type { Command } from '../../local/exec.js';
 import { readStat, signalQuietly } from '../../local/proc.js';
 import { RuntimeError } from '../../runtime.js';
 import type { Bundle, Engine } from '../engine.js';
-import { launchFile } from '../launch-folder.js';
+import { launchFile } from '../launch-scripts.js';
 import { pidFile, readRuntimeError, runtimeLogFile } from '../parent-files.js';
 import { programEnvironment, runProgram } from '../run-program.js';
 import { configFile, type Spec, type SpecResources, stagedName, stagedPath } from './spec.js';

@@ -16,7 +16,7 @@ import { logTexts, type RuntimeUnderTest, run, runtimeContract, shell, untilStat
 import { stopAllContainers } from '../../stop-all.js';
 import { busyboxFiles, makeBusyboxImages } from '../../testing/busybox-images.js';
 import { BuiltinRuntime } from '../builtin-runtime.js';
-import { canLimitResources } from '../try-limits.js';
+import { canLimitResources } from '../cgroup-support.js';
 
 interface Subject extends RuntimeUnderTest {
   readonly engine: string;

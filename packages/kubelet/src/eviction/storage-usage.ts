@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { Pod } from '@flotilla/api';
 import type { ContainerRuntime } from '@flotilla/runtimes';
-import { bytesIn, writtenBy } from './disk-use.js';
+import { bytesIn, writtenBy } from './disk-usage.js';
 import { hasStorageLimit, storageExcess } from './storage-limits.js';
 
 export interface StorageUsesDeps {

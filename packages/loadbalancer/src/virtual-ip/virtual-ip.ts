@@ -31,7 +31,7 @@ const fitnessMs = 200;
 const warningIntervalMs = 60_000;
 
 /** Holds an address while this host should have it, and lets go when another one does. */
-export class FloatingAddress {
+export class VirtualIp {
   readonly #options: FloatingOptions;
   readonly #election: Election;
   readonly #socket: Socket;
@@ -63,7 +63,7 @@ export class FloatingAddress {
   }
 
   /** @throws ConfigError if the interface is missing, the port is taken, or a script cannot be run */
-  static async open(config: VirtualIpConfig, deps: FloatingDeps): Promise<FloatingAddress> {
+  static async open(config: VirtualIpConfig, deps: FloatingDeps): Promise<VirtualIp> {
     const { interfaceName, where, addresses, peers } = config;
     const networkInterface = findInterface(addresses[0].address, interfaceName);
     if (networkInterface === undefined)
@@ -88,7 +88,7 @@ export class FloatingAddress {
     } catch (error) {
       throw listenError(error, bound, port);
     }
-    return new FloatingAddress({ ...config, ...deps, networkInterface, address }, socket, scripts);
+    return new VirtualIp({ ...config, ...deps, networkInterface, address }, socket, scripts);
   }
 
   /** Gives it up at once, so that nobody has to wait for the silence. */

@@ -18,7 +18,7 @@ import { readExitCode, readStarted } from './parent-files.js';
 const openRetryMs = 5;
 
 /** One container's pipes, from its start, or from the keeper's, until everything that it printed is in its log. */
-export class KeptContainer {
+export class ContainerPipes {
   readonly #dir: string;
   #watcher: FSWatcher | undefined;
   #open = false;

@@ -5,7 +5,7 @@ import { ConfigError, writeFileAtomic } from '@flotilla/process';
 import { makeRangeLocal } from './machine.js';
 import type { RuntimeMonitor } from './runtime-monitor.js';
 
-export interface PodRangeOptions {
+export interface PodCidrOptions {
   readonly rootDir: string;
   readonly monitor: RuntimeMonitor;
   /** Addresses of pods are the host's own. */
@@ -15,12 +15,12 @@ export interface PodRangeOptions {
 }
 
 /** The node's range of pod addresses, on its way from the API to the container runtime. */
-export class PodRange {
-  readonly #options: PodRangeOptions;
+export class PodCidr {
+  readonly #options: PodCidrOptions;
   readonly #file: string;
   #cidr: string | undefined;
 
-  constructor(options: PodRangeOptions) {
+  constructor(options: PodCidrOptions) {
     this.#options = options;
     this.#file = join(options.rootDir, 'pod-cidr');
   }

@@ -6,7 +6,7 @@ interface Waiting {
 }
 
 /** Connections that wait for a server with room, in the order in which they came. */
-export class WaitingRoom {
+export class ConnectionQueue {
   readonly #clock: Clock;
   #waiting: Waiting[] = [];
 

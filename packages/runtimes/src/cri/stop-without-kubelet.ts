@@ -8,7 +8,7 @@ import { removeCniConfig } from './cni-config.js';
 import { CriClient } from './cri-client.js';
 import { CriRuntime } from './cri-runtime.js';
 import { releaseNodeCgroups } from './pod-cgroups.js';
-import { readRuntimeFacts } from './runtime-facts.js';
+import { readRuntimeFacts } from './runtime-info.js';
 
 interface Record {
   readonly socketPath: string;

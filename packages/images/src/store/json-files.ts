@@ -3,7 +3,7 @@ import { open, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises
 import { dirname, join } from 'node:path';
 
 /** Writes a file atomically and durably. */
-export async function writeWhole(path: string, value: unknown): Promise<void> {
+export async function writeJson(path: string, value: unknown): Promise<void> {
   const next = `${path}.${randomBytes(6).toString('hex')}.new`;
   try {
     await writeFile(next, JSON.stringify(value), { mode: 0o644, flush: true });
@@ -17,9 +17,9 @@ export async function writeWhole(path: string, value: unknown): Promise<void> {
 }
 
 /** @returns undefined when there is none, or when a power cut has left an empty one */
-export async function readWhole<T>(path: string): Promise<T | undefined> {
+export async function readJson<T>(path: string): Promise<T | undefined> {
   try {
-    return JSON.parse(await readFile(path, 'utf8')) as T; // written by `writeWhole` alone
+    return JSON.parse(await readFile(path, 'utf8')) as T; // written by `writeJson` alone
   } catch (error) {
     if (error instanceof SyntaxError || (error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
     throw error;
@@ -29,6 +29,6 @@ export async function readWhole<T>(path: string): Promise<T | undefined> {
 /** All of a folder. Files that go meanwhile are left out. */
 export async function readAll<T>(folder: string): Promise<T[]> {
   const names = (await readdir(folder)).filter((name) => name.endsWith('.json')).sort();
-  const values = await Promise.all(names.map((name) => readWhole<T>(join(folder, name))));
+  const values = await Promise.all(names.map((name) => readJson<T>(join(folder, name))));
   return values.filter((value) => value !== undefined);
 }

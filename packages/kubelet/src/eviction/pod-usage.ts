@@ -1,7 +1,7 @@
 import type { Pod } from '@flotilla/api';
 import type { ContainerRuntime, ContainerStats, DiskUse } from '@flotilla/runtimes';
 import type { StarvedResource } from '../configuration/eviction-thresholds.js';
-import { bytesIn, filesIn, noDiskUse, writtenBy } from './disk-use.js';
+import { bytesIn, filesIn, noDiskUse, writtenBy } from './disk-usage.js';
 import type { PodUse } from './rank.js';
 
 export interface PodUsesDeps {

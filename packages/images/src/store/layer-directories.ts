@@ -2,8 +2,8 @@ import { createHash, randomBytes } from 'node:crypto';
 import { chmod, mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { lockFile, withLock } from './file-lock.js';
+import { readJson, writeJson } from './json-files.js';
 import { syncTree } from './sync-tree.js';
-import { readWhole, writeWhole } from './whole-files.js';
 
 /** What is known of an unpacked layer beside its files. */
 interface LayerRecord {
@@ -18,7 +18,7 @@ const scratchPart = 'scratch-';
  * The unpacked layers. Each lies in a folder named by its content, which is there as a whole or not at all: it is filled elsewhere and moved
  * into its place. Processes that want the same layer at once wait for the one that came first.
  */
-export class LayerFolders {
+export class LayerDirectories {
   /** The layers' folders lie directly in here. */
   readonly dir: string;
   readonly #records: string;
@@ -40,11 +40,11 @@ export class LayerFolders {
   /** @returns undefined when the layer is not there, or its record is not: a power cut may have taken files of both */
   async sizeBytes(name: string): Promise<number | undefined> {
     const folder = await stat(join(this.dir, name)).catch(() => undefined);
-    return folder && (await readWhole<LayerRecord>(this.#record(name)))?.sizeBytes;
+    return folder && (await readJson<LayerRecord>(this.#record(name)))?.sizeBytes;
   }
 
   async implicitDirectories(name: string): Promise<readonly string[]> {
-    return (await readWhole<LayerRecord>(this.#record(name)))?.implicitDirectories ?? [];
+    return (await readJson<LayerRecord>(this.#record(name)))?.implicitDirectories ?? [];
   }
 
   /**
@@ -63,7 +63,7 @@ export class LayerFolders {
       await rename(folder, place);
       // The record says that the layer is complete, so the files must reach the disk first.
       await syncTree(place);
-      await writeWhole(this.#record(name), { sizeBytes, implicitDirectories } satisfies LayerRecord);
+      await writeJson(this.#record(name), { sizeBytes, implicitDirectories } satisfies LayerRecord);
     });
   }
 

@@ -27,7 +27,7 @@ interface Known {
  * The pods that files of this machine describe. A file that makes no sense is told of once; as long as it does not, its pod stays what it
  * was: whoever saves half a file by mistake must not lose a control plane.
  */
-export class ManifestFolder {
+export class ManifestDirectory {
   readonly #options: ManifestFolderOptions;
   #known = new Map<string, Known>();
   /** What was told of each file, and of the path itself under an empty name. */

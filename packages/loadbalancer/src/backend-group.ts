@@ -12,7 +12,7 @@ interface Watched {
 }
 
 /** The backends with their checks. They may be replaced by others at any time; connections to those that leave go on to their end. */
-export class Fleet {
+export class BackendGroup {
   readonly pool = new Pool([], 'roundrobin');
   readonly #check: HealthCheck;
   readonly #deps: { readonly clock: Clock; readonly log: Logger };

@@ -4,7 +4,7 @@ import type { KubeletFlags } from '../config.js';
 import { parseTaint } from './parse-taint.js';
 
 /** What flags say of the configuration, in the words of its file. @param isGiven whether a flag was, and is not only at its default */
-export function membersOfFlags(flags: KubeletFlags, isGiven: (flag: string) => boolean): Readonly<Record<string, unknown>> {
+export function fieldsFromFlags(flags: KubeletFlags, isGiven: (flag: string) => boolean): Readonly<Record<string, unknown>> {
   const members: Record<string, unknown> = {
     address: flags.address,
     port: flags.port,
