@@ -1,5 +1,6 @@
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import { writeFileAtomic } from '@flotilla/process/atomic-write'; // not the index: every container's shim loads this file
 import type { ProcessIdentity } from './proc.js';
 
 /**
@@ -88,10 +89,7 @@ export function readJson<T>(dir: string, file: string): T | undefined {
 
 /** The file appears with all of its content or not at all. @throws ENOENT when the folder is gone */
 export function writeJson(dir: string, file: string, value: object): void {
-  const path = join(dir, file);
-  const temporary = `${path}.${process.pid}.tmp`;
-  writeFileSync(temporary, JSON.stringify(value), { mode: 0o600 });
-  renameSync(temporary, path);
+  writeFileAtomic(join(dir, file), JSON.stringify(value), { durable: false });
 }
 
 export function makeDir(dir: string): void {
