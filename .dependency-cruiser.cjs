@@ -18,7 +18,7 @@ const allowed = {
   tracing: ['base', 'grpc'],
   client: ['base', 'api', 'http'],
   'store-client': ['base', 'mvcc'],
-  'controller-kit': ['base', 'client', 'api'],
+  'controller-kit': ['base', 'client', 'api', 'process'],
   store: ['base', 'raft', 'mvcc', 'store-client', 'process', 'protobuf', 'tracing'],
   apiserver: ['base', 'api', 'cel', 'store-client', 'process', 'grpc', 'protobuf', 'http', 'tracing'],
   scheduler: ['base', 'controller-kit', 'client', 'api', 'process', 'tracing'],

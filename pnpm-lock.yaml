@@ -414,6 +414,9 @@ importers:
       '@flotilla/client':
         specifier: workspace:*
         version: link:../client
+      '@flotilla/process':
+        specifier: workspace:*
+        version: link:../process
     devDependencies:
       '@types/node':
         specifier: 20.19.43

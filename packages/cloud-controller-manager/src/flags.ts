@@ -1,5 +1,6 @@
 import { parseIpv4Range } from '@flotilla/base';
 import { type CloudController, type CloudSettings, cloudControllers } from '@flotilla/cloud-provider';
+import type { ElectedDaemonFlags } from '@flotilla/controller-kit/daemon';
 import {
   addDelegatedAccessFlags,
   addLeaderElectionFlags,
@@ -10,16 +11,12 @@ import {
   durationFlag,
   type FlagTable,
   ignoredFlags,
-  type LeaderElectionFlags,
   listFlag,
   rejectedFlags,
-  type ServingFlags,
 } from '@flotilla/process';
 
 /** Durations are milliseconds. */
-export interface Flags extends ServingFlags, LeaderElectionFlags {
-  readonly kubeconfig?: string;
-  readonly master?: string;
+export interface Flags extends ElectedDaemonFlags {
   readonly cloudProvider: string;
   readonly cloudConfig?: string;
   readonly controllers: readonly string[];

@@ -1,4 +1,5 @@
 import { errorMessage, ipv4Range, prefixOf } from '@flotilla/base';
+import type { ElectedDaemonFlags } from '@flotilla/controller-kit/daemon';
 import {
   addDelegatedAccessFlags,
   addLeaderElectionFlags,
@@ -8,18 +9,14 @@ import {
   durationFlag,
   hasCloudController,
   integerFlag,
-  type LeaderElectionFlags,
   listFlag,
-  type ServingFlags,
 } from '@flotilla/process';
 import type { ManagerSettings } from './settings.js';
 
 type Command = Parameters<typeof booleanFlag>[0];
 
 /** The flags as they are parsed; durations are milliseconds. */
-export interface Flags extends ServingFlags, LeaderElectionFlags {
-  readonly kubeconfig?: string;
-  readonly master?: string;
+export interface Flags extends ElectedDaemonFlags {
   readonly useServiceAccountCredentials: boolean;
   readonly nodeCidrMaskSizeIpv4?: number;
   readonly controllers: readonly string[];

@@ -1,9 +1,9 @@
+import { type Runnable, runWhenSynced, together } from '@flotilla/controller-kit';
 import type { Controller, ControllerContext } from './controller.js';
 
 /**
- * Runs controllers on one set of caches until the signal aborts. None of them acts before all caches are filled that they have asked
- * for by then: what is not in a cache then is not there. Caches of resources that are discovered later are their users' to wait for.
- * @throws what a controller or a cache's handler throws: a bug
+ * Runs controllers on shared informers until the signal aborts. None acts before the caches have synced.
+ * @throws what a controller or an informer handler throws, which is a bug
  */
 export async function runControllers(
   controllers: readonly Controller[],
@@ -11,15 +11,9 @@ export async function runControllers(
   signal: AbortSignal,
 ): Promise<void> {
   const runs = controllers.map((controller) => controller.start(context.forController?.(controller.name) ?? context));
-  const caches = context.informers.run(signal);
-  caches.catch(() => undefined); // awaited below
-  try {
-    await Promise.race([context.informers.synced(signal), caches]);
-  } catch (error) {
-    if (signal.aborted) return caches;
-    throw error;
-  }
-  if (signal.aborted) return caches;
-  context.log.info({ controllers: controllers.map(({ name }) => name) }, 'caches are filled, controllers start');
-  await Promise.all([caches, context.served.run(signal), ...runs.map((run) => run(signal))]);
+  const discover: Runnable = () => {
+    context.log.info({ controllers: controllers.map(({ name }) => name) }, 'caches are synced; starting controllers');
+    return context.served.run(signal);
+  };
+  await runWhenSynced(context.informers, together(discover, ...runs), signal);
 }

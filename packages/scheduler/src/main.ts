@@ -1,22 +1,15 @@
 import { hostname } from 'node:os';
 import { setImmediate } from 'node:timers/promises';
 import { resourceTypes } from '@flotilla/api';
-import { ApiClient, InformerFactory, loadKubeconfig, openPageAccess } from '@flotilla/client';
-import { leaseNamespace, runElected } from '@flotilla/controller-kit';
+import { type ApiClient, InformerFactory } from '@flotilla/client';
+import { leaseNamespace, runWhenSynced } from '@flotilla/controller-kit';
+import { type ElectedDaemonFlags, runElectedDaemon } from '@flotilla/controller-kit/daemon';
 import {
   addDelegatedAccessFlags,
   addLeaderElectionFlags,
   addServingFlags,
   type DaemonContext,
   defineDaemon,
-  electionOf,
-  type LeaderElectionFlags,
-  leaderGauge,
-  requiredFlag,
-  restClientMetrics,
-  type ServingFlags,
-  serveHealth,
-  servingOptions,
 } from '@flotilla/process';
 import type { Tracer } from '@flotilla/tracing';
 import { type BindingApi, bindingWriter } from './binding-writer.js';
@@ -36,9 +29,7 @@ export { explain } from './explain.js';
 
 const component = 'kube-scheduler';
 
-interface Flags extends ServingFlags, LeaderElectionFlags {
-  readonly kubeconfig?: string;
-  readonly master?: string;
+interface Flags extends ElectedDaemonFlags {
   readonly config?: string;
   readonly tracingConfigFile?: string;
 }
@@ -60,42 +51,15 @@ export const daemon = defineDaemon<Flags>({
     addLeaderElectionFlags(command, `${leaseNamespace}/${component}`);
   },
   async run(flags, context) {
-    const { clock, random, log, signal } = context;
     const config = await readSchedulerConfig(flags.config);
     checkProfiles(config);
-    const connection = await loadKubeconfig(
-      requiredFlag('kubeconfig', flags.kubeconfig),
-      flags.master ? { servers: [flags.master] } : {},
-    );
     const tracer = await tracerOf(flags, context);
-    const client = new ApiClient({
-      connection,
-      clock,
-      random,
-      log,
-      userAgent: component,
-      onAttempt: restClientMetrics(context.metrics),
-      moreHeaders: tracer && (() => tracer.headers()),
-    });
     const metrics = new SchedulerMetrics(context.metrics);
-    const onLeading = leaderGauge(context.metrics, component);
-    const health = await serveHealth({
-      ...servingOptions(flags),
-      access: await openPageAccess(flags, client),
-      checks: {},
-      metrics: context.metrics,
-      log,
-    });
-    const leases = client.resource(resourceTypes.leases);
     try {
-      await runElected(
-        { ...electionOf(flags), leases, leaseName: component, clock, random, log, onLeading },
-        (leadSignal) => schedule(client, config, metrics, { ...context, tracer }, leadSignal),
-        signal,
+      await runElectedDaemon({ component, flags, context, moreHeaders: tracer && (() => tracer.headers()) }, (client, signal) =>
+        schedule(client, config, metrics, { ...context, tracer }, signal),
       );
     } finally {
-      await health.close();
-      await client.close();
       await tracer?.close();
     }
   },
@@ -109,7 +73,7 @@ async function tracerOf(flags: Flags, context: DaemonContext): Promise<Tracer | 
   return openTracer(await readTracingFile(file), { 'service.name': 'kube-scheduler', ...instance }, context);
 }
 
-/** What a leader does. A standby holds no caches; the first lists are consistent, so that a predecessor's bindings are seen. */
+/** Runs while this process leads; a standby holds no caches. The first lists are consistent, so that the previous leader's bindings are seen. */
 async function schedule(
   client: ApiClient,
   config: SchedulerConfig,
@@ -143,13 +107,7 @@ async function schedule(
     scheduler,
     config.profiles.map(({ schedulerName: name }) => name),
   );
-  const watching = factory.run(signal);
-  try {
-    await factory.synced(signal);
-  } catch (error) {
-    if (!signal.aborted) throw error;
-  }
-  await Promise.all([scheduler.run(signal), watching]);
+  await runWhenSynced(factory, () => scheduler.run(signal), signal);
 }
 
 function bindingApi(client: ApiClient): BindingApi {

@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { type Event, kinds, type Node, type Persisted, resourceTypes, type Service } from '@flotilla/api';
+import { type Event, kinds, type Node, type Persisted, type Service } from '@flotilla/api';
 import { silentLogger } from '@flotilla/base';
-import { InformerFactory } from '@flotilla/client';
 import { eventually, FakeCluster, testClock, testRandom } from '@flotilla/client/testing';
-import { EventRecorder, WorkQueue } from '@flotilla/controller-kit';
+import { managerContext } from '@flotilla/controller-kit';
 import { AddressPool } from '../local/address-pool.js';
 import type { Instance } from '../local/cloud-config.js';
 import { Inventory } from '../local/inventory.js';
@@ -16,11 +15,8 @@ const uninitialized = { key: 'node.cloudprovider.kubernetes.io/uninitialized', v
 async function start(t: TestContext, provider: CloudProvider) {
   const cluster = await FakeCluster.start();
   const client = cluster.client();
-  const tools = { clock: testClock, random: testRandom, log: silentLogger };
-  const informers = new InformerFactory(client);
-  const recorder = (component: string) =>
-    new EventRecorder({ ...tools, events: client.resource(resourceTypes.events), component });
-  const context = { ...tools, informers, recorder, workQueue: () => new WorkQueue(tools) };
+  const context = managerContext(client, { clock: testClock, random: testRandom, log: silentLogger });
+  const { informers } = context;
   const settings = { nodeStatusUpdateMs: 20, nodeMonitorPeriodMs: 20, routeReconciliationMs: 20, clusterCidr: '10.244.0.0/16' };
   const runs = cloudControllers.flatMap((controller) => controller.start(context, provider, settings) ?? []);
   const stop = new AbortController();

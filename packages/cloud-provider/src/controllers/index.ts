@@ -1,11 +1,9 @@
+import type { ManagerContext, Runnable } from '@flotilla/controller-kit';
 import type { CloudProvider } from '../provider.js';
-import type { CloudContext, Run } from './context.js';
 import { startNodeController } from './node.js';
 import { startNodeLifecycleController } from './node-lifecycle.js';
 import { startRouteController } from './route.js';
 import { startServiceController } from './service.js';
-
-export type { CloudContext };
 
 export interface CloudSettings {
   readonly nodeStatusUpdateMs: number;
@@ -19,7 +17,7 @@ export interface CloudController {
   /** Its name in `--controllers`, and its name before Kubernetes 1.28. */
   readonly names: readonly [name: string, alias: string];
   /** Registers informers, and must not act yet. @returns undefined if it has nothing to do */
-  start(context: CloudContext, provider: CloudProvider, settings: CloudSettings): Run | undefined;
+  start(context: ManagerContext, provider: CloudProvider, settings: CloudSettings): Runnable | undefined;
 }
 
 export const cloudControllers: readonly CloudController[] = [

@@ -1,24 +1,18 @@
 import { type Node, resourceTypes } from '@flotilla/api';
-import { done, runController } from '@flotilla/controller-kit';
+import { changed, done, type ManagerContext, type Runnable } from '@flotilla/controller-kit';
 import type { Instances } from '../provider.js';
-import type { CloudContext, Run } from './context.js';
 
 const name = 'cloud-node-lifecycle-controller';
 const shutdownTaint = { key: 'node.cloudprovider.kubernetes.io/shutdown', effect: 'NoSchedule' };
 
 /** Deletes a node that is not Ready if its instance is gone, and taints it if the instance is shut down. */
 export function startNodeLifecycleController(
-  { informers, log, recorder, workQueue }: CloudContext,
+  { informers, recorder, newController }: ManagerContext,
   instances: Instances,
   periodMs: number,
-): Run {
-  const queue = workQueue(name);
+): Runnable {
   const nodes = informers.informer(resourceTypes.nodes);
   const events = recorder(name);
-  nodes.addHandler({
-    added: (node) => queue.add(node.metadata.name),
-    updated: (before, node) => isReady(before) !== isReady(node) && queue.add(node.metadata.name),
-  });
   const reconcile = async (key: string, signal: AbortSignal) => {
     const node = nodes.get(key);
     if (node === undefined) return done;
@@ -39,7 +33,7 @@ export function startNodeLifecycleController(
       );
     return isReady(node) ? done : { requeueAfterMs: periodMs };
   };
-  return (signal) => runController({ name, queue, workers: 1, reconcile, log }, signal);
+  return newController(name).for(nodes, changed(isReady)).complete(reconcile);
 }
 
 function isReady({ status }: Node): boolean {

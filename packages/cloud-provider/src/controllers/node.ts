@@ -1,20 +1,18 @@
 import { equalJson, type Node, type NodeAddress, type Persisted, resourceTypes } from '@flotilla/api';
-import { done, runController } from '@flotilla/controller-kit';
+import { done, type ManagerContext, type Runnable } from '@flotilla/controller-kit';
 import type { InstanceMetadata, Instances } from '../provider.js';
-import type { CloudContext, Run } from './context.js';
 
 const name = 'cloud-node-controller';
 const uninitialized = 'node.cloudprovider.kubernetes.io/uninitialized';
 const providedIp = 'alpha.kubernetes.io/provided-node-ip';
 
 /** Initializes the nodes of kubelets with `--cloud-provider=external`, and keeps their addresses current. */
-export function startNodeController({ informers, log, workQueue }: CloudContext, instances: Instances, periodMs: number): Run {
-  const queue = workQueue(name);
+export function startNodeController(
+  { informers, newController }: ManagerContext,
+  instances: Instances,
+  periodMs: number,
+): Runnable {
   const nodes = informers.informer(resourceTypes.nodes);
-  nodes.addHandler({
-    added: (node) => queue.add(node.metadata.name),
-    updated: (_before, node) => isUninitialized(node) && queue.add(node.metadata.name),
-  });
   const reconcile = async (key: string, signal: AbortSignal) => {
     let node = nodes.get(key);
     if (node === undefined || (!isUninitialized(node) && node.spec?.providerID === undefined)) return done;
@@ -30,7 +28,9 @@ export function startNodeController({ informers, log, workQueue }: CloudContext,
     if (isUninitialized(node)) await nodes.resource.update(initialized(node, metadata), { signal });
     return { requeueAfterMs: periodMs };
   };
-  return (signal) => runController({ name, queue, workers: 1, reconcile, log }, signal);
+  return newController(name)
+    .for(nodes, { update: (_before, node) => isUninitialized(node) })
+    .complete(reconcile);
 }
 
 function isUninitialized({ spec }: Node): boolean {

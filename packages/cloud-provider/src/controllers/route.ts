@@ -1,8 +1,7 @@
 import { equalJson, type Node, type Persisted, resourceTypes } from '@flotilla/api';
 import { errorMessage, inRange, ipv4Range, isIpv4 } from '@flotilla/base';
-import { runController, timestamp, withCondition } from '@flotilla/controller-kit';
+import { changed, type ManagerContext, type Runnable, timestamp, withCondition } from '@flotilla/controller-kit';
 import type { Route, Routes } from '../provider.js';
-import type { CloudContext, Run } from './context.js';
 
 const name = 'node-route-controller';
 const everything = 'all';
@@ -15,19 +14,13 @@ const created = {
 const failed = { ...created, status: 'True', reason: 'NoRouteCreated', message: 'RouteController failed to create a route' };
 
 /** Keeps one route per node's pod CIDR, and reports it in the node's NetworkUnavailable condition. Routes outside `clusterCidr` are left alone. */
-export function startRouteController(context: CloudContext, routes: Routes, clusterCidr: string, periodMs: number): Run {
-  const { informers, clock, log } = context;
-  const queue = context.workQueue(name);
+export function startRouteController(context: ManagerContext, routes: Routes, clusterCidr: string, periodMs: number): Runnable {
+  const { informers, clock, newController } = context;
   const nodes = informers.informer(resourceTypes.nodes);
   const events = context.recorder('route_controller');
   const cluster = ipv4Range(clusterCidr);
-  const enqueue = () => queue.add(everything);
-  nodes.addHandler({
-    added: enqueue,
-    updated: (before, node) => !equalJson(routeOf(before), routeOf(node)) && enqueue(),
-    deleted: enqueue,
-  });
-  enqueue();
+  const controller = newController(name).watches(nodes, () => [everything], changed(routeOf));
+  controller.queue.add(everything); // deletes stale routes even if there is no node
 
   const ensure = async (node: Persisted<Node>, route: Route): Promise<boolean> => {
     try {
@@ -59,7 +52,7 @@ export function startRouteController(context: CloudContext, routes: Routes, clus
     }
     return { requeueAfterMs: periodMs };
   };
-  return (signal) => runController({ name, queue, workers: 1, reconcile, log }, signal);
+  return controller.complete(reconcile);
 }
 
 function routeOf({ spec, status }: Node): Route | undefined {

@@ -1,27 +1,19 @@
 import { equalJson, hasReason, resourceTypes, type Service } from '@flotilla/api';
-import { done, runController } from '@flotilla/controller-kit';
+import { done, type ManagerContext, type Runnable, together } from '@flotilla/controller-kit';
 import type { LoadBalancers } from '../provider.js';
-import type { CloudContext, Run } from './context.js';
 
 const name = 'service-lb-controller';
 const everything = 'all';
 
 /** Gives the provider all Services whenever a LoadBalancer Service changes, and writes the resulting statuses and events. */
-export function startServiceController({ informers, log, recorder, workQueue }: CloudContext, loadBalancers: LoadBalancers): Run {
-  const queue = workQueue(name);
+export function startServiceController(
+  { informers, recorder, newController }: ManagerContext,
+  loadBalancers: LoadBalancers,
+): Runnable {
   const services = informers.informer(resourceTypes.services);
   const events = recorder('service-controller');
-  const enqueue = ({ spec, status }: Service) => {
-    if (spec.type === 'LoadBalancer' || status?.loadBalancer?.ingress !== undefined) queue.add(everything);
-  };
-  services.addHandler({
-    added: enqueue,
-    updated(before, after) {
-      enqueue(before);
-      enqueue(after);
-    },
-    deleted: enqueue,
-  });
+  const ifLoadBalancer = ({ spec, status }: Service) =>
+    spec.type === 'LoadBalancer' || status?.loadBalancer?.ingress !== undefined ? [everything] : [];
 
   const reconcile = async (_key: string, signal: AbortSignal) => {
     for (const [key, assignment] of await loadBalancers.sync(services.list())) {
@@ -46,7 +38,7 @@ export function startServiceController({ informers, log, recorder, workQueue }: 
     }
     return done;
   };
-  return async (signal) => {
-    await Promise.all([runController({ name, queue, workers: 1, reconcile, log }, signal), loadBalancers.run(signal)]);
-  };
+  return together(newController(name).watches(services, ifLoadBalancer).complete(reconcile), (signal) =>
+    loadBalancers.run(signal),
+  );
 }

@@ -1,6 +1,6 @@
 import { hasReason, type KubernetesObject, type Persisted, resourceTypes } from '@flotilla/api';
-import { joinKey, keyOf, type ResourceType } from '@flotilla/client';
-import { done, runController } from '@flotilla/controller-kit';
+import { joinKey, type ResourceType } from '@flotilla/client';
+import { done, only } from '@flotilla/controller-kit';
 import type { Controller } from '../controller.js';
 import type { ManagerSettings } from '../settings.js';
 
@@ -18,18 +18,12 @@ export function defaultObjectController<T extends KubernetesObject>(description:
   return {
     name,
     ...(alias !== undefined && { alias }),
-    start({ client, informers, log, settings, workQueue }) {
-      const queue = workQueue(name);
+    start({ client, informers, settings, newController }) {
       const namespaces = informers.informer(resourceTypes.namespaces);
       const objects = informers.informer<T>(type);
       const resource = client.resource<T>(type);
-      const wake = (namespace: Persisted) => queue.add(keyOf(namespace));
-      const wakeNamespace = ({ metadata }: Persisted<T>) => {
-        const wanted = description.object(metadata.namespace ?? '', settings);
-        if (wanted?.metadata.name === metadata.name) queue.add(metadata.namespace ?? '');
-      };
-      namespaces.addHandler({ added: wake, updated: (_before, namespace) => wake(namespace) });
-      objects.addHandler({ updated: (_before, object) => wakeNamespace(object), deleted: wakeNamespace });
+      const namespaceOf = ({ metadata: { name: objectName, namespace = '' } }: Persisted<T>) =>
+        description.object(namespace, settings)?.metadata.name === objectName ? [namespace] : [];
 
       const reconcile = async (key: string, signal: AbortSignal) => {
         const namespace = namespaces.get(key);
@@ -45,7 +39,7 @@ export function defaultObjectController<T extends KubernetesObject>(description:
         }
         return done;
       };
-      return (signal) => runController({ name, queue, workers: 1, reconcile, log }, signal);
+      return newController(name).for(namespaces).watches(objects, namespaceOf, only('update', 'delete')).complete(reconcile);
     },
   };
 }

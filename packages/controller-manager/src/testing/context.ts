@@ -1,8 +1,7 @@
-import { resourceTypes } from '@flotilla/api';
-import { type BackoffLimits, type Random, silentLogger } from '@flotilla/base';
-import { type ApiClient, InformerFactory } from '@flotilla/client';
+import { type Random, silentLogger } from '@flotilla/base';
+import type { ApiClient } from '@flotilla/client';
 import { testClock, testRandom } from '@flotilla/client/testing';
-import { EventRecorder, WorkQueue } from '@flotilla/controller-kit';
+import { managerContext } from '@flotilla/controller-kit';
 import type { ControllerContext } from '../controller.js';
 import type { ManagerSettings } from '../settings.js';
 import { ServedResources } from '../shared/served-resources.js';
@@ -24,11 +23,6 @@ export function testContext(
   settings: Partial<ManagerSettings> = {},
   random: Random = testRandom,
 ): ControllerContext {
-  const tools = { clock: testClock, random, log: silentLogger };
-  const informers = new InformerFactory(client, { initialResourceVersion: '' });
-  const recorder = (component: string) =>
-    new EventRecorder({ ...tools, events: client.resource(resourceTypes.events), component });
-  const served = new ServedResources(client, informers);
-  const workQueue = (_name: string, retry?: BackoffLimits) => new WorkQueue({ ...tools, ...(retry !== undefined && { retry }) });
-  return { client, informers, served, ...tools, settings: { ...defaultSettings, ...settings }, recorder, workQueue };
+  const context = managerContext(client, { clock: testClock, random, log: silentLogger });
+  return { ...context, served: new ServedResources(client, context.informers), settings: { ...defaultSettings, ...settings } };
 }

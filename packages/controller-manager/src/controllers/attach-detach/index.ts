@@ -1,21 +1,19 @@
-import { claimNamesOf, equalJson, type Node, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
+import { claimNamesOf, type Node, type Persisted, type PersistentVolumeClaim, type Pod, resourceTypes } from '@flotilla/api';
 import { byNodeName, namespaceIndex, nodeNameIndex } from '@flotilla/client';
-import { podIsTerminal, runController } from '@flotilla/controller-kit';
+import { changed, only, podIsTerminal } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { AttachDetach, attachedNodeIndex, volumeIndex } from './reconcile.js';
 
 const name = 'persistentvolume-attach-detach-controller';
 
 /**
- * Volumes of CSI drivers are attached to the nodes whose pods need them, and detached when no pod does and the node has unmounted them. Drivers that
- * need no attaching are left out. Woken by pods with claims, claims, attachments and nodes; creates and deletes VolumeAttachments, which a driver's
- * external attacher carries out, and updates `volumesAttached` of nodes.
+ * Attaches CSI volumes to the nodes whose pods need them, and detaches them once they are unneeded and unmounted. It creates and deletes
+ * VolumeAttachments for the driver's external attacher, and updates `volumesAttached` of nodes. Keys are node names.
  */
 export const attachDetachController: Controller = {
   name,
   alias: 'attachdetach',
-  start({ informers, clock, log, recorder, workQueue }) {
-    const queue = workQueue(name);
+  start({ informers, clock, recorder, newController }) {
     const pods = informers.informer(resourceTypes.pods);
     const nodes = informers.informer(resourceTypes.nodes);
     const claims = informers.informer(resourceTypes.persistentVolumeClaims);
@@ -23,6 +21,7 @@ export const attachDetachController: Controller = {
     const attachments = informers.informer(resourceTypes.volumeAttachments);
     const drivers = informers.informer(resourceTypes.csiDrivers);
     pods.addIndex(nodeNameIndex, byNodeName);
+    claims.addIndex(volumeIndex, ({ spec }) => [spec.volumeName ?? '']);
     attachments.addIndex(attachedNodeIndex, ({ spec }) => [spec.nodeName]);
     attachments.addIndex(volumeIndex, ({ spec }) => [spec.source.persistentVolumeName ?? '']);
     const caches = {
@@ -32,54 +31,39 @@ export const attachDetachController: Controller = {
     };
     const attacher = new AttachDetach({ nodes, pods, attachments, caches, clock, events: recorder('attachdetach-controller') });
 
-    const wake = (pod: Persisted<Pod>) => {
-      if ((pod.spec.nodeName ?? '') !== '' && claimNamesOf(pod).length > 0) queue.add(pod.spec.nodeName ?? '');
-    };
-    pods.addHandler({
-      added: wake,
-      updated(before, pod) {
-        if (before.spec.nodeName !== pod.spec.nodeName || podIsTerminal(before) !== podIsTerminal(pod)) wake(pod);
-      },
-      deleted: wake,
-    });
-    const wakeUsers = (namespace: string | undefined, claim: string | undefined) => {
-      for (const pod of pods.byIndex(namespaceIndex, namespace ?? '')) if (claimNamesOf(pod).includes(claim ?? '')) wake(pod);
-    };
-    claims.addHandler({
-      added: ({ metadata }) => wakeUsers(metadata.namespace, metadata.name),
-      updated(before, { metadata, spec }) {
-        if (before.spec.volumeName !== spec.volumeName) wakeUsers(metadata.namespace, metadata.name);
-      },
-    });
+    const nodesOfClaim = ({ metadata }: Persisted<PersistentVolumeClaim>) =>
+      pods
+        .byIndex(namespaceIndex, metadata.namespace ?? '')
+        .filter((pod) => claimNamesOf(pod).includes(metadata.name))
+        .flatMap(nodeOfPod);
+    const nodesOfVolume = ({ metadata }: Persisted) => claims.byIndex(volumeIndex, metadata.name).flatMap(nodesOfClaim);
     // A pod, its claim and its volume arrive on separate watches, in any order.
-    claims.addIndex(volumeIndex, ({ spec }) => [spec.volumeName ?? '']);
-    volumes.addHandler({
-      added(volume) {
-        for (const { metadata } of claims.byIndex(volumeIndex, volume.metadata.name))
-          wakeUsers(metadata.namespace, metadata.name);
-      },
-    });
-    const wakeNodes = (attachment: ReturnType<typeof attachments.list>[number]) => {
-      for (const node of attacher.seen(attachment)) queue.add(node);
-    };
-    attachments.addHandler({ added: wakeNodes, updated: (_before, attachment) => wakeNodes(attachment), deleted: wakeNodes });
-    const wakeAll = () => {
-      for (const { spec } of attachments.list()) queue.add(spec.nodeName);
-    };
-    drivers.addHandler({ added: wakeAll });
-    nodes.addHandler({
-      added: ({ metadata }) => queue.add(metadata.name),
-      updated(before, node) {
-        if (!equalJson(attachmentPart(before), attachmentPart(node))) queue.add(node.metadata.name);
-      },
-      deleted: ({ metadata }) => queue.add(metadata.name),
-    });
-    return (signal) =>
-      runController({ name, queue, workers: 1, reconcile: (key, stop) => attacher.reconcile(key, stop), log }, signal);
+    return newController(name)
+      .for(nodes, changed(attachmentPart))
+      .watches(
+        pods,
+        nodeOfPod,
+        changed((pod) => [pod.spec.nodeName, podIsTerminal(pod)]),
+      )
+      .watches(
+        claims,
+        nodesOfClaim,
+        only('create', 'update'),
+        changed(({ spec }) => spec.volumeName),
+      )
+      .watches(volumes, nodesOfVolume, only('create'))
+      .watches(attachments, (attachment) => attacher.seen(attachment))
+      .watches(drivers, () => attachments.list().map(({ spec }) => spec.nodeName), only('create'))
+      .complete((key, signal) => attacher.reconcile(key, signal));
   },
 };
 
-/** What of a node decides about its volumes. */
+/** The node of a pod with claims. */
+function nodeOfPod(pod: Persisted<Pod>): readonly string[] {
+  return pod.spec.nodeName && claimNamesOf(pod).length > 0 ? [pod.spec.nodeName] : [];
+}
+
+/** The fields of a node that affect its volumes. */
 function attachmentPart({ spec, status }: Node): unknown {
   const ready = status?.conditions?.find(({ type }) => type === 'Ready')?.status;
   return [status?.volumesInUse ?? [], status?.volumesAttached ?? [], ready ?? '', spec?.taints ?? []];

@@ -1,5 +1,6 @@
 import { type ConfigMap, equalJson, type Persisted, resourceTypes, type Secret } from '@flotilla/api';
-import { done, runController } from '@flotilla/controller-kit';
+import { keyOf } from '@flotilla/client';
+import { done } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { detachedSignature, signingToken, tokenSecrets } from './tokens.js';
 
@@ -17,24 +18,17 @@ function signedData({ data = {} }: ConfigMap, secrets: readonly Secret[], nowMs:
   return Object.fromEntries([...others, ...signatures]);
 }
 
-/**
- * Signs the ConfigMap `kube-public/cluster-info` with each bootstrap token, so that who joins with one can trust it. Woken by both;
- * updates the ConfigMap.
- */
+/** Signs the ConfigMap `kube-public/cluster-info` with each bootstrap token, so that a joining node can verify it. */
 export const bootstrapSignerController: Controller = {
   name,
   alias: 'bootstrapsigner',
   offByDefault: true,
-  start({ informers, clock, log, workQueue }) {
-    const queue = workQueue(name);
+  start({ informers, clock, newController }) {
     const secrets = informers.informer(resourceTypes.secrets, tokenSecrets);
     const maps = informers.informer(resourceTypes.configMaps, {
       namespace: 'kube-public',
       fieldSelector: `metadata.name=${clusterInfo}`,
     });
-    const wake = () => queue.add(clusterInfo);
-    secrets.addHandler({ added: wake, updated: wake, deleted: wake });
-    maps.addHandler({ added: wake, updated: wake });
 
     const reconcile = async (_key: string, signal: AbortSignal) => {
       const [map]: readonly (Persisted<ConfigMap> | undefined)[] = maps.list();
@@ -43,6 +37,9 @@ export const bootstrapSignerController: Controller = {
       if (!equalJson(data, map.data ?? {})) await maps.resource.update({ ...map, data }, { signal });
       return done;
     };
-    return (signal) => runController({ name, queue, workers: 1, reconcile, log }, signal);
+    return newController(name)
+      .for(maps)
+      .watches(secrets, () => maps.list().map(keyOf))
+      .complete(reconcile);
   },
 };

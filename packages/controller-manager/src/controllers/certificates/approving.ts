@@ -1,6 +1,6 @@
 import { type EndpointSlice, type Node, resourceTypes, type Service } from '@flotilla/api';
 import type { ApiClient, ObjectReader } from '@flotilla/client';
-import { done, type ReconcileResult, runController } from '@flotilla/controller-kit';
+import { done, matching, type ReconcileResult } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { unlessGone } from '../../shared/absence.js';
 import { hasCondition, isIssued, pemOf, type Request, withRequestCondition } from './requests.js';
@@ -56,19 +56,18 @@ function isKubeletClient({ spec }: Request, asked: Asked): boolean {
   return spec.signerName === kubeletClient && signerRules[kubeletClient]?.(asked, spec.usages ?? []) === undefined;
 }
 
-/** Kubelets' requests for their certificates are approved. Woken by requests; updates their approval. */
+/** Approves kubelets' CertificateSigningRequests. */
 export const certificateApprovingController: Controller = {
   name,
   alias: 'csrapproving',
-  start({ client, informers, log, workQueue }) {
-    const queue = workQueue(name);
+  start({ client, informers, newController }) {
     const requests = informers.informer(resourceTypes.certificateSigningRequests);
-    const wake = ({ metadata, spec }: Request) => {
-      if (spec.signerName === kubeletClient || spec.signerName === kubeletServing) queue.add(metadata.name);
-    };
-    requests.addHandler({ added: wake, updated: (_before, request) => wake(request) });
-    const reconcile = (key: string, signal: AbortSignal) => approve(key, client, requests, signal);
-    return (signal) => runController({ name, queue, workers, reconcile, log }, signal);
+    return newController(name, { workers })
+      .for(
+        requests,
+        matching(({ spec }) => spec.signerName === kubeletClient || spec.signerName === kubeletServing),
+      )
+      .complete((key, signal) => approve(key, client, requests, signal));
   },
 };
 

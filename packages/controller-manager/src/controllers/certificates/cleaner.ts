@@ -9,7 +9,7 @@ const periodMs = 3_600_000;
 const decidedMaxMs = 3_600_000;
 const pendingMaxMs = 24 * 3_600_000;
 
-/** Requests that nobody will look at any more go. Woken by time; deletes requests. */
+/** Periodically deletes old CertificateSigningRequests. */
 export const certificateCleanerController: Controller = {
   name: 'certificatesigningrequest-cleaner-controller',
   alias: 'csrcleaner',

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { resourceTypes } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import type { ApiClient, ObjectReader } from '@flotilla/client';
-import { done, type ReconcileResult, runController } from '@flotilla/controller-kit';
+import { done, type ReconcileResult } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import type { SigningSettings } from '../../settings.js';
 import { unlessGone } from '../../shared/absence.js';
@@ -17,19 +17,17 @@ const backdateMs = 5 * 60_000;
 const shortMs = 8 * 3_600_000;
 const durationMinMs = 10 * 60_000;
 
-/** Approved requests to Kubernetes' own signers are signed. Woken by requests; updates their status. */
+/** Signs approved CertificateSigningRequests for Kubernetes' built-in signers. */
 export const certificateSigningController: Controller = {
   name,
   alias: 'csrsigning',
-  start({ client, informers, log, settings, workQueue }) {
+  start({ client, informers, settings, newController }) {
     const { signing } = settings;
     if (signing === undefined) return async () => undefined;
-    const queue = workQueue(name);
     const requests = informers.informer(resourceTypes.certificateSigningRequests);
-    const wake = ({ metadata }: Request) => queue.add(metadata.name);
-    requests.addHandler({ added: wake, updated: (_before, request) => wake(request) });
-    const reconcile = (key: string, signal: AbortSignal) => sign(key, { client, requests, signing }, signal);
-    return (signal) => runController({ name, queue, workers, reconcile, log }, signal);
+    return newController(name, { workers })
+      .for(requests)
+      .complete((key, signal) => sign(key, { client, requests, signing }, signal));
   },
 };
 

@@ -1,26 +1,19 @@
 import { type ClusterRole, equalJson, type Persisted, resourceTypes } from '@flotilla/api';
 import { keyOf } from '@flotilla/client';
-import { done, runController } from '@flotilla/controller-kit';
+import { done } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { unlessGone } from '../../shared/absence.js';
 import { aggregatedRules } from './aggregate.js';
 
 const name = 'clusterrole-aggregation-controller';
 
-/** Cluster roles with an aggregationRule have the rules of those that it selects. Woken by cluster roles; applies to them. */
+/** Gives each ClusterRole with an aggregationRule the rules of the roles that it selects. */
 export const clusterRoleAggregationController: Controller = {
   name,
   alias: 'clusterrole-aggregation',
-  start({ client, informers, log, workQueue }) {
-    const queue = workQueue(name);
+  start({ client, informers, newController }) {
     const roles = informers.informer(resourceTypes.clusterRoles);
     const resource = client.resource(resourceTypes.clusterRoles);
-    // Any role may be a part of any other, by the labels that it has or had: there are few that aggregate.
-    const wake = () => {
-      for (const role of roles.list()) if (aggregates(role)) queue.add(keyOf(role));
-    };
-    roles.addHandler({ added: wake, updated: wake, deleted: wake });
-
     const reconcile = async (key: string, signal: AbortSignal) => {
       const role = roles.get(key);
       if (role === undefined || !aggregates(role)) return done;
@@ -32,7 +25,10 @@ export const clusterRoleAggregationController: Controller = {
       await unlessGone(resource.patch(metadata.name, applied, { type: 'apply', force: true, fieldManager: name, signal }));
       return done;
     };
-    return (signal) => runController({ name, queue, workers: 1, reconcile, log }, signal);
+    // Any role may be part of any other, by its old or new labels. Few roles aggregate, so all of those are enqueued.
+    return newController(name)
+      .watches(roles, () => roles.list().filter(aggregates).map(keyOf))
+      .complete(reconcile);
   },
 };
 

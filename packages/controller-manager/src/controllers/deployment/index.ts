@@ -1,50 +1,42 @@
-import { resourceTypes } from '@flotilla/api';
-import { joinKey, keyOf } from '@flotilla/client';
-import { controllerOf, runController } from '@flotilla/controller-kit';
+import { type Persisted, type Pod, resourceTypes } from '@flotilla/api';
+import { joinKey } from '@flotilla/client';
+import { controllerOf, only } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { byOrphanNamespace, orphanIndex } from '../../shared/orphans.js';
-import { wakeOwners } from '../../shared/wake-owners.js';
 import { reconcile } from './reconcile.js';
 
+const name = 'deployment-controller';
 const workers = 5;
 
-/** Deployments roll out their template. Woken by Deployments, ReplicaSets and ended pods; writes Deployments, ReplicaSets, events. */
+/** Rolls out the pod template of each Deployment by creating and scaling ReplicaSets. */
 export const deploymentController: Controller = {
-  name: 'deployment-controller',
+  name,
   alias: 'deployment',
-  start({ client, informers, clock, log, recorder, workQueue }) {
-    const queue = workQueue('deployment-controller');
+  start({ client, informers, clock, recorder, newController }) {
     const deployments = informers.informer(resourceTypes.deployments);
     const replicaSets = informers.informer(resourceTypes.replicaSets);
     const pods = informers.informer(resourceTypes.pods);
     replicaSets.addIndex(orphanIndex, byOrphanNamespace);
 
-    deployments.addHandler({
-      added: (deployment) => queue.add(keyOf(deployment)),
-      updated: (_before, deployment) => queue.add(keyOf(deployment)),
-    });
-    wakeOwners(deployments, replicaSets, queue, ({ spec }) => spec.selector);
-    pods.addHandler({
-      // A Deployment that recreates waits for its last old pod to be gone.
-      deleted(pod) {
-        const replicaSet = replicaSets.get(joinKey(pod.metadata.namespace, controllerOf(pod)?.name ?? ''));
-        const owner = replicaSet === undefined ? undefined : controllerOf(replicaSet);
-        if (owner === undefined) return;
-        const key = joinKey(pod.metadata.namespace, owner.name);
-        if (deployments.get(key)?.spec.strategy?.type === 'Recreate') queue.add(key);
-      },
-    });
-
+    // With the Recreate strategy, a Deployment waits for its last old pod to be deleted.
+    const recreatingOwner = ({ metadata }: Persisted<Pod>) => {
+      const replicaSet = replicaSets.get(joinKey(metadata.namespace, controllerOf({ metadata })?.name ?? ''));
+      const key = joinKey(metadata.namespace, (replicaSet && controllerOf(replicaSet))?.name ?? '');
+      return deployments.get(key)?.spec.strategy?.type === 'Recreate' ? [key] : [];
+    };
     const deps = {
       deployments,
       replicaSets,
       pods,
       deploymentClient: client.resource(resourceTypes.deployments),
       replicaSetClient: client.resource(resourceTypes.replicaSets),
-      recorder: recorder('deployment-controller'),
+      recorder: recorder(name),
       clock,
     };
-    const run = (key: string, signal: AbortSignal) => reconcile(key, deps, signal);
-    return (signal) => runController({ name: 'deployment-controller', queue, workers, reconcile: run, log }, signal);
+    return newController(name, { workers })
+      .for(deployments)
+      .owns(replicaSets, ({ spec }) => spec.selector)
+      .watches(pods, recreatingOwner, only('delete'))
+      .complete((key, signal) => reconcile(key, deps, signal));
   },
 };

@@ -1,48 +1,38 @@
 import { equalJson, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
 import { keyOf, namespaceIndex } from '@flotilla/client';
-import { runController } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { reconcile, selects } from './reconcile.js';
 import { scaleFinder } from './scale.js';
 
 const name = 'disruption-controller';
-const workers = 1;
 
-/** Says of each PodDisruptionBudget how many evictions it allows. Woken by budgets and pods; updates budgets' status, writes events. */
+/** Reports in the status of each PodDisruptionBudget how many evictions it allows. */
 export const disruptionController: Controller = {
   name,
   alias: 'disruption',
-  start({ client, informers, served, log, recorder, workQueue }) {
-    const queue = workQueue(name);
+  start({ client, informers, served, recorder, newController }) {
     const budgets = informers.informer(resourceTypes.podDisruptionBudgets);
     const pods = informers.informer(resourceTypes.pods);
     const events = recorder('controllermanager');
-    const wakeBudgets = (pod: Persisted<Pod>) => {
+    const budgetsOf = (pod: Persisted<Pod>) => {
       const { namespace = '', name: podName } = pod.metadata;
-      const [chosen, ...others] = budgets.byIndex(namespaceIndex, namespace).filter((budget) => selects(budget, pod));
-      if (chosen === undefined) return;
-      for (const budget of [chosen, ...others]) queue.add(keyOf(budget));
-      if (others.length === 0) return;
-      // In Kubernetes' words, though all of them are looked at here. Evictions of such a pod are refused.
-      const which = `Chose "${chosen.metadata.name}" arbitrarily.`;
-      const what = `Pod "${namespace}"/"${podName}" matches multiple PodDisruptionBudgets.  ${which}`;
-      events.warning(pod, 'MultiplePodDisruptionBudgets', what);
+      const selecting = budgets.byIndex(namespaceIndex, namespace).filter((budget) => selects(budget, pod));
+      if (selecting.length > 1) {
+        // Kubernetes' message, although all of the budgets are reconciled here. Evictions of such a pod are rejected.
+        const which = `Chose "${selecting[0]?.metadata.name}" arbitrarily.`;
+        const what = `Pod "${namespace}"/"${podName}" matches multiple PodDisruptionBudgets.  ${which}`;
+        events.warning(pod, 'MultiplePodDisruptionBudgets', what);
+      }
+      return selecting.map(keyOf);
     };
-    budgets.addHandler({
-      added: (budget) => queue.add(keyOf(budget)),
-      updated: (_before, budget) => queue.add(keyOf(budget)),
-    });
-    pods.addHandler({
-      added: wakeBudgets,
-      updated(before, pod) {
-        if (!equalJson(before.metadata.labels, pod.metadata.labels)) wakeBudgets(before);
-        wakeBudgets(pod);
-      },
-      deleted: wakeBudgets,
-    });
+    // Not a plain map function, which would record the event twice per update.
+    const update = (before: Persisted<Pod>, pod: Persisted<Pod>) =>
+      (equalJson(before.metadata.labels, pod.metadata.labels) ? [pod] : [before, pod]).flatMap(budgetsOf);
     const expectedScale = scaleFinder(informers, client, served);
     const deps = { client, budgets, pods, recorder: events, expectedScale };
-    const run = (key: string, signal: AbortSignal) => reconcile(key, deps, signal);
-    return (signal) => runController({ name, queue, workers, reconcile: run, log }, signal);
+    return newController(name)
+      .for(budgets)
+      .watches(pods, { create: budgetsOf, update, delete: budgetsOf })
+      .complete((key, signal) => reconcile(key, deps, signal));
   },
 };

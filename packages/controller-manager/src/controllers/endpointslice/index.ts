@@ -1,6 +1,6 @@
-import { equalJson, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
+import { type Node, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
 import { keyOf, namespaceIndex } from '@flotilla/client';
-import { runController } from '@flotilla/controller-kit';
+import { changed, type EventHandler, ownKey, type Runnable } from '@flotilla/controller-kit';
 import type { Controller, ControllerContext } from '../../controller.js';
 import { wantsHints, ZoneHints } from './hints.js';
 import { selects } from './plan.js';
@@ -31,10 +31,8 @@ export const endpointsController: Controller = {
       : async () => {},
 };
 
-/** Triggered by Services, pods, zones of nodes, and changes to its own results. */
-function startLoop(context: ControllerContext, writes: EndpointDeps['writes']): ReturnType<Controller['start']> {
-  const { client, informers, log, recorder, workQueue } = context;
-  const queue = workQueue('endpointslice-controller');
+function startLoop(context: ControllerContext, writes: EndpointDeps['writes']): Runnable {
+  const { client, informers, recorder, newController } = context;
   const services = informers.informer(resourceTypes.services);
   const pods = informers.informer(resourceTypes.pods);
   const nodes = informers.informer(resourceTypes.nodes);
@@ -42,44 +40,19 @@ function startLoop(context: ControllerContext, writes: EndpointDeps['writes']): 
   const endpoints = informers.informer(resourceTypes.endpoints);
   slices.addIndex(serviceIndex, byService);
 
-  const wake = (object: Persisted) => queue.add(keyOf(object));
-  const wakeServices = (pod: Persisted<Pod>) => {
-    for (const service of services.byIndex(namespaceIndex, pod.metadata.namespace ?? '')) {
-      if (selects(service, pod)) wake(service);
-    }
+  const servicesOf = (pod: Persisted<Pod>) =>
+    services
+      .byIndex(namespaceIndex, pod.metadata.namespace ?? '')
+      .filter((service) => selects(service, pod))
+      .map(keyOf);
+  const all = () => services.list().map(keyOf);
+  const hinted = () => services.list().filter(wantsHints).map(keyOf);
+  // Every endpoint has its node's zone. Only hints depend on the capacity of zones.
+  const topologyHandler: EventHandler<Node> = {
+    create: (node) => (zoneOf(node) === undefined ? hinted() : all()),
+    update: (before, node) => (zoneOf(before) === zoneOf(node) ? hinted() : all()),
+    delete: hinted,
   };
-  services.addHandler({ added: wake, updated: (_before, service) => wake(service), deleted: wake });
-  pods.addHandler({
-    added: wakeServices,
-    updated(before, pod) {
-      if (before.metadata.labels !== pod.metadata.labels) wakeServices(before);
-      wakeServices(pod);
-    },
-    deleted: wakeServices,
-  });
-  const wakeHinted = () => {
-    for (const service of services.list()) if (wantsHints(service)) wake(service);
-  };
-  const wakeAll = () => {
-    for (const service of services.list()) wake(service);
-  };
-  nodes.addHandler({
-    added: (node) => {
-      if (zoneOf(node) !== undefined) wakeAll();
-      else wakeHinted();
-    },
-    updated: (before, node) => {
-      if (zoneOf(before) !== zoneOf(node)) wakeAll();
-      else if (!equalJson(capacityOf(before) ?? null, capacityOf(node) ?? null)) wakeHinted();
-    },
-    deleted: wakeHinted,
-  });
-  const wakeOfSlice = (slice: Parameters<typeof byService>[0]) => {
-    for (const key of byService(slice)) queue.add(key);
-  };
-  slices.addHandler({ added: wakeOfSlice, updated: (_before, slice) => wakeOfSlice(slice), deleted: wakeOfSlice });
-  endpoints.addHandler({ added: wake, updated: (_before, object) => wake(object), deleted: wake });
-
   const deps = {
     services,
     pods,
@@ -92,6 +65,15 @@ function startLoop(context: ControllerContext, writes: EndpointDeps['writes']): 
     triggerTimes: new TriggerTimes(),
     hints: new ZoneHints(recorder('endpoint-slice-controller')),
   };
-  const run = (key: string, signal: AbortSignal) => reconcile(key, deps, signal);
-  return (signal) => runController({ name: 'endpointslice-controller', queue, workers, reconcile: run, log }, signal);
+  return newController(slicesName, { workers })
+    .for(services)
+    .watches(pods, servicesOf)
+    .watches(
+      nodes,
+      topologyHandler,
+      changed((node) => [zoneOf(node), capacityOf(node)]),
+    )
+    .watches(slices, byService)
+    .watches(endpoints, ownKey)
+    .complete((key, signal) => reconcile(key, deps, signal));
 }

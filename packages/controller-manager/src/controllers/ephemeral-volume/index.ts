@@ -1,6 +1,6 @@
 import { claimNameOf, type Persisted, type PersistentVolumeClaim, type Pod, resourceTypes } from '@flotilla/api';
 import { joinKey, keyOf } from '@flotilla/client';
-import { controllerReference, done, isControlledBy, podIsTerminal, runController } from '@flotilla/controller-kit';
+import { controllerReference, done, isControlledBy, matching, only, podIsTerminal } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { createOnce } from '../../shared/create-once.js';
 
@@ -29,27 +29,19 @@ function claimsOfPod(pod: Persisted<Pod>): readonly { readonly volume: string; r
   });
 }
 
-/** Makes the claims of pods with `ephemeral` volumes. Woken by pods and claims that go; creates PersistentVolumeClaims. */
+/** Creates the PersistentVolumeClaims of pods' `ephemeral` volumes. */
 export const ephemeralVolumeController: Controller = {
   name,
   alias: 'ephemeral-volume',
-  start({ informers, log, recorder, workQueue }) {
-    const queue = workQueue(name);
+  start({ informers, recorder, newController }) {
     const pods = informers.informer(resourceTypes.pods);
     const claims = informers.informer(resourceTypes.persistentVolumeClaims);
     const events = recorder('ephemeral_volume');
-    pods.addHandler({
-      added(pod) {
-        if (pod.spec.volumes?.some(({ ephemeral }) => ephemeral !== undefined) === true) queue.add(keyOf(pod));
-      },
-    });
-    claims.addHandler({
-      deleted({ metadata }) {
-        for (const owner of metadata.ownerReferences ?? []) {
-          if (owner.kind === 'Pod') queue.add(joinKey(metadata.namespace, owner.name));
-        }
-      },
-    });
+    const hasEphemeralVolume = ({ spec }: Pod) => spec.volumes?.some(({ ephemeral }) => ephemeral !== undefined) === true;
+    const owningPods = ({ metadata }: Persisted) =>
+      (metadata.ownerReferences ?? [])
+        .filter(({ kind }) => kind === 'Pod')
+        .map((owner) => joinKey(metadata.namespace, owner.name));
 
     const reconcile = async (key: string, signal: AbortSignal) => {
       const pod = pods.get(key);
@@ -65,6 +57,9 @@ export const ephemeralVolumeController: Controller = {
       }
       return done;
     };
-    return (signal) => runController({ name, queue, workers: 5, reconcile, log }, signal);
+    return newController(name, { workers: 5 })
+      .for(pods, only('create'), matching(hasEphemeralVolume))
+      .watches(claims, owningPods, only('delete'))
+      .complete(reconcile);
   },
 };

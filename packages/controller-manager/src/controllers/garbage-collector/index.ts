@@ -1,6 +1,5 @@
 import { equalJson, type KubernetesObject, type Persisted } from '@flotilla/api';
 import type { ServedResource } from '@flotilla/client';
-import { runController } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { isDeletingInForeground, isOrphaning } from './plan.js';
 import { reconcile } from './reconcile.js';
@@ -9,45 +8,41 @@ import { GarbageResources, idOf, isCollectable } from './resources.js';
 const name = 'garbage-collector-controller';
 const workers = 10;
 
-/** Objects go when all their owners are gone. Woken by objects of every kind; deletes and patches any. */
+/** Deletes objects whose owners are all gone. Watches every served resource. */
 export const garbageCollector: Controller = {
   name,
   alias: 'garbagecollector',
-  start({ client, informers, served, clock, log, recorder, workQueue }) {
-    const queue = workQueue(name);
+  start({ client, informers, served, clock, log, recorder, newController }) {
+    const controller = newController(name, { workers });
+    const { queue } = controller;
     const resources = new GarbageResources(clock);
-    const wake = (resource: ServedResource, object: Persisted) => {
-      const owned = (object.metadata.ownerReferences?.length ?? 0) > 0;
-      if (owned || isDeletingInForeground(object) || isOrphaning(object)) queue.add(resources.keyOf(idOf(resource, object)));
-    };
-    const wakeDependents = (uid: string) => {
-      for (const { resource, object } of resources.dependentsOf(uid)) queue.add(resources.keyOf(idOf(resource, object)));
-    };
-    const wakeOwners = (dependent: Persisted) => {
-      for (const owner of dependent.metadata.ownerReferences ?? []) {
+    const dependentsOf = ({ metadata }: Persisted) =>
+      resources.dependentsOf(metadata.uid).map(({ resource, object }) => resources.keyOf(idOf(resource, object)));
+    const ownersOf = ({ metadata }: Persisted) =>
+      (metadata.ownerReferences ?? []).flatMap((owner) => {
         const resource = resources.resourceOf(owner);
-        const namespace = resource?.namespaced === true ? (dependent.metadata.namespace ?? '') : '';
-        if (resource !== undefined) queue.add(resources.keyOf({ resource, namespace, name: owner.name, uid: owner.uid }));
-      }
-    };
+        const namespace = resource?.namespaced === true ? (metadata.namespace ?? '') : '';
+        return resource === undefined ? [] : [resources.keyOf({ resource, namespace, name: owner.name, uid: owner.uid })];
+      });
     const collect = (resource: ServedResource, gone: AbortSignal) => {
       if (!isCollectable(resource)) return;
       const informer = informers.informer<KubernetesObject>(resource);
       for (const key of resources.add(resource, informer)) queue.add(key);
-      const removeHandler = informer.addHandler({
-        added: (object) => wake(resource, object),
-        updated(before, object) {
-          wake(resource, object);
-          if (!equalJson(before.metadata.ownerReferences, object.metadata.ownerReferences)) wakeOwners(before);
-        },
-        deleted(object) {
-          wakeDependents(object.metadata.uid);
-          wakeOwners(object);
-        },
+      const itself = (object: Persisted) => {
+        const owned = (object.metadata.ownerReferences?.length ?? 0) > 0;
+        return owned || isDeletingInForeground(object) || isOrphaning(object) ? [resources.keyOf(idOf(resource, object))] : [];
+      };
+      const stopWatch = controller.watch(informer, {
+        create: itself,
+        update: (before, object) =>
+          equalJson(before.metadata.ownerReferences, object.metadata.ownerReferences)
+            ? itself(object)
+            : [...itself(object), ...ownersOf(before)],
+        delete: (object) => [...dependentsOf(object), ...ownersOf(object)],
       });
       const remove = () => {
         resources.remove(resource);
-        removeHandler();
+        stopWatch();
         informers.release(informer);
       };
       gone.addEventListener('abort', remove, { once: true });
@@ -62,10 +57,10 @@ export const garbageCollector: Controller = {
       strays: new Set<string>(),
       recorder: recorder(name),
     };
-    const run = (key: string, signal: AbortSignal) => reconcile(key, deps, signal);
+    const run = controller.complete((key, signal) => reconcile(key, deps, signal));
     return (signal) => {
       served.follow(collect);
-      return runController({ name, queue, workers, reconcile: run, log }, signal);
+      return run(signal);
     };
   },
 };

@@ -1,13 +1,13 @@
 import { type Job, resourceTypes } from '@flotilla/api';
-import { runController } from '@flotilla/controller-kit';
+import { together } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { OwnedPods, type PodOwnership } from '../../shared/pods/owned-pods.js';
 import { TrackingFinalizers } from './finalizers.js';
-import { forsakenPods } from './forsaken-pods.js';
 import { trackingFinalizer } from './job-pods.js';
+import { orphanedPodsController } from './orphaned-pods.js';
 import { type JobDeps, reconcile } from './reconcile.js';
 
-/** As in Kubernetes: what refuses a job's pods seldom gives way at once. */
+/** As in Kubernetes: the cause of a rejected pod is rarely gone immediately. */
 const retry = { baseMs: 1_000, maxMs: 60_000 };
 const name = 'job-controller';
 const workers = 5;
@@ -18,22 +18,22 @@ const ownership: PodOwnership<Job> = {
   finalizer: trackingFinalizer,
 };
 
-/** Jobs run pods to their end, and count them. Woken by Jobs and pods; reads and writes both, writes events. */
+/** Runs the pods of Jobs to completion, and counts them in the Job's status. */
 export const jobController: Controller = {
   name,
   alias: 'job',
   start(context) {
-    const { informers, clock, random, log } = context;
-    const queue = context.workQueue(name, retry);
+    const { informers, clock, random, newController } = context;
     const recorder = context.recorder(name);
     const podInformer = informers.informer(resourceTypes.pods);
     const finalizers = new TrackingFinalizers(podInformer);
-    const pods = new OwnedPods(ownership, context, queue, recorder);
-    const free = forsakenPods(context, pods.owners, podInformer, finalizers);
+    const pods = new OwnedPods(ownership, context, recorder);
+    const orphans = orphanedPodsController(context, pods.owners, podInformer, finalizers);
     const deps: JobDeps = { pods, finalizers, memories: new Map(), recorder, clock, random };
-    const run = (key: string, signal: AbortSignal) => reconcile(key, deps, signal);
-    return async (signal) => {
-      await Promise.all([runController({ name, queue, workers, reconcile: run, log }, signal), free(signal)]);
-    };
+    const jobs = newController(name, { workers, retry })
+      .for(pods.owners)
+      .owns(pods.informer, ownership.selectorOf)
+      .complete((key, signal) => reconcile(key, deps, signal));
+    return together(jobs, orphans);
   },
 };

@@ -1,7 +1,7 @@
 import { type Node, type Persisted, resourceTypes } from '@flotilla/api';
 import { type Clock, type Ipv4Range, ipv4Range } from '@flotilla/base';
-import { keyOf, type ObjectReader, type ResourceClient } from '@flotilla/client';
-import { done, type EventRecorder, type ReconcileResult, runController } from '@flotilla/controller-kit';
+import type { ObjectReader, ResourceClient } from '@flotilla/client';
+import { done, type EventRecorder, matching, type ReconcileResult } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { addressesOf, planPodCidr, podCidrsOf } from './plan.js';
 
@@ -19,25 +19,18 @@ interface NodeIpamDeps {
 /** A node that does not tell its address may be about to: for so long it is not given just any range. */
 const addressWaitMs = 5_000;
 
-/** Every node has a range of pod addresses, and no two the same. Woken by nodes; patches them. */
+/** Allocates a distinct pod CIDR to each node. */
 export const nodeIpamController: Controller = {
   name: 'node-ipam-controller',
   alias: 'nodeipam',
-  start({ client, informers, clock, log, settings, recorder, workQueue }) {
+  start({ client, informers, clock, settings, recorder, newController }) {
     const cidr = settings.clusterCidrs.find((text) => !text.includes(':'));
     if (!settings.allocateNodeCidrs || cidr === undefined) return () => Promise.resolve();
-    const queue = workQueue('node-ipam-controller');
     const nodes = informers.informer(resourceTypes.nodes);
     const given = new Map<string, string>();
-    const see = (node: Persisted<Node>) => {
-      if (podCidrsOf(node).length === 0) queue.add(keyOf(node));
-      else given.delete(node.metadata.name);
-    };
-    nodes.addHandler({
-      added: see,
-      updated: (_before, node) => see(node),
-      deleted: (node) => given.delete(node.metadata.name),
-    });
+    const hasCidr = (node: Persisted<Node>) => podCidrsOf(node).length > 0;
+    const release = (node: Persisted<Node>) => given.delete(node.metadata.name);
+    nodes.addHandler({ updated: (_before, node) => hasCidr(node) && release(node), deleted: release });
     const deps = {
       nodes,
       nodeClient: client.resource(resourceTypes.nodes),
@@ -47,9 +40,13 @@ export const nodeIpamController: Controller = {
       maskSize: settings.nodeCidrMaskSize,
       given,
     };
-    const run = (key: string, signal: AbortSignal) => reconcile(key, deps, signal);
-    // One worker: two at once could give the same range to two nodes.
-    return (signal) => runController({ name: 'node-ipam-controller', queue, workers: 1, reconcile: run, log }, signal);
+    // One worker, because two could allocate the same CIDR.
+    return newController('node-ipam-controller')
+      .for(
+        nodes,
+        matching((node) => !hasCidr(node)),
+      )
+      .complete((key, signal) => reconcile(key, deps, signal));
   },
 };
 

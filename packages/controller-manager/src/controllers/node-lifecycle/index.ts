@@ -1,49 +1,43 @@
 import { type Lease, type Node, type Persisted, resourceTypes } from '@flotilla/api';
 import { byNodeName, keyOf, nodeNameIndex } from '@flotilla/client';
-import { runController } from '@flotilla/controller-kit';
+import { only } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { Heartbeats } from './heartbeats.js';
 import { isUnknown, nodeLeaseNamespace, reconcile } from './reconcile.js';
 
 const workers = 4;
 
-/** Nodes are what they say, or Unknown when they say nothing. Woken by nodes, their leases and time; patches nodes and pods. */
+/** Taints nodes by their conditions, and marks a node that misses its heartbeats as Unknown and its pods as not ready. */
 export const nodeLifecycleController: Controller = {
   name: 'node-lifecycle-controller',
   alias: 'nodelifecycle',
-  start({ client, informers, clock, log, settings, recorder, workQueue }) {
-    const queue = workQueue('node-lifecycle-controller');
+  start({ client, informers, clock, log, settings, recorder, newController }) {
     const heartbeats = new Heartbeats(clock);
     const nodes = informers.informer(resourceTypes.nodes);
     const leases = informers.informer(resourceTypes.leases, { namespace: nodeLeaseNamespace });
     const pods = informers.informer(resourceTypes.pods);
     pods.addIndex(nodeNameIndex, byNodeName);
 
-    const see = (node: Persisted<Node>) => {
-      heartbeats.seeNode(node);
-      queue.add(keyOf(node));
-    };
-    // A heartbeat changes nothing for a node that is known to live: its timer will find it.
-    const seeLease = (lease: Persisted<Lease>) => {
+    // A heartbeat enqueues only an Unknown node. Other nodes are requeued when their grace period expires.
+    const recordHeartbeat = (lease: Persisted<Lease>) => {
       const isNew = heartbeats.seeLease(lease);
       const node = nodes.get(lease.metadata.name);
-      if (isNew && node !== undefined && isUnknown(node)) queue.add(keyOf(node));
+      return isNew && node !== undefined && isUnknown(node) ? [keyOf(node)] : [];
     };
     const events = recorder('node-controller');
-    const tell = (node: Persisted<Node>, reason: string, what: string) =>
+    const record = (node: Persisted<Node>, reason: string, what: string) =>
       events.normal(node, reason, `Node ${node.metadata.name} event: ${what}`);
     nodes.addHandler({
       added(node) {
-        tell(node, 'RegisteredNode', `Registered Node ${node.metadata.name} in Controller`);
-        see(node);
+        record(node, 'RegisteredNode', `Registered Node ${node.metadata.name} in Controller`);
+        heartbeats.seeNode(node);
       },
-      updated: (_before, node) => see(node),
+      updated: (_before, node) => heartbeats.seeNode(node),
       deleted(node) {
-        tell(node, 'RemovingNode', `Removing Node ${node.metadata.name} from Controller`);
+        record(node, 'RemovingNode', `Removing Node ${node.metadata.name} from Controller`);
         heartbeats.forget(node.metadata.name);
       },
     });
-    leases.addHandler({ added: seeLease, updated: (_before, lease) => seeLease(lease) });
 
     const deps = {
       nodes,
@@ -58,10 +52,13 @@ export const nodeLifecycleController: Controller = {
       clock,
       log,
     };
-    const run = (key: string, signal: AbortSignal) => reconcile(key, deps, signal);
+    const run = newController('node-lifecycle-controller', { workers })
+      .for(nodes, only('create', 'update'))
+      .watches(leases, { create: recordHeartbeat, update: (_before, lease) => recordHeartbeat(lease) })
+      .complete((key, signal) => reconcile(key, deps, signal));
     return (signal) => {
       heartbeats.restart();
-      return runController({ name: 'node-lifecycle-controller', queue, workers, reconcile: run, log }, signal);
+      return run(signal);
     };
   },
 };

@@ -1,34 +1,25 @@
-import { compareQuantities, resourceTypes } from '@flotilla/api';
-import { keyOf } from '@flotilla/client';
-import { done, runController } from '@flotilla/controller-kit';
+import { compareQuantities, type PersistentVolumeClaim, resourceTypes } from '@flotilla/api';
+import { changed, done, matching } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { writeStatus } from '../../shared/write-status.js';
 
 const name = 'persistentvolume-expander-controller';
 
 /**
- * Claims that ask for more than they have. Folders of a node have no size of their own: they grow in name. Of all others, whoever made the
- * volume sees to it. Woken by claims; updates volumes and claims, writes events.
+ * Handles claims that request more than their capacity. A hostPath or local volume has no size limit, so only its recorded capacity
+ * grows. Other volumes are left to an external resizer.
  */
 export const persistentVolumeExpanderController: Controller = {
   name,
   alias: 'persistentvolume-expander',
-  start({ informers, log, recorder, workQueue }) {
-    const queue = workQueue(name);
+  start({ informers, recorder, newController }) {
     const claims = informers.informer(resourceTypes.persistentVolumeClaims);
     const volumes = informers.informer(resourceTypes.persistentVolumes);
     const events = recorder('volume_expand');
-    const asksForMore = ({ spec, status }: ReturnType<typeof claims.list>[number]) =>
+    const asksForMore = ({ spec, status }: PersistentVolumeClaim) =>
       status?.phase === 'Bound' &&
       status.capacity !== undefined &&
       compareQuantities(spec.resources?.requests?.['storage'] ?? '0', status.capacity['storage'] ?? '0') > 0;
-    claims.addHandler({
-      added: (claim) => asksForMore(claim) && queue.add(keyOf(claim)),
-      updated(before, claim) {
-        const asked = [before, claim].map(({ spec }) => spec.resources?.requests?.['storage']);
-        if (asksForMore(claim) && (asked[0] !== asked[1] || !asksForMore(before))) queue.add(keyOf(claim));
-      },
-    });
 
     const reconcile = async (key: string, signal: AbortSignal) => {
       const claim = claims.get(key);
@@ -54,6 +45,12 @@ export const persistentVolumeExpanderController: Controller = {
       await writeStatus(claims.resource, claim, status, signal);
       return done;
     };
-    return (signal) => runController({ name, queue, workers: 1, reconcile, log }, signal);
+    return newController(name)
+      .for(
+        claims,
+        matching(asksForMore),
+        changed((claim) => [asksForMore(claim), claim.spec.resources?.requests?.['storage']]),
+      )
+      .complete(reconcile);
   },
 };

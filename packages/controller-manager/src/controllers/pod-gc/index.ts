@@ -10,7 +10,7 @@ const periodMs = 20_000;
 /** A node that was deleted may register again at once; its pods are left alone for so long. */
 const quarantineMs = 40_000;
 
-/** Pods that nobody will end are removed. Woken by time; deletes pods. */
+/** Periodically deletes surplus terminated pods, and pods that no kubelet will terminate. */
 export const podGcController: Controller = {
   name: 'pod-garbage-collector-controller',
   alias: 'podgc',

@@ -1,35 +1,21 @@
-import { claimNamesOf, type Persisted, type PersistentVolumeClaim, type Pod, resourceTypes } from '@flotilla/api';
-import { joinKey, keyOf, namespaceIndex } from '@flotilla/client';
-import { done, podIsTerminal, runController } from '@flotilla/controller-kit';
+import { claimNamesOf, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
+import { joinKey, namespaceIndex } from '@flotilla/client';
+import { changed, done, only, podIsTerminal } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { unlessGone } from '../../shared/absence.js';
 
 const name = 'persistentvolumeclaim-protection-controller';
 const finalizer = 'kubernetes.io/pvc-protection';
 
-/**
- * A claim that is deleted goes when no pod uses it any more; one without the finalizer that sees to it gets it.
- * Woken by claims and by pods that end; updates claims.
- */
+/** Adds a finalizer to each PersistentVolumeClaim, and removes it from a deleted claim once no pod uses it. */
 export const pvcProtectionController: Controller = {
   name,
   alias: 'pvc-protection',
-  start({ client, informers, log, workQueue }) {
-    const queue = workQueue(name);
+  start({ client, informers, newController }) {
     const claims = informers.informer(resourceTypes.persistentVolumeClaims);
     const pods = informers.informer(resourceTypes.pods);
     const resource = client.resource(resourceTypes.persistentVolumeClaims);
-    const wake = (claim: Persisted<PersistentVolumeClaim>) => queue.add(keyOf(claim));
-    claims.addHandler({ added: wake, updated: (_before, claim) => wake(claim) });
-    const wakeClaims = (pod: Persisted<Pod>) => {
-      for (const claim of claimNamesOf(pod)) queue.add(joinKey(pod.metadata.namespace ?? '', claim));
-    };
-    pods.addHandler({
-      deleted: wakeClaims,
-      updated(before, pod) {
-        if (podIsTerminal(pod) && !podIsTerminal(before)) wakeClaims(pod);
-      },
-    });
+    const claimsOf = (pod: Persisted<Pod>) => claimNamesOf(pod).map((claim) => joinKey(pod.metadata.namespace ?? '', claim));
 
     const reconcile = async (key: string, signal: AbortSignal) => {
       const claim = claims.get(key);
@@ -43,6 +29,9 @@ export const pvcProtectionController: Controller = {
       await unlessGone(resource.update({ ...claim, metadata: { ...claim.metadata, finalizers: wanted } }, { signal }));
       return done;
     };
-    return (signal) => runController({ name, queue, workers: 1, reconcile, log }, signal);
+    return newController(name)
+      .for(claims)
+      .watches(pods, claimsOf, only('update', 'delete'), changed(podIsTerminal))
+      .complete(reconcile);
   },
 };

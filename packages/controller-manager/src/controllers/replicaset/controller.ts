@@ -1,5 +1,4 @@
 import type { KubernetesObject } from '@flotilla/api';
-import { runController } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { OwnedPods, type PodOwnership } from '../../shared/pods/owned-pods.js';
 import type { Replicated } from './plan.js';
@@ -25,12 +24,13 @@ export function replicaController<O extends KubernetesObject & Replicated>({
     name,
     alias,
     start(context) {
-      const queue = context.workQueue(name);
-      const pods = new OwnedPods(ownership, context, queue, context.recorder(component));
-      const { clock, random, log } = context;
+      const pods = new OwnedPods(ownership, context, context.recorder(component));
+      const { clock, random, newController } = context;
       const deps = { pods, type: ownership.type, clock, random };
-      const run = (key: string, signal: AbortSignal) => reconcile(key, deps, signal);
-      return (signal) => runController({ name, queue, workers, reconcile: run, log }, signal);
+      return newController(name, { workers })
+        .for(pods.owners)
+        .owns(pods.informer, ownership.selectorOf)
+        .complete((key, signal) => reconcile(key, deps, signal));
     },
   };
 }

@@ -1,7 +1,7 @@
 import { resourceTypes } from '@flotilla/api';
 import { replicaController } from './controller.js';
 
-/** ReplicaSets have their pods. Woken by ReplicaSets and pods; reads and writes both, writes events. */
+/** Keeps the desired number of pods for each ReplicaSet. */
 export const replicaSetController = replicaController({
   name: 'replicaset-controller',
   alias: 'replicaset',

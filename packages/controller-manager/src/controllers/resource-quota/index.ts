@@ -11,8 +11,8 @@ import {
 } from '@flotilla/api';
 import { sleep } from '@flotilla/base';
 import { type Informer, keyOf, namespaceIndex, type ServedResource } from '@flotilla/client';
-import { done, runController } from '@flotilla/controller-kit';
-import type { Controller, ControllerContext } from '../../controller.js';
+import { changed, done, only } from '@flotilla/controller-kit';
+import type { Controller } from '../../controller.js';
 import { unlessGone } from '../../shared/absence.js';
 import { confirmCount, type Look } from './confirm.js';
 
@@ -29,46 +29,51 @@ const settleMs = 500;
 interface Counted {
   readonly resource: GroupResource;
   readonly informer: Informer<KubernetesObject>;
-  stop(): void;
 }
 
 /**
- * Says in the status of each quota what is used of it. API servers add what they grant; this controller counts anew when
- * something comes or goes, when a quota changes, and from time to time. Woken by quotas and by whatever they count; updates quotas' status.
+ * Reports each ResourceQuota's usage in its status. The API server adds what it admits; this controller recounts when an object or a
+ * quota changes, and periodically.
  */
 export const resourceQuotaController: Controller = {
   name,
   alias: 'resourcequota',
-  start(context) {
-    const { client, informers, served, clock, log, workQueue } = context;
-    const queue = workQueue(name);
+  start({ client, informers, served, clock, newController }) {
     const quotas = informers.informer(resourceTypes.resourceQuotas);
     const statuses = client.resource(resourceTypes.resourceQuotas);
-    quotas.addHandler({
-      added: (quota) => queue.add(keyOf(quota)),
-      updated(before, quota) {
-        if (!equalJson(quota.spec, before.spec) || !equalJson(quota.spec?.hard, quota.status?.hard)) queue.add(keyOf(quota));
-      },
+    const controller = newController(name, { workers }).for(quotas, {
+      update: (before, quota) => !equalJson(quota.spec, before.spec) || !equalJson(quota.spec?.hard, quota.status?.hard),
     });
-    const counted = new Set<Counted>();
-    const recount = (concerned: Iterable<Persisted<ResourceQuota>>, resource: GroupResource) => {
-      for (const quota of concerned) {
-        if (quotaNamesOf(resource, Object.keys(quota.spec?.hard ?? {})).length > 0) queue.add(keyOf(quota));
-      }
+    const enqueue = (concerned: readonly Persisted<ResourceQuota>[]) => {
+      for (const quota of concerned) controller.queue.add(keyOf(quota));
     };
+    const counted = new Set<Counted>();
     const count = (type: ServedResource, gone: AbortSignal) => {
       if (!isCounted(type)) return;
       const resource = { group: type.group, resource: type.plural };
-      const one = watchCounted(context, type, (namespace) => recount(quotas.byIndex(namespaceIndex, namespace), resource));
+      const informer = informers.informer<KubernetesObject>(type);
+      const limits = ({ spec }: ResourceQuota) => quotaNamesOf(resource, Object.keys(spec?.hard ?? {})).length > 0;
+      const usage = (object: Persisted) => quotaUsageOf(resource, object as object, clock.wallMs());
+      const stopWatch = controller.watch(
+        informer,
+        ({ metadata }) =>
+          quotas
+            .byIndex(namespaceIndex, metadata.namespace ?? '')
+            .filter(limits)
+            .map(keyOf),
+        resource.group === '' && changing.has(resource.resource) ? changed(usage) : only('create', 'delete'),
+      );
+      const one = { resource, informer };
       counted.add(one);
-      // Where there is nothing to count, nothing else tells that it has been counted.
-      one.informer.synced(gone).then(
-        () => recount(quotas.list(), resource),
+      // An empty list causes no event, but its count of zero must be reported.
+      informer.synced(gone).then(
+        () => enqueue(quotas.list().filter(limits)),
         () => undefined,
       );
       const remove = () => {
         counted.delete(one);
-        one.stop();
+        stopWatch();
+        informers.release(informer);
       };
       gone.addEventListener('abort', remove, { once: true });
     };
@@ -105,42 +110,14 @@ export const resourceQuotaController: Controller = {
       const resync = async () => {
         while (!signal.aborted) {
           await sleep(clock, resyncPeriodMs, signal).catch(() => undefined);
-          for (const quota of quotas.list()) queue.add(keyOf(quota));
+          enqueue(quotas.list());
         }
       };
       served.follow(count);
-      await Promise.all([runController({ name, queue, workers, reconcile, log }, signal), resync()]);
+      await Promise.all([controller.complete(reconcile)(signal), resync()]);
     };
   },
 };
-
-/** @param changed something of this resource comes, goes, or takes another amount */
-function watchCounted(
-  { informers, clock }: ControllerContext,
-  type: ServedResource,
-  changed: (namespace: string) => void,
-): Counted {
-  const resource = { group: type.group, resource: type.plural };
-  const informer = informers.informer<KubernetesObject>(type);
-  const tell = ({ metadata }: Persisted) => changed(metadata.namespace ?? '');
-  const usage = (object: Persisted) => quotaUsageOf(resource, object as object, clock.wallMs());
-  const removeHandler = informer.addHandler({
-    added: tell,
-    deleted: tell,
-    ...(resource.group === '' && changing.has(resource.resource)
-      ? {
-          updated(before, object) {
-            if (!equalJson(usage(before), usage(object))) tell(object);
-          },
-        }
-      : {}),
-  });
-  const stop = () => {
-    removeHandler();
-    informers.release(informer);
-  };
-  return { resource, informer, stop };
-}
 
 function isCounted({ namespaced, kind, verbs }: ServedResource): boolean {
   return namespaced && kind !== 'Event' && verbs.includes('list') && verbs.includes('watch');

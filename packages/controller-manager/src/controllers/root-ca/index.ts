@@ -1,7 +1,7 @@
 import { resourceTypes } from '@flotilla/api';
 import { defaultObjectController } from '../../shared/default-object.js';
 
-/** Every namespace has the cluster's CA in a ConfigMap, for pods that call the API. Woken by namespaces and ConfigMaps. */
+/** Publishes the cluster's CA in a ConfigMap in every namespace, for pods that call the API. */
 export const rootCaController = defaultObjectController({
   name: 'root-ca-certificate-publisher-controller',
   alias: 'root-ca-cert-publisher',

@@ -1,6 +1,7 @@
 import { equalJson, type Persisted, resourceTypes, type Service, type ServiceCIDR } from '@flotilla/api';
 import { inRange, ipv4Range } from '@flotilla/base';
-import { done, runController, timestamp, withCondition } from '@flotilla/controller-kit';
+import { keyOf } from '@flotilla/client';
+import { done, only, timestamp, withCondition } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { unlessGone } from '../../shared/absence.js';
 
@@ -12,15 +13,10 @@ const deletionGraceMs = 10_000;
 /** Reports ServiceCIDRs as Ready, and keeps a deleted one while a Service has an IP that no other covers. */
 export const serviceCidrController: Controller = {
   name,
-  start({ informers, workQueue, clock, log }) {
-    const queue = workQueue(name);
+  start({ informers, clock, newController }) {
     const cidrs = informers.informer(resourceTypes.serviceCidrs);
     const services = informers.informer(resourceTypes.services);
-    const enqueueAll = () => {
-      for (const { metadata } of cidrs.list()) queue.add(metadata.name);
-    };
-    cidrs.addHandler({ added: enqueueAll, updated: enqueueAll });
-    services.addHandler({ updated: enqueueAll, deleted: enqueueAll });
+    const all = () => cidrs.list().map(keyOf);
 
     const reconcile = async (key: string, signal: AbortSignal) => {
       const cidr = cidrs.get(key);
@@ -42,7 +38,10 @@ export const serviceCidrController: Controller = {
       }
       return done;
     };
-    return (signal) => runController({ name, queue, workers: 1, reconcile, log }, signal);
+    return newController(name)
+      .watches(cidrs, all, only('create', 'update'))
+      .watches(services, all, only('update', 'delete'))
+      .complete(reconcile);
   },
 };
 

@@ -1,6 +1,6 @@
 import { type Persisted, resourceTypes, type Secret, type ServiceAccount } from '@flotilla/api';
-import { joinKey, keyOf, splitKey } from '@flotilla/client';
-import { done, runController } from '@flotilla/controller-kit';
+import { joinKey, keyOf, namespaceIndex, splitKey } from '@flotilla/client';
+import { done, only } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { unlessGone } from '../../shared/absence.js';
 import { type TokenSigner, tokenSigner } from './sign-token.js';
@@ -40,30 +40,21 @@ function planToken(
   };
 }
 
-/**
- * Secrets that ask for the token of a ServiceAccount get one, and go with the account. Woken by Secrets of that type and accounts that go;
- * updates and deletes Secrets. Without a signing key, it does nothing.
- */
+/** Fills service account token Secrets with a token, and deletes them with their ServiceAccount. It requires a signing key. */
 export const serviceAccountTokenController: Controller = {
   name,
   alias: 'serviceaccount-token',
-  start({ informers, log, workQueue, settings }) {
+  start({ informers, settings, newController }) {
     const { serviceAccountKey, rootCa } = settings;
     if (serviceAccountKey === undefined) return async () => undefined;
     const sign = tokenSigner(serviceAccountKey);
-    const queue = workQueue(name);
     const accounts = informers.informer(resourceTypes.serviceAccounts);
     const secrets = informers.informer(resourceTypes.secrets, { fieldSelector: 'type=kubernetes.io/service-account-token' });
-    const wake = (secret: Persisted) => queue.add(keyOf(secret));
-    secrets.addHandler({ added: wake, updated: (_before, secret) => wake(secret) });
-    accounts.addHandler({
-      deleted({ metadata }) {
-        for (const secret of secrets.list()) {
-          const ofAccount = secret.metadata.annotations?.[accountAnnotation] === metadata.name;
-          if (ofAccount && secret.metadata.namespace === metadata.namespace) wake(secret);
-        }
-      },
-    });
+    const secretsOf = ({ metadata: account }: Persisted<ServiceAccount>) =>
+      secrets
+        .byIndex(namespaceIndex, account.namespace ?? '')
+        .filter(({ metadata }) => metadata.annotations?.[accountAnnotation] === account.name)
+        .map(keyOf);
 
     const reconcile = async (key: string, signal: AbortSignal) => {
       const secret = secrets.get(key);
@@ -84,6 +75,6 @@ export const serviceAccountTokenController: Controller = {
       await unlessGone(secrets.resource.patch(secret.metadata.name, patch, { namespace, type: 'merge', signal }));
       return done;
     };
-    return (signal) => runController({ name, queue, workers: 5, reconcile, log }, signal);
+    return newController(name, { workers: 5 }).for(secrets).watches(accounts, secretsOf, only('delete')).complete(reconcile);
   },
 };

@@ -1,7 +1,7 @@
 import { resourceTypes } from '@flotilla/api';
 import { defaultObjectController } from '../../shared/default-object.js';
 
-/** Every namespace has a ServiceAccount `default`. Woken by namespaces and ServiceAccounts; creates ServiceAccounts. */
+/** Creates the ServiceAccount `default` in every namespace. */
 export const serviceAccountController = defaultObjectController({
   name: 'serviceaccount-controller',
   alias: 'serviceaccount',

@@ -1,5 +1,4 @@
 import { resourceTypes, type StatefulSet } from '@flotilla/api';
-import { runController } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { byOrphanNamespace, orphanIndex } from '../../shared/orphans.js';
 import { OwnedPods, type PodOwnership } from '../../shared/pods/owned-pods.js';
@@ -18,18 +17,14 @@ const ownership: PodOwnership<StatefulSet> = {
   },
 };
 
-/**
- * StatefulSets have their pods, each with a name and claims of its own, in order. Woken by StatefulSets and pods; writes
- * pods, claims, ControllerRevisions, events.
- */
+/** Runs the pods of each StatefulSet in order, each with a stable name and its own claims. Also writes ControllerRevisions. */
 export const statefulSetController: Controller = {
   name,
   alias: 'statefulset',
   start(context) {
-    const { client, informers, clock, log } = context;
-    const queue = context.workQueue(name);
+    const { client, informers, clock, newController } = context;
     const recorder = context.recorder(name);
-    const pods = new OwnedPods(ownership, context, queue, recorder);
+    const pods = new OwnedPods(ownership, context, recorder);
     const revisions = informers.informer(resourceTypes.controllerRevisions);
     revisions.addIndex(orphanIndex, byOrphanNamespace);
     const claims = informers.informer(resourceTypes.persistentVolumeClaims);
@@ -44,7 +39,9 @@ export const statefulSetController: Controller = {
       podClient: client.resource(resourceTypes.pods),
       clock,
     };
-    const run = (key: string, signal: AbortSignal) => reconcile(key, deps, signal);
-    return (signal) => runController({ name, queue, workers, reconcile: run, log }, signal);
+    return newController(name, { workers })
+      .for(pods.owners)
+      .owns(pods.informer, ownership.selectorOf)
+      .complete((key, signal) => reconcile(key, deps, signal));
   },
 };

@@ -1,7 +1,15 @@
-import { equalJson, hasReason, type Node, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
+import { hasReason, type Node, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
 import { byNodeName, keyOf, nodeNameIndex, type ObjectReader, type ResourceClient } from '@flotilla/client';
-import { disruptionTarget, done, type EventRecorder, type ReconcileResult, runController } from '@flotilla/controller-kit';
+import {
+  changed,
+  disruptionTarget,
+  done,
+  type EventRecorder,
+  matching,
+  only,
+  type ReconcileResult,
+} from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { noExecuteTaintsOf } from '../../shared/taints.js';
 import { evictionTimeMs } from './plan.js';
@@ -23,37 +31,17 @@ interface TaintEvictionDeps {
 
 const workers = 4;
 
-/** Pods leave nodes whose NoExecute taints they do not, or no longer, tolerate. Woken by nodes and pods; deletes pods. */
+/** Evicts pods from nodes with NoExecute taints that they do not tolerate, or no longer. */
 export const taintEvictionController: Controller = {
   name: 'taint-eviction-controller',
-  start({ client, informers, clock, log, recorder, workQueue }) {
-    const queue = workQueue('taint-eviction-controller');
+  start({ client, informers, clock, recorder, newController }) {
     const nodes = informers.informer(resourceTypes.nodes);
     const pods = informers.informer(resourceTypes.pods);
     pods.addIndex(nodeNameIndex, byNodeName);
-    const wakeNode = (node: Persisted<Node>) => {
-      for (const pod of pods.byIndex(nodeNameIndex, node.metadata.name)) queue.add(keyOf(pod));
-    };
-    const wakePod = (pod: Persisted<Pod>) => {
-      const node = nodes.get(pod.spec.nodeName ?? '');
-      if (node !== undefined && noExecuteTaintsOf(node).length > 0) queue.add(keyOf(pod));
-    };
-    nodes.addHandler({
-      added: (node) => {
-        if (noExecuteTaintsOf(node).length > 0) wakeNode(node);
-      },
-      updated(before, node) {
-        if (!equalJson(noExecuteTaintsOf(before), noExecuteTaintsOf(node))) wakeNode(node);
-      },
-    });
     const leaving = new Map<string, Leaving>();
-    pods.addHandler({
-      added: wakePod,
-      updated: (_before, pod) => wakePod(pod),
-      deleted: (pod) => {
-        if (leaving.has(keyOf(pod))) queue.add(keyOf(pod));
-      },
-    });
+    const isTainted = (node: Node | undefined) => node !== undefined && noExecuteTaintsOf(node).length > 0;
+    const isOnTaintedNode = (pod: Pod) => isTainted(nodes.get(pod.spec.nodeName ?? ''));
+    const podsOn = (node: Persisted<Node>) => pods.byIndex(nodeNameIndex, node.metadata.name).map(keyOf);
     const deps = {
       pods,
       nodes,
@@ -62,8 +50,10 @@ export const taintEvictionController: Controller = {
       leaving,
       clock,
     };
-    const run = (key: string, signal: AbortSignal) => reconcile(key, deps, signal);
-    return (signal) => runController({ name: 'taint-eviction-controller', queue, workers, reconcile: run, log }, signal);
+    return newController('taint-eviction-controller', { workers })
+      .for(pods, { ...matching(isOnTaintedNode), delete: (pod) => leaving.has(keyOf(pod)) })
+      .watches(nodes, podsOn, only('create', 'update'), { create: isTainted }, changed(noExecuteTaintsOf))
+      .complete((key, signal) => reconcile(key, deps, signal));
   },
 };
 

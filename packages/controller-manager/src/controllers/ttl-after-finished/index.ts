@@ -1,6 +1,6 @@
-import { type Job, type Persisted, resourceTypes } from '@flotilla/api';
-import { keyOf, splitKey } from '@flotilla/client';
-import { done, runController } from '@flotilla/controller-kit';
+import { type Job, resourceTypes } from '@flotilla/api';
+import { splitKey } from '@flotilla/client';
+import { done, matching } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { unlessGone } from '../../shared/absence.js';
 import { endOfJob } from '../../shared/job-end.js';
@@ -16,22 +16,19 @@ function msLeft(job: Job, nowMs: number): number | undefined {
   return Math.max(0, Date.parse(end.lastTransitionTime ?? '') + spec.ttlSecondsAfterFinished * 1_000 - nowMs);
 }
 
-/** Deletes finished Jobs, with their pods, when their `ttlSecondsAfterFinished` is over. Woken by Jobs and the clock; deletes Jobs. */
+/** Deletes finished Jobs, with their pods, when their `ttlSecondsAfterFinished` expires. */
 export const ttlAfterFinishedController: Controller = {
   name,
   alias: 'ttl-after-finished',
-  start({ informers, clock, log, workQueue }) {
-    const queue = workQueue(name);
+  start({ informers, clock, newController }) {
     const jobs = informers.informer(resourceTypes.jobs);
-    const wake = (job: Persisted<Job>) => {
-      const left = msLeft(job, clock.wallMs());
-      if (left !== undefined) queue.addAfter(keyOf(job), left);
-    };
-    jobs.addHandler({ added: wake, updated: (_before, job) => wake(job) });
 
     const reconcile = async (key: string, signal: AbortSignal) => {
-      // Read live: its time may have been changed.
-      const job = await unlessGone(jobs.resource.get(splitKey(key).name, { namespace: splitKey(key).namespace, signal }));
+      const cached = jobs.get(key);
+      const isExpired = cached !== undefined && msLeft(cached, clock.wallMs()) === 0;
+      // An expiry is confirmed with a live read, because the TTL may have been changed.
+      const { name: jobName, ...scope } = splitKey(key);
+      const job = isExpired ? await unlessGone(jobs.resource.get(jobName, { ...scope, signal })) : cached;
       const left = job === undefined ? undefined : msLeft(job, clock.wallMs());
       if (job === undefined || left === undefined) return done;
       if (left > 0) return { requeueAfterMs: left };
@@ -42,6 +39,11 @@ export const ttlAfterFinishedController: Controller = {
       );
       return done;
     };
-    return (signal) => runController({ name, queue, workers: 5, reconcile, log }, signal);
+    return newController(name, { workers: 5 })
+      .for(
+        jobs,
+        matching((job) => msLeft(job, clock.wallMs()) !== undefined),
+      )
+      .complete(reconcile);
   },
 };

@@ -1,6 +1,5 @@
 import { resourceTypes } from '@flotilla/api';
-import { keyOf } from '@flotilla/client';
-import { done, runController } from '@flotilla/controller-kit';
+import { done, only } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { unlessGone } from '../../shared/absence.js';
 
@@ -23,15 +22,13 @@ export function stepFor(nodes: number, step: number): number {
   return nodes < from ? stepFor(nodes, step - 1) : step;
 }
 
-/** Tells kubelets how long they may cache, the longer the more of them there are. Woken by nodes; annotates them. */
+/** Annotates nodes with how long kubelets may cache Secrets and ConfigMaps, which grows with the cluster. */
 export const ttlController: Controller = {
   name,
   alias: 'ttl',
-  start({ informers, log, workQueue }) {
-    const queue = workQueue(name);
+  start({ informers, newController }) {
     const nodes = informers.informer(resourceTypes.nodes);
     let step = 0;
-    nodes.addHandler({ added: (node) => queue.add(keyOf(node)), updated: (_before, node) => queue.add(keyOf(node)) });
 
     const reconcile = async (key: string, signal: AbortSignal) => {
       const node = nodes.get(key);
@@ -43,6 +40,6 @@ export const ttlController: Controller = {
       );
       return done;
     };
-    return (signal) => runController({ name, queue, workers: 1, reconcile, log }, signal);
+    return newController(name).for(nodes, only('create', 'update')).complete(reconcile);
   },
 };

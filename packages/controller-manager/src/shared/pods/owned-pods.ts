@@ -1,13 +1,18 @@
 import { hasReason, type KubernetesObject, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
 import { defined, errorMessage } from '@flotilla/base';
 import { type Informer, keyOf, ownerUidIndex, type ResourceClient, type ResourceType } from '@flotilla/client';
-import { ControllerExpectations, type EventRecorder, isNamespaceTerminating, type WorkQueue } from '@flotilla/controller-kit';
+import {
+  ControllerExpectations,
+  type EventRecorder,
+  isNamespaceTerminating,
+  ownerKeyOf,
+  type SelectorOf,
+} from '@flotilla/controller-kit';
 import type { ControllerContext } from '../../controller.js';
 import { applyClaims, planClaims } from '../claims.js';
 import { createOnce } from '../create-once.js';
 import { byOrphanNamespace, orphanIndex } from '../orphans.js';
 import { slowStart } from '../slow-start.js';
-import { ownerKeyOf, type SelectorOf, wakeOwners } from '../wake-owners.js';
 
 /** A kind whose objects have pods. */
 export interface PodOwnership<O extends KubernetesObject> {
@@ -26,43 +31,36 @@ export interface PodOwnership<O extends KubernetesObject> {
 export const lookAgainMs = 1_000;
 
 /**
- * The pods of one kind of owner: wakes the owner when something happens to them, adopts and releases, and makes and deletes them so
- * that neither a lost answer nor a cache that is behind leads to one too many.
+ * The pods of one kind of owner. Adopts and releases them, and creates and deletes them with expectations, so that neither a lost
+ * response nor a stale cache causes a surplus pod. Construct it before declaring the controller, so that expectations are updated first.
  */
 export class OwnedPods<O extends KubernetesObject> {
   readonly owners: Informer<O>;
+  readonly informer: Informer<Pod>;
   readonly #ownership: PodOwnership<O>;
-  readonly #pods: Informer<Pod>;
   readonly #client: ResourceClient<Pod>;
   readonly #recorder: EventRecorder;
   readonly #expectations: ControllerExpectations;
 
-  constructor(
-    ownership: PodOwnership<O>,
-    { informers, client, clock }: ControllerContext,
-    queue: WorkQueue,
-    recorder: EventRecorder,
-  ) {
+  constructor(ownership: PodOwnership<O>, { informers, client, clock }: ControllerContext, recorder: EventRecorder) {
     this.#ownership = ownership;
     this.#recorder = recorder;
     this.#expectations = new ControllerExpectations(clock);
     this.#client = client.resource(resourceTypes.pods);
     this.owners = informers.informer<O>(ownership.type);
-    this.#pods = informers.informer(resourceTypes.pods);
-    this.#pods.addIndex(orphanIndex, byOrphanNamespace);
-    this.#followOwners(queue);
-    this.#followPods();
-    wakeOwners(this.owners, this.#pods, queue, ownership.selectorOf);
+    this.informer = informers.informer(resourceTypes.pods);
+    this.informer.addIndex(orphanIndex, byOrphanNamespace);
+    this.#observeExpectations();
   }
 
   /** Whether the cache shows all that was done for this key: only then may pods be counted. */
   caughtUp(key: string): boolean {
-    return this.#expectations.satisfied(key, this.#pods.resourceVersion);
+    return this.#expectations.satisfied(key, this.informer.resourceVersion);
   }
 
   /** All pods that name this object as an owner, whatever state they are in. */
   ofOwner(uid: string): readonly Persisted<Pod>[] {
-    return this.#pods.byIndex(ownerUidIndex, uid);
+    return this.informer.byIndex(ownerUidIndex, uid);
   }
 
   /**
@@ -76,7 +74,7 @@ export class OwnedPods<O extends KubernetesObject> {
   ): Promise<readonly Persisted<Pod>[]> {
     const { uid, namespace = '' } = owner.metadata;
     const { type, selectorOf, accepts = () => true, finalizer } = this.#ownership;
-    const candidates = [...this.ofOwner(uid), ...this.#pods.byIndex(orphanIndex, namespace)].filter(counts);
+    const candidates = [...this.ofOwner(uid), ...this.informer.byIndex(orphanIndex, namespace)].filter(counts);
     const claims = planClaims(owner, selectorOf(owner), candidates, (pod) => accepts(owner, pod));
     const clients = { owners: this.owners.resource, objects: this.#client };
     return applyClaims(owner, type, claims, clients, signal, finalizer);
@@ -144,18 +142,8 @@ export class OwnedPods<O extends KubernetesObject> {
     return verb === 'create' ? `Error creating: ${message}` : `Error deleting: ${message}`;
   }
 
-  #followOwners(queue: WorkQueue): void {
-    this.owners.addHandler({
-      added: (owner) => queue.add(keyOf(owner)),
-      updated: (_before, owner) => queue.add(keyOf(owner)),
-      deleted: (owner) => {
-        this.#expectations.forget(keyOf(owner));
-        queue.add(keyOf(owner));
-      },
-    });
-  }
-
-  #followPods(): void {
+  #observeExpectations(): void {
+    this.owners.addHandler({ deleted: (owner) => this.#expectations.forget(keyOf(owner)) });
     const deletionSeen = (pod: Persisted<Pod>) => {
       const key = ownerKeyOf(pod, this.owners);
       if (key !== undefined) this.#expectations.deletionObserved(key, pod.metadata.uid);
@@ -163,7 +151,7 @@ export class OwnedPods<O extends KubernetesObject> {
     const seen = (pod: Persisted<Pod>) => {
       if (pod.metadata.deletionTimestamp !== undefined) deletionSeen(pod);
     };
-    this.#pods.addHandler({
+    this.informer.addHandler({
       added: (pod) => {
         const key = ownerKeyOf(pod, this.owners);
         if (key !== undefined) this.#expectations.creationObserved(key, pod.metadata.name);

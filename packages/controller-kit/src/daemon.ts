@@ -1,0 +1,59 @@
+// `@flotilla/controller-kit/daemon`: the start-up of a leader-elected daemon. The package's main entry does not load `@flotilla/process`.
+import { resourceTypes } from '@flotilla/api';
+import { ApiClient, type ApiClientOptions, loadKubeconfig, openPageAccess } from '@flotilla/client';
+import {
+  type DaemonContext,
+  electionOf,
+  type LeaderElectionFlags,
+  leaderGauge,
+  requiredFlag,
+  restClientMetrics,
+  type ServingFlags,
+  serveHealth,
+  servingOptions,
+} from '@flotilla/process';
+import { runElected } from './leader-election.js';
+
+export interface ElectedDaemonFlags extends ServingFlags, LeaderElectionFlags {
+  readonly kubeconfig?: string;
+  readonly master?: string;
+}
+
+/** The connection that `--kubeconfig` and `--master` describe. @throws ConfigError, KubeconfigError */
+export function loadConnection({ kubeconfig, master }: ElectedDaemonFlags, anonymous = false): ReturnType<typeof loadKubeconfig> {
+  return loadKubeconfig(requiredFlag('kubeconfig', kubeconfig), { ...(master && { servers: [master] }), anonymous });
+}
+
+interface ElectedDaemon {
+  /** The name of the Lease, and the user agent. */
+  readonly component: string;
+  readonly flags: ElectedDaemonFlags;
+  readonly context: DaemonContext;
+  readonly moreHeaders?: ApiClientOptions['moreHeaders'];
+}
+
+/**
+ * Connects to the API server, serves health and metrics, and runs `lead` while this process holds the Lease.
+ * @throws LeadershipLostError, which must exit the process; whatever `lead` throws
+ */
+export async function runElectedDaemon(
+  { component, flags, context, moreHeaders }: ElectedDaemon,
+  lead: (client: ApiClient, signal: AbortSignal, options: ApiClientOptions) => Promise<void>,
+): Promise<void> {
+  const { clock, random, log, metrics, signal } = context;
+  const connection = await loadConnection(flags);
+  const options = { connection, clock, random, log, userAgent: component, onAttempt: restClientMetrics(metrics) };
+  const client = new ApiClient({ ...options, moreHeaders });
+  // A separate client, so that a renewal never waits for a connection that the leader's work keeps busy.
+  const leases = new ApiClient({ ...options, userAgent: `${component}/leader-election` });
+  const onLeading = leaderGauge(metrics, component);
+  const access = await openPageAccess(flags, client);
+  const health = await serveHealth({ ...servingOptions(flags), access, checks: {}, metrics, log });
+  const election = { ...electionOf(flags), leases: leases.resource(resourceTypes.leases), leaseName: component };
+  try {
+    await runElected({ ...election, clock, random, log, onLeading }, (leading) => lead(client, leading, options), signal);
+  } finally {
+    await health.close();
+    await Promise.all([client.close(), leases.close()]);
+  }
+}

@@ -1,0 +1,36 @@
+import { type Job, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
+import { type Informer, keyOf, ownerUidIndex } from '@flotilla/client';
+import { controllerOf, done, matching, only, ownerKeyOf, type Runnable } from '@flotilla/controller-kit';
+import type { ControllerContext } from '../../controller.js';
+import { endOfJob } from '../../shared/job-end.js';
+import type { TrackingFinalizers } from './finalizers.js';
+import { isTracked } from './job-pods.js';
+
+/** Removes the tracking finalizer from pods whose Job is deleted or finished, which would otherwise keep them forever. */
+export function orphanedPodsController(
+  { newController }: ControllerContext,
+  jobs: Informer<Job>,
+  pods: Informer<Pod>,
+  finalizers: TrackingFinalizers,
+): Runnable {
+  const isOrphaned = (pod: Persisted<Pod>) => {
+    if (!isTracked(pod)) return false;
+    const owner = controllerOf(pod);
+    if (owner !== undefined && owner.kind !== resourceTypes.jobs.kind) return false;
+    const job = jobs.get(ownerKeyOf(pod, jobs) ?? '');
+    return job === undefined || endOfJob(job) !== undefined;
+  };
+  const orphansOf = (job: Persisted<Job>) => pods.byIndex(ownerUidIndex, job.metadata.uid).filter(isOrphaned).map(keyOf);
+
+  const reconcile = async (key: string, signal: AbortSignal) => {
+    const pod = pods.get(key);
+    if (pod === undefined || !isOrphaned(pod)) return done;
+    const { error } = await finalizers.release([pod], signal);
+    if (error !== undefined) throw error;
+    return done;
+  };
+  return newController('job-controller-forsaken-pods')
+    .for(pods, only('create', 'update'), matching(isOrphaned))
+    .watches(jobs, { update: (_before, job) => (endOfJob(job) === undefined ? [] : orphansOf(job)), delete: orphansOf })
+    .complete(reconcile);
+}
