@@ -21,7 +21,8 @@ const allowed = {
   'controller-kit': ['base', 'client', 'api', 'process'],
   store: ['base', 'raft', 'mvcc', 'store-client', 'process', 'protobuf', 'tracing'],
   apiserver: ['base', 'api', 'cel', 'store-client', 'process', 'grpc', 'protobuf', 'http', 'tracing'],
-  scheduler: ['base', 'controller-kit', 'client', 'api', 'process', 'tracing'],
+  scheduling: ['base', 'controller-kit', 'client', 'api'],
+  scheduler: ['base', 'scheduling', 'controller-kit', 'client', 'api', 'process', 'tracing'],
   'cloud-provider': ['base', 'controller-kit', 'client', 'api', 'process'],
   'cloud-controller-manager': ['base', 'cloud-provider', 'controller-kit', 'client', 'api', 'process'],
   'controller-manager': ['base', 'cloud-provider', 'controller-kit', 'client', 'api', 'process', 'pki'],
@@ -34,7 +35,7 @@ const allowed = {
   dashboard: ['base', 'client', 'api', 'http', 'process', 'why'],
   doors: ['base', 'client', 'api', 'process'],
   dns: ['base', 'controller-kit', 'client', 'api', 'process'],
-  why: ['base', 'client', 'api'],
+  why: ['base', 'client', 'api', 'scheduling'],
   e2e: ['base', 'api', 'client', 'images', 'kubelet', 'mvcc', 'process', 'sim', 'store-client', 'tracing'],
   bench: ['base', 'api', 'apiserver', 'cel', 'client', 'e2e', 'images', 'kubelet', 'process', 'scheduler', 'store-client'],
   cluster: ['base', 'api', 'client', 'process', 'pki'],
@@ -121,11 +122,11 @@ const directoryLayers = {
 
   mvcc: [['codec'], ['auth']],
 
-  proxy: null,
+  proxy: [['kernel-table', 'plan'], ['policies', 'routes', 'service-health'], ['dataplane'], ['host']],
 
   runtimes: [['local'], ['builtin', 'cri', 'process']],
 
-  scheduler: [['cache', 'storage'], ['framework'], ['plugins', 'queue'], ['config']],
+  scheduling: [['cache', 'storage'], ['framework'], ['plugins']],
 
   sim: [['checkers'], ['raft']],
 
@@ -133,7 +134,7 @@ const directoryLayers = {
 
   'store-client': [['contract', 'failover', 'local'], ['etcd', 'native'], ['detect']],
 
-  why: null,
+  why: [['infrastructure'], ['pods'], ['kinds']],
 };
 
 const directoryRules = Object.keys(allowed).flatMap((name) => {

@@ -1060,6 +1060,9 @@ importers:
       '@flotilla/process':
         specifier: workspace:*
         version: link:../process
+      '@flotilla/scheduling':
+        specifier: workspace:*
+        version: link:../scheduling
       '@flotilla/tracing':
         specifier: workspace:*
         version: link:../tracing
@@ -1069,6 +1072,25 @@ importers:
       yaml:
         specifier: 2.9.1
         version: 2.9.1
+    devDependencies:
+      '@types/node':
+        specifier: 20.19.43
+        version: 20.19.43
+
+  packages/scheduling:
+    dependencies:
+      '@flotilla/api':
+        specifier: workspace:*
+        version: link:../api
+      '@flotilla/base':
+        specifier: workspace:*
+        version: link:../base
+      '@flotilla/client':
+        specifier: workspace:*
+        version: link:../client
+      '@flotilla/controller-kit':
+        specifier: workspace:*
+        version: link:../controller-kit
     devDependencies:
       '@types/node':
         specifier: 20.19.43
@@ -1246,9 +1268,9 @@ importers:
       '@flotilla/client':
         specifier: workspace:*
         version: link:../client
-      '@flotilla/scheduler':
+      '@flotilla/scheduling':
         specifier: workspace:*
-        version: link:../scheduler
+        version: link:../scheduling
     devDependencies:
       '@types/node':
         specifier: 20.19.43

@@ -14,6 +14,7 @@ import {
   warnIgnored,
   watchRuleDeletions,
 } from '@flotilla/process';
+import { CommandError, runCommand } from './command.js';
 import { type Config, type Options, readConfig } from './config.js';
 import { servicesTable } from './dataplane/nftables/services-table.js';
 import { nftablesProblem } from './dataplane/nftables/support.js';
@@ -21,7 +22,6 @@ import { openDataPlane } from './dataplane/open-data-plane.js';
 import { shieldTable } from './dataplane/userspace/range-shield.js';
 import { componentConfig, flagTable } from './flag-table.js';
 import { removeAcceptRules } from './host/accept-rules.js';
-import { CommandError, runCommand } from './host/command.js';
 import { hostRules } from './host/host-rules.js';
 import { removeTables } from './kernel-table/remove-tables.js';
 import { resyncMs, syncStuckMs } from './limits.js';

@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { type Persisted, type Pod, statusErrors } from '@flotilla/api';
 import { ManualClock, seededRandom } from '@flotilla/base';
 import { ConnectionError } from '@flotilla/client';
+import { makePod, placed } from '@flotilla/scheduling/testing';
 import { bindingWriter } from './binding-writer.js';
-import { makePod, placed } from './testing/objects.js';
 
 const pod = makePod('p');
 const lost = new ConnectionError('https://api', true, new Error('socket hang up'));

@@ -1,8 +1,8 @@
 import { type Binding, hasReason, type Persisted, type Pod } from '@flotilla/api';
 import { backoffMs, type Clock, type Random, sleep } from '@flotilla/base';
 import { ConnectionError } from '@flotilla/client';
+import type { WriteBinding } from '@flotilla/scheduling';
 import { bindingBackoff } from './limits.js';
-import type { WriteBinding } from './plugins/default-binder/index.js';
 
 /** The two requests that binding takes. Both throw StatusError (the server's answer) or ConnectionError (none came). */
 export interface BindingApi {

@@ -2,7 +2,7 @@ import { hasReason, type Persisted, type Pod } from '@flotilla/api';
 import type { Clock, Logger } from '@flotilla/base';
 import type { ResourceClient } from '@flotilla/client';
 import { disruptionTarget } from '@flotilla/controller-kit';
-import type { Evict } from './plugins/default-preemption/index.js';
+import type { Evict } from '@flotilla/scheduling';
 import type { PodEvents } from './pod-events.js';
 
 export interface EvictDeps {

@@ -1,11 +1,15 @@
 import { pick, type Random } from '@flotilla/base';
-import type { NodeInfo } from './cache/node-info.js';
-import type { PodInfo } from './cache/pod-info.js';
-import type { Snapshot } from './cache/snapshot.js';
-import { CycleState } from './framework/cycle-state.js';
-import { FitError, fitMessage, noNodesMessage } from './framework/fit-error.js';
-import type { Framework } from './framework/framework.js';
-import type { NamedRejection } from './framework/plugin.js';
+import {
+  CycleState,
+  FitError,
+  type Framework,
+  fitMessage,
+  type NamedRejection,
+  type NodeInfo,
+  noNodesMessage,
+  type PodInfo,
+  type Snapshot,
+} from '@flotilla/scheduling';
 import { feasibleNodesMin, feasiblePercentMin } from './limits.js';
 import type { Nominator } from './nominator.js';
 

@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import type { Namespace, Node, Persisted, Pod } from '@flotilla/api';
 import { defined } from '@flotilla/base';
 import type { InformerHandler } from '@flotilla/client';
+import { makeNode, makePod, placed } from '@flotilla/scheduling/testing';
 import { feed, type Inputs } from './informers.js';
-import { makeNode, makePod, placed } from './testing/objects.js';
 
 function setUp() {
   const told: string[] = [];

@@ -1,39 +1,8 @@
-import {
-  equalJson,
-  jsonText,
-  type Namespace,
-  type Node,
-  type Persisted,
-  type Pod,
-  type PodDisruptionBudget,
-  type ReplicaSet,
-  resourceTypes,
-  type Service,
-} from '@flotilla/api';
-import type { Informer, InformerFactory } from '@flotilla/client';
+import { equalJson, jsonText, type Namespace, type Node, type Persisted, type Pod } from '@flotilla/api';
+import type { Informer } from '@flotilla/client';
 import { podIsTerminal } from '@flotilla/controller-kit';
 import { defaultSchedulerName } from './config/read-config.js';
 import type { Scheduler } from './scheduler.js';
-
-export interface Informers {
-  readonly pods: Informer<Pod>;
-  readonly nodes: Informer<Node>;
-  readonly namespaces: Informer<Namespace>;
-  readonly services: Informer<Service>;
-  readonly replicaSets: Informer<ReplicaSet>;
-  readonly budgets: Informer<PodDisruptionBudget>;
-}
-
-export function openInformers(factory: InformerFactory): Informers {
-  return {
-    pods: factory.informer(resourceTypes.pods, { fieldSelector: 'status.phase!=Succeeded,status.phase!=Failed' }),
-    nodes: factory.informer(resourceTypes.nodes),
-    namespaces: factory.informer(resourceTypes.namespaces),
-    services: factory.informer(resourceTypes.services),
-    replicaSets: factory.informer(resourceTypes.replicaSets),
-    budgets: factory.informer(resourceTypes.podDisruptionBudgets),
-  };
-}
 
 /** What the scheduler wants to be told. */
 export type Inputs = Pick<

@@ -11,21 +11,20 @@ import {
   type DaemonContext,
   defineDaemon,
 } from '@flotilla/process';
+import { apiStorage, defaultSelector, openInformers } from '@flotilla/scheduling';
 import type { Tracer } from '@flotilla/tracing';
 import { type BindingApi, bindingWriter } from './binding-writer.js';
 import { checkProfiles, profilesOf } from './config/profiles.js';
 import { configKind, readSchedulerConfig, type SchedulerConfig } from './config/read-config.js';
-import { defaultSelector } from './default-selector.js';
 import { apiEvict } from './evict.js';
 import { componentConfig, flagTable } from './flag-table.js';
-import { feed, openInformers } from './informers.js';
+import { feed } from './informers.js';
 import { SchedulerMetrics } from './metrics.js';
 import { PodEvents } from './pod-events.js';
 import { apiReporter } from './reporter.js';
 import { Scheduler } from './scheduler.js';
-import { apiStorage } from './storage/api-storage.js';
 
-export { explain } from './explain.js';
+export { explain } from '@flotilla/scheduling/explain';
 
 const component = 'kube-scheduler';
 

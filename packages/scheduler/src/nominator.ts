@@ -1,4 +1,4 @@
-import type { PodInfo } from './cache/pod-info.js';
+import type { PodInfo } from '@flotilla/scheduling';
 
 const none: readonly PodInfo[] = [];
 

@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { type Event, kinds, type Persisted } from '@flotilla/api';
 import { ManualClock, seededRandom, silentLogger } from '@flotilla/base';
 import { eventually, FakeCluster } from '@flotilla/client/testing';
+import { makePod } from '@flotilla/scheduling/testing';
 import { PodEvents } from './pod-events.js';
-import { makePod } from './testing/objects.js';
 
 test('events say what the scheduler did; one that comes again is a series', async (t) => {
   const cluster = await FakeCluster.start();

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { Requirement } from '@flotilla/api';
+import { makeNode, makePod } from '@flotilla/scheduling/testing';
 import { nodesToFind } from './find-node.js';
-import { makeNode, makePod } from './testing/objects.js';
 import { SimulatedCluster } from './testing/simulated-cluster.js';
 
 function setUp(

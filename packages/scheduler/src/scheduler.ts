@@ -1,15 +1,20 @@
 import { hasReason, type Node, type Persisted, type Pod } from '@flotilla/api';
 import { assert, type Clock, errorMessage, type Logger, type Random } from '@flotilla/base';
+import {
+  Cache,
+  type ClusterEvent,
+  CycleState,
+  FitError,
+  Framework,
+  fitMessage,
+  type PodInfo,
+  type ProfilePlugin,
+  type Trial,
+  waitsForOthers,
+} from '@flotilla/scheduling';
 import type { Span, Tracer } from '@flotilla/tracing';
-import { Cache } from './cache/cache.js';
-import type { PodInfo } from './cache/pod-info.js';
 import { defaultSchedulerName } from './config/read-config.js';
 import { NodeFinder, type NoFit } from './find-node.js';
-import type { ClusterEvent } from './framework/cluster-event.js';
-import { CycleState } from './framework/cycle-state.js';
-import { FitError, fitMessage } from './framework/fit-error.js';
-import { Framework } from './framework/framework.js';
-import { type ProfilePlugin, type Trial, waitsForOthers } from './framework/plugin.js';
 import { bindingsInFlightMax, podsPerTurnMax } from './limits.js';
 import { Nominator } from './nominator.js';
 import type { QueuedPod } from './queue/queued-pod.js';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { makeNode, makePod } from '@flotilla/scheduling/testing';
 import { recordingTracer } from '@flotilla/tracing/testing';
-import { makeNode, makePod } from './testing/objects.js';
 import { SimulatedCluster } from './testing/simulated-cluster.js';
 
 test('each attempt is told of in the trace of its pod, with the node or why there is none', async (t) => {

@@ -6,21 +6,21 @@ import {
   resourceTypes as types,
 } from '@flotilla/api';
 import { type Analysis, type Finding, group } from './finding.js';
+import { analyseClaim } from './infrastructure/claim.js';
+import { analyseNode } from './infrastructure/node.js';
+import { analyseWebhooks } from './infrastructure/webhook.js';
 import { analyseAutoscaler } from './kinds/autoscaler.js';
-import { analyseClaim } from './kinds/claim.js';
 import { analyseNamespace, stuckFinalizers } from './kinds/deletion.js';
 import { analyseDisruptionBudget } from './kinds/disruption-budget.js';
 import { analyseHttpRoute, httpRoutes } from './kinds/http-route.js';
 import { analyseIngress } from './kinds/ingress.js';
 import { analyseCronJob, analyseJob } from './kinds/job.js';
-import { analyseNode } from './kinds/node.js';
 import { analysePod } from './kinds/pod.js';
 import { analyseQuota } from './kinds/quota.js';
 import { analyseService } from './kinds/service.js';
-import { analyseWebhooks } from './kinds/webhook.js';
 import { analyseDaemonSet, analyseDeployment, analyseReplicated } from './kinds/workload.js';
-import { controllerOf } from './pods/workload-of.js';
 import type { View } from './view.js';
+import { controllerOf } from './workloads.js';
 
 interface Analyser {
   readonly type: ResourceType;

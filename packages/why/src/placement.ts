@@ -12,8 +12,6 @@ export interface NodePlacement {
 
 /** Runs the scheduler's own filters and scores on the cluster as it is now. They are large, so they are loaded on demand. */
 export async function placementOf(client: ApiClient, pod: Persisted<Pod>): Promise<readonly NodePlacement[]> {
-  const scheduler: { explain(client: ApiClient, pod: Pod): Promise<{ readonly nodes: readonly NodePlacement[] }> } = await import(
-    '#daemon/scheduler'
-  );
-  return (await scheduler.explain(client, pod)).nodes;
+  const { explain } = await import('@flotilla/scheduling/explain');
+  return (await explain(client, pod)).nodes;
 }

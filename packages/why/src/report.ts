@@ -2,7 +2,7 @@ import { apiVersionOf, type Persisted, type Pod, type ResourceNames } from '@flo
 import { errorMessage } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { analyseCluster, analyseObject } from './analysers.js';
-import { analyseConnection } from './connection/connection.js';
+import { analyseConnection } from './connection.js';
 import { type Analysis, type ObjectRef, refOf } from './finding.js';
 import type { Backend } from './kinds/backend.js';
 import { type NodePlacement, placementOf } from './placement.js';

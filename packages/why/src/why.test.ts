@@ -4,8 +4,8 @@ import { kinds, type Persisted, type ResourceNames, resourceTypes, statusErrors 
 import type { ApiClient } from '@flotilla/client';
 import { FakeCluster } from '@flotilla/client/testing';
 import { analyseCluster, analyseObject } from './analysers.js';
-import { blockingPolicies } from './connection/policies.js';
 import { diagnoseCluster, renderReport, why } from './index.js';
+import { blockingPolicies } from './network-policies.js';
 import { kubectl, nearMiss } from './text.js';
 import type { View } from './view.js';
 

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seededRandom, silentLogger } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
+import { CommandError, type RunCommand } from '../command.js';
 import { readConfig } from '../config.js';
-import { CommandError, type RunCommand } from '../host/command.js';
 import { openDataPlane } from './open-data-plane.js';
 
 const working = async () => '';

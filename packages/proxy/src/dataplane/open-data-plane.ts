@@ -1,6 +1,6 @@
 import { ConfigError } from '@flotilla/process';
+import type { RunCommand } from '../command.js';
 import type { Config } from '../config.js';
-import type { RunCommand } from '../host/command.js';
 import type { KernelTableDeps } from '../kernel-table/kernel-table.js';
 import { removeTables } from '../kernel-table/remove-tables.js';
 import type { RouteTable } from '../routes/route-table.js';

@@ -1,6 +1,6 @@
 import { errorMessage, type Logger } from '@flotilla/base';
+import { CommandError, type RunCommand } from '../command.js';
 import type { Config } from '../config.js';
-import { CommandError, type RunCommand } from './command.js';
 
 const hooks = ['INPUT', 'FORWARD'] as const;
 type Hook = (typeof hooks)[number];

@@ -1,5 +1,5 @@
 import { errorMessage } from '@flotilla/base';
-import type { RunCommand } from '../host/command.js';
+import type { RunCommand } from '../command.js';
 import { type Contents, nothing, renderChanges } from './contents.js';
 
 export interface SampleTable {

@@ -1,6 +1,6 @@
 import type { Clock, Logger } from '@flotilla/base';
 import { hasCanary } from '@flotilla/process';
-import type { RunCommand } from '../host/command.js';
+import type { RunCommand } from '../command.js';
 import { chainReleaseMs, tableCheckMs } from '../limits.js';
 import { type Contents, goneChains, nothing, renderChanges } from './contents.js';
 import { rememberedElements } from './remembered.js';

@@ -1,4 +1,4 @@
-import type { RunCommand } from '../host/command.js';
+import type { RunCommand } from '../command.js';
 
 /** `nft -j list sets`: elements that the kernel added by itself have a time. */
 interface ListedSet {

@@ -1,4 +1,4 @@
-import { CommandError, type RunCommand } from '../host/command.js';
+import { CommandError, type RunCommand } from '../command.js';
 
 /** Removes the tables of these names, in both families; others are never touched. Where there is no nft, there are none. @throws CommandError */
 export async function removeTables(names: readonly string[], run: RunCommand): Promise<void> {

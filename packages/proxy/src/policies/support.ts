@@ -1,5 +1,5 @@
 import type { NetworkPolicy, Pod } from '@flotilla/api';
-import type { RunCommand } from '../host/command.js';
+import type { RunCommand } from '../command.js';
 import { checkTable } from '../kernel-table/check-table.js';
 import { PolicyPlanner } from './plan-policies.js';
 import { podsTable, renderPodsTable } from './pods-table.js';

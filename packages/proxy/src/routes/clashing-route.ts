@@ -1,5 +1,5 @@
 import { ConfigError, type Ipv4Range, overlap, parseIpv4Range } from '@flotilla/base';
-import type { RunCommand } from '../host/command.js';
+import type { RunCommand } from '../command.js';
 import { routeProtocol } from '../limits.js';
 
 /** A row of `ip -j route show`. */

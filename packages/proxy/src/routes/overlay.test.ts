@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { type TestContext, test } from 'node:test';
 import { parseIpv4Range, silentLogger } from '@flotilla/base';
-import { type RunCommand, runCommand } from '../host/command.js';
+import { type RunCommand, runCommand } from '../command.js';
 import { remoteSockets } from '../testing/remote-sockets.js';
 import { namespacesMissing } from '../testing/test-hosts.js';
 import { Overlay, tunnelMac } from './overlay.js';

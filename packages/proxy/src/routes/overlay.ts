@@ -1,5 +1,5 @@
 import { type Ipv4Range, inRange, ipv4Number, isIpv4, parseIpv4Range } from '@flotilla/base';
-import type { RunCommand } from '../host/command.js';
+import type { RunCommand } from '../command.js';
 import { overlayPort, overlayTunnel } from '../limits.js';
 import { firstAddress } from '../plan/ip-address.js';
 import type { PodRoute } from '../plan/plan-routes.js';

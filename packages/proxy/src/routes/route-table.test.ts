@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseIpv4Range, silentLogger } from '@flotilla/base';
-import { CommandError } from '../host/command.js';
+import { CommandError } from '../command.js';
 import { parseRoutes, RouteTable } from './route-table.js';
 
 function setUp(present: readonly object[], failing = '') {

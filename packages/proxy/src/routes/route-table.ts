@@ -1,6 +1,6 @@
 import { isIPv6 } from 'node:net';
 import type { Ipv4Range, Logger } from '@flotilla/base';
-import type { RunCommand } from '../host/command.js';
+import type { RunCommand } from '../command.js';
 import { overlayTunnel, routeProtocol } from '../limits.js';
 import { firstAddress } from '../plan/ip-address.js';
 import type { PodRoute } from '../plan/plan-routes.js';

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { TestContext } from 'node:test';
 import { privileged, program, requires } from '@flotilla/testing';
-import { type RunCommand, runCommand } from '../host/command.js';
+import { type RunCommand, runCommand } from '../command.js';
 import { remoteSockets } from './remote-sockets.js';
 import type { Sockets } from './sockets.js';
 

@@ -1,5 +1,5 @@
 import { ConfigError } from '@flotilla/process';
-import type { Plugin, ProfilePlugin } from '../framework/plugin.js';
+import type { Plugin, ProfilePlugin } from '@flotilla/scheduling';
 import type { PluginSet, ProfileConfig } from './read-config.js';
 
 /** What belongs to each extension point. `queueSort` is not a plugin's here. */

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { makeNode, makePod } from '../testing/objects.js';
+import { makeNode, makePod } from '@flotilla/scheduling/testing';
 import { SimulatedCluster } from '../testing/simulated-cluster.js';
 import { checkProfiles } from './profiles.js';
 import { readSchedulerConfig } from './read-config.js';

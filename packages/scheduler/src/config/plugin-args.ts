@@ -1,43 +1,22 @@
 import type { NodeAffinity, TopologySpreadConstraint } from '@flotilla/api';
 import { ConfigError } from '@flotilla/process';
-import { volumeTimeoutMs } from '../limits.js';
-import { type LeastCandidates, leastCandidates } from '../plugins/default-preemption/index.js';
-import { type AffinityWeights, usualWeights } from '../plugins/inter-pod-affinity/census.js';
 import {
+  defaultArgs,
+  defaultResources,
   leastAllocated,
   mostAllocated,
+  type PluginArgs,
   requestedToCapacityRatio,
   type ScoringStrategy,
-} from '../plugins/node-resources-fit/scoring.js';
-import { type SpreadDefaults, systemDefaults } from '../plugins/pod-topology-spread/constraints.js';
+  systemDefaults,
+} from '@flotilla/scheduling';
 import type { ProfileConfig } from './read-config.js';
-
-/** What plugins can be told. */
-export interface PluginArgs {
-  readonly scoring: ScoringStrategy;
-  readonly volumeTimeoutMs: number;
-  /** Asked of nodes for every pod of the profile. */
-  readonly addedAffinity: NodeAffinity;
-  readonly spreadDefaults: SpreadDefaults;
-  readonly affinityWeights: AffinityWeights;
-  readonly preemption: LeastCandidates;
-}
 
 interface GivenStrategy {
   readonly type?: string;
   readonly resources?: readonly { readonly name: string; readonly weight?: number }[];
   readonly requestedToCapacityRatio?: { readonly shape?: readonly { readonly utilization: number; readonly score: number }[] };
 }
-
-const byDefault = [
-  { name: 'cpu', weight: 1 },
-  { name: 'memory', weight: 1 },
-];
-
-export const defaultArgs: PluginArgs = {
-  ...{ scoring: leastAllocated(byDefault), volumeTimeoutMs, addedAffinity: {} },
-  ...{ spreadDefaults: systemDefaults, affinityWeights: usualWeights, preemption: leastCandidates },
-};
 
 type ReadArg = (value: unknown, read: PluginArgs, fail: (problem: string) => Error) => Partial<PluginArgs>;
 
@@ -87,7 +66,7 @@ export function readPluginArgs({ schedulerName, args }: ProfileConfig): PluginAr
 }
 
 function readStrategy(
-  { type = 'LeastAllocated', resources = byDefault, requestedToCapacityRatio: ratio }: GivenStrategy,
+  { type = 'LeastAllocated', resources = defaultResources, requestedToCapacityRatio: ratio }: GivenStrategy,
   fail: (problem: string) => Error,
 ): ScoringStrategy {
   const weighted = resources.map(({ name, weight = 1 }) => ({ name, weight }));

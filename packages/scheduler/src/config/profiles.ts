@@ -1,5 +1,4 @@
-import type { ProfilePlugin, Trial } from '../framework/plugin.js';
-import { defaultProfile, type ProfileDeps } from '../profile.js';
+import { defaultProfile, type ProfileDeps, type ProfilePlugin, type Trial } from '@flotilla/scheduling';
 import { applyProfile } from './apply-profile.js';
 import { readPluginArgs } from './plugin-args.js';
 import type { SchedulerConfig } from './read-config.js';

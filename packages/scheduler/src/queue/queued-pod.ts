@@ -1,4 +1,4 @@
-import type { PodInfo } from '../cache/pod-info.js';
+import type { PodInfo } from '@flotilla/scheduling';
 import { podBackoff } from '../limits.js';
 
 /** A pod without a node, and the story of the attempts to find one. */

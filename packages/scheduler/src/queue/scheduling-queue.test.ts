@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ManualClock } from '@flotilla/base';
-import { makeNode, makePod } from '../testing/objects.js';
+import { makeNode, makePod } from '@flotilla/scheduling/testing';
 import { Heap } from './heap.js';
 import { backoffAfter, type QueuedPod } from './queued-pod.js';
 import { SchedulingQueue } from './scheduling-queue.js';

@@ -1,7 +1,6 @@
 import { equalJson, type Persisted, type Pod } from '@flotilla/api';
 import type { Cancel, Clock } from '@flotilla/base';
-import { type PodInfo, podInfo } from '../cache/pod-info.js';
-import type { ClusterEvent } from '../framework/cluster-event.js';
+import { type ClusterEvent, type PodInfo, podInfo } from '@flotilla/scheduling';
 import { unschedulableFlushMs, unschedulableMaxMs } from '../limits.js';
 import { Heap } from './heap.js';
 import { backoffAfter, type QueuedPod, queuedPod } from './queued-pod.js';

@@ -1,2 +1,2 @@
-export { makeNode, makePod } from './objects.js';
+export { makeNode, makePod } from '@flotilla/scheduling/testing';
 export { SimulatedCluster } from './simulated-cluster.js';

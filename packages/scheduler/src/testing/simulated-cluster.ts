@@ -1,14 +1,13 @@
 import { type Persisted, type Pod, type PodDisruptionBudget, statusErrors } from '@flotilla/api';
 import { ManualClock, seededRandom, silentLogger } from '@flotilla/base';
 import { ConnectionError } from '@flotilla/client';
+import type { DefaultSelector } from '@flotilla/scheduling';
+import { FakeStorage, placed } from '@flotilla/scheduling/testing';
 import type { Tracer } from '@flotilla/tracing';
 import { type BindingApi, bindingWriter } from '../binding-writer.js';
 import { profilesOf } from '../config/profiles.js';
 import { defaultConfig } from '../config/read-config.js';
-import type { DefaultSelector } from '../plugins/pod-topology-spread/index.js';
 import { Scheduler } from '../scheduler.js';
-import { FakeStorage } from './fake-storage.js';
-import { placed } from './objects.js';
 
 export interface Failure {
   readonly pod: string;

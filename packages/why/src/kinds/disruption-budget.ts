@@ -1,8 +1,8 @@
 import { labelSelectorText, matchesLabelSelector, type Persisted, type PodDisruptionBudget, resourceTypes } from '@flotilla/api';
 import { type Analysis, finding, via } from '../finding.js';
-import { isFinished } from '../pods/workload-of.js';
 import { count, kubectl, patchCommand } from '../text.js';
 import type { View } from '../view.js';
+import { isFinished } from '../workloads.js';
 import { analysePod } from './pod.js';
 
 export function analyseDisruptionBudget(view: View, budget: Persisted<PodDisruptionBudget>): Analysis {

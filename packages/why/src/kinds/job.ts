@@ -1,9 +1,9 @@
 import { type CronJob, type Job, type Persisted, resourceTypes } from '@flotilla/api';
 import { type Analysis, type Finding, finding, via } from '../finding.js';
 import { rejectionOf } from '../pods/rejection.js';
-import { isFinished, ownedBy } from '../pods/workload-of.js';
 import { patchCommand } from '../text.js';
 import { conditionOf, type View } from '../view.js';
+import { isFinished, ownedBy } from '../workloads.js';
 import { analysePod } from './pod.js';
 
 function newestFirst<T extends Persisted>(objects: readonly T[]): readonly T[] {

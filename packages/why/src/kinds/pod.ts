@@ -1,12 +1,12 @@
 import { type Persisted, type Pod, resourceTypes } from '@flotilla/api';
 import { type Analysis, type Finding, finding, via } from '../finding.js';
+import { nodeDown } from '../infrastructure/node.js';
 import { containerProblems } from '../pods/containers.js';
 import { missingReferences } from '../pods/references.js';
 import { schedulingProblems } from '../pods/scheduling.js';
-import { isReady, workloadScope } from '../pods/workload-of.js';
 import { kubectlOn, listText } from '../text.js';
 import { conditionOf, lastWarning, type View } from '../view.js';
-import { nodeDown } from './node.js';
+import { isReady, workloadScope } from '../workloads.js';
 
 export function analysePod(view: View, pod: Persisted<Pod>): Analysis {
   const { metadata, spec, status } = pod;

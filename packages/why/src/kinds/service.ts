@@ -1,10 +1,10 @@
 import { matchesLabelSelector, type Persisted, type Pod, resourceTypes, type Service, type ServicePort } from '@flotilla/api';
-import { blockingPolicies } from '../connection/policies.js';
 import { type Analysis, type Finding, finding, refKey, refOf, via } from '../finding.js';
 import { patienceSeconds } from '../limits.js';
-import { isFinished, isReady, workloadOf } from '../pods/workload-of.js';
+import { blockingPolicies } from '../network-policies.js';
 import { count, kubectl, kubectlOn, labelsText, listText, nearMiss, patchCommand } from '../text.js';
 import { lastWarning, secondsSince, type View } from '../view.js';
+import { isFinished, isReady, workloadOf } from '../workloads.js';
 import { analysePod } from './pod.js';
 import { analyseDeployment, analyseReplicated } from './workload.js';
 

@@ -8,9 +8,9 @@ import {
 } from '@flotilla/api';
 import { type Analysis, type Finding, finding, via } from '../finding.js';
 import { rejectionOf } from '../pods/rejection.js';
-import { isFinished, isReady, ownedBy } from '../pods/workload-of.js';
 import { kubectl, kubectlOn, labelsText } from '../text.js';
 import { type Condition, conditionOf, type View } from '../view.js';
+import { isFinished, isReady, ownedBy } from '../workloads.js';
 import { analysePod } from './pod.js';
 
 /** A ReplicaSet, ReplicationController or StatefulSet. */

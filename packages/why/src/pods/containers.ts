@@ -3,8 +3,8 @@ import { type Finding, finding, refBeside } from '../finding.js';
 import { recoveredSeconds } from '../limits.js';
 import { count, kubectl, patchCommand } from '../text.js';
 import { eventsOf, secondsSince, type View } from '../view.js';
+import { workloadCommand, workloadScope } from '../workloads.js';
 import { imageProblem, imageReasons } from './image.js';
-import { workloadCommand, workloadScope } from './workload-of.js';
 
 type Cause = Parameters<typeof finding>[1];
 

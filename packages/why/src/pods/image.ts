@@ -2,7 +2,7 @@ import { type Container, type Persisted, type Pod, resourceTypes } from '@flotil
 import { type Finding, finding } from '../finding.js';
 import { kubectl, kubectlOn } from '../text.js';
 import { eventsOf, type View } from '../view.js';
-import { workloadCommand, workloadOf, workloadScope } from './workload-of.js';
+import { workloadCommand, workloadOf, workloadScope } from '../workloads.js';
 
 export const imageReasons: readonly string[] = ['ErrImagePull', 'ImagePullBackOff', 'ErrImageNeverPull', 'InvalidImageName'];
 

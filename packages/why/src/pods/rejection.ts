@@ -1,6 +1,6 @@
 import { type KubernetesObject, type Persisted, resourceTypes } from '@flotilla/api';
 import { type Finding, finding, refBeside, via } from '../finding.js';
-import { deadWebhook } from '../kinds/webhook.js';
+import { deadWebhook } from '../infrastructure/webhook.js';
 import { didYouMean, kubectl } from '../text.js';
 import { type Condition, conditionOf, eventsOf, namesOf, type View } from '../view.js';
 

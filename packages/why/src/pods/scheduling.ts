@@ -10,12 +10,12 @@ import {
   resourceTypes,
 } from '@flotilla/api';
 import { type Finding, finding, refBeside, via } from '../finding.js';
-import { claimProblems } from '../kinds/claim.js';
-import { analyseNode } from '../kinds/node.js';
+import { claimProblems } from '../infrastructure/claim.js';
+import { analyseNode } from '../infrastructure/node.js';
 import { patienceSeconds } from '../limits.js';
 import { didYouMean, kubectl, listText, patchCommand } from '../text.js';
 import { conditionOf, namesOf, secondsSince, type View } from '../view.js';
-import { workloadCommand, workloadScope } from './workload-of.js';
+import { workloadCommand, workloadScope } from '../workloads.js';
 
 type Cause = Omit<Parameters<typeof finding>[1], 'scope' | 'root'>;
 

@@ -1,5 +1,5 @@
 import { errorMessage, type Logger } from '@flotilla/base';
-import type { RunCommand } from '../../host/command.js';
+import type { RunCommand } from '../../command.js';
 import { flowTimeoutsSeconds } from '../../limits.js';
 
 /**

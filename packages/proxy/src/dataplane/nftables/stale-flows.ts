@@ -1,5 +1,5 @@
 import type { Logger } from '@flotilla/base';
-import type { RunCommand } from '../../host/command.js';
+import type { RunCommand } from '../../command.js';
 import { type Rule, ruleKey, type Target, targetKey } from '../../plan/rule.js';
 
 /** A UDP flow as the kernel remembers it: sent to `address:port`, answered by `target`. */

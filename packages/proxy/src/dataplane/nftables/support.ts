@@ -1,4 +1,4 @@
-import type { RunCommand } from '../../host/command.js';
+import type { RunCommand } from '../../command.js';
 import { checkTable } from '../../kernel-table/check-table.js';
 import type { Rule } from '../../plan/rule.js';
 import { ruleContents } from './rule-contents.js';

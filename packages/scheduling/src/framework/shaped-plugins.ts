@@ -5,7 +5,7 @@ import type { Snapshot } from '../cache/snapshot.js';
 import { shapesMax } from '../limits.js';
 import type { CycleState } from './cycle-state.js';
 import { type NamedRejection, named, type Plugin } from './plugin.js';
-import { ShapeVerdicts } from './shape-verdicts.js';
+import { ShapeVerdicts } from './shape-results.js';
 
 /**
  * Those plugins of a profile that look at nothing but a node and a pod's shape. Most pods are like the one before, and most nodes have not changed

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { podInfo } from '../cache/pod-info.js';
-import { defaultArgs } from '../config/plugin-args.js';
 import type { ClusterEvent } from '../framework/cluster-event.js';
 import type { Plugin } from '../framework/plugin.js';
+import { defaultArgs } from '../plugin-args.js';
 import { makeNode, makePod } from '../testing/objects.js';
 import { interPodAffinity } from './inter-pod-affinity/index.js';
 import { nodeAffinity } from './node-affinity/index.js';

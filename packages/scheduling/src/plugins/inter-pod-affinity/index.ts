@@ -1,13 +1,13 @@
 import { equalJson } from '@flotilla/api';
 import { type AffinityTerm, type NamespaceLabels, termMatches } from '../../cache/affinity-term.js';
-import { KeptCounts } from '../../cache/kept-counts.js';
+import { KeptCounts } from '../../cache/cached-counts.js';
 import type { NodeInfo } from '../../cache/node-info.js';
 import { type PodInfo, podInfo } from '../../cache/pod-info.js';
 import type { TopologyCounts } from '../../cache/topology-counts.js';
 import { stateKey } from '../../framework/cycle-state.js';
 import type { Plugin, Rejection } from '../../framework/plugin.js';
 import { nodeScoreMax } from '../../limits.js';
-import { beginFilterCounts, beginScoreCounts, type FilterCounts, type Matches, usualWeights } from './census.js';
+import { beginFilterCounts, beginScoreCounts, type FilterCounts, type Matches, usualWeights } from './affinity-counts.js';
 
 const filtering = stateKey<FilterCounts>('InterPodAffinity/filter');
 const scoring = stateKey<TopologyCounts>('InterPodAffinity/score');

@@ -1,12 +1,12 @@
 import { type NetworkPolicy, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
-import { type Analysis, type Finding, finding, group, refOf } from '../finding.js';
-import { type Backend, followBackend, servicePortOf } from '../kinds/backend.js';
-import { analysePod } from '../kinds/pod.js';
-import { analyseService, containerPorts, podsOf, targetPortOf } from '../kinds/service.js';
-import { isReady } from '../pods/workload-of.js';
-import { count, kubectlOn, labelsText, listText } from '../text.js';
-import type { View } from '../view.js';
-import { blockingPolicies, type Peer } from './policies.js';
+import { type Analysis, type Finding, finding, group, refOf } from './finding.js';
+import { type Backend, followBackend, servicePortOf } from './kinds/backend.js';
+import { analysePod } from './kinds/pod.js';
+import { analyseService, containerPorts, podsOf, targetPortOf } from './kinds/service.js';
+import { blockingPolicies, type Peer } from './network-policies.js';
+import { count, kubectlOn, labelsText, listText } from './text.js';
+import type { View } from './view.js';
+import { isReady } from './workloads.js';
 
 const dnsPort = { protocol: 'UDP', number: 53, names: ['dns'] } as const;
 

@@ -14,7 +14,7 @@ import {
   type PostFilterResult,
   type ProfilePlugin,
 } from './plugin.js';
-import type { ShapeVerdicts } from './shape-verdicts.js';
+import type { ShapeVerdicts } from './shape-results.js';
 import { ShapedPlugins } from './shaped-plugins.js';
 
 export interface PreFilterOutcome {

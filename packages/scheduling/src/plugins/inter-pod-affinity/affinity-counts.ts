@@ -1,5 +1,5 @@
 import type { AffinityTerm } from '../../cache/affinity-term.js';
-import type { Census } from '../../cache/kept-counts.js';
+import type { Census } from '../../cache/cached-counts.js';
 import type { NodeInfo } from '../../cache/node-info.js';
 import type { PodInfo } from '../../cache/pod-info.js';
 import { type Share, TopologyCounts } from '../../cache/topology-counts.js';

@@ -1,5 +1,5 @@
 import { jsonText, type Pod } from '@flotilla/api';
-import { KeptCounts } from '../../cache/kept-counts.js';
+import { KeptCounts } from '../../cache/cached-counts.js';
 import type { NodeInfo } from '../../cache/node-info.js';
 import type { Snapshot } from '../../cache/snapshot.js';
 import { type Share, TopologyCounts } from '../../cache/topology-counts.js';

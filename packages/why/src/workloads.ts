@@ -1,7 +1,7 @@
 import { type KubernetesObject, type Persisted, type Pod, type ResourceType, resourceTypes } from '@flotilla/api';
-import { refKey, refOf } from '../finding.js';
-import { kubectlOn } from '../text.js';
-import { conditionOf, type View } from '../view.js';
+import { refKey, refOf } from './finding.js';
+import { kubectlOn } from './text.js';
+import { conditionOf, type View } from './view.js';
 
 export function controllerOf({ metadata }: Persisted) {
   return metadata.ownerReferences?.find(({ controller }) => controller === true);

@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { commandTimeoutMs } from '../limits.js';
+import { commandTimeoutMs } from './limits.js';
 
 /** A program of the host refused or is missing; the message is its own. */
 export class CommandError extends Error {

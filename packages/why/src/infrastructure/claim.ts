@@ -1,9 +1,9 @@
 import { claimNamesOf, type Persisted, type PersistentVolumeClaim, resourceTypes, storageClassOf } from '@flotilla/api';
 import { type Analysis, type Finding, finding } from '../finding.js';
 import { patienceSeconds } from '../limits.js';
-import { isFinished } from '../pods/workload-of.js';
 import { kubectl, listText } from '../text.js';
 import { lastWarning, namesOf, secondsSince, type View } from '../view.js';
+import { isFinished } from '../workloads.js';
 
 type Claim = Persisted<PersistentVolumeClaim>;
 

@@ -5,8 +5,7 @@ import { randomInt, seededRandom } from '@flotilla/base';
 import { Cache } from '../cache/cache.js';
 import { podInfo } from '../cache/pod-info.js';
 import type { Snapshot } from '../cache/snapshot.js';
-import { profilesOf } from '../config/profiles.js';
-import { defaultConfig } from '../config/read-config.js';
+import { defaultProfile } from '../profile.js';
 import { FakeStorage } from '../testing/fake-storage.js';
 import { makeNode, makePod, placed } from '../testing/objects.js';
 import { CycleState } from './cycle-state.js';
@@ -45,8 +44,7 @@ test('what is remembered from pod to pod is what would be found anew', () => {
   };
   const make = () => {
     const refuse = () => Promise.reject(new Error('nothing is bound here'));
-    const profile = profilesOf(defaultConfig, { ...deps, evict: () => {}, writeBinding: refuse })['default-scheduler'];
-    return new Framework(profile?.({ fits: () => false }) ?? []);
+    return new Framework(defaultProfile({ ...deps, evict: () => {}, writeBinding: refuse }, { fits: () => false }));
   };
   const lasting = make();
   const pods: string[] = [];

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Persisted, Pod } from '@flotilla/api';
-import { defaultArgs } from '../config/plugin-args.js';
 import type { Plugin } from '../framework/plugin.js';
+import { defaultArgs } from '../plugin-args.js';
 import { makeNode, makePod } from '../testing/objects.js';
 import { type Placement, runFilter, runScore } from '../testing/run-plugin.js';
 import { imageLocality } from './image-locality/index.js';

@@ -1,6 +1,6 @@
 import type { NamespaceLabels } from './cache/affinity-term.js';
-import { defaultArgs } from './config/plugin-args.js';
 import type { ProfilePlugin, Trial } from './framework/plugin.js';
+import { defaultArgs } from './plugin-args.js';
 import { defaultBinder, type WriteBinding } from './plugins/default-binder/index.js';
 import type { Budgets } from './plugins/default-preemption/budgets.js';
 import { defaultPreemption, type Evict } from './plugins/default-preemption/index.js';

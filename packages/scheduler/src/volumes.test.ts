@@ -1,0 +1,53 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { makeNode, makePod, user, volumeOn, wants } from '@flotilla/scheduling/testing';
+import { SimulatedCluster } from './testing/simulated-cluster.js';
+
+async function start(context: TestContext): Promise<SimulatedCluster> {
+  const cluster = new SimulatedCluster();
+  context.after(() => cluster.stop());
+  cluster.storage.setClass('made', { volumeBindingMode: 'WaitForFirstConsumer' });
+  cluster.storage.setClass('later', { volumeBindingMode: 'WaitForFirstConsumer', provisioner: 'kubernetes.io/no-provisioner' });
+  cluster.scheduler.nodeAppeared(makeNode('a'));
+  return cluster;
+}
+
+const turns = async () => {
+  for (let i = 0; i < 5; i++) await new Promise((resolve) => setImmediate(resolve));
+};
+
+test('a pod waits for its volume to be made, and others do not wait for it', async (context) => {
+  const cluster = await start(context);
+  const many = Array.from({ length: 300 }, (_, i) => `slow-${i}`);
+  for (const name of many) cluster.storage.setClaim(name, wants('made'));
+  cluster.create(...many.slice(0, 100).map((name) => user(name, name)));
+  await turns();
+  cluster.create(makePod('quick'));
+  await turns();
+  assert.equal(cluster.nodeOf('quick'), 'a');
+  assert.equal(cluster.nodeOf('slow-0'), '');
+  assert.equal(cluster.storage.asked[0], 'slow-0 → a');
+  cluster.storage.bind('slow-0', 'new');
+  await turns();
+  assert.equal(cluster.nodeOf('slow-0'), 'a');
+  assert.equal(cluster.nodeOf('slow-1'), '');
+});
+
+test('of two pods that find one volume, one gets it; a volume that cannot be made sends its pod back', async (context) => {
+  const cluster = await start(context);
+  for (const name of ['red', 'white']) cluster.storage.setClaim(name, wants('later'));
+  cluster.storage.setVolume('disk', volumeOn('a'));
+  cluster.create(user('red', 'red'), user('white', 'white'));
+  await turns();
+  assert.deepEqual(cluster.storage.asked, ['red → disk']);
+  assert.deepEqual(
+    cluster.failures.map(({ pod, message }) => [pod, message.replace(/ no new claims .*/, '')]),
+    [['white', "0/1 nodes are available: 1 node(s) didn't find available persistent volumes to bind."]],
+  );
+  cluster.storage.setClaim('rose', wants('made'));
+  cluster.create(user('rose', 'rose'));
+  await turns();
+  cluster.storage.setClaim('rose', wants('made')); // without the node that was chosen: whoever makes volumes has given it up
+  await turns();
+  assert.deepEqual(cluster.failures.at(-1)?.message, 'provisioning failed for PVC "rose"');
+});

@@ -1,0 +1,3 @@
+export { FakeStorage } from './fake-storage.js';
+export { makeNode, makePod, type PodShape, placed } from './objects.js';
+export { user, volumeOn, wants } from './volumes.js';
