@@ -19,13 +19,15 @@ export function dialHttp2(server: string, tls: ConnectionOptions, clock: Clock):
     ALPNProtocols: ['h2', 'http/1.1'],
   });
   return new Promise((resolve, reject) => {
-    const cancel = clock.after(connectTimeoutMs, () => socket.destroy(new Error(`no connection within ${connectTimeoutMs} ms`)));
+    const cancel = clock.after(connectTimeoutMs, () =>
+      socket.destroy(new Error(`connection timed out after ${connectTimeoutMs} ms`)),
+    );
     const settle = (outcome: () => void) => {
       cancel();
       outcome();
     };
     socket.once('error', (error) => settle(() => reject(error)));
-    socket.once('close', () => settle(() => reject(new Error('the connection broke'))));
+    socket.once('close', () => settle(() => reject(new Error('the connection was closed unexpectedly'))));
     socket.once('secureConnect', () => {
       if (socket.alpnProtocol !== 'h2') {
         settle(() => resolve(undefined));

@@ -9,7 +9,6 @@ export { Informer, type InformerHandler, type InformerOptions } from './informer
 export { InformerFactory } from './informer-factory.js';
 export { type ConnectionConfig, KubeconfigError, loadKubeconfig } from './kubeconfig.js';
 export { type IndexFunction, type ObjectReader, ObjectStore } from './object-store.js';
-export { refusalOf } from './refusal.js';
 export {
   type CallOptions,
   type DeleteOptions,
@@ -23,4 +22,5 @@ export {
 } from './resource-client.js';
 export { joinKey, keyOf, resourcePath, splitKey } from './resource-type.js';
 export type { Query, RawRequest, RawResponse } from './transport.js';
+export { refusalOf } from './upgrade-error.js';
 export type { WatchEvent, WatchOptions } from './watch.js';

@@ -61,7 +61,7 @@ for (const [what, text, message] of [
   ['nothing', '', /is not a kubeconfig/],
   ['no context', 'kind: Config', /no current-context/],
   ['an unknown context', 'current-context: x', /context "x" does not exist/],
-  ['a file that is not there', good.replace('ca.crt', 'other.crt'), /cannot be read/],
+  ['a file that is not there', good.replace('ca.crt', 'other.crt'), /cannot read a file that the kubeconfig refers to/],
 ] as const) {
   test(`says what is wrong: ${what}`, async () => {
     const path = await written(text);

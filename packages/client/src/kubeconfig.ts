@@ -139,7 +139,7 @@ async function read(path: string): Promise<string> {
   try {
     return await readFile(path, 'utf8');
   } catch (error) {
-    throw new KubeconfigError(`kubeconfig names a file that cannot be read: ${errorMessage(error)}`);
+    throw new KubeconfigError(`cannot read a file that the kubeconfig refers to: ${errorMessage(error)}`);
   }
 }
 

@@ -60,7 +60,7 @@ export async function reflect<T extends KubernetesObject>(
       // The transport reports an unreachable server. These errors last until an operator acts; a deleted CRD gives a brief NotFound.
       const level =
         hasReason(error, 'Forbidden', 'Unauthorized') || (hasReason(error, 'NotFound') && failures === 5) ? 'warn' : 'debug';
-      log[level]({ resource: resource.type.plural, error: error.message, failures }, 'list or watch failed, trying again');
+      log[level]({ resource: resource.type.plural, error: error.message, failures }, 'list or watch failed; retrying');
     }
     await sleep(clock, backoffMs(failures, informerBackoff, random), signal).catch(() => undefined);
   }

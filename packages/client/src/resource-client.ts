@@ -87,7 +87,7 @@ export class ResourceClient<T extends KubernetesObject> {
     const query = { labelSelector, fieldSelector, limit, continue: options.continue, resourceVersion, resourceVersionMatch };
     const list = await this.#call<ResourceList<T>>('GET', this.#path(options), query, options);
     if (!Array.isArray(list?.items))
-      throw new StatusError(500, 'InternalError', `the server answered with something else than a list of ${this.type.plural}`);
+      throw new StatusError(500, 'InternalError', `unexpected response from the server: expected a list of ${this.type.plural}`);
     const apiVersion = apiVersionOf(this.type);
     const { kind } = this.type;
     return { metadata: list.metadata, items: list.items.map((item) => ({ ...item, apiVersion, kind })) };

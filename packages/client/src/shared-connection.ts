@@ -68,7 +68,7 @@ export class SharedConnection {
     });
     this.#cancelPing = this.#clock.after(watchPingMs, () => {
       if (answered) this.#ping();
-      else this.#session.destroy(new Error(`no sign of life for ${watchPingMs} ms`));
+      else this.#session.destroy(new Error(`the server did not respond to a ping within ${watchPingMs} ms`));
     });
   }
 }

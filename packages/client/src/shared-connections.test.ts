@@ -165,7 +165,7 @@ describe('watches over HTTP/2', () => {
     const ignored = watch('b').next();
     await eventually('it is asked', () => sessions.length === 1 && seen === 2);
     clock.advance(connectTimeoutMs);
-    await assert.rejects(ignored, /no answer within 5000 ms/);
+    await assert.rejects(ignored, /no response within 5000 ms/);
     answer = answering;
     const next = watch('c');
     assert.equal(await nextName(next), 'Bearer secret c');
@@ -207,7 +207,7 @@ describe('watches over HTTP/2', () => {
     for (const pipe of pipes) pipe.pause().unpipe();
     clock.advance(watchPingMs); // answered before; asks again
     clock.advance(watchPingMs);
-    await assert.rejects(silent.next(), /no sign of life/);
+    await assert.rejects(silent.next(), /did not respond to a ping/);
     await through.close();
     for (const pipe of pipes) pipe.destroy();
     between.close();
@@ -240,7 +240,7 @@ test('a server that allows no requests on a connection is not dialed again and a
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
   const client = clientOf(portOf(server));
-  await assert.rejects(client.resource(kinds.configMaps).watch().next(), /takes no requests on a new connection/);
+  await assert.rejects(client.resource(kinds.configMaps).watch().next(), /allows no HTTP\/2 streams on a new connection/);
   assert.equal(sessions, 1);
   await client.close();
   await new Promise((resolve) => server.close(resolve));

@@ -65,6 +65,6 @@ export class SharedConnections {
     session.once('close', () => this.#open.delete(connection));
     if (this.#closed) connection.destroy();
     // Or whoever waits for it would dial again at once, without end.
-    if (!connection.hasRoom()) throw new Error('the server takes no requests on a new connection');
+    if (!connection.hasRoom()) throw new Error('the server allows no HTTP/2 streams on a new connection');
   }
 }

@@ -9,7 +9,7 @@ export function statusErrorOf(code: number, body: string): StatusError {
     // Not JSON: the text itself is all there is to tell.
   }
   const text = body.trim().slice(0, 1_000);
-  return new StatusError(code, reasons[code] ?? '', text === '' ? `the server answered with HTTP status ${code}` : text);
+  return new StatusError(code, reasons[code] ?? '', text === '' ? `the server responded with HTTP status ${code}` : text);
 }
 
 export function isStatus(value: unknown): value is Status {

@@ -117,7 +117,7 @@ export class Transport {
       if (sameConnection(next, this.#connection)) return;
       this.#connection = next;
     } catch (error) {
-      log.warn({ err: error, path: source.path }, 'kubeconfig not read again');
+      log.warn({ err: error, path: source.path }, 'failed to reload the kubeconfig; keeping the previous credentials');
       return;
     }
     const before = [this.#agent, this.#streams];
@@ -217,7 +217,10 @@ export class Transport {
         this.reachability.failed(server, failure);
         attemptsLeft--;
         if (attemptsLeft === 0 || (failure.sent && !readOnly)) throw failure;
-        this.#options.log.debug({ server, error: failure.message, method: request.method, path: request.path }, 'trying again');
+        this.#options.log.debug(
+          { server, error: failure.message, method: request.method, path: request.path },
+          'request failed; retrying',
+        );
       }
     }
   }

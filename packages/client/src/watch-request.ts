@@ -16,7 +16,7 @@ export function feedFromRequest(
 ): WatchFeed {
   const cancelTimeout = clock.after(connectTimeoutMs, () => {
     request.session?.close(); // whatever is at its other end, the next watch tries a new connection
-    fail(new Error(`no answer within ${connectTimeoutMs} ms`));
+    fail(new Error(`no response within ${connectTimeoutMs} ms`));
   });
   let status: number | undefined;
   request.once('response', ({ ':status': answered = 500 }) => {
@@ -29,7 +29,8 @@ export function feedFromRequest(
   // Node.js tells of an 'end' when a stream breaks off, too.
   request.once('close', () => {
     cancelTimeout();
-    if (request.rstCode !== constants.NGHTTP2_NO_ERROR || status === undefined) fail(new Error('the connection broke'));
+    if (request.rstCode !== constants.NGHTTP2_NO_ERROR || status === undefined)
+      fail(new Error('the connection was closed unexpectedly'));
     else if (status === 200) stream.end();
   });
   return {

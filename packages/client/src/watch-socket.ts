@@ -4,8 +4,8 @@ import { WebSocket } from 'ws';
 import type { EventStream } from './event-stream.js';
 import { connectTimeoutMs, watchPingMs } from './limits.js';
 import { onLines } from './lines.js';
-import { refusalOf } from './refusal.js';
 import type { Transport } from './transport.js';
+import { refusalOf } from './upgrade-error.js';
 import type { WatchFeed } from './watch-feed.js';
 
 /** A watch over a WebSocket. A server or proxy that ignores the upgrade answers with lines of JSON instead, which do as well. */
@@ -80,8 +80,8 @@ export class WatchSocket implements WatchFeed {
     this.#socket.on('close', (code) => {
       this.#cancelPing();
       if (this.#plain !== undefined) return;
-      // 1006: the connection broke without a closing handshake, so the server may be gone.
-      if (code === 1006) this.#fail(new Error('the connection broke'));
+      // 1006: the connection was closed unexpectedly without a closing handshake, so the server may be gone.
+      if (code === 1006) this.#fail(new Error('the connection was closed unexpectedly'));
       else this.#stream.end();
     });
   }
@@ -90,7 +90,7 @@ export class WatchSocket implements WatchFeed {
   #ping(): void {
     if (this.#socket.readyState === WebSocket.OPEN) {
       if (!this.#heard) {
-        this.#fail(new Error(`no sign of life for ${watchPingMs} ms`));
+        this.#fail(new Error(`the server did not respond to a ping within ${watchPingMs} ms`));
         return;
       }
       this.#heard = false;

@@ -34,14 +34,24 @@ export interface Flags extends ElectedDaemonFlags {
 /** @param lease `namespace/name` of the Lease that candidates share */
 export function addFlags(command: Parameters<typeof booleanFlag>[0], lease: string): void {
   command
-    .option('--kubeconfig <file>', 'how to reach the API servers')
+    .option('--kubeconfig <file>', 'kubeconfig with the API server address and credentials')
     .option('--master <url>', "the API server's URL; overrides the one in the kubeconfig")
     .option('--cloud-provider <name>', 'the provider; only local is built in', 'local')
     .option('--cloud-config <file>', "the local provider's inventory of instances; edits apply without a restart");
-  listFlag(command, 'controllers', "which to run: '*' all, 'name' this one, '-name' not this one", ['*']);
+  listFlag(command, 'controllers', "controllers to run: '*' enables the default ones, 'NAME' enables one, '-NAME' disables one", [
+    '*',
+  ]);
   listFlag(command, 'load-balancer-addresses', 'the pool for LoadBalancer Services: IP, FIRST-LAST or CIDR');
-  booleanFlag(command, 'announce-addresses', "hold the assigned addresses on the leader's host, which must run a proxy", false);
-  command.option('--announce-interface <name>', 'where to hold them (default: the interface whose subnet contains them)');
+  booleanFlag(
+    command,
+    'announce-addresses',
+    "announce assigned addresses by ARP from the leader's host, which must run a proxy",
+    false,
+  );
+  command.option(
+    '--announce-interface <name>',
+    'interface for the announced addresses (default: the interface whose subnet contains them)',
+  );
   booleanFlag(
     command,
     'allocate-node-cidrs',
@@ -49,7 +59,7 @@ export function addFlags(command: Parameters<typeof booleanFlag>[0], lease: stri
     false,
   );
   booleanFlag(command, 'configure-cloud-routes', "with --allocate-node-cidrs, route each pod CIDR from the leader's host", true);
-  command.option('--cluster-cidr <cidr>', 'the CIDR of all pods');
+  command.option('--cluster-cidr <cidr>', 'pod CIDR of the cluster');
   durationFlag(command, 'node-monitor-period', 'how often the instance of a node that is not Ready is checked', '5s');
   durationFlag(command, 'node-status-update-frequency', "how often nodes' addresses are updated", '5m0s');
   durationFlag(command, 'route-reconciliation-period', 'how often routes are checked', '10s');

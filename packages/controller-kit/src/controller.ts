@@ -63,8 +63,8 @@ async function work(options: ControllerOptions, signal: AbortSignal): Promise<vo
 function report({ name, log, queue }: ControllerOptions, key: string, error: unknown): void {
   const fields = { controller: name, key, failures: queue.failures(key) + 1, err: error };
   if (hasReason(error, 'Conflict', 'AlreadyExists', 'NotFound') || isNamespaceTerminating(error))
-    log.debug(fields, 'reconcile lost a race, trying again');
-  else log.warn(fields, 'reconcile failed, trying again');
+    log.debug(fields, 'reconcile conflicted with another write; retrying');
+  else log.warn(fields, 'reconcile failed; retrying');
 }
 
 /** The server refuses to create anything in a namespace that is being deleted: no use in trying again. */

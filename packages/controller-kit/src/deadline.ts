@@ -19,7 +19,7 @@ export async function withDeadline<T>(
   const onAbort = () => limited.abort(signal?.reason);
   if (signal?.aborted) onAbort();
   signal?.addEventListener('abort', onAbort, { once: true });
-  const cancel = clock.after(limitMs, () => limited.abort(new DeadlineError(`not done within ${limitMs} ms`)));
+  const cancel = clock.after(limitMs, () => limited.abort(new DeadlineError(`timed out after ${limitMs} ms`)));
   try {
     return await work(limited.signal);
   } finally {

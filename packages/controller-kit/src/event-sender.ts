@@ -23,7 +23,7 @@ export class EventSender {
       try {
         await request();
       } catch (error) {
-        this.#log.debug({ err: error }, 'an event was not recorded');
+        this.#log.debug({ err: error }, 'failed to record an event');
       }
     }
     this.#sending = false;

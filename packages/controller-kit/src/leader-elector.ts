@@ -48,7 +48,7 @@ export class LeaderElector {
     this.#renewDeadlineMs = options.renewDeadlineMs ?? 10_000;
     this.#retryPeriodMs = options.retryPeriodMs ?? 2_000;
     if (this.#leaseDurationMs <= this.#renewDeadlineMs || this.#renewDeadlineMs <= this.#retryPeriodMs * jitterFactor) {
-      throw new RangeError('lease duration > renew deadline > retry period × 1.2 must hold');
+      throw new RangeError('the lease duration must exceed the renew deadline, which must exceed 1.2 times the retry period');
     }
   }
 
@@ -87,7 +87,7 @@ export class LeaderElector {
     const stop = () => observing.abort(signal.reason);
     signal.addEventListener('abort', stop, { once: true });
     const observed = this.#options.lock.observe((lease) => this.#observe(lease), observing.signal);
-    observed.catch((error: unknown) => this.#options.log.error({ err: error }, 'observing the lease failed'));
+    observed.catch((error: unknown) => this.#options.log.error({ err: error }, 'failed to watch the lease'));
     try {
       while (!signal.aborted) {
         if (await this.#attempt(signal)) return true;
@@ -122,7 +122,7 @@ export class LeaderElector {
       return await withDeadline(clock, limitMs, signal, (limited) => this.#take(limited));
     } catch (error) {
       const level = hasReason(error, 'Forbidden', 'Unauthorized') ? 'warn' : 'debug';
-      if (!signal.aborted) log[level]({ lease: lock.name, err: error }, 'could not update the lease');
+      if (!signal.aborted) log[level]({ lease: lock.name, err: error }, 'failed to update the lease');
       return false;
     }
   }
@@ -181,7 +181,7 @@ export class LeaderElector {
       await withDeadline(clock, this.#retryPeriodMs, undefined, giveBack);
       log.info({ lease: lock.name }, 'released leadership');
     } catch (error) {
-      log.warn({ lease: lock.name, err: error }, 'could not release the lease; it will run out');
+      log.warn({ lease: lock.name, err: error }, 'failed to release the lease; it will expire');
     }
   }
 

@@ -46,33 +46,49 @@ export interface Flags extends ElectedDaemonFlags {
  */
 export function addFlags(command: Command, lease: string): void {
   command
-    .option('--kubeconfig <file>', 'how to reach the API servers, and as whom')
+    .option('--kubeconfig <file>', 'kubeconfig with the API server address and credentials')
     .option('--master <url>', "the API server's URL; overrides the one in the kubeconfig")
     .option('--root-ca-file <file>', "CA published in every namespace's kube-root-ca.crt")
-    .option('--cluster-signing-cert-file <file>', 'CA that signs certificate requests')
-    .option('--cluster-signing-key-file <file>', 'its key')
+    .option('--cluster-signing-cert-file <file>', 'CA certificate that signs CertificateSigningRequests')
+    .option('--cluster-signing-key-file <file>', 'private key of that CA')
     .option('--service-account-private-key-file <file>', 'key that signs service account tokens');
   addServingFlags(command, 10_257);
   addDelegatedAccessFlags(command);
   booleanFlag(command, 'use-service-account-credentials', 'each controller writes as its own service account', false);
   addLeaderElectionFlags(command, lease);
-  listFlag(command, 'controllers', "which to run: '*' all, 'name' this one, '-name' not this one", ['*']);
-  listFlag(command, 'cluster-cidr', 'network that pod addresses are taken from');
-  integerFlag(command, 'node-cidr-mask-size', "prefix length of a node's part of it", 24, { min: 1, max: 32 });
-  integerFlag(command, 'node-cidr-mask-size-ipv4', 'the same, and takes precedence unless 0', 0, { min: 0, max: 32 });
-  listFlag(command, 'load-balancer-addresses', 'where Services of type LoadBalancer are served (default: a cloud sees to it)');
-  command.option('--cloud-provider <name>', "external: Services of type LoadBalancer are a cloud's matter alone", '');
-  booleanFlag(command, 'allocate-node-cidrs', 'give every node a part of --cluster-cidr', false);
-  durationFlag(command, 'cluster-signing-duration', 'how long a certificate that is signed is valid, at most', '8760h');
-  durationFlag(command, 'node-monitor-period', 'how often a silent node is looked at again', '5s');
-  durationFlag(command, 'node-monitor-grace-period', 'a node silent for so long is not ready', '40s');
+  listFlag(command, 'controllers', "controllers to run: '*' enables the default ones, 'NAME' enables one, '-NAME' disables one", [
+    '*',
+  ]);
+  listFlag(command, 'cluster-cidr', 'pod CIDR of the cluster');
+  integerFlag(command, 'node-cidr-mask-size', "prefix length of each node's pod CIDR", 24, { min: 1, max: 32 });
+  integerFlag(command, 'node-cidr-mask-size-ipv4', 'overrides --node-cidr-mask-size, unless 0', 0, { min: 0, max: 32 });
+  listFlag(command, 'load-balancer-addresses', 'address pool for LoadBalancer Services: IP, FIRST-LAST or CIDR');
+  command.option('--cloud-provider <name>', 'external leaves LoadBalancer Services to a cloud-controller-manager', '');
+  booleanFlag(command, 'allocate-node-cidrs', 'allocate a pod CIDR from --cluster-cidr to each node', false);
+  durationFlag(command, 'cluster-signing-duration', 'maximum validity of signed certificates', '8760h');
+  durationFlag(command, 'node-monitor-period', 'how often a node without heartbeats is checked', '5s');
+  durationFlag(command, 'node-monitor-grace-period', 'time without heartbeats after which a node is marked Unknown', '40s');
   const autoscaler = 'horizontal-pod-autoscaler';
-  durationFlag(command, `${autoscaler}-sync-period`, 'how often autoscalers look at their metrics', '15s');
-  durationFlag(command, `${autoscaler}-downscale-stabilization`, 'for how long fewer pods must have been enough', '5m0s');
-  command.option(`--${autoscaler}-tolerance <share>`, 'how far off its target a metric may be without a change', '0.1');
-  durationFlag(command, `${autoscaler}-cpu-initialization-period`, 'for how long starting may take CPU', '5m0s');
-  durationFlag(command, `${autoscaler}-initial-readiness-delay`, 'how soon after its start a pod can be ready', '30s');
-  integerFlag(command, 'terminated-pod-gc-threshold', 'how many ended pods may stay; 0 any number', 12_500, { min: 0 });
+  durationFlag(command, `${autoscaler}-sync-period`, 'how often autoscalers read their metrics', '15s');
+  durationFlag(command, `${autoscaler}-downscale-stabilization`, 'default stabilization window for scaling down', '5m0s');
+  command.option(
+    `--${autoscaler}-tolerance <share>`,
+    'relative deviation of a metric from its target that causes no scaling',
+    '0.1',
+  );
+  durationFlag(
+    command,
+    `${autoscaler}-cpu-initialization-period`,
+    'time after a pod starts in which its CPU samples may be skipped',
+    '5m0s',
+  );
+  durationFlag(
+    command,
+    `${autoscaler}-initial-readiness-delay`,
+    'time after a pod starts in which readiness changes count as initial',
+    '30s',
+  );
+  integerFlag(command, 'terminated-pod-gc-threshold', 'number of terminated pods to keep; 0 keeps all', 12_500, { min: 0 });
 }
 
 /** @throws ConfigError */
@@ -110,7 +126,7 @@ function autoscalingOf(flags: Flags): ManagerSettings['autoscaling'] & object {
   const tolerance = Number(flags.horizontalPodAutoscalerTolerance || Number.NaN);
   if (!(tolerance >= 0)) {
     const given = flags.horizontalPodAutoscalerTolerance;
-    throw new ConfigError(`--horizontal-pod-autoscaler-tolerance: "${given}" is no number of 0 or more`);
+    throw new ConfigError(`--horizontal-pod-autoscaler-tolerance: "${given}" must be a non-negative number`);
   }
   return {
     syncPeriodMs: flags.horizontalPodAutoscalerSyncPeriod,

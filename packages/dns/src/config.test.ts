@@ -27,8 +27,8 @@ for (const [change, message] of [
   [{ clusterDomain: 'a..b' }, '--cluster-domain: want a domain of at most 57 characters, not "a..b"'],
   [{ clusterDomain: long }, `--cluster-domain: want a domain of at most 57 characters, not "${long}"`],
   [{ pods: 'all' }, '--pods: want insecure, verified, disabled, not "all"'],
-  [{ bindAddress: ['10.0.0.1', 'lo'] }, '--bind-address: want addresses, not "10.0.0.1,lo"'],
-  [{ bindAddress: [] }, '--bind-address: want addresses, not ""'],
+  [{ bindAddress: ['10.0.0.1', 'lo'] }, '--bind-address: want IP addresses, not "10.0.0.1,lo"'],
+  [{ bindAddress: [] }, '--bind-address: want IP addresses, not ""'],
   [{ upstream: ['dns.example.com'] }, '--upstream: want an address such as 10.0.0.1 or 10.0.0.1:5353, not "dns.example.com"'],
 ] as const) {
   test(`${JSON.stringify(change)} is refused`, () => {

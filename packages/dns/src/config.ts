@@ -40,7 +40,7 @@ export function readConfig(options: Options): Config {
   const podMode = podModes.find((mode) => mode === options.pods);
   if (podMode === undefined) throw new ConfigError(`--pods: want ${podModes.join(', ')}, not "${options.pods}"`);
   if (options.bindAddress.length === 0 || options.bindAddress.some((address) => isIP(address) === 0)) {
-    throw new ConfigError(`--bind-address: want addresses, not "${options.bindAddress}"`);
+    throw new ConfigError(`--bind-address: want IP addresses, not "${options.bindAddress}"`);
   }
   const upstreams = options.upstream.map((text) => {
     const server = parseServerAddress(text);

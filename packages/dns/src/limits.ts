@@ -25,4 +25,4 @@ export const cacheTtlMinSeconds = 5;
 /** Aliases that lead to aliases. */
 export const aliasesMax = 8;
 
-assert(upstreamAnswerMs < upstreamTotalMs, 'a second upstream server must get its turn');
+assert(upstreamAnswerMs < upstreamTotalMs, 'the query timeout must leave time for a second upstream server');

@@ -19,7 +19,7 @@ import { AnswerCache } from './forward/cache.js';
 import { CachingForwarder } from './forward/caching-forwarder.js';
 import { Forwarder } from './forward/forwarder.js';
 import { keepUpstreams } from './forward/upstreams.js';
-import { type Door, servedMetrics } from './served-metrics.js';
+import { type Listener, servedMetrics } from './served-metrics.js';
 import { Resolver } from './server/resolver.js';
 import { Responder } from './server/responder.js';
 import { serveTcp } from './server/tcp-server.js';
@@ -29,32 +29,23 @@ import type { Transport } from './wire/query.js';
 
 export const daemon = defineDaemon<Options>({
   name: 'dns',
-  description: 'cluster DNS: names of Services and pods; all else through upstream servers',
+  description: 'Serves DNS records of Services and pods, and forwards other queries',
   options(command) {
-    command.option('--kubeconfig <file>', 'how to reach the API servers');
-    listFlag(command, 'bind-address', 'addresses to answer on', ['127.0.0.1']);
-    integerFlag(command, 'port', 'port to answer on, over UDP and TCP', 53, { min: 1, max: 65_535 });
-    command.option('--cluster-domain <name>', 'the domain of the cluster', 'cluster.local');
+    command.option('--kubeconfig <file>', 'kubeconfig with the API server address and credentials');
+    listFlag(command, 'bind-address', 'IP addresses to listen on', ['127.0.0.1']);
+    integerFlag(command, 'port', 'UDP and TCP port to listen on', 53, { min: 1, max: 65_535 });
+    command.option('--cluster-domain <name>', 'cluster domain', 'cluster.local');
     command.option(
       '--pods <mode>',
-      'names such as 10-1-2-3.default.pod: insecure (any address), verified or disabled',
+      'pod records such as 10-1-2-3.default.pod: insecure (any IP), verified or disabled',
       'insecure',
     );
-    booleanFlag(
-      command,
-      'endpoint-pod-names',
-      'call endpoints without a hostname as their pods, not after their addresses',
-      false,
-    );
-    integerFlag(command, 'ttl', 'seconds for which answers about the cluster may be remembered', 30, { min: 0, max: 3_600 });
-    listFlag(command, 'upstream', 'servers that know all other names (default: those of --resolv-conf)');
-    command.option(
-      '--resolv-conf <file>',
-      'file that names the upstream servers; read again when it changes',
-      '/etc/resolv.conf',
-    );
-    integerFlag(command, 'cache-ttl', 'seconds for which upstream answers are remembered at most', 30, { min: 0, max: 3_600 });
-    integerFlag(command, 'healthz-port', 'port of health, readiness and metrics', 9_153, { min: 0, max: 65_535 });
+    booleanFlag(command, 'endpoint-pod-names', 'name endpoints without a hostname after their pod instead of their IP', false);
+    integerFlag(command, 'ttl', 'TTL of cluster records, in seconds', 30, { min: 0, max: 3_600 });
+    listFlag(command, 'upstream', 'upstream servers for all other names (default: those in --resolv-conf)');
+    command.option('--resolv-conf <file>', 'file with the upstream servers; reloaded when it changes', '/etc/resolv.conf');
+    integerFlag(command, 'cache-ttl', 'maximum time to cache upstream responses, in seconds', 30, { min: 0, max: 3_600 });
+    integerFlag(command, 'healthz-port', 'port of the health, readiness and metrics endpoints', 9_153, { min: 0, max: 65_535 });
   },
   run,
 });
@@ -81,15 +72,15 @@ async function run(options: Options, context: DaemonContext): Promise<void> {
   const servers = [];
   for (const address of options.bindAddress) {
     const responder = (proto: Transport) => {
-      const door: Door = { proto, family: isIPv6(address) ? 2 : 1 };
-      return new Responder({ transport: proto, resolver, clock, onServed: (served) => count(door, served) });
+      const listener: Listener = { proto, family: isIPv6(address) ? 2 : 1 };
+      return new Responder({ transport: proto, resolver, clock, onServed: (served) => count(listener, served) });
     };
     const udp = await serveUdp(address, options.port, responder('udp'), log);
     const tcp = await serveTcp(address, options.port, responder('tcp'));
     const health = { ...healthOf(cluster.synced), metrics: context.metrics, log };
     servers.push(udp, tcp, await serveHealth({ address, port: options.healthzPort, ...health }));
   }
-  const stopUpstreams = keepUpstreams(forwarder, config.upstreams, options.resolvConf, log); // one that leads back here is noticed now
+  const stopUpstreams = keepUpstreams(forwarder, config.upstreams, options.resolvConf, log); // after listening, so that the loop probe can arrive
   log.info({ addresses: options.bindAddress, port: options.port }, 'answering');
   await factory.run(signal);
 
@@ -110,12 +101,12 @@ async function connect(options: Options, { clock, random, log, metrics }: Daemon
   return new ApiClient({ connection, clock, random, log, userAgent: 'coredns', onAttempt: restClientMetrics(metrics) });
 }
 
-/** As other components have it, and as CoreDNS has it: alive is whoever answers, ready whoever knows the cluster. */
+/** Adds CoreDNS's `/health` and `/ready` to the usual endpoints. The server is ready once its informers have synced. */
 function healthOf(synced: () => boolean): Pick<HealthOptions, 'checks' | 'pages'> {
   return {
     checks: {
       informers: () => {
-        if (!synced()) throw new Error('the first lists have not arrived');
+        if (!synced()) throw new Error('the informers have not synced');
       },
     },
     pages: {

@@ -6,7 +6,7 @@ import { recordType } from './wire/message.js';
 import type { Transport } from './wire/query.js';
 
 /** How a question came. Family 1 is IPv4, 2 is IPv6. */
-export interface Door {
+export interface Listener {
   readonly proto: Transport;
   readonly family: 1 | 2;
 }
@@ -31,7 +31,7 @@ class Zone {
   readonly seconds = new Buckets(durationBuckets);
   readonly bytes = { udp: new Buckets(sizeBuckets), tcp: new Buckets(sizeBuckets) };
 
-  add({ proto, family }: Door, { question, rcode, local, responseBytes, seconds }: Served): void {
+  add({ proto, family }: Listener, { question, rcode, local, responseBytes, seconds }: Served): void {
     const type = typeNames.has(question?.type ?? 0) ? (question?.type ?? 0) : 0;
     count(this.requests, type * 4 + (proto === 'udp' ? 0 : 2) + family - 1);
     count(this.responses, rcode * 2 + (local ? 0 : 1));
@@ -61,7 +61,7 @@ function count(counts: Map<number, number>, key: number): void {
  * Registers what there is to know of questions and responses, under CoreDNS' names.
  * @param server how it is named in labels, such as `dns://:53`
  */
-export function servedMetrics({ registry }: Metrics, server: string): (door: Door, served: Served) => void {
+export function servedMetrics({ registry }: Metrics, server: string): (listener: Listener, served: Served) => void {
   // CoreDNS counts apart what it did not understand.
   const zones = { '.': new Zone(), dropped: new Zone() };
   const labelled = Object.entries(zones).map(([zone, counts]) => [{ server, zone, view: '' }, counts] as const);
@@ -100,5 +100,5 @@ export function servedMetrics({ registry }: Metrics, server: string): (door: Doo
     },
     () => labelled.flatMap(([where, { bytes }]) => Object.entries(bytes).map(([proto, sizes]) => [{ ...where, proto }, sizes])),
   );
-  return (door, served) => (served.question === undefined ? zones.dropped : zones['.']).add(door, served);
+  return (listener, served) => (served.question === undefined ? zones.dropped : zones['.']).add(listener, served);
 }

@@ -32,7 +32,7 @@ export const runCommand: RunCommand = (program, args, input = '') =>
     });
     child.once('close', (code, signal) => {
       if (code === 0) resolve(Buffer.concat(output).toString());
-      else reject(new CommandError(`${[program, ...args].join(' ')}: ${problem.trim() || `ended with ${signal ?? code}`}`));
+      else reject(new CommandError(`${[program, ...args].join(' ')}: ${problem.trim() || `exited with ${signal ?? code}`}`));
     });
     child.stdin.end(input);
   });

@@ -38,7 +38,7 @@ export const policiesWaitMs = 10_000;
 export const tableCheckMs = 50_000;
 /** Kernels before 6.2 need a moment to notice that a chain is not used any more. */
 export const chainReleaseMs = 1_000;
-assert(tableCheckMs < resyncMs, 'a resync must find out whether the tables are there');
+assert(tableCheckMs < resyncMs, 'a resync must check that the tables exist');
 
 /** Where packets between nodes that are no neighbours travel: the network interface, and the UDP port that Linux has for VXLAN. */
 export const overlayTunnel = 'flotilla.vxlan';

@@ -35,7 +35,7 @@ import { podsTable } from './policies/pods-table.js';
 import { policiesProblem } from './policies/support.js';
 import { isSystemSlice, systemPeers } from './policies/system-peers.js';
 import { Proxier } from './proxier.js';
-import { refusePodClash, refuseServiceClash } from './routes/clashing-route.js';
+import { refusePodClash, refuseServiceClash } from './routes/cidr-overlap.js';
 import { Overlay } from './routes/overlay.js';
 import { RouteTable } from './routes/route-table.js';
 import { serve } from './serve.js';
@@ -45,13 +45,13 @@ import { SyncLoop } from './sync-loop.js';
 
 export const daemon = defineDaemon<Options>({
   name: 'proxy',
-  description: 'Service routing and pod routes on every host',
+  description: 'Proxies Services, maintains pod routes and enforces NetworkPolicies on a node',
   configKind: 'KubeProxyConfiguration',
   componentConfig,
   flagTable,
   featureGates: [],
   options(command) {
-    command.option('--kubeconfig <file>', 'how to reach the API servers');
+    command.option('--kubeconfig <file>', 'kubeconfig with the API server address and credentials');
     command.option('--master <url>', "the API server's URL; overrides the one in the kubeconfig");
     command.option('--hostname-override <name>', "the node's name (default: the host's)");
     command.option('--bind-address <ip>', 'address of the health and metrics server', '127.0.0.1');
@@ -63,21 +63,21 @@ export const daemon = defineDaemon<Options>({
     );
     command.option(
       '--proxy-mode <mode>',
-      'how Services are served: nftables, userspace, or auto, the first that works here; iptables and ipvs mean auto',
+      'nftables, userspace, or auto, which uses nftables if it works; iptables and ipvs mean auto',
       'auto',
     );
     command.option(
       '--cluster-cidr <cidr>',
-      'addresses of all pods, one range or one of each family; outside 127.0.0.0/8, routes to other nodes are kept',
+      'pod CIDR of the cluster, or one per IP family; enables routes to other nodes unless it is in 127.0.0.0/8',
     );
     command.option(
       '--service-cluster-ip-range <cidr>',
-      "addresses of all Services; if unset, the ServiceCIDR 'kubernetes' overrides the default",
+      "Service CIDR; if unset, the ServiceCIDR 'kubernetes' overrides the default",
       '10.96.0.0/16',
     );
     booleanFlag(command, 'iptables-localhost-nodeports', 'serve node ports on loopback addresses too', true);
-    listFlag(command, 'nodeport-addresses', 'CIDRs of the addresses that answer to node ports (default: the internal ones)');
-    booleanFlag(command, 'cleanup', 'remove the rules and routes of this program from the host and exit', false);
+    listFlag(command, 'nodeport-addresses', 'CIDRs of the node IPs that serve node ports (default: the internal IPs)');
+    booleanFlag(command, 'cleanup', "remove the proxy's rules and routes, and exit", false);
     command
       .command('check')
       .description("print, as JSON, why this host's kernel cannot route Services or enforce NetworkPolicies; changes nothing")
@@ -86,10 +86,10 @@ export const daemon = defineDaemon<Options>({
         process.stdout.write(`${JSON.stringify(problems)}\n`);
       });
   },
-  run: (options, context, isGiven) => operatorsFault(() => run(options, context, isGiven?.('serviceClusterIpRange') === false)),
+  run: (options, context, isGiven) => withConfigErrors(() => run(options, context, isGiven?.('serviceClusterIpRange') === false)),
 });
 
-/** Deleted rules that mean a flush of one of our tables, or of the iptables chains that hold our rules. */
+/** Matches deleted rules that indicate a flush of one of the proxy's tables or iptables chains. */
 const flushedRule = / flotilla-[a-z]+ canary | filter (?:FLOTILLA-)?(?:INPUT|FORWARD) /;
 
 interface Informers {
@@ -116,7 +116,7 @@ async function run(options: Options, context: DaemonContext, discoversServiceRan
   if (!config.loopbackServices) await refuseServiceClash(serviceRange, runCommand);
   const factory = new InformerFactory(client);
   const informers = openInformers(factory);
-  const watching = factory.run(signal); // the first lists are on their way while the host is looked at
+  const watching = factory.run(signal); // the informers sync while the host is probed
   const synced = () => Object.values(informers).every((informer) => informer.hasSynced);
   const passed = syncTimes(context.metrics);
   const applyRules = async () => {
@@ -157,7 +157,7 @@ async function run(options: Options, context: DaemonContext, discoversServiceRan
     log,
   });
   const routesLoop = new SyncLoop(
-    'keeping routes',
+    'applying routes',
     async () => {
       if (!synced()) return true;
       const planned = planRoutes(informers.nodes.list(), nodeName);
@@ -170,10 +170,11 @@ async function run(options: Options, context: DaemonContext, discoversServiceRan
   const health = await serve(options, {
     checks: {
       informers: () => {
-        if (!synced()) throw new Error('the first lists have not arrived');
+        if (!synced()) throw new Error('the informers have not synced');
       },
       sync: () => {
-        if (rulesLoop.lagMs > syncStuckMs) throw new Error(`changes wait since ${Math.round(rulesLoop.lagMs / 1_000)} s`);
+        if (rulesLoop.lagMs > syncStuckMs)
+          throw new Error(`rule changes have been pending for ${Math.round(rulesLoop.lagMs / 1_000)} s`);
       },
     },
     pages: {
@@ -203,7 +204,7 @@ async function run(options: Options, context: DaemonContext, discoversServiceRan
   cancelResync();
   stopWatching?.();
   await Promise.all([rulesLoop.close(), routesLoop.close(), hostLoop.close()]);
-  // Routes stay, as kube-proxy's rules do: traffic goes on while this process is being replaced.
+  // Routes remain, like kube-proxy's rules, so that traffic continues during a restart.
   await dataPlane.close();
   healthPorts.close();
   await health.close();
@@ -227,10 +228,10 @@ function openInformers(factory: InformerFactory): Informers {
   };
 }
 
-/** Something that looks at everything again when it is told that something changed. */
+/** A loop that does a full sync after each change. */
 type Loop = Pick<SyncLoop, 'changed'>;
 
-/** Node heartbeats change nothing here and must not cost a pass. */
+/** Connects the informers to the loops. Node heartbeats do not trigger a sync. */
 function listen({ services, slices, nodes }: Informers, rulesLoop: Loop, firewall: Loop, loops: readonly Loop[]): void {
   const onRules = () => rulesLoop.changed();
   services.addHandler({ added: onRules, updated: onRules, deleted: onRules });
@@ -251,7 +252,7 @@ function listen({ services, slices, nodes }: Informers, rulesLoop: Loop, firewal
   });
 }
 
-/** False when the process is told to stop before the first lists are here. */
+/** False if the signal aborts before the informers have synced. */
 function isSynced(factory: InformerFactory, signal: AbortSignal): Promise<boolean> {
   return factory.synced(signal).then(
     () => true,
@@ -259,7 +260,7 @@ function isSynced(factory: InformerFactory, signal: AbortSignal): Promise<boolea
   );
 }
 
-/** Somebody may remove our rules and routes behind our back. */
+/** Syncs periodically, because other programs may remove the rules and routes. */
 function resync({ clock }: DaemonContext, loops: readonly Loop[]): () => void {
   let cancel = () => {};
   const again = () => {
@@ -281,8 +282,8 @@ function hostAddresses(): readonly string[] {
   return Object.values(networkInterfaces()).flatMap((addresses) => (addresses ?? []).map(({ address }) => address));
 }
 
-/** Missing rights or a missing program are for the operator to mend. */
-async function operatorsFault(serve: () => Promise<void>): Promise<void> {
+/** Reports a missing privilege or program as a configuration error, without a stack trace. */
+async function withConfigErrors(serve: () => Promise<void>): Promise<void> {
   try {
     await serve();
   } catch (error) {

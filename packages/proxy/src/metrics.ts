@@ -27,9 +27,9 @@ export function registerMetrics(
         this.set(value());
       },
     });
-  gauge('kubeproxy_sync_proxy_rules_total', 'Rules of the last pass.', () => proxier.stats.rules);
-  gauge('kubeproxy_sync_proxy_rules_failed', 'Rules of the last pass that could not be applied.', () => proxier.stats.failed);
-  gauge('kubeproxy_serves_service_range', '1 when this process serves the service range of its host.', () =>
+  gauge('kubeproxy_sync_proxy_rules_total', 'Number of rules in the last sync.', () => proxier.stats.rules);
+  gauge('kubeproxy_sync_proxy_rules_failed', 'Number of rules that failed in the last sync.', () => proxier.stats.failed);
+  gauge('kubeproxy_serves_service_range', '1 if this process serves the Service CIDR on its host.', () =>
     dataPlane.servesServiceRange ? 1 : 0,
   );
 }

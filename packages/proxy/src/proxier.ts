@@ -69,7 +69,10 @@ export class Proxier {
     const now = new Map(failures.map(({ rule, error }) => [ruleKey(rule), error.message]));
     for (const { rule, error } of failures) {
       if (this.#reported.get(ruleKey(rule)) === error.message) continue;
-      this.#deps.log.warn({ service: rule.service, kind: rule.kind, rule: ruleKey(rule), detail: error.message }, 'cannot serve');
+      this.#deps.log.warn(
+        { service: rule.service, kind: rule.kind, rule: ruleKey(rule), detail: error.message },
+        'failed to proxy a Service port',
+      );
       if (rule.kind !== 'loadBalancerIP' && rule.kind !== 'nodePort') continue;
       const [key] = rule.service.split(':');
       const service = this.#deps.services.list().find(({ metadata }) => `${metadata.namespace}/${metadata.name}` === key);

@@ -13,7 +13,7 @@ import {
 import { feasibleNodesMin, feasiblePercentMin } from './limits.js';
 import type { Nominator } from './nominator.js';
 
-/** No node fits, but removing pods from one of these may help. */
+/** No node is feasible. Preemption on one of the rejected nodes may help. */
 export interface NoFit {
   readonly rejections: ReadonlyMap<string, NamedRejection>;
   readonly error: FitError;
@@ -24,7 +24,7 @@ export class NodeFinder {
   readonly #framework: Framework;
   readonly #nominator: Nominator;
   readonly #random: Random;
-  /** Where the last search stopped, so that every node gets its turn when not all are searched. */
+  /** Where the last search stopped, so that partial searches cover all nodes in turn. */
   #start = 0;
 
   constructor(framework: Framework, nominator: Nominator, random: Random) {
@@ -60,7 +60,7 @@ export class NodeFinder {
     return { rejections, error: new FitError(fitMessage(snapshot.nodes.length, rejections), rejectedBy) };
   }
 
-  /** Whether the pod would fit, were the cluster as the snapshot has it. */
+  /** Whether the pod fits on the node in this snapshot, which may be hypothetical. */
   fits(pod: PodInfo, node: NodeInfo, snapshot: Snapshot): boolean {
     const state = new CycleState();
     const { rejection, nodeNames } = this.#framework.preFilter(state, pod, snapshot);
@@ -68,7 +68,7 @@ export class NodeFinder {
     return this.filter(state, pod, node) === undefined;
   }
 
-  /** Also counts the pods that preemption has promised a node to, if they are at least as important. */
+  /** Also counts the pods of equal or higher priority that are nominated to the node. */
   filter(state: CycleState, pod: PodInfo, node: NodeInfo): NamedRejection | undefined {
     const promised = this.#nominator.on(node.name, pod);
     if (promised.length > 0) {
@@ -77,11 +77,11 @@ export class NodeFinder {
       const rejection = this.#framework.filter(state, pod, full);
       if (rejection !== undefined) return rejection;
     }
-    // Also without them: they may never come, and affinity to them must not be counted on.
+    // Filter without them too: they may never be bound, so they cannot satisfy an affinity.
     return this.#framework.filter(state, pod, node);
   }
 
-  /** A node that was made free for this very pod is taken as soon as it fits. */
+  /** The node that preemption nominated is used as soon as the pod fits. */
   #nominatedNode(state: CycleState, pod: PodInfo, snapshot: Snapshot): NodeInfo | undefined {
     const node = snapshot.get(pod.pod.status?.nominatedNodeName ?? '');
     return node !== undefined && this.filter(state, pod, node) === undefined ? node : undefined;
@@ -127,7 +127,7 @@ export class NodeFinder {
   }
 }
 
-/** How many fitting nodes are enough to choose among: all of a small cluster, half to a twentieth of a large one. */
+/** How many feasible nodes to score: all in a small cluster, and 50 % to 5 % in a large one. */
 export function nodesToFind(nodeCount: number): number {
   if (nodeCount < feasibleNodesMin) return nodeCount;
   const percent = Math.max(feasiblePercentMin, 50 - Math.floor(nodeCount / 125));

@@ -42,9 +42,12 @@ export const daemon = defineDaemon<Flags>({
   featureGates: [],
   options(command) {
     command
-      .option('--kubeconfig <file>', 'how to reach the API servers')
+      .option('--kubeconfig <file>', 'kubeconfig with the API server address and credentials')
       .option('--master <url>', "the API server's URL; overrides the one in the kubeconfig")
-      .option('--tracing-config-file <file>', 'TracingConfiguration, as API servers take it: where spans of decisions are sent');
+      .option(
+        '--tracing-config-file <file>',
+        'TracingConfiguration file, as for the API server; exports a span per scheduling decision',
+      );
     addServingFlags(command, 10_259);
     addDelegatedAccessFlags(command);
     addLeaderElectionFlags(command, `${leaseNamespace}/${component}`);

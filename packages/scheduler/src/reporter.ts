@@ -24,7 +24,7 @@ export function apiReporter({ pods, events, metrics, clock, log, signal }: Repor
       await pods.patchStatus(pod.metadata.name, patch, { namespace: pod.metadata.namespace ?? '', type: 'strategic', signal });
     } catch (error) {
       if (!signal.aborted && !hasReason(error, 'NotFound'))
-        log.warn({ err: error, pod: pod.metadata.name }, 'status not written');
+        log.warn({ err: error, pod: pod.metadata.name }, 'failed to update the pod status');
     }
   };
   return {

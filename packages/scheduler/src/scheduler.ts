@@ -281,7 +281,7 @@ export class Scheduler {
 
   #profileOf({ spec }: Pod): RunningProfile {
     const profile = this.#profiles.get(spec.schedulerName || defaultSchedulerName);
-    assert(profile !== undefined, 'only pods of a known profile are taken');
+    assert(profile !== undefined, 'every queued pod has a known profile');
     return profile;
   }
 

@@ -36,7 +36,7 @@ export async function explain(client: ApiClient, pod: Persisted<Pod>): Promise<E
   const watching = factory.run(stop.signal);
   try {
     await factory.synced(AbortSignal.timeout(10_000));
-    const refuse = () => Promise.reject(new Error('nothing is bound here'));
+    const refuse = () => Promise.reject(new Error('explain does not bind pods'));
     const deps = {
       ...{ writeBinding: refuse, evict: () => {}, budgets: () => [], storage, defaultSelector: defaultSelector(informers) },
       namespaceLabels: (name: string) => informers.namespaces.get(name)?.metadata.labels,

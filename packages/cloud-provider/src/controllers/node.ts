@@ -18,7 +18,8 @@ export function startNodeController(
     if (node === undefined || (!isUninitialized(node) && node.spec?.providerID === undefined)) return done;
     const metadata = await instances.metadata(node);
     if (metadata === undefined) {
-      if (isUninitialized(node)) throw new Error('the provider does not know this node, so it stays tainted');
+      if (isUninitialized(node))
+        throw new Error('the cloud provider has no instance for this node, so it stays tainted; add it to --cloud-config');
       return { requeueAfterMs: periodMs };
     }
     const addresses = addressesOf(node, metadata);

@@ -23,7 +23,12 @@ export class AddressPool implements LoadBalancers {
   async sync(services: readonly Persisted<Service>[]): Promise<ReadonlyMap<string, Assignment>> {
     const changes = new Map<string, Assignment>();
     for (const [key, change] of planAddresses(services, this.#pool))
-      changes.set(key, change === 'none' ? { error: 'no address of the pool has all of its ports free' } : change);
+      changes.set(
+        key,
+        change === 'none'
+          ? { error: 'no address of the pool has all of its ports free; extend --load-balancer-addresses' }
+          : change,
+      );
     if (this.#announcer === undefined) return changes;
     // Only what is in a status is announced: the proxies have no rules for anything else.
     const ingressOf = (service: Service) => service.status?.loadBalancer?.ingress ?? [];

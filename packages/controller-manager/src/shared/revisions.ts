@@ -13,9 +13,9 @@ import {
 } from '@flotilla/api';
 import { type Informer, ownerUidIndex, type ResourceClient } from '@flotilla/client';
 import { controllerReference } from '@flotilla/controller-kit';
-import { unlessGone } from './absence.js';
-import { applyClaims, planClaims } from './claims.js';
+import { applyClaims, planClaims } from './adoption.js';
 import { createOnce } from './create-once.js';
+import { unlessGone } from './not-found.js';
 import { orphanIndex } from './orphans.js';
 import { sortedJson, templateHash } from './template-hash.js';
 

@@ -84,7 +84,7 @@ export class ServedResources {
         if (signal.aborted) break;
         if (error instanceof AssertionError) throw error;
         failures++;
-        log.debug({ err: error }, 'discovery failed, trying again');
+        log.debug({ err: error }, 'discovery failed; retrying');
       }
     }
     for (const { gone } of this.#served.values()) gone.abort(signal.reason);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { EndpointSlice, Persisted, Service } from '@flotilla/api';
 import { ManualClock, seededRandom } from '@flotilla/base';
-import { linesOf, question } from '../testing/ask.js';
+import { linesOf, question } from '../testing/queries.js';
 import type { recordType } from '../wire/message.js';
 import { nameOf } from '../wire/name.js';
 import { addressOf } from './addresses.js';

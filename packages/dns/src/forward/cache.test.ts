@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ManualClock } from '@flotilla/base';
 import { cachedAnswersMax } from '../limits.js';
-import { linesOf, question } from '../testing/ask.js';
+import { linesOf, question } from '../testing/queries.js';
 import { type Answer, failure, success } from '../wire/answer.js';
 import { type ResourceRecord, rcode, recordType } from '../wire/message.js';
 import { nameOf } from '../wire/name.js';

@@ -38,7 +38,7 @@ export const exchangeTcp: Exchange = async (server, request, timeoutMs, clock) =
   const deframer = new Deframer();
   const answered = new Promise<Message>((resolve, reject) => {
     socket.on('error', reject);
-    socket.on('end', () => reject(new Error('connection closed without an answer')));
+    socket.on('end', () => reject(new Error('connection closed without a response')));
     socket.on('data', (chunk: Buffer) => {
       for (const bytes of deframer.push(chunk)) {
         const answer = answerTo(request, bytes);
@@ -54,7 +54,7 @@ export const exchangeTcp: Exchange = async (server, request, timeoutMs, clock) =
 /** @throws when time is up */
 function within<T>(timeoutMs: number, result: Promise<T>, clock: Clock): Promise<T> {
   return new Promise((resolve, reject) => {
-    const cancel = clock.after(timeoutMs, () => reject(new Error('no answer in time')));
+    const cancel = clock.after(timeoutMs, () => reject(new Error('query timed out')));
     result.then(resolve, reject).finally(cancel);
   });
 }

@@ -69,7 +69,10 @@ export class Forwarder {
   #isOwnProbe({ name, type }: Question): boolean {
     const looping = type === recordType.hinfo ? this.#probes.get(name) : undefined;
     if (looping === undefined) return false;
-    this.#options.log.error({ server: serverAddressText(looping) }, 'an upstream server leads back to this one: it is not asked');
+    this.#options.log.error(
+      { server: serverAddressText(looping) },
+      'forwarding loop detected; ignoring this upstream server. Remove it from --upstream or --resolv-conf',
+    );
     this.#upstreams = this.#upstreams.filter(({ address }) => address !== looping);
     return true;
   }

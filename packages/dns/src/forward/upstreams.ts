@@ -16,7 +16,11 @@ export function keepUpstreams(
   const use = (servers: readonly ServerAddress[]) => {
     forwarder.servers = servers;
     if (servers.length > 0) log.info({ servers: servers.map(serverAddressText) }, 'upstream servers');
-    else log.warn({ resolvConf }, 'there is no upstream server: names outside the cluster get SERVFAIL');
+    else
+      log.warn(
+        { resolvConf },
+        'no upstream server, so names outside the cluster get SERVFAIL; set --upstream, or add a nameserver to --resolv-conf',
+      );
   };
   if (given !== undefined) {
     use(given);

@@ -35,7 +35,7 @@ export async function serveUdp(address: string, port: number, responder: Respond
     throw listenError(error, address, port, 'udp');
   }
   // Of a response that cannot be sent: its client may be gone.
-  socket.on('error', (error) => log.debug({ err: error }, 'datagram socket failed'));
+  socket.on('error', (error) => log.debug({ err: error }, 'UDP socket error'));
   return {
     close: () => {
       open = false;

@@ -15,7 +15,7 @@ export class MalformedMessage extends Error {
  * @throws MalformedMessage
  */
 export function decodeMessage(bytes: Buffer): Message {
-  if (bytes.length < headerBytes) throw new MalformedMessage('shorter than a header');
+  if (bytes.length < headerBytes) throw new MalformedMessage('truncated header');
   const reader = new Reader(bytes, headerBytes);
   const count = (offset: number) => bytes.readUInt16BE(offset);
   const questions: Question[] = [];
@@ -72,7 +72,7 @@ class Reader {
     if (layout === undefined) return this.#text(length);
     const end = this.#offset + length;
     const data = layout.parts.map((part) => this.#part(part)).join('');
-    if (this.#offset !== end) throw new MalformedMessage('a record is not as long as it says');
+    if (this.#offset !== end) throw new MalformedMessage('record data does not match its length');
     return data;
   }
 
@@ -88,7 +88,7 @@ class Reader {
   #uint16(): number {
     const bytes = this.#bytes;
     const at = this.#offset;
-    if (at + 2 > bytes.length) throw new MalformedMessage('ends within a number');
+    if (at + 2 > bytes.length) throw new MalformedMessage('truncated field');
     this.#offset = at + 2;
     return bytes.readUInt16BE(at);
   }
@@ -96,7 +96,7 @@ class Reader {
   #text(length: number): string {
     const at = this.#offset;
     this.#offset = at + length;
-    if (this.#offset > this.#bytes.length) throw new MalformedMessage('ends within a record');
+    if (this.#offset > this.#bytes.length) throw new MalformedMessage('truncated record');
     return this.#bytes.toString('latin1', at, this.#offset);
   }
 
@@ -109,14 +109,15 @@ class Reader {
     let at = begin;
     for (let pointers = 0; ; ) {
       const length = bytes[at];
-      if (length === undefined || name.length + at - begin >= nameBytesMax) throw new MalformedMessage('a name has no end');
+      if (length === undefined || name.length + at - begin >= nameBytesMax)
+        throw new MalformedMessage('name is unterminated or too long');
       if (length === 0) break;
       if (length < 0x40) {
         at += 1 + length;
         continue;
       }
       const target = ((length & 0x3f) << 8) | (bytes[at + 1] ?? 0);
-      if (length < 0xc0 || target >= begin || ++pointers > pointersMax) throw new MalformedMessage('a bad pointer in a name');
+      if (length < 0xc0 || target >= begin || ++pointers > pointersMax) throw new MalformedMessage('invalid compression pointer');
       name += bytes.toString('latin1', begin, at);
       end ??= at + 2;
       begin = target;

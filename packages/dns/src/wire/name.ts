@@ -22,7 +22,7 @@ export function parseName(text: string): Name | undefined {
 /** As `parseName`, for a text that is known to be a name. @throws RangeError */
 export function nameOf(text: string): Name {
   const name = parseName(text);
-  if (name === undefined) throw new RangeError(`"${text}" is no domain name`);
+  if (name === undefined) throw new RangeError(`"${text}" is not a valid domain name`);
   return name;
 }
 

@@ -46,7 +46,7 @@ test('auto makes the Services local and relays where there is no nft; who asks f
 
 test('who asks for nftables with an nft that is too old is told so', async () => {
   const message =
-    /^--proxy-mode=nftables: nftables v0\.9\.3 \(Topsy\) does not understand the rules of Services, 1\.0\.6 does: .*unexpected numgen/;
+    /^--proxy-mode=nftables: nftables v0\.9\.3 \(Topsy\) does not understand the rules for Services; install nftables 1\.0\.6 or newer: .*unexpected numgen/;
   await assert.rejects(open('nftables', '10.96.0.0/16', old), { name: 'ConfigError', message });
   await assert.rejects(open('auto', '10.96.0.0/16', old), { message: '10.96.0.0/16 made local' });
 });

@@ -23,7 +23,7 @@ export interface DataPlaneDeps extends UserspaceDeps, KernelTableDeps {
 export async function openDataPlane(config: Config, deps: DataPlaneDeps): Promise<DataPlane> {
   const problem = config.proxyMode === 'userspace' ? '--proxy-mode=userspace is set' : await problemOf(config, deps.run);
   if (problem === undefined) {
-    deps.log.info({ mode: 'nftables' }, 'Services are served by the kernel');
+    deps.log.info({ mode: 'nftables' }, 'proxying Services with nftables');
     await removeTables([shieldTable], deps.run);
     await deps.routes.makeTranslatable(config.serviceRange);
     const loopback = new UserspaceDataPlane({ ...deps, claim: { held: true, close: () => {} } });
@@ -33,7 +33,7 @@ export async function openDataPlane(config: Config, deps: DataPlaneDeps): Promis
     );
   }
   if (config.proxyMode === 'nftables') throw new ConfigError(`--proxy-mode=nftables: ${problem}`);
-  deps.log.warn({ mode: 'userspace', why: problem }, 'Services are relayed by this process');
+  deps.log.warn({ mode: 'userspace', why: problem }, 'proxying Services in userspace');
   if (!config.loopbackServices) await removeTables([servicesTable], deps.run);
   return openUserspace(config.serviceRange, deps, problem);
 }

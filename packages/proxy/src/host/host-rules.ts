@@ -10,7 +10,9 @@ export function hostRules(config: Config, isUserspace: boolean, deps: KernelTabl
   return async () => {
     // Userspace mode is also the fallback for hosts without nftables, where the built-in runtime has no hostPort rules either.
     if (isUserspace)
-      await shield.apply(new Map()).catch((err: unknown) => deps.log.debug({ err }, 'cannot shield Services from hostPorts'));
+      await shield
+        .apply(new Map())
+        .catch((err: unknown) => deps.log.debug({ err }, 'failed to exempt the Service CIDR from hostPort rules'));
     return accept.sync();
   };
 }

@@ -27,6 +27,6 @@ export async function checkTable({ subject, name, empty, contents }: SampleTable
     // "Could not process rule" comes from the kernel; any other error with a position comes from nft's parser.
     if (!/\d: Error: (?!Could not process rule)/.test(message)) return message;
     const version = await run('nft', ['--version']).catch(() => 'nft');
-    return `${version.trim()} does not understand the rules of ${subject}, 1.0.6 does: ${message}`;
+    return `${version.trim()} does not understand the rules for ${subject}; install nftables 1.0.6 or newer: ${message}`;
   }
 }

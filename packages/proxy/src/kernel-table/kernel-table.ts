@@ -3,7 +3,7 @@ import { hasCanary } from '@flotilla/process';
 import type { RunCommand } from '../command.js';
 import { chainReleaseMs, tableCheckMs } from '../limits.js';
 import { type Contents, goneChains, nothing, renderChanges } from './contents.js';
-import { rememberedElements } from './remembered.js';
+import { rememberedElements } from './dynamic-elements.js';
 
 export interface KernelTableDeps {
   readonly run: RunCommand;
@@ -93,7 +93,7 @@ export class KernelTable {
     try {
       await this.#nft(names.map((name) => `delete chain ${this.#options.name} ${name}`));
     } catch (error) {
-      this.#options.log.debug({ err: error }, 'empty chains stay');
+      this.#options.log.debug({ err: error }, 'failed to delete empty chains');
     }
   }
 

@@ -114,7 +114,7 @@ test('on a host that has just started, pods wait for their policies, unless the 
 });
 
 for (const [title, setting, problem] of [
-  ['pods share the network of their host', { clusterCidr: '127.10.0.0/16' }, 'its pods have no network of their own'],
+  ['pods share the network of their host', { clusterCidr: '127.10.0.0/16' }, 'its pods have no network namespace of their own'],
   ['nftables does not work', { nft: false }, 'nft is not installed'],
 ] as const) {
   test(`an event on each policy, and on each pod that it is for, says that ${title}`, async (t) => {

@@ -29,7 +29,7 @@ export class RouteTable {
         await this.#run([family(route.destination), 'route', ...args, ...tag]);
         this.#log.info({ ...route }, change);
       } catch (error) {
-        if (isForeign(error)) this.#log.debug({ ...route }, 'a route of somebody else leads there');
+        if (isForeign(error)) this.#log.debug({ ...route }, 'skipping a route: another program has one to the same destination');
         else failures.push(error);
       }
     };

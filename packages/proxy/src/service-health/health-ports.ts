@@ -54,7 +54,7 @@ export class HealthPorts {
       const detail = errorMessage(listenError(error, address, health.port));
       this.#log.warn(
         { service: `${health.namespace}/${health.name}`, detail },
-        'load balancers cannot ask for the health of a Service',
+        'failed to listen on the healthCheckNodePort of a Service',
       );
       return false;
     }

@@ -29,10 +29,10 @@ export function applyProfile(
 ): readonly ProfilePlugin[] {
   const fail = (problem: string) => new ConfigError(`--config: profile ${JSON.stringify(schedulerName)}: ${problem}`);
   for (const [point, set] of Object.entries(plugins)) {
-    if (point !== all && points[point] === undefined) throw fail(`there is no extension point ${JSON.stringify(point)}`);
+    if (point !== all && points[point] === undefined) throw fail(`unknown extension point ${JSON.stringify(point)}`);
     for (const { name } of [...(set.enabled ?? []), ...(set.disabled ?? [])]) {
       if (name !== '*' && !defaults.some(({ plugin }) => plugin.name === name))
-        throw fail(`there is no plugin ${JSON.stringify(name)}`);
+        throw fail(`unknown plugin ${JSON.stringify(name)}`);
     }
   }
   return defaults.flatMap(({ plugin, weight }) => {

@@ -85,15 +85,15 @@ for (const [text, problem] of [
   ['kind: Pod', /want a KubeSchedulerConfiguration of kubescheduler\.config\.k8s\.io\/v1, not Pod of nothing/],
   [`${head}extenders: [{urlPrefix: "http://127.0.0.1:1"}]`, /extenders is not supported/],
   [`${head}profiles: [{}, {}]`, /two profiles have the schedulerName "default-scheduler"/],
-  [`${head}profiles: [{plugins: {filter: {disabled: [{name: Nope}]}}}]`, /there is no plugin "Nope"/],
-  [`${head}profiles: [{plugins: {sort: {}}}]`, /there is no extension point "sort"/],
+  [`${head}profiles: [{plugins: {filter: {disabled: [{name: Nope}]}}}]`, /unknown plugin "Nope"/],
+  [`${head}profiles: [{plugins: {sort: {}}}]`, /unknown extension point "sort"/],
   [
     `${head}profiles: [{pluginConfig: [{name: NodeResourcesFit, args: {ignoredResources: []}}]}]`,
     /ignoredResources of NodeResourcesFit is not supported/,
   ],
   [
     `${head}profiles: [{pluginConfig: [{name: PodTopologySpread, args: {defaultConstraints: []}}]}]`,
-    /defaultConstraints of PodTopologySpread: want the defaultingType List/,
+    /defaultConstraints of PodTopologySpread require defaultingType List/,
   ],
   [`${head}profiles: [`, /--config .*: /],
 ] as const) {

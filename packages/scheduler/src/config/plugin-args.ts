@@ -28,7 +28,9 @@ const readers: Readonly<Record<string, ReadArg>> = {
   'PodTopologySpread.defaultConstraints': (value, { spreadDefaults }, fail) => {
     const constraints = value as readonly TopologySpreadConstraint[];
     if (constraints.some(({ labelSelector }) => labelSelector !== undefined))
-      throw fail("defaultConstraints of PodTopologySpread: labelSelector is that of the pod's Services and controller");
+      throw fail(
+        "defaultConstraints of PodTopologySpread must not set labelSelector, which is derived from the pod's Services and controller",
+      );
     return { spreadDefaults: { ...spreadDefaults, constraints } };
   },
   'PodTopologySpread.defaultingType': (value, { spreadDefaults }) => ({
@@ -48,7 +50,10 @@ const readers: Readonly<Record<string, ReadArg>> = {
   }),
 };
 
-/** @throws ConfigError for what cannot be had, rather than leaving it out */
+/** As `PLUGIN.NAME`. */
+export const supportedPluginArgs: readonly string[] = Object.keys(readers);
+
+/** @throws ConfigError for an unsupported argument */
 export function readPluginArgs({ schedulerName, args }: ProfileConfig): PluginArgs {
   const fail = (problem: string) => new ConfigError(`--config: profile ${JSON.stringify(schedulerName)}: ${problem}`);
   let read = defaultArgs;
@@ -61,7 +66,7 @@ export function readPluginArgs({ schedulerName, args }: ProfileConfig): PluginAr
   }
   const { constraints, system } = read.spreadDefaults;
   if (system && constraints !== systemDefaults.constraints)
-    throw fail('defaultConstraints of PodTopologySpread: want the defaultingType List');
+    throw fail('defaultConstraints of PodTopologySpread require defaultingType List');
   return read;
 }
 
@@ -72,9 +77,10 @@ function readStrategy(
   const weighted = resources.map(({ name, weight = 1 }) => ({ name, weight }));
   if (type === 'LeastAllocated') return leastAllocated(weighted);
   if (type === 'MostAllocated') return mostAllocated(weighted);
-  if (type !== 'RequestedToCapacityRatio') throw fail(`there is no scoringStrategy ${JSON.stringify(type)}`);
+  if (type !== 'RequestedToCapacityRatio') throw fail(`unknown scoringStrategy ${JSON.stringify(type)}`);
   const shape = ratio?.shape ?? [];
   const isAscending = shape.every(({ utilization }, i) => i === 0 || utilization > (shape[i - 1]?.utilization ?? 0));
-  if (shape.length === 0 || !isAscending) throw fail('requestedToCapacityRatio.shape: want points of growing utilization');
+  if (shape.length === 0 || !isAscending)
+    throw fail('requestedToCapacityRatio.shape: want points in ascending order of utilization');
   return requestedToCapacityRatio(weighted, shape);
 }

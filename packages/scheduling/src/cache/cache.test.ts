@@ -18,7 +18,7 @@ test('an assumed pod counts until it is forgotten, and a confirmed one is not fo
   cache.forget(kept.metadata.uid);
   assert.equal(cpu(cache, 'n1'), 2_000);
   assert.equal(cache.assumedCount, 0);
-  assert.throws(() => cache.assume(podInfo(kept), 'n1'), /on a node already/);
+  assert.throws(() => cache.assume(podInfo(kept), 'n1'), /already assigned to a node/);
 });
 
 test('what the API server says outranks what was assumed', () => {

@@ -54,7 +54,7 @@ export class Cache implements Snapshot {
 
   /** Counts a pod on a node before its binding is written. */
   assume(info: PodInfo, nodeName: string): void {
-    assert(!this.#placed.has(info.uid), `pod ${info.key} is on a node already`);
+    assert(!this.#placed.has(info.uid), `pod ${info.key} is already assigned to a node`);
     this.#place(info, { nodeName, assumed: true });
   }
 

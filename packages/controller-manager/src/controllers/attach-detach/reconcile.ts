@@ -3,7 +3,7 @@ import type { Clock } from '@flotilla/base';
 import type { Informer } from '@flotilla/client';
 import { nodeNameIndex } from '@flotilla/client';
 import { attachedVolumeName, attachmentName, done, type EventRecorder, type ReconcileResult } from '@flotilla/controller-kit';
-import { unlessGone } from '../../shared/absence.js';
+import { unlessGone } from '../../shared/not-found.js';
 import { multiAttachMessage } from './messages.js';
 import { type NodePlan, planNode, volumeOf, type WantedVolume } from './plan.js';
 import { attachableVolumes, csiOf, type VolumeCaches } from './volumes.js';

@@ -1,7 +1,7 @@
 import { resourceTypes } from '@flotilla/api';
 import { done } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
-import { unlessGone } from '../../shared/absence.js';
+import { unlessGone } from '../../shared/not-found.js';
 import { expiryMs, tokenSecrets } from './tokens.js';
 
 const name = 'token-cleaner-controller';

@@ -2,7 +2,7 @@ import { type EndpointSlice, type Node, resourceTypes, type Service } from '@flo
 import type { ApiClient, ObjectReader } from '@flotilla/client';
 import { done, matching, type ReconcileResult } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
-import { unlessGone } from '../../shared/absence.js';
+import { unlessGone } from '../../shared/not-found.js';
 import { hasCondition, isIssued, pemOf, type Request, withRequestCondition } from './requests.js';
 import { foreignName, type Neighbours } from './serving-names.js';
 import { type Asked, kubeletClient, kubeletServing, signerRules } from './signer-rules.js';
@@ -86,7 +86,10 @@ async function approve(
   for (const { subresource, message, objection } of fitting) {
     if (!(await mayCreate(client, request, subresource, signal))) continue;
     const problem = await objection?.(client, asked, signal);
-    if (problem !== undefined) throw new Error(`csr "${key}" is left to people: ${problem}`);
+    if (problem !== undefined)
+      throw new Error(
+        `csr "${key}" was not auto-approved: ${problem}; review it, then run "kubectl certificate approve" or "deny"`,
+      );
     const approved = withRequestCondition(request, { type: 'Approved', reason: 'AutoApproved', message }, client.clock.wallMs());
     await unlessGone(
       client.resource(resourceTypes.certificateSigningRequests).updateSubresource(key, 'approval', approved, { signal }),

@@ -29,7 +29,7 @@ export const certificateCleanerController: Controller = {
       while (!signal.aborted) {
         await clean(signal).catch((error: unknown) => {
           if (error instanceof AssertionError) throw error;
-          if (!signal.aborted) log.warn({ err: error }, 'certificate requests were not cleaned up, trying again');
+          if (!signal.aborted) log.warn({ err: error }, 'failed to delete old CertificateSigningRequests; retrying');
         });
         await sleep(clock, periodMs, signal).catch(() => undefined);
       }

@@ -23,7 +23,7 @@ test('a kubelet may serve for its own node, and for nobody else', () => {
     [asked([], ['10.0.0.9']), /10\.0\.0\.9 is not .* alone/],
     [asked([], ['10.96.0.1']), /10\.96\.0\.1 is not .* alone/],
     [asked([], ['127.0.0.1']), /127\.0\.0\.1 is not/],
-    [asked(['x'], [], 'system:node:x'), /there is no node "x"/],
+    [asked(['x'], [], 'system:node:x'), /node "x" does not exist/],
   ] as const)
     assert.match(foreignName(request, neighbours) ?? '', problem);
 });

@@ -16,7 +16,7 @@ export interface Neighbours {
 export function foreignName({ commonName, dnsNames, addresses }: Asked, { nodes, apiAddresses }: Neighbours): string | undefined {
   const name = commonName.replace(/^system:node:/, '');
   const own = nodes.find(({ metadata }) => metadata.name === name);
-  if (own === undefined) return `there is no node "${name}"`;
+  if (own === undefined) return `node "${name}" does not exist`;
   const strange = dnsNames.find((asked) => asked !== name);
   if (strange !== undefined) return `"${strange}" is not the name of the node "${name}"`;
   const others = new Set([
@@ -28,7 +28,7 @@ export function foreignName({ commonName, dnsNames, addresses }: Asked, { nodes,
   const foreign = addresses.find(
     (address) => !addressesOfOwn.includes(address) || others.has(address) || /^(127\.|::1$)/.test(address),
   );
-  return foreign === undefined ? undefined : `${foreign} is not an address of the node "${name}" alone`;
+  return foreign === undefined ? undefined : `${foreign} is not an exclusive address of the node "${name}"`;
 }
 
 function addressesOf({ status }: Node): readonly string[] {

@@ -5,7 +5,7 @@ import type { ApiClient, ObjectReader } from '@flotilla/client';
 import { done, type ReconcileResult } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import type { SigningSettings } from '../../settings.js';
-import { unlessGone } from '../../shared/absence.js';
+import { unlessGone } from '../../shared/not-found.js';
 import { hasCondition, isIssued, pemOf, type Request, withRequestCondition } from './requests.js';
 import { signerRules } from './signer-rules.js';
 

@@ -2,7 +2,7 @@ import { type ClusterRole, equalJson, type Persisted, resourceTypes } from '@flo
 import { keyOf } from '@flotilla/client';
 import { done } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
-import { unlessGone } from '../../shared/absence.js';
+import { unlessGone } from '../../shared/not-found.js';
 import { aggregatedRules } from './aggregate.js';
 
 const name = 'clusterrole-aggregation-controller';

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type CronJob, type CronJobSpec, type Persisted, parseCronSchedule } from '@flotilla/api';
 import { randomInt, seededRandom } from '@flotilla/base';
-import { findDue, timetableOf } from './due.js';
 import { latestTime, nextTime, zoneOffset } from './next-time.js';
+import { findDue, timetableOf } from './schedule.js';
 
 const times = (schedule: string, zone: string, after: string, count: number) => {
   const offsetAt = zoneOffset(zone);

@@ -10,12 +10,12 @@ import {
   type ReconcileResult,
   timestamp,
 } from '@flotilla/controller-kit';
-import { unlessGone } from '../../shared/absence.js';
 import { createOnce } from '../../shared/create-once.js';
 import { endOfJob } from '../../shared/job-end.js';
+import { unlessGone } from '../../shared/not-found.js';
 import { writeStatus } from '../../shared/write-status.js';
-import { findDue, type Timetable, timetableOf } from './due.js';
 import { jobAt, jobNameAt, planCleanup, referenceTo } from './plan.js';
+import { findDue, type Timetable, timetableOf } from './schedule.js';
 
 export interface CronJobDeps {
   readonly cronJobs: Informer<CronJob>;

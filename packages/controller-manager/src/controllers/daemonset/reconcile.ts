@@ -21,7 +21,7 @@ export interface DaemonSetDeps {
   readonly random: Random;
 }
 
-/** Pods made or deleted in one reconcile; the rest follows in the next. */
+/** The maximum number of pods to create or delete in one reconcile. */
 const burstReplicas = 250;
 
 /** Gives each node that a DaemonSet wants its pod, and brings new templates to them, a few nodes at a time. */

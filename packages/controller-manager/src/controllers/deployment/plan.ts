@@ -5,7 +5,7 @@ import { desiredReplicas, isRolling, rolloutLimits } from './rollout-limits.js';
 import { allOf, type Family, isScaling, newestSize, noSizes, replicasOf, rescale, type Sizes, shrinkOld } from './sizes.js';
 import { sameTemplate } from './template.js';
 
-/** One step on the way to what the Deployment wants. The change it makes wakes the next one. */
+/** One step of a rollout. The resulting watch event triggers the next. */
 export type Step =
   | { readonly do: 'create'; readonly replicas: number; readonly annotations: Readonly<Record<string, string>> }
   | { readonly do: 'update'; readonly changes: readonly ReplicaSetChange[] }
@@ -20,7 +20,7 @@ export interface ReplicaSetChange {
 
 const nothing: Step = { do: 'nothing' };
 
-/** Sorts a Deployment's ReplicaSets; of several with its template, which only people make, the oldest counts. */
+/** Splits a Deployment's ReplicaSets into new and old. If users created several with its template, the oldest is the new one. */
 export function familyOf(deployment: Deployment, replicaSets: readonly Persisted<ReplicaSet>[]): Family {
   const ordered = [...replicaSets].sort(
     (a, b) =>
@@ -40,7 +40,7 @@ function higher(a: bigint, b: bigint): bigint {
   return a > b ? a : b;
 }
 
-/** @param oldPods pods of the ReplicaSets with other templates, those that are terminating included */
+/** @param oldPods pods of the ReplicaSets with other templates, including terminating ones */
 export function planStep(deployment: Deployment, family: Family, oldPods: readonly Pod[]): Step {
   if (deployment.metadata.deletionTimestamp !== undefined) return nothing;
   if (deployment.spec.paused === true || isScaling(deployment, family)) {
@@ -57,7 +57,7 @@ function planRolling(deployment: Deployment, family: Family): Step {
   return changeSizes(deployment, family, shrinkOld(deployment, family));
 }
 
-/** All old pods end before the first new one starts. */
+/** All old pods terminate before the first new one is created. */
 function planRecreate(deployment: Deployment, family: Family, oldPods: readonly Pod[]): Step {
   const active = family.old.filter((replicaSet) => replicasOf(replicaSet) > 0);
   if (active.length > 0) return changeSizes(deployment, family, new Map(active.map((replicaSet) => [replicaSet, 0])));
@@ -74,7 +74,7 @@ function createNewest(deployment: Deployment, family: Family): Step {
   return { do: 'create', replicas: newestSize(deployment, family), annotations };
 }
 
-/** Adds to new sizes what annotations must say, and leaves out ReplicaSets that are as they should be. */
+/** Adds the annotations to the new sizes, and omits ReplicaSets that need no change. */
 function changeSizes(deployment: Deployment, family: Family, sizes: Sizes): Step {
   const size = sizeAnnotations(desiredReplicas(deployment), rolloutLimits(deployment).maxSurge);
   const changes: ReplicaSetChange[] = [];
@@ -94,7 +94,7 @@ function changeSizes(deployment: Deployment, family: Family, sizes: Sizes): Step
   return changes.length === 0 ? nothing : { do: 'update', changes };
 }
 
-/** Old ReplicaSets beyond the history that is kept: empty ones, oldest revision first. */
+/** The empty old ReplicaSets beyond `revisionHistoryLimit`, oldest revision first. */
 export function planCleanup(deployment: Deployment, { old }: Family): readonly Persisted<ReplicaSet>[] {
   const limit = deployment.spec.revisionHistoryLimit ?? 10;
   const candidates = old.filter(({ metadata }) => metadata.deletionTimestamp === undefined);

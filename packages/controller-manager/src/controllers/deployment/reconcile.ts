@@ -9,9 +9,9 @@ import {
   type ReconcileResult,
   withoutZeroes,
 } from '@flotilla/controller-kit';
-import { unlessGone } from '../../shared/absence.js';
-import { applyClaims, planClaims } from '../../shared/claims.js';
+import { applyClaims, planClaims } from '../../shared/adoption.js';
 import { createOnce } from '../../shared/create-once.js';
+import { unlessGone } from '../../shared/not-found.js';
 import { orphanIndex } from '../../shared/orphans.js';
 import { revisionAnnotation } from './annotations.js';
 import { familyOf, nextRevision, planCleanup, planStep, type ReplicaSetChange, type Step } from './plan.js';

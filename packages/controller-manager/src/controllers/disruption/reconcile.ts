@@ -9,7 +9,7 @@ import {
 } from '@flotilla/api';
 import { type ApiClient, namespaceIndex, type ObjectReader } from '@flotilla/client';
 import { done, type EventRecorder, type ReconcileResult, timestamp } from '@flotilla/controller-kit';
-import { unlessGone } from '../../shared/absence.js';
+import { unlessGone } from '../../shared/not-found.js';
 import { failedStatus, planBudget, sameStatus, wantedBy } from './plan.js';
 import type { ExpectedScale } from './scale.js';
 

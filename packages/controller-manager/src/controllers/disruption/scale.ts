@@ -10,7 +10,7 @@ import {
 } from '@flotilla/api';
 import { type ApiClient, type InformerFactory, joinKey } from '@flotilla/client';
 import { controllerOf } from '@flotilla/controller-kit';
-import { isAbsence } from '../../shared/absence.js';
+import { isAbsence } from '../../shared/not-found.js';
 import type { ServedResources } from '../../shared/served-resources.js';
 
 export interface ExpectedScale {

@@ -1,7 +1,7 @@
 import { hasReason, type Persisted, resourceTypes } from '@flotilla/api';
 import { done, matching, only, ownKey } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
-import { unlessGone } from '../../shared/absence.js';
+import { unlessGone } from '../../shared/not-found.js';
 import { byService, serviceIndex } from '../endpointslice/reconcile.js';
 import { managedByLabel } from '../endpointslice/slices.js';
 import { isMirrored, mirrorManager, planMirror } from './plan.js';

@@ -2,7 +2,7 @@ import type { OwnerReference, Persisted } from '@flotilla/api';
 import type { Logger } from '@flotilla/base';
 import type { ApiClient, ServedResource } from '@flotilla/client';
 import { done, type EventRecorder, type ReconcileResult, type WorkQueue } from '@flotilla/controller-kit';
-import { isAbsence } from '../../shared/absence.js';
+import { isAbsence } from '../../shared/not-found.js';
 import {
   blocks,
   foregroundFinalizer,
@@ -63,7 +63,7 @@ async function collect(id: ObjectId, deps: GarbageDeps, signal: AbortSignal): Pr
   const { name, namespace, uid, resourceVersion } = live.metadata;
   if (verdict.do === 'disown') await disown(id.resource, live, verdict.uids, deps, signal);
   if (verdict.do !== 'delete') return;
-  deps.log.debug({ resource: id.resource.plural, namespace, name }, 'deleting: its owners are gone');
+  deps.log.debug({ resource: id.resource.plural, namespace, name }, 'deleting an object whose owners no longer exist');
   const { propagationPolicy } = verdict;
   // The resourceVersion: nobody has adopted it since we looked.
   const preconditions = { uid, resourceVersion };
@@ -127,7 +127,7 @@ async function deleteDependents(
   if (waitsForItself(id.uid, (uid) => blockingOf(uid).map((dependent) => dependent.object))) {
     deps.log.debug(
       { resource: id.resource.plural, namespace: id.namespace, name: id.name },
-      'owns itself: its owners need not wait',
+      "ownership cycle; unblocking the deletion of the object's owners",
     );
     const owners = object.metadata.ownerReferences?.map((owner) => ({ ...owner, blockOwnerDeletion: false })) ?? [];
     await setOwners(id.resource, object, owners, deps, signal);

@@ -14,7 +14,7 @@ export interface JobPlan {
   readonly waitMs?: number;
 }
 
-/** Pods made or deleted in one reconcile; the rest follows in the next. */
+/** The maximum number of pods to create or delete in one reconcile. */
 const burstPods = 500;
 const nothing: JobPlan = { create: [], delete: [] };
 

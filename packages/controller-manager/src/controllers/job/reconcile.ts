@@ -8,9 +8,9 @@ import { type Failures, withNewFailures } from './backoff.js';
 import type { TrackingFinalizers } from './finalizers.js';
 import { isTracked } from './job-pods.js';
 import { newJobPod } from './new-pod.js';
+import { completed, judgeJob, msUntilDeadline, type Verdict } from './outcome.js';
 import { planJob } from './plan.js';
 import { countPods, finish, settle, withSuspension } from './status.js';
-import { completed, judgeJob, msUntilDeadline, type Verdict } from './verdict.js';
 import { type JobView, viewJob } from './view.js';
 
 /** What is known of a job and stands nowhere else. */

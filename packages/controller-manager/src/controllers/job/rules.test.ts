@@ -4,8 +4,8 @@ import type { Job, JobSpec, JobStatus, Persisted, Pod, PodFailurePolicyRule } fr
 import { msUntilRetry, withNewFailures } from './backoff.js';
 import { judgeFailure } from './failure-policy.js';
 import { countCommon, countIndexes, firstMissing, hasIndex, indexesOf, indexesText, parseIndexes, union } from './indexes.js';
+import { judgeJob } from './outcome.js';
 import { planJob } from './plan.js';
-import { judgeJob } from './verdict.js';
 import { viewJob } from './view.js';
 
 const nowMs = Date.parse('2026-01-01T01:00:00Z');

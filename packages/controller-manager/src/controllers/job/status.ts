@@ -3,7 +3,7 @@ import { podIsReady, timestamp } from '@flotilla/controller-kit';
 import { judgeFailure } from './failure-policy.js';
 import { countIndexes, indexesText } from './indexes.js';
 import { completionIndexOf, hasFailed, isIndexed } from './job-pods.js';
-import type { Verdict } from './verdict.js';
+import type { Verdict } from './outcome.js';
 import type { JobView } from './view.js';
 
 /** Pods that are being counted at once: their uids stand in the status. */

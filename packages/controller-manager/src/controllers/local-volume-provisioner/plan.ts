@@ -18,11 +18,11 @@ export function isToGo({ metadata, spec, status }: PersistentVolume): boolean {
 
 /** What a folder of a node cannot be; undefined: it can be what the claim asks for. */
 export function refusalOf({ spec }: PersistentVolumeClaim): string | undefined {
-  if (spec.volumeMode === 'Block') return 'a folder is no block device';
+  if (spec.volumeMode === 'Block') return 'volumeMode Block is not supported; use Filesystem';
   const others = (spec.accessModes ?? []).filter((mode) => !onlyHere.includes(mode));
   return others.length === 0
     ? undefined
-    : `a folder of one node can only be ReadWriteOnce or ReadWriteOncePod, not ${others.join(', ')}`;
+    : `a node-local directory can only be ReadWriteOnce or ReadWriteOncePod, not ${others.join(', ')}`;
 }
 
 export function volumeName({ metadata }: Persisted<PersistentVolumeClaim>): string {

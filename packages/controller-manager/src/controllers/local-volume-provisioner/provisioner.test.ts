@@ -58,8 +58,8 @@ test('what a folder cannot be is said, and a node that is gone is given up', asy
   await create('shared', ['ReadWriteMany'], 'node-1');
   await create('lost', ['ReadWriteOnce'], 'node-9');
   await eventually('both are told', () =>
-    [/can only be ReadWriteOnce or ReadWriteOncePod, not ReadWriteMany/, /node "node-9" is gone/].every((text) =>
-      messages().some((message) => text.test(message)),
+    [/can only be ReadWriteOnce or ReadWriteOncePod, not ReadWriteMany/, /the selected node "node-9" no longer exists/].every(
+      (text) => messages().some((message) => text.test(message)),
     ),
   );
   await eventually('the scheduler may choose again', () =>

@@ -9,7 +9,7 @@ import {
 import { errorMessage } from '@flotilla/base';
 import type { Informer, ObjectReader } from '@flotilla/client';
 import { done, type EventRecorder, type ReconcileResult, volumeAnnotations } from '@flotilla/controller-kit';
-import { unlessGone } from '../../shared/absence.js';
+import { unlessGone } from '../../shared/not-found.js';
 import { isToBeMade, isToGo, planVolume, refusalOf, volumeName } from './plan.js';
 
 export interface ProvisionerDeps {
@@ -35,15 +35,14 @@ export async function provision(key: string, deps: ProvisionerDeps, signal: Abor
       `failed to provision volume with StorageClass "${storageClass.metadata.name}": ${why}`,
     );
   const nodeName = claim.metadata.annotations?.[volumeAnnotations.selectedNode];
-  const refusal =
-    refusalOf(claim) ?? (nodeName === undefined ? 'its volumeBindingMode has to be WaitForFirstConsumer' : undefined);
+  const refusal = refusalOf(claim) ?? (nodeName === undefined ? 'its volumeBindingMode must be WaitForFirstConsumer' : undefined);
   if (refusal !== undefined || nodeName === undefined) {
     failed(refusal ?? '');
     return done;
   }
   const node = nodes.get(nodeName);
   if (node === undefined) {
-    failed(`node "${nodeName}" is gone`);
+    failed(`the selected node "${nodeName}" no longer exists`);
     const { [volumeAnnotations.selectedNode]: _gone, ...annotations } = claim.metadata.annotations ?? {};
     await claims.resource.update({ ...claim, metadata: { ...claim.metadata, annotations } }, { signal }); // the scheduler finds another
     return done;

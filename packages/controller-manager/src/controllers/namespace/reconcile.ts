@@ -1,10 +1,10 @@
 import { equalJson, type Namespace, type Persisted, resourceTypes } from '@flotilla/api';
 import type { ApiClient, ObjectReader } from '@flotilla/client';
 import { done, type ReconcileResult, timestamp } from '@flotilla/controller-kit';
-import { unlessGone } from '../../shared/absence.js';
+import { unlessGone } from '../../shared/not-found.js';
 import type { ServedResources } from '../../shared/served-resources.js';
 import { conditionsAfter, type EmptyingReport } from './conditions.js';
-import { empty } from './empty.js';
+import { empty } from './delete-contents.js';
 
 export interface NamespaceDeps {
   readonly client: ApiClient;

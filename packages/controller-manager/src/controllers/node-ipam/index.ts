@@ -68,7 +68,7 @@ async function reconcile(name: string, deps: NodeIpamDeps, signal: AbortSignal):
     });
   if (podCIDR === undefined) {
     deps.recorder.warning(node, 'CIDRNotAvailable', `Node ${name} status is now: CIDRNotAvailable`);
-    throw new Error(`no pod CIDR left for node ${name}`);
+    throw new Error(`no pod CIDR left for node ${name}; enlarge --cluster-cidr, or raise --node-cidr-mask-size`);
   }
   deps.given.set(name, podCIDR);
   const { uid, resourceVersion } = node.metadata;

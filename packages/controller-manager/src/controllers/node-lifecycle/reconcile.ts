@@ -2,7 +2,7 @@ import { hasReason, type Lease, type Node, type Persisted, type Pod, type PodCon
 import type { Clock, Logger } from '@flotilla/base';
 import { nodeNameIndex, type ObjectReader, type ResourceClient } from '@flotilla/client';
 import { done, type EventRecorder, podCondition, podIsReady, type ReconcileResult, timestamp } from '@flotilla/controller-kit';
-import { unlessGone } from '../../shared/absence.js';
+import { unlessGone } from '../../shared/not-found.js';
 import type { Heartbeats } from './heartbeats.js';
 import { planLabels, planTaints, readyStatusOf, silentConditions } from './plan.js';
 
@@ -68,7 +68,7 @@ async function declareSilent(
   signal: AbortSignal,
 ): Promise<void> {
   const { name, uid, resourceVersion } = node.metadata;
-  deps.log.warn({ node: name, silentMs }, 'the node gives no sign of life');
+  deps.log.warn({ node: name, silentMs }, 'the node missed its heartbeats; marking it Unknown');
   const patch = { metadata: { uid, resourceVersion }, status: { conditions } };
   await deps.nodeClient.patchStatus(name, patch, { type: 'merge', signal });
   deps.recorder.normal(node, 'NodeNotReady', `Node ${name} status is now: NodeNotReady`);

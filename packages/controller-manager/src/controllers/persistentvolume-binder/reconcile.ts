@@ -16,7 +16,7 @@ import {
   type ReconcileResult,
   volumeAnnotations,
 } from '@flotilla/controller-kit';
-import { unlessGone } from '../../shared/absence.js';
+import { unlessGone } from '../../shared/not-found.js';
 import { writeStatus } from '../../shared/write-status.js';
 import { planClaim } from './plan-claim.js';
 import { planVolume } from './plan-volume.js';

@@ -40,7 +40,7 @@ export const podGcController: Controller = {
       while (!signal.aborted) {
         await collect(signal).catch((error: unknown) => {
           if (error instanceof AssertionError) throw error;
-          if (!signal.aborted) log.warn({ err: error }, 'pod garbage collection failed, trying again');
+          if (!signal.aborted) log.warn({ err: error }, 'pod garbage collection failed; retrying');
         });
         await sleep(clock, periodMs, signal).catch(() => undefined);
       }

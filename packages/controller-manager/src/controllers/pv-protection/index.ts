@@ -1,7 +1,7 @@
 import { resourceTypes } from '@flotilla/api';
 import { done } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
-import { unlessGone } from '../../shared/absence.js';
+import { unlessGone } from '../../shared/not-found.js';
 
 const name = 'persistentvolume-protection-controller';
 const finalizer = 'kubernetes.io/pv-protection';

@@ -2,7 +2,7 @@ import { claimNamesOf, type Persisted, type Pod, resourceTypes } from '@flotilla
 import { joinKey, namespaceIndex } from '@flotilla/client';
 import { changed, done, only, podIsTerminal } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
-import { unlessGone } from '../../shared/absence.js';
+import { unlessGone } from '../../shared/not-found.js';
 
 const name = 'persistentvolumeclaim-protection-controller';
 const finalizer = 'kubernetes.io/pvc-protection';

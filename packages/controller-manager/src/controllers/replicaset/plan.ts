@@ -9,19 +9,19 @@ export interface Replicated extends Pick<ReplicaSet, 'metadata'> {
   readonly status?: ReplicaSetStatus;
 }
 
-/** What must be done for a ReplicaSet to have its replicas. At most one of both is not empty. */
+/** The pods to create or delete, never both. */
 export interface ReplicaPlan {
   readonly create: number;
   readonly delete: readonly Persisted<Pod>[];
 }
 
-/** Pods made or deleted in one reconcile; the rest follows in the next. */
+/** The maximum number of pods to create or delete in one reconcile. */
 const burstReplicas = 500;
 
 /**
  * @param active the ReplicaSet's own pods that count as replicas
- * @param related active pods of all ReplicaSets with the same owner, the ReplicaSet's own included: a node that has many of
- *   them can spare one
+ * @param related active pods of all ReplicaSets with the same owner, including its own; pods on nodes with many of
+ *   them are deleted first
  */
 export function planReplicas(
   replicaSet: Replicated,

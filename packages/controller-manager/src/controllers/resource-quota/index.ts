@@ -13,7 +13,7 @@ import { sleep } from '@flotilla/base';
 import { type Informer, keyOf, namespaceIndex, type ServedResource } from '@flotilla/client';
 import { changed, done, only } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
-import { unlessGone } from '../../shared/absence.js';
+import { unlessGone } from '../../shared/not-found.js';
 import { confirmCount, type Look } from './confirm.js';
 
 const name = 'resourcequota-controller';

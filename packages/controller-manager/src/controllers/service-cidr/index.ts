@@ -3,7 +3,7 @@ import { inRange, ipv4Range } from '@flotilla/base';
 import { keyOf } from '@flotilla/client';
 import { done, only, timestamp, withCondition } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
-import { unlessGone } from '../../shared/absence.js';
+import { unlessGone } from '../../shared/not-found.js';
 
 const name = 'service-cidr-controller';
 const finalizer = 'networking.k8s.io/service-cidr-finalizer';

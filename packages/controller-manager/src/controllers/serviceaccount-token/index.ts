@@ -2,7 +2,7 @@ import { type Persisted, resourceTypes, type Secret, type ServiceAccount } from 
 import { joinKey, keyOf, namespaceIndex, splitKey } from '@flotilla/client';
 import { done, only } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
-import { unlessGone } from '../../shared/absence.js';
+import { unlessGone } from '../../shared/not-found.js';
 import { type TokenSigner, tokenSigner } from './sign-token.js';
 
 const name = 'serviceaccount-token-controller';

@@ -60,7 +60,7 @@ async function carryOut(
   const made: Pod[] = [];
   for (const { ordinal, revision } of plan.create) {
     const found = revisions.find(({ metadata }) => metadata.name === revision);
-    const pod = podAt(set, ordinal, defined(found, 'a plan names revisions that there are'));
+    const pod = podAt(set, ordinal, defined(found, 'the plan refers to existing revisions'));
     await attempt(createClaims(set, ordinal, claims, signal).then(() => void made.push(pod)));
   }
   const created = await owned.create(set, made, signal);

@@ -2,8 +2,8 @@ import { type Job, resourceTypes } from '@flotilla/api';
 import { splitKey } from '@flotilla/client';
 import { done, matching } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
-import { unlessGone } from '../../shared/absence.js';
 import { endOfJob } from '../../shared/job-end.js';
+import { unlessGone } from '../../shared/not-found.js';
 
 const name = 'ttl-after-finished-controller';
 

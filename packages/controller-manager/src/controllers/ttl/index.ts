@@ -1,7 +1,7 @@
 import { resourceTypes } from '@flotilla/api';
 import { done, only } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
-import { unlessGone } from '../../shared/absence.js';
+import { unlessGone } from '../../shared/not-found.js';
 
 const name = 'ttl-controller';
 const annotation = 'node.alpha.kubernetes.io/ttl';

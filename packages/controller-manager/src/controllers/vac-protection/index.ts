@@ -1,7 +1,7 @@
 import { type Persisted, type PersistentVolume, type PersistentVolumeClaim, resourceTypes } from '@flotilla/api';
 import { done } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
-import { unlessGone } from '../../shared/absence.js';
+import { unlessGone } from '../../shared/not-found.js';
 
 const name = 'volumeattributesclass-protection-controller';
 const finalizer = 'kubernetes.io/vac-protection';

@@ -9,7 +9,7 @@ import {
   type SelectorOf,
 } from '@flotilla/controller-kit';
 import type { ControllerContext } from '../../controller.js';
-import { applyClaims, planClaims } from '../claims.js';
+import { applyClaims, planClaims } from '../adoption.js';
 import { createOnce } from '../create-once.js';
 import { byOrphanNamespace, orphanIndex } from '../orphans.js';
 import { slowStart } from '../slow-start.js';

@@ -13,6 +13,6 @@ export async function setFlowTimeouts(run: RunCommand, log: Logger): Promise<voi
   try {
     await run('sh', ['-c', settings.join(' && ')]);
   } catch (error) {
-    log.warn({ detail: errorMessage(error) }, 'connections on which nothing is said may be cut sooner than in Kubernetes');
+    log.warn({ detail: errorMessage(error) }, 'failed to set conntrack timeouts; idle connections may be dropped early');
   }
 }

@@ -2,7 +2,7 @@ import { type Contents, type Element, nothing } from '../../kernel-table/content
 import { widestRanges } from '../../plan/ip-address.js';
 import type { Rule, Target } from '../../plan/rule.js';
 import { insideSlot } from './services-table.js';
-import { stickyContents } from './sticky-contents.js';
+import { stickyContents } from './session-affinity.js';
 
 /**
  * What a rule is in the table of Services. Golden examples are in the test.

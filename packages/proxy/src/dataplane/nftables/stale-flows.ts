@@ -43,7 +43,10 @@ export class StaleFlows {
     } catch (error) {
       this.#available = !(error instanceof Error && 'missing' in error && error.missing === true);
       const detail = error instanceof Error ? error.message : String(error);
-      this.#log.warn({ detail }, 'UDP clients of an endpoint that is gone may have to wait for a new one');
+      this.#log.warn(
+        { detail },
+        'failed to delete conntrack entries, so UDP flows to removed endpoints last until they expire; check that conntrack is installed',
+      );
     }
   }
 }

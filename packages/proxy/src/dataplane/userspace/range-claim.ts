@@ -65,7 +65,7 @@ export class RangeClaim {
     }
     this.#server = server;
     this.#failures = 0;
-    this.#deps.log.info({ address: this.#address.host }, 'serving the service range of this host');
+    this.#deps.log.info({ address: this.#address.host }, 'serving the Service CIDR on this host');
     this.#onHeld();
   }
 
@@ -85,14 +85,14 @@ export class RangeClaim {
     socket.on('error', () => {});
     socket.once('connect', () => {
       this.#failures = 0;
-      this.#deps.log.info({ address: this.#address.host }, 'another proxy of this host serves the service range; standing by');
+      this.#deps.log.info({ address: this.#address.host }, 'another proxy serves the Service CIDR on this host; standing by');
     });
     socket.resume();
     socket.once('close', () => {
       if (this.#closed) return;
       this.#failures++;
       this.#cancelRetry = this.#deps.clock.after(backoffMs(this.#failures, retry, this.#deps.random), () => {
-        this.start().catch((error) => this.#deps.log.error({ err: error }, 'cannot claim the service range'));
+        this.start().catch((error) => this.#deps.log.error({ err: error }, 'failed to claim the Service CIDR'));
       });
     });
   }

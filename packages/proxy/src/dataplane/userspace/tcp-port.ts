@@ -3,9 +3,9 @@ import { errorMessage } from '@flotilla/base';
 import { abortSocket, connectTcp, type Relayed, relaySockets } from '@flotilla/process';
 import { connectionsPerRuleMax, connectTimeoutMs, keepAliveDelayMs, lastConnectTimeoutMs } from '../../limits.js';
 import { type Rule, type Target, targetKey } from '../../plan/rule.js';
-import { isAdmitted } from './admission.js';
+import { TargetPicker } from './endpoint-picker.js';
 import type { PortDeps, RulePort } from './rule-port.js';
-import { TargetPicker } from './target-picker.js';
+import { isAdmitted } from './source-ranges.js';
 
 /** Listens on one service address and relays each connection to a target. */
 export class TcpPort implements RulePort {
@@ -87,7 +87,10 @@ export class TcpPort implements RulePort {
         upstream = await connectTcp({ host: target.ip, port: target.port }, timeoutMs, this.#deps.clock);
       } catch (error) {
         const detail = errorMessage(error);
-        this.#deps.log.debug({ service: this.#rule.service, target: targetKey(target), detail }, 'endpoint does not answer');
+        this.#deps.log.debug(
+          { service: this.#rule.service, target: targetKey(target), detail },
+          'failed to connect to an endpoint',
+        );
         if (client.destroyed) return;
         continue;
       }

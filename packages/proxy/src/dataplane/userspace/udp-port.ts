@@ -3,9 +3,9 @@ import { isIPv6 } from 'node:net';
 import type { Cancel } from '@flotilla/base';
 import { udpIdleMs, udpSessionsMax } from '../../limits.js';
 import { type Rule, targetKey } from '../../plan/rule.js';
-import { isAdmitted } from './admission.js';
+import { TargetPicker } from './endpoint-picker.js';
 import type { PortDeps, RulePort } from './rule-port.js';
-import { TargetPicker } from './target-picker.js';
+import { isAdmitted } from './source-ranges.js';
 
 interface Session {
   readonly target: string;
@@ -59,7 +59,7 @@ export class UdpPort implements RulePort {
       socket.once('error', reject);
       socket.bind(rule.port, rule.address, () => {
         socket.off('error', reject);
-        socket.on('error', (error) => this.#deps.log.warn({ err: error, service: rule.service }, 'datagram socket failed'));
+        socket.on('error', (error) => this.#deps.log.warn({ err: error, service: rule.service }, 'UDP socket error'));
         socket.on('message', (datagram, from) => this.#forward(datagram, from));
         resolve(socket);
       });

@@ -1,7 +1,7 @@
 import type { Persisted, Pod } from '@flotilla/api';
 import type { Plugin } from '../../framework/plugin.js';
 
-/** Writes the decision. @throws StatusError Conflict when the pod has a node already; ConnectionError */
+/** Writes the Binding. @throws StatusError Conflict if the pod is already bound; ConnectionError */
 export type WriteBinding = (pod: Persisted<Pod>, nodeName: string, signal: AbortSignal) => Promise<void>;
 
 /** Posts a Binding: the API server sets `spec.nodeName`, once and never again. */

@@ -8,10 +8,10 @@ import { bestCandidate, type Candidate } from './best-candidate.js';
 import type { Budgets } from './budgets.js';
 import { selectVictims } from './victims.js';
 
-/** Begins with what Kubernetes' plugin for resource claims says of pods without any, which is in all such messages since 1.34. */
+/** Begins with the DynamicResources plugin's text for pods without claims, as all such messages of Kubernetes 1.34 do. */
 const prefix = 'no new claims to deallocate, preemption: ';
 
-/** On how many nodes it is tried, at least. */
+/** The minimum number of candidate nodes for preemption. */
 export interface LeastCandidates {
   readonly absolute: number;
   readonly percent: number;
@@ -19,11 +19,11 @@ export interface LeastCandidates {
 
 export const leastCandidates: LeastCandidates = { absolute: preemptionCandidatesMin, percent: preemptionCandidatesPercent };
 
-/** Ends pods so that a more important one finds room. Must not wait. */
+/** Evicts the victims of a preemption. It must not block. */
 export type Evict = (victims: readonly Persisted<Pod>[], preemptor: Persisted<Pod>, nodeName: string) => void;
 
 /**
- * Makes room for a pod that fits nowhere by ending pods of lower priority, on the node where that hurts least. Disruption budgets are kept if any
+ * Preempts pods of lower priority for an unschedulable pod, on the node where that costs least. PodDisruptionBudgets are respected if any
  * node allows it.
  */
 export function defaultPreemption(trial: Trial, evict: Evict, budgets: Budgets, least = leastCandidates): Plugin {
@@ -46,7 +46,7 @@ export function defaultPreemption(trial: Trial, evict: Evict, budgets: Budgets, 
   };
 }
 
-/** @returns why this pod may not end others, or not again yet */
+/** @returns why this pod is not eligible to preempt */
 function whyNotEligible({ pod, priority }: PodInfo, snapshot: Snapshot): string | undefined {
   if (pod.spec.preemptionPolicy === 'Never') return 'not eligible due to preemptionPolicy=Never';
   const node = snapshot.get(pod.status?.nominatedNodeName ?? '');

@@ -3,11 +3,11 @@ import type { Plugin } from '../../framework/plugin.js';
 import { nodeScoreMax } from '../../limits.js';
 
 const mebibyte = 1024 * 1024;
-/** Less than this is pulled quickly anyway; more, per container, makes no further difference. */
+/** Image sizes between which the score grows; the maximum is per container. */
 const bytesMin = 23 * mebibyte;
 const bytesPerContainerMax = 1_000 * mebibyte;
 
-/** Prefers nodes that have the pod's images already; an image that few nodes have counts less, lest all pods gather there. */
+/** Prefers nodes that have the pod's images already; an image that few nodes have counts less, so that pods do not pile up there. */
 export const imageLocality: Plugin = {
   name: 'ImageLocality',
   preScore: (_state, { pod }, _nodes, snapshot) =>

@@ -16,7 +16,7 @@ const affinityRejection: Rejection = { reasons: ["node(s) didn't match pod affin
 const antiAffinityRejection: Rejection = { reasons: ["node(s) didn't match pod anti-affinity rules"] };
 const existingRejection: Rejection = { reasons: ["node(s) didn't satisfy existing pods anti-affinity rules"] };
 
-/** Pods near, or far from, other pods: on the same node, in the same zone, wherever a topology key draws the line. */
+/** Pod affinity and anti-affinity, within the domains of a topology key such as the host or zone. */
 export function interPodAffinity(namespaceLabels: NamespaceLabels, weights = usualWeights): Plugin {
   const matches = (term: AffinityTerm, other: PodInfo) => termMatches(term, other.pod, namespaceLabels);
   const filterCounts = new KeptCounts<FilterCounts>();
@@ -71,13 +71,13 @@ export function interPodAffinity(namespaceLabels: NamespaceLabels, weights = usu
   };
 }
 
-/** All that decides which pods this one means, and which mean it. */
+/** Everything that determines which pods this pod's terms match, and whose terms match it. */
 function kindOf({ pod: { metadata, spec } }: PodInfo): string {
   const { podAffinity, podAntiAffinity } = spec.affinity ?? {};
   return JSON.stringify([metadata.namespace, metadata.labels, podAffinity, podAntiAffinity]);
 }
 
-/** Whether one of the two keeps the other away. */
+/** Whether either pod has anti-affinity to the other. */
 function isObstacle(other: PodInfo, pod: PodInfo, matches: Matches): boolean {
   return (
     pod.requiredAntiAffinity.some((term) => matches(term, other)) || other.requiredAntiAffinity.some((term) => matches(term, pod))
@@ -88,6 +88,6 @@ function affinitySatisfied(pod: PodInfo, node: NodeInfo, counts: TopologyCounts,
   const terms = pod.requiredAffinity;
   if (terms.some(({ topologyKey }) => node.labels[topologyKey] === undefined)) return false;
   if (terms.every(({ topologyKey }) => counts.at(topologyKey, node) > 0)) return true;
-  // The first of a group that wants to be together has nobody to be near yet.
+  // The first pod of a group with affinity to itself has no peer yet.
   return counts.isEmpty && terms.every((term) => matches(term, pod));
 }

@@ -11,7 +11,7 @@ const profileRejection = { reasons: ["node(s) didn't match scheduler-enforced no
 /** `nodeSelector` and node affinity: required terms choose nodes, preferred ones score them. */
 export const nodeAffinity = nodeAffinityWith({});
 
-/** @param added what a profile asks of nodes for each of its pods, beside what the pod asks */
+/** @param added the profile's `addedAffinity`, which applies in addition to the pod's own */
 export function nodeAffinityWith(added: NodeAffinity): Plugin {
   const {
     requiredDuringSchedulingIgnoredDuringExecution: required,

@@ -2,7 +2,7 @@ import type { Plugin } from '../../framework/plugin.js';
 
 const rejection = { reasons: ["node(s) didn't match the requested node name"], unresolvable: true };
 
-/** A pod that names its node gets no other. */
+/** Restricts a pod with `spec.nodeName` to that node. */
 export const nodeName: Plugin = {
   name: 'NodeName',
   shape: ({ pod }) => pod.spec.nodeName,

@@ -3,7 +3,7 @@ import type { Plugin } from '../../framework/plugin.js';
 
 const rejection = { reasons: ["node(s) didn't have free ports for the requested pod ports"] };
 
-/** Two pods cannot have the same port of one host. */
+/** Filters out nodes on which one of the pod's hostPorts is in use. */
 export const nodePorts: Plugin = {
   name: 'NodePorts',
   shape: ({ hostPorts }) => hostPorts,

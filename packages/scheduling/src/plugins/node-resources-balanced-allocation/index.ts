@@ -7,7 +7,7 @@ const balanced = ['cpu', 'memory'];
 export const nodeResourcesBalancedAllocation: Plugin = {
   name: 'NodeResourcesBalancedAllocation',
   shape: ({ requests }) => [...requests],
-  /** A pod that asks for nothing changes no balance. */
+  /** A pod without requests does not change the balance. */
   preScore: (_state, pod) => balanced.some((name) => (pod.requests.get(name) ?? 0) > 0),
   score(_state, pod, node) {
     const fractions = balanced.flatMap((name) => {

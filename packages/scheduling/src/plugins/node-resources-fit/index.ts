@@ -4,7 +4,7 @@ import { nodeOf } from '../../framework/cluster-event.js';
 import type { Plugin } from '../../framework/plugin.js';
 import type { ScoringStrategy } from './scoring.js';
 
-/** Requests must fit into what is left of a node; which of those that fit is better, the strategy says. */
+/** Filters nodes by their unrequested resources, and scores them by the strategy. */
 export const nodeResourcesFit = (score: ScoringStrategy): Plugin => ({
   name: 'NodeResourcesFit',
   shape: ({ requests, nonZeroRequests }) => [[...requests], [...nonZeroRequests]],
@@ -22,7 +22,7 @@ export const nodeResourcesFit = (score: ScoringStrategy): Plugin => ({
   filter(_state, pod, node) {
     const reasons = shortages(pod.requests, node.allocatable, node.requested, node.podCount);
     if (reasons.length === 0) return undefined;
-    // More than the whole node has: evicting everybody would not help.
+    // The request exceeds the node's allocatable resources, so preemption cannot help.
     const unresolvable = shortages(pod.requests, node.allocatable, new Map(), 0).length > 0;
     return { reasons, unresolvable };
   },

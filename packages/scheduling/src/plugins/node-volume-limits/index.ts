@@ -6,13 +6,13 @@ import type { Storage } from '../../storage/storage.js';
 
 type Source = Pick<Storage, 'claim' | 'volume' | 'storageClass' | 'csiNode'>;
 
-/** The driver of each volume, by a name that is the volume's own. */
+/** The driver of each volume, by the volume's unique name. */
 type Volumes = ReadonlyMap<string, string>;
 
 const tooMany = { reasons: ['node(s) exceed max volume count'] };
 const wantedKey = stateKey<Volumes>('NodeVolumeLimits');
 
-/** CSI drivers say how many volumes a node can take: in its CSINode. A volume that several pods of the node use counts once. */
+/** Enforces the volume limits in a node's CSINode. A volume that several of its pods use counts once. */
 export function nodeVolumeLimits(storage: Source): Plugin {
   return {
     name: 'NodeVolumeLimits',
@@ -42,7 +42,7 @@ function limitsOf({ name }: NodeInfo, storage: Source): ReadonlyMap<string, numb
   );
 }
 
-/** A claim that is still to get its volume counts for the driver that will make it. */
+/** An unbound claim counts for the driver that will provision it. */
 function volumesOf(pods: readonly Pod[], storage: Source): Volumes {
   const volumes = new Map<string, string>();
   for (const pod of pods) {

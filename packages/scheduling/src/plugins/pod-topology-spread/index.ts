@@ -11,14 +11,14 @@ export type { DefaultSelector } from './constraints.js';
 const hard = stateKey<HardSpread>('PodTopologySpread/filter');
 const soft = stateKey<SoftSpread>('PodTopologySpread/score');
 
-/** Whether an update may change for which constraints a pod counts; statuses do not. */
+/** Whether an update may change which constraints count the pod. A status update does not. */
 function countsOtherwise(before: Pod, after: Pod): boolean {
   if (before.metadata.deletionTimestamp !== after.metadata.deletionTimestamp) return true;
   return !equalJson(before.metadata.labels ?? {}, after.metadata.labels ?? {});
 }
 
 /**
- * Spreads the pods that a selector means over zones, hosts or other domains. `DoNotSchedule` constraints reject nodes,
+ * Spreads the pods that a selector matches over zones, hosts or other domains. `DoNotSchedule` constraints reject nodes,
  * `ScheduleAnyway` ones score them; pods with siblings and no constraints are spread by the system's defaults.
  */
 export function podTopologySpread(defaultSelector: DefaultSelector, defaults = systemDefaults): Plugin {

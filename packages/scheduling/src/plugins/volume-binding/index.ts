@@ -16,11 +16,11 @@ const claimsKey = stateKey<PodClaims>('VolumeBinding/claims');
 const choicesKey = stateKey<Map<string, readonly Choice[]>>('VolumeBinding/choices');
 
 /**
- * A pod goes where its volumes can be reached. Claims that wait for their first pod get a volume with its node: one that is there, else one that
- * is made, for which the pod waits up to `timeoutMs`.
+ * Filters nodes by the node affinity of a pod's volumes. A WaitForFirstConsumer claim is bound to an existing volume, or else one
+ * is provisioned, for which the pod waits up to `timeoutMs`.
  */
 export function volumeBinding(storage: Storage, timeoutMs: number): Plugin {
-  /** Volumes that pods are about to get, which the informers do not show yet. */
+  /** Volumes that are assumed to be bound, which the informers do not show yet. */
   const taken = new Map<string, string>();
   return {
     name: 'VolumeBinding',
@@ -72,11 +72,11 @@ export function volumeBinding(storage: Storage, timeoutMs: number): Plugin {
   };
 }
 
-/** @throws Error when a claim is gone, or whoever was asked for its volume has given the node up */
+/** @throws Error if a claim was deleted, or its provisioner removed the selected node */
 async function untilBound(storage: Storage, choices: readonly Choice[], nodeName: string, signal: AbortSignal): Promise<void> {
   for (;;) {
     const change = storage.changed(signal);
-    change.catch(() => {}); // nobody waits for it when all are bound
+    change.catch(() => {}); // not awaited once all claims are bound
     const isLeft = ({ claim: { metadata }, volume }: Choice): boolean => {
       const claim = storage.claim(metadata.namespace ?? '', metadata.name);
       if (claim === undefined || claim.metadata.uid !== metadata.uid)

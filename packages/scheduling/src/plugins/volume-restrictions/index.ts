@@ -6,7 +6,7 @@ import type { Storage } from '../../storage/storage.js';
 const inUse = { reasons: ['node has pod using PersistentVolumeClaim with the same name and ReadWriteOncePod access mode'] };
 const inUseKey = stateKey<boolean>('VolumeRestrictions');
 
-/** A claim that is `ReadWriteOncePod` has one pod at a time, in the whole cluster. */
+/** Allows one pod in the whole cluster per `ReadWriteOncePod` claim. */
 export function volumeRestrictions(storage: Pick<Storage, 'claim'>): Plugin {
   return {
     name: 'VolumeRestrictions',

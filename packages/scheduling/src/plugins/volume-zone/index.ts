@@ -13,7 +13,7 @@ interface ZoneLimit {
 
 const limitsKey = stateKey<readonly ZoneLimit[]>('VolumeZone');
 
-/** Volumes of clouds name their zone in a label; `__` lies between several. A node without such a label has them all. */
+/** Matches the zone labels of volumes, in which `__` separates zones. A node without such labels matches all zones. */
 export function volumeZone(storage: Pick<Storage, 'claim' | 'volume'>): Plugin {
   return {
     name: 'VolumeZone',

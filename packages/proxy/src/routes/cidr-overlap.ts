@@ -59,7 +59,7 @@ export async function refusePodClash(range: Ipv4Range, own: readonly Ipv4Range[]
 function refuse(flag: string, range: Ipv4Range, clash: ListedRoute | undefined): void {
   if (clash === undefined) return;
   const way = [clash.gateway && `via ${clash.gateway}`, clash.dev && `dev ${clash.dev}`].filter(Boolean).join(' ');
-  throw new ConfigError(`${flag}: ${range.text} clashes with a network of this host: ${clash.dst} ${way}`);
+  throw new ConfigError(`${flag}: ${range.text} overlaps a network of this host: ${clash.dst} ${way}; choose another CIDR`);
 }
 
 async function listRoutes(run: RunCommand): Promise<readonly ListedRoute[]> {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseIpv4Range } from '@flotilla/base';
-import { podClash, refuseServiceClash, serviceClash } from './clashing-route.js';
+import { podClash, refuseServiceClash, serviceClash } from './cidr-overlap.js';
 
 const services = parseIpv4Range('10.96.0.0/16')!;
 const pods = parseIpv4Range('10.244.0.0/16')!;
@@ -40,6 +40,7 @@ test('the clashing route is named', async () => {
     '[{"dst":"default","dev":"eth0"},{"dst":"10.96.3.0/24","dev":"eth1","protocol":"kernel","scope":"link"}]';
   await assert.rejects(refuseServiceClash(services, run), {
     name: 'ConfigError',
-    message: '--service-cluster-ip-range: 10.96.0.0/16 clashes with a network of this host: 10.96.3.0/24 dev eth1',
+    message:
+      '--service-cluster-ip-range: 10.96.0.0/16 overlaps a network of this host: 10.96.3.0/24 dev eth1; choose another CIDR',
   });
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ManualClock, seededRandom } from '@flotilla/base';
-import { TargetPicker } from './target-picker.js';
+import { TargetPicker } from './endpoint-picker.js';
 
 const targets = [1, 2, 3].map((n) => ({ ip: `10.244.1.${n}`, port: 80 }));
 const none = new Set<string>();

@@ -54,7 +54,7 @@ export async function applyClaims<T extends KubernetesObject>(
   finalizer?: string,
 ): Promise<readonly Persisted<T>[]> {
   if (claims.adopt.length > 0 && !(await ownerLives(owner, clients.owners, signal))) {
-    throw new Error(`${ownerType.kind} ${owner.metadata.name} is being deleted or is another one now`);
+    throw new Error(`${ownerType.kind} ${owner.metadata.name} cannot adopt objects: it is being deleted or was recreated`);
   }
   const reference = controllerReference(owner, ownerType);
   const owned = [...claims.owned];
