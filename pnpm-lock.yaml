@@ -563,7 +563,47 @@ importers:
         specifier: 2.9.1
         version: 2.9.1
 
-  packages/docs: {}
+  packages/docs:
+    devDependencies:
+      '@flotilla/api':
+        specifier: workspace:*
+        version: link:../api
+      '@flotilla/apiserver':
+        specifier: workspace:*
+        version: link:../apiserver
+      '@flotilla/base':
+        specifier: workspace:*
+        version: link:../base
+      '@flotilla/cloud-controller-manager':
+        specifier: workspace:*
+        version: link:../cloud-controller-manager
+      '@flotilla/cloud-provider':
+        specifier: workspace:*
+        version: link:../cloud-provider
+      '@flotilla/controller-manager':
+        specifier: workspace:*
+        version: link:../controller-manager
+      '@flotilla/kubelet':
+        specifier: workspace:*
+        version: link:../kubelet
+      '@flotilla/process':
+        specifier: workspace:*
+        version: link:../process
+      '@flotilla/proxy':
+        specifier: workspace:*
+        version: link:../proxy
+      '@flotilla/scheduler':
+        specifier: workspace:*
+        version: link:../scheduler
+      '@flotilla/scheduling':
+        specifier: workspace:*
+        version: link:../scheduling
+      '@flotilla/store':
+        specifier: workspace:*
+        version: link:../store
+      '@types/node':
+        specifier: 20.19.43
+        version: 20.19.43
 
   packages/doors:
     dependencies:

@@ -1,7 +1,7 @@
 import type { IgnoredSetting } from '@flotilla/process';
 
 /** By reason, the names and aliases that `--controllers` accepts for controllers that do not run in this process. */
-const absent: Readonly<Record<string, readonly string[]>> = {
+export const absentByReason: Readonly<Record<string, readonly string[]>> = {
   'it runs in the cloud-controller-manager': [
     'node-route-controller',
     'route',
@@ -23,7 +23,7 @@ const absent: Readonly<Record<string, readonly string[]>> = {
 
 /** @returns undefined for any other name */
 export function whyAbsent(name: string): string | undefined {
-  return Object.entries(absent).find(([, names]) => names.includes(name))?.[0];
+  return Object.entries(absentByReason).find(([, names]) => names.includes(name))?.[0];
 }
 
 /** The absent controllers that `--controllers` enables by name. */

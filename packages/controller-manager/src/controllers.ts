@@ -40,7 +40,9 @@ import { ttlController } from './controllers/ttl/index.js';
 import { ttlAfterFinishedController } from './controllers/ttl-after-finished/index.js';
 import { vacProtectionController } from './controllers/vac-protection/index.js';
 
-/** Every controller there is: the list to add one to. */
+export { absentByReason } from './absent-controllers.js';
+
+/** All controllers. Add new ones here. */
 export const controllers: readonly Controller[] = [
   deploymentController,
   replicaSetController,
@@ -85,9 +87,9 @@ export const controllers: readonly Controller[] = [
 ];
 
 /**
- * Which of them `--controllers` turns on: `*` all that are on by default, `name` this one, `-name` not this one; of several words
- * about one controller, the first counts.
- * @throws RangeError for a name that there is not
+ * The controllers that `--controllers` enables: `*` the default ones, `name` this one, `-name` not this one. The first entry
+ * that names a controller decides.
+ * @throws RangeError for an unknown name
  */
 export function selectControllers(patterns: readonly string[], all: readonly Controller[] = controllers): readonly Controller[] {
   for (const pattern of patterns) {

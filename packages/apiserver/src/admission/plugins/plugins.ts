@@ -58,7 +58,7 @@ export interface PluginOptions {
 }
 
 /** All plugins that there are, in kube-apiserver's order, which is the one in which they see a request. This is the list to add one to. */
-function allPlugins(options: PluginOptions): readonly AdmissionPlugin[] {
+export function allPlugins(options: PluginOptions): readonly AdmissionPlugin[] {
   const { webhooks: client, authorizer: access, clock, random, log } = options;
   const webhooks = { client, access, clock, log, metrics: options.admissionMetrics };
   return [
@@ -92,7 +92,7 @@ function allPlugins(options: PluginOptions): readonly AdmissionPlugin[] {
 }
 
 /** Those that run unless --disable-admission-plugins says otherwise. NodeRestriction does not in Kubernetes; here kubelets are always held to it. */
-const onByDefault: ReadonlySet<string> = new Set([
+export const onByDefault: ReadonlySet<string> = new Set([
   'NamespaceLifecycle',
   'LimitRanger',
   'ServiceAccount',
@@ -116,10 +116,10 @@ const onByDefault: ReadonlySet<string> = new Set([
 ]);
 
 /** Plugins of Kubernetes 1.34 that do nothing with its default feature gates. */
-const inactive = ['AlwaysAdmit', 'ClusterTrustBundleAttest', 'MutatingAdmissionPolicy', 'PodTopologyLabels'];
+export const inactive = ['AlwaysAdmit', 'ClusterTrustBundleAttest', 'MutatingAdmissionPolicy', 'PodTopologyLabels'];
 
 /** Its plugins that are not implemented. They can be disabled, but not enabled. */
-const missing = [
+export const missing = [
   ...['AlwaysDeny', 'DenyServiceExternalIPs', 'EventRateLimit', 'ExtendedResourceToleration', 'ImagePolicyWebhook'],
   ...['LimitPodHardAntiAffinityTopology', 'NamespaceAutoProvision', 'NamespaceExists', 'PodTolerationRestriction'],
 ];
