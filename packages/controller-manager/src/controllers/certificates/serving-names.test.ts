@@ -19,7 +19,7 @@ test('a kubelet may serve for its own node, and for nobody else', () => {
   assert.equal(foreignName(asked(['n'], ['10.0.0.1']), neighbours), undefined);
   for (const [request, problem] of [
     [asked(['n', 'kubernetes'], []), /"kubernetes" is not the name/],
-    [asked([], ['10.0.0.2']), /10\.0\.0\.2 is not an address/],
+    [asked([], ['10.0.0.2']), /10\.0\.0\.2 is not an exclusive address/],
     [asked([], ['10.0.0.9']), /10\.0\.0\.9 is not .* alone/],
     [asked([], ['10.96.0.1']), /10\.96\.0\.1 is not .* alone/],
     [asked([], ['127.0.0.1']), /127\.0\.0\.1 is not/],
