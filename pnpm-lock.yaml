@@ -324,15 +324,9 @@ importers:
 
   packages/cloud-controller-manager:
     dependencies:
-      '@flotilla/api':
-        specifier: workspace:*
-        version: link:../api
       '@flotilla/base':
         specifier: workspace:*
         version: link:../base
-      '@flotilla/client':
-        specifier: workspace:*
-        version: link:../client
       '@flotilla/cloud-provider':
         specifier: workspace:*
         version: link:../cloud-provider

@@ -20,8 +20,8 @@ test('a kubelet may serve for its own node, and for nobody else', () => {
   for (const [request, problem] of [
     [asked(['n', 'kubernetes'], []), /"kubernetes" is not the name/],
     [asked([], ['10.0.0.2']), /10\.0\.0\.2 is not an exclusive address/],
-    [asked([], ['10.0.0.9']), /10\.0\.0\.9 is not .* alone/],
-    [asked([], ['10.96.0.1']), /10\.96\.0\.1 is not .* alone/],
+    [asked([], ['10.0.0.9']), /10\.0\.0\.9 is not an exclusive address/],
+    [asked([], ['10.96.0.1']), /10\.96\.0\.1 is not an exclusive address/],
     [asked([], ['127.0.0.1']), /127\.0\.0\.1 is not/],
     [asked(['x'], [], 'system:node:x'), /node "x" does not exist/],
   ] as const)
