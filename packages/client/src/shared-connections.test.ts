@@ -260,10 +260,11 @@ test('a server that nobody answers for, or that is somebody else, is told of at 
   await client.close();
 });
 
-test('a connection without watches keeps no process alive', async () => {
+test('a connection without watches keeps no process alive', async (t) => {
   const server = createSecureServer(pair, (_request, response) => response.write(event('a')));
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
+  t.after(() => server.close());
   const script = `
     import { ApiClient } from '${new URL('./index.js', import.meta.url)}';
     import { testClock, testRandom } from '${new URL('./testing/index.js', import.meta.url)}';
@@ -276,5 +277,4 @@ test('a connection without watches keeps no process alive', async () => {
     }`;
   const { stdout } = await promisify(execFile)(process.execPath, ['--input-type=module', '--eval', script], { timeout: 10_000 });
   assert.equal(stdout, 'a\n');
-  server.close();
 });

@@ -85,11 +85,12 @@ test('connections outlive the proxy, and --cleanup takes away all that is ours a
   await eventually('all of it is there', () => isThere(ours), startMs);
   const answers = async () => (await podB.open(service, 80).catch(() => 0)) > 0;
   await eventually('the policies are known, too', answers, startMs);
+  const listed = (table: string) => run('nft', ['list', 'table', 'ip', table]).catch(() => '');
   for (const flush of ['flush table ip flotilla-services', 'delete table ip flotilla-pods', 'flush table ip flotilla-pods']) {
     await run('nft', [flush]);
     await eventually(
       `"${flush}" is undone before the periodic resync`,
-      () => isThere(['vmap @services', 'vmap @egress']),
+      async () => /vmap @services/.test(await listed('flotilla-services')) && /vmap @egress/.test(await listed('flotilla-pods')),
       resyncMs / 2,
     );
   }
