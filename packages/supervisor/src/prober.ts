@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { createSecureContext } from 'node:tls';
 import type { Logger } from '@flotilla/base';
 import { certificateNames, type ProcessSpec } from '@flotilla/cluster';
 import { Agent, requestWith } from '@flotilla/http';
@@ -71,7 +72,7 @@ export class Prober {
 
 function agentFor(tls: Partial<TlsMaterial>): Agent {
   return new Agent({
-    connect: tls,
+    connect: { secureContext: createSecureContext(tls) }, // or each connection attempt would parse the keys again
     connectTimeout: probeTimeoutMs,
     headersTimeout: probeTimeoutMs,
     bodyTimeout: probeTimeoutMs,

@@ -121,8 +121,10 @@ export class Supervisor {
     return Promise.all(proxies.map((spec) => this.#prober.proxyReport(spec)));
   }
 
-  async status(): Promise<ProcessStatus[]> {
-    return Promise.all([...this.#processes.values()].map((managed) => this.#statusOf(managed)));
+  /** Probes every process, or those of one component. */
+  async status(component?: string): Promise<ProcessStatus[]> {
+    const selected = [...this.#processes.values()].filter(({ spec }) => component === undefined || spec.component === component);
+    return Promise.all(selected.map((managed) => this.#statusOf(managed)));
   }
 
   async #statusOf(managed: ManagedProcess): Promise<ProcessStatus> {

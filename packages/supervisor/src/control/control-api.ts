@@ -34,6 +34,9 @@ export async function createControlApi({ supervisor, checks, log }: ControlApiOp
 
   app.get('/supervisor', async () => ({ ...defined(identify(process.pid), 'this process runs'), stopping: supervisor.stopping }));
   app.get('/processes', async () => ({ processes: await supervisor.status() }));
+  app.get<{ Params: { name: string } }>('/components/:name', async ({ params }) => ({
+    processes: await supervisor.status(params.name),
+  }));
   app.get('/checks', async () => ({ checks: await checks() }));
   app.get('/hosts', async () => ({ hosts: supervisor.lab.hosts }));
   app.post('/undo', () => supervisor.lab.undo().then(empty));

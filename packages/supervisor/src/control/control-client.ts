@@ -20,6 +20,13 @@ export class ControlClient {
     return (answer as { processes: ProcessStatus[] } | undefined)?.processes;
   }
 
+  /** Like `processes`, but probes only those of one component. */
+  async processesOf(component: string): Promise<readonly ProcessStatus[] | undefined> {
+    const response = await this.#callIfKnown('GET', `/components/${component}`);
+    const processes = (response as { processes: ProcessStatus[] } | undefined)?.processes ?? (await this.processes());
+    return processes?.filter((process) => process.component === component);
+  }
+
   /** @returns nothing when no supervisor runs */
   async checks(): Promise<readonly CheckResult[]> {
     return ((await this.#callIfKnown('GET', '/checks')) as { checks: CheckResult[] } | undefined)?.checks ?? [];

@@ -3,9 +3,9 @@ import { resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { adminUrl, type Cluster, openCluster } from '@flotilla/cluster';
 import type { Progress } from './progress.js';
-import { processesOf, until, type WaitContext } from './wait.js';
+import { until, type WaitContext } from './wait.js';
 
-/** Waits, step by step, until the control plane answers. @returns a client of it */
+/** Waits for the store, the API and the leaders. @returns a client of the cluster */
 export async function bringUp(context: WaitContext, cluster: Cluster, progress: Progress): Promise<ApiClient> {
   const count = cluster.controlPlanes.length;
   progress.step(await storeReady(context, cluster));
@@ -14,26 +14,26 @@ export async function bringUp(context: WaitContext, cluster: Cluster, progress: 
   progress.step(`${plural(count, 'API server')} behind ${adminUrl(cluster)}`);
   for (const component of ['controller-manager', 'scheduler']) {
     const leading = await until(`a ${component} leader`, context, async () =>
-      (await processesOf(context, component))?.find(({ role }) => role === 'leader'),
+      (await context.control.processesOf(component))?.find(({ role }) => role === 'leader'),
     );
     progress.step(`${leading.name} is the leader`);
   }
   return client;
 }
 
-/** Of an external store, the API servers tell whether they reach it. @returns what can be told of the store */
+/** An external store is checked by the API servers' readiness. @returns a progress line */
 async function storeReady(context: WaitContext, { controlPlanes, externalStore }: Cluster): Promise<string> {
   if (externalStore !== undefined) return `store at ${externalStore.endpoints.join(', ')}`;
   const count = controlPlanes.length;
   const leader = await until('the store', context, async () => {
-    const stores = await processesOf(context, 'store');
+    const stores = await context.control.processesOf('store');
     const healthy = stores?.filter((store) => store.healthy).length ?? 0;
     return healthy > count / 2 ? stores?.find(({ role }) => role === 'leader') : undefined;
   });
   return `${plural(count, 'store member')}: quorum, ${leader.name} is the leader`;
 }
 
-/** Waits until every node says that it is Ready. */
+/** Waits until every node is Ready. */
 export async function nodesReady(context: WaitContext, client: ApiClient, cluster: Cluster, progress: Progress): Promise<void> {
   const nodes = client.resource<Node>(resourceTypes.nodes);
   await until('nodes to be Ready', context, async () => {
@@ -43,15 +43,17 @@ export async function nodesReady(context: WaitContext, client: ApiClient, cluste
     );
     if (ready.length < cluster.nodes.length) return undefined;
     // After a restart, the stored conditions are those of the previous run.
-    const agents = (await context.control.processes())?.filter(({ component }) => ['kubelet', 'proxy'].includes(component));
-    return agents?.every(({ healthy }) => healthy) === true ? true : undefined;
+    const agents = await Promise.all(['kubelet', 'proxy'].map((component) => context.control.processesOf(component)));
+    return agents.flat().every((agent) => agent?.healthy) ? true : undefined;
   });
   progress.step(`${plural(cluster.nodes.length, 'node')} Ready`);
 }
 
-/** Waits until the dashboard answers: a link to it is of no use before. */
+/** Waits until the dashboard responds, so that the printed link works. */
 export async function pageReady(context: WaitContext): Promise<void> {
-  await until('the dashboard', context, async () => (await processesOf(context, 'dashboard'))?.find(({ healthy }) => healthy));
+  await until('the dashboard', context, async () =>
+    (await context.control.processesOf('dashboard'))?.find(({ healthy }) => healthy),
+  );
 }
 
 function plural(count: number, noun: string): string {

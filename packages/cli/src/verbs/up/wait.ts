@@ -1,10 +1,12 @@
 import { sleep } from '@flotilla/base';
 import type { StateDir } from '@flotilla/cluster';
 import { ConfigError, systemClock } from '@flotilla/process';
-import { type ControlClient, lastLogLine, type ProcessStatus } from '@flotilla/supervisor';
+import { type ControlClient, lastLogLine } from '@flotilla/supervisor';
 
 const pollMs = 100;
-/** A process that died this often while the cluster came up will not mend itself. */
+/** Looking for a failing process probes all of them, which would slow their start if it were done at every poll. */
+const failureCheckMs = 2_000;
+/** A process that has crashed this often during startup will not recover. */
 const hopelessRestarts = 4;
 
 export interface WaitContext {
@@ -15,13 +17,13 @@ export interface WaitContext {
 }
 
 /**
- * Asks again and again until `attempt` has an answer.
+ * Polls until `attempt` returns a value.
  * @param what names the thing waited for in the error
- * @throws ConfigError at the deadline, or sooner when a process keeps dying or the supervisor has ended; it quotes that
- *   process's last words
+ * @throws ConfigError at the deadline, or sooner if a process keeps crashing or the supervisor has exited; it quotes that process's log
  */
 export async function until<T>(what: string, context: WaitContext, attempt: () => Promise<T | undefined>): Promise<T> {
   let why = '';
+  let checkedMs = systemClock.monotonicMs();
   for (;;) {
     try {
       const answer = await attempt();
@@ -31,15 +33,12 @@ export async function until<T>(what: string, context: WaitContext, attempt: () =
     }
     if (systemClock.monotonicMs() > context.deadlineMs)
       throw new ConfigError(await explain(`timed out waiting for ${what}${why}`, context));
-    await failOnHopeless(context);
+    if (systemClock.monotonicMs() - checkedMs >= failureCheckMs) {
+      await failOnHopeless(context);
+      checkedMs = systemClock.monotonicMs();
+    }
     await sleep(systemClock, pollMs, context.signal);
   }
-}
-
-/** The processes of the running supervisor; undefined until it answers. */
-export async function processesOf(context: WaitContext, component: string): Promise<readonly ProcessStatus[] | undefined> {
-  const all = await context.control.processes();
-  return all?.filter((process) => process.component === component);
 }
 
 async function failOnHopeless(context: WaitContext): Promise<void> {
