@@ -161,16 +161,13 @@ export class Supervisor {
   async #whenHealthy(stage: readonly ManagedProcess[], signal: AbortSignal): Promise<void> {
     const { clock, log } = this.#options;
     const deadlineMs = clock.monotonicMs() + stageTimeoutMs;
-    let waiting = [...stage];
+    const waiting = [...stage];
     while (clock.monotonicMs() < deadlineMs) {
-      const healthy = await Promise.all(waiting.map(({ spec }) => this.#prober.healthy(spec)));
-      waiting = waiting.filter((_, i) => healthy[i] !== true);
+      // One at a time: a probe of a process that is still starting only takes CPU time from it.
+      while (waiting[0] !== undefined && (await this.#prober.healthy(waiting[0].spec))) waiting.shift();
       if (waiting.length === 0) return;
       await sleep(clock, stageProbeIntervalMs, signal);
     }
-    log.warn(
-      { waiting: waiting.map(({ spec }) => spec.name) },
-      'timed out waiting for processes to become healthy; starting the next stage',
-    );
+    log.warn({ waiting: waiting[0]?.spec.name }, 'timed out waiting for processes to become healthy; starting the next stage');
   }
 }

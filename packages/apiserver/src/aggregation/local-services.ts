@@ -29,11 +29,12 @@ export interface LocalServicesDeps {
 export async function reconcileLocalServices(known: ReadonlyMap<string, APIService>, deps: LocalServicesDeps): Promise<void> {
   const { registry, catalogue, signal } = deps;
   const wanted = new Map(localVersions(catalogue).map((gv) => [nameOf(gv), gv]));
-  for (const [name, gv] of wanted) {
-    if (known.has(name)) continue;
-    const body = localService(gv, isCustom(catalogue, gv));
-    await another(registry.create(apiServiceDefinition, { user: apiServerUser, signal, body, options: writeOptions }));
-  }
+  const missing = [...wanted].filter(([name]) => !known.has(name)).map(([, gv]) => localService(gv, isCustom(catalogue, gv)));
+  await Promise.all(
+    missing.map((body) =>
+      another(registry.create(apiServiceDefinition, { user: apiServerUser, signal, body, options: writeOptions })),
+    ),
+  );
   const left = [...known.values()].filter(({ metadata, spec }) => {
     return spec.service === undefined && metadata.labels?.[managedLabel] === 'true' && !wanted.has(metadata.name ?? '');
   });

@@ -77,7 +77,7 @@ export async function startHttpServer(options: HttpServerOptions): Promise<HttpS
     // A stopping server fails /readyz and finishes what it still receives.
     return503OnClosing: false,
     // The Exchange parses the query as Go does.
-    routerOptions: { ignoreTrailingSlash: true, maxParamLength: urlBytesMax, querystringParser: () => ({}) },
+    routerOptions: { ignoreTrailingSlash: true, maxParamLength: headerBytesMax, querystringParser: () => ({}) },
   });
   // Handlers read bodies themselves: the accepted media types depend on the verb and the kind, and proxied bodies are streamed.
   for (const method of ['POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS', 'QUERY'])
