@@ -24,7 +24,7 @@ const allowed = {
   scheduling: ['base', 'controller-kit', 'client', 'api'],
   scheduler: ['base', 'scheduling', 'controller-kit', 'client', 'api', 'process', 'tracing'],
   'cloud-provider': ['base', 'controller-kit', 'client', 'api', 'process'],
-  'cloud-controller-manager': ['base', 'cloud-provider', 'controller-kit', 'process'],
+  'cloud-controller-manager': ['base', 'cloud-provider', 'controller-kit', 'client', 'api', 'process'],
   'controller-manager': ['base', 'cloud-provider', 'controller-kit', 'client', 'api', 'process', 'pki'],
   runtimes: ['base', 'grpc', 'http', 'images', 'process'],
   kubelet: ['base', 'http', 'runtimes', 'controller-kit', 'client', 'api', 'process', 'images', 'grpc', 'tracing'],

@@ -337,6 +337,12 @@ importers:
         specifier: workspace:*
         version: link:../process
     devDependencies:
+      '@flotilla/api':
+        specifier: workspace:*
+        version: link:../api
+      '@flotilla/client':
+        specifier: workspace:*
+        version: link:../client
       '@types/node':
         specifier: 20.19.43
         version: 20.19.43
