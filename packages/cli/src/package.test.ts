@@ -13,9 +13,10 @@ test('the package contains what the bundle looks for, and needs nothing else ins
   const [{ files }] = JSON.parse(stdout) as [{ readonly files: readonly { readonly path: string }[] }];
   const packed = files.map(({ path }) => path);
   const scripts = readdirSync(bundle).filter((name) => name.endsWith('.js'));
-  const texts = scripts.map((name) => readFileSync(join(bundle, name), 'utf8'));
+  // The bundler wraps lines anywhere, in strings with a backslash.
+  const texts = scripts.map((name) => readFileSync(join(bundle, name), 'utf8').replace(/\\\n|\s/g, ''));
   // `new URL("../../../kubelet/images", new URL("../../images/dist/own/own-images.js", import.meta.url).href)`
-  const named = /new URL\([`"]([^`"$]+)[^,]*, new URL\("(\.\.[^"]+)", import\.meta\.url\)/g;
+  const named = /newURL\([`"]([^`"$]+)[^,]*,newURL\("(\.\.[^"]+)",import\.meta\.url\)/g;
   const wanted = texts.flatMap((text) =>
     [...text.matchAll(named)].map(([, path = '', from = '']) => relative(checkoutRoot, resolve(bundle, dirname(from), path))),
   );
