@@ -1,81 +1,81 @@
 import type { Duplex, Readable, Writable } from 'node:stream';
 
 /**
- * What the kubelet needs from whatever runs containers, in the shape of the Container Runtime Interface (CRI `runtime.v1`):
- * a sandbox per pod holds its address, containers run inside it, images are looked up before. All instants are Unix milliseconds.
+ * The kubelet's interface to a container runtime, modelled on the Container Runtime Interface (CRI `runtime.v1`):
+ * each pod has a sandbox that holds its IP, and its containers run inside it. All timestamps are Unix milliseconds.
  * Every implementation passes `runtime-contract.ts`.
  */
 export interface ContainerRuntime {
   /** As in `nodeInfo.containerRuntimeVersion`: `<name>://<version>`. */
   readonly name: string;
   readonly version: string;
-  /** Containers have a root file system of their own, in which `mounts` are where they were asked for. */
+  /** Containers have their own root file system, with `mounts` at the requested paths. */
   readonly ownRoot: boolean;
 
-  /** What the runtime still waits for, if anything: the node is Ready, and pods run, once both conditions hold. */
+  /** The node is Ready, and pods run, once both conditions hold. */
   status(): Promise<RuntimeStatus>;
-  /** What the runtime can enforce for pods of a RuntimeClass handler (empty: the default). Absent: nothing of it. */
+  /** What the runtime can enforce for pods of a RuntimeClass handler (empty: the default). If absent, it enforces none of the features. */
   features?(handler: string): Promise<RuntimeFeatures>;
-  /** Tells the node's range of pod addresses, at first and whenever it changes. A runtime whose pods get their addresses elsewhere ignores it. */
+  /** Sets the node's pod CIDR, at startup and whenever it changes. A runtime with another source of pod IPs ignores it. */
   updateRuntimeConfig(podCidr: string): Promise<void>;
 
   /** @throws RuntimeError when no address is free */
   runPodSandbox(config: PodSandboxConfig): Promise<PodSandbox>;
   /** Changes the weight and limits of the pod's cgroup. Absent where pods have none. */
   updatePodResources?(sandboxId: string, resources: PodResources): Promise<void>;
-  /** Kills whatever still runs in the sandbox, at once. Idempotent. */
+  /** Immediately kills everything in the sandbox. Idempotent. */
   stopPodSandbox(sandboxId: string): Promise<void>;
-  /** Removes a stopped sandbox with its containers and gives its address back. Idempotent. */
+  /** Removes a stopped sandbox with its containers and releases its IP. Idempotent. */
   removePodSandbox(sandboxId: string): Promise<void>;
   listPodSandboxes(): Promise<readonly PodSandbox[]>;
-  /** All that there is of one pod, read afresh: its sandboxes, newest first, and their containers. */
+  /** The uncached state of one pod: its sandboxes, newest first, and their containers. */
   podStatus(podUid: string): Promise<PodRuntimeStatus>;
 
   /** @returns the container's id; it does not run yet */
   createContainer(sandboxId: string, config: ContainerConfig): Promise<string>;
   /** Resolves once the process runs (or ran already). @throws RuntimeError when it cannot be started */
   startContainer(containerId: string): Promise<void>;
-  /** Gives a running container other limits. Does nothing where there are none. @throws RuntimeError when it cannot have them */
+  /** Changes a running container's limits, if the runtime enforces any. @throws RuntimeError when they cannot be applied */
   updateContainerResources(containerId: string, resources: ContainerResources): Promise<void>;
   /**
-   * Asks the container to end, and kills its whole process group once the deadline has passed. Resolves when it has ended. Idempotent.
+   * Sends the stop signal, and kills the container's process group once the deadline has passed. Resolves when it has exited. Idempotent.
    * The caller may bring the deadline forward meanwhile.
    */
   stopContainer(containerId: string, deadline: StopDeadline): Promise<void>;
-  /** Removes an ended container and its log. Idempotent. */
+  /** Removes an exited container and its log. Idempotent. */
   removeContainer(containerId: string): Promise<void>;
-  /** All containers, ended ones too, with their status read afresh. */
+  /** All containers, including exited ones, with their uncached status. */
   listContainers(): Promise<readonly ContainerStatus[]>;
   containerStatus(containerId: string): Promise<ContainerStatus | undefined>;
-  /** Runs one command inside the container to its end. `exitCode` is undefined when it took longer than the timeout and was killed. */
+  /** Runs a command in the container until it exits. `exitCode` is undefined when it took longer than the timeout and was killed. */
   execSync(containerId: string, command: readonly string[], timeoutMs: number): Promise<ExecResult>;
-  /** Starts a command inside a running container, with the streams that are asked for. @throws RuntimeError when it cannot be started */
+  /** Starts a command inside a running container, with the requested streams. @throws RuntimeError when it cannot be started */
   exec(containerId: string, command: readonly string[], streams: StreamOptions): Promise<AttachedProcess>;
   /**
-   * Joins in on the streams of a running container's own process: what it prints from now on, and its input if the container has one.
-   * Ends with exit code 0 whatever the container's is. @throws RuntimeError
+   * Attaches to a running container's main process: its output from now on, and its stdin if it has one.
+   * Always reports exit code 0. @throws RuntimeError
    */
   attach(containerId: string, streams: Omit<StreamOptions, 'tty'>): Promise<AttachedProcess>;
-  /** Opens a connection to a port of the pod. @throws Error when nobody listens there */
+  /** Opens a connection to a port of the pod. @throws Error when nothing listens on it */
   portForward(sandboxId: string, port: number): Promise<Duplex>;
   /** CPU and memory that each running container uses now, by container id. */
   containerStats(): Promise<ReadonlyMap<string, ContainerStats>>;
 
-  /** @returns undefined when the image is not here */
+  /** @returns undefined when the image is not present */
   imageStatus(image: ImageSpec): Promise<Image | undefined>;
-  /** @param credentials to be tried one after the other @throws RuntimeError saying why the image cannot be had and what to do */
+  /** @param credentials tried in order @throws RuntimeError with the cause and the fix */
   pullImage(image: ImageSpec, credentials: readonly RegistryCredentials[]): Promise<Image>;
   listImages(): Promise<readonly Image[]>;
   /** Idempotent. */
   removeImage(image: ImageSpec): Promise<void>;
-  /** Deletes all images that no container uses, but for those that have just come. */
+  /** Deletes all images that no container uses, except recently pulled ones. */
   removeUnusedImages(): Promise<void>;
-  /** A folder on the disk that images are on; undefined where there are no images. */
+  /** A directory on the image file system; undefined if the runtime has no images. */
   imageFolder(): Promise<string | undefined>;
 
   /** Calls the listener with the pod's uid whenever a container of it changed state. @returns how to stop listening */
   onChange(listener: (podUid: string) => void): () => void;
-  /** Lets go of watches and timers; containers keep running. */
+  /** Releases watches and timers; containers keep running. */
   close(): Promise<void>;
 }
 
@@ -108,22 +108,22 @@ export interface PodSandboxConfig {
   readonly hostAddress: string | undefined;
   readonly labels: Readonly<Record<string, string>>;
   readonly annotations: Readonly<Record<string, string>>;
-  /** What the pod's `resolv.conf` says; undefined: what the host's says. */
+  /** The pod's `resolv.conf`; if undefined, the host's. */
   readonly dns: DnsConfig | undefined;
   readonly hostPid: boolean;
   readonly hostIpc: boolean;
   /** All containers see one another's processes. */
   readonly shareProcesses: boolean;
   readonly sysctls: Readonly<Record<string, string>>;
-  /** `burstable`, `besteffort` or empty (guaranteed): the group of pods below which the pod's limits count. */
+  /** `burstable`, `besteffort` or empty (guaranteed): the QoS cgroup that contains the pod's cgroup. */
   readonly cgroupParent: string;
-  /** Absolute path of the folder in which the logs of the pod's containers are. */
+  /** Absolute path of the directory for the pod's container logs. */
   readonly logDirectory: string;
-  /** What the pod's RuntimeClass names; empty: the runtime's default. */
+  /** The handler of the pod's RuntimeClass; empty: the runtime's default. */
   readonly runtimeHandler: string;
-  /** Ports of the host that lead to the pod. */
+  /** The pod's hostPort mappings. */
   readonly portMappings: readonly PortMapping[];
-  /** Of the pod as a whole. */
+  /** The pod-level security context. */
   readonly security: Pick<
     ContainerSecurity,
     'runAsUser' | 'runAsGroup' | 'supplementalGroups' | 'privileged' | 'seLinux' | 'supplementalGroupsPolicy'
@@ -165,7 +165,7 @@ export interface PodSandbox {
   readonly name: string;
   /** The first of `ips`. */
   readonly ip: string;
-  /** One a family. */
+  /** One per IP family. */
   readonly ips: readonly string[];
   readonly createdAtMs: number;
   readonly state: 'SANDBOX_READY' | 'SANDBOX_NOTREADY';
@@ -188,9 +188,9 @@ export interface ContainerConfig {
   readonly workingDir: string | undefined;
   readonly envs: readonly EnvEntry[];
   readonly mounts: readonly Mount[];
-  /** An input that stays open, for those who attach. */
+  /** Keeps stdin open for attach. */
   readonly stdin: boolean;
-  /** The input ends when the first who attached to it leaves. */
+  /** Closes stdin when the first attached client detaches. */
   readonly stdinOnce: boolean;
   readonly tty: boolean;
   /** Absolute path of the log file, in CRI's format. */
@@ -199,15 +199,15 @@ export interface ContainerConfig {
   readonly specHash: string;
   readonly security: ContainerSecurity;
   readonly resources: ContainerResources;
-  /** A running container of the same pod whose processes this one sees, and is seen by: it has none to itself. */
+  /** A running container of the same pod whose PID namespace this one joins. */
   readonly targetId?: string;
   /** Records a Warning event on the pod, for a setting that the runtime cannot apply. */
   readonly warn?: (message: string) => void;
 }
 
-/** Who the container's processes are and what they may do. */
+/** The container's user and privileges. */
 export interface ContainerSecurity {
-  /** Undefined: as the image says. */
+  /** If undefined, the image's user. */
   readonly runAsUser: number | undefined;
   readonly runAsGroup: number | undefined;
   /** Refuse to start as user 0. */
@@ -222,7 +222,7 @@ export interface ContainerSecurity {
   /** `/proc` without masked and read-only paths. */
   readonly unmaskedProc: boolean;
   readonly seccomp: SecurityProfile;
-  /** Undefined: as the runtime does it. */
+  /** If undefined, the runtime's default. */
   readonly appArmor: SecurityProfile | undefined;
   readonly seLinux?: SeLinuxOptions | undefined;
   /** `Strict` omits the groups that the image's `/etc/group` gives the user. Default: `Merge`. */
@@ -239,7 +239,7 @@ export interface SeLinuxOptions {
 
 export interface SecurityProfile {
   readonly type: 'RuntimeDefault' | 'Unconfined' | 'Localhost';
-  /** Names a profile of the node: for seccomp a file below `seccomp/` in the kubelet's root folder. */
+  /** Names a profile of the node: for seccomp a file below `seccomp/` in the kubelet's root directory. */
   readonly localhost: string;
 }
 
@@ -248,9 +248,9 @@ export interface ContainerResources {
   readonly memoryBytes: number | undefined;
   /** Thousandths of a core. */
   readonly cpuMillis: number | undefined;
-  /** Requested thousandths of a core: the container's weight when cores are short. */
+  /** Requested thousandths of a core: the container's weight under CPU contention. */
   readonly cpuRequestMillis: number | undefined;
-  /** Whom the kernel kills first when memory is short: -1000 (never) to 1000. */
+  /** Priority for the OOM killer: -1000 (never) to 1000. */
   readonly oomScoreAdj: number;
   /** On cgroup v2 the OOM killer kills all processes of the container (`memory.oom.group`) unless this is set. */
   readonly singleProcessOomKill?: boolean | undefined;
@@ -265,9 +265,9 @@ export interface Mount {
   readonly hostPath: string;
   readonly containerPath: string;
   readonly readOnly: boolean;
-  /** Whether later mounts below it are seen on the other side; undefined: they are not. */
+  /** Mount propagation; if undefined, the mount is private. */
   readonly propagation?: 'HostToContainer' | 'Bidirectional' | undefined;
-  /** A disk that the container uses without a file system: it needs the right to. */
+  /** A raw block device, which the device cgroup must allow. */
   readonly isDevice?: boolean;
   /** Mounts below it are read-only as well. Only with `readOnly` and without propagation. */
   readonly recursiveReadOnly?: boolean;
@@ -300,9 +300,9 @@ export interface ContainerStats {
   readonly cpuNanos: number;
   readonly memoryBytes: number;
   readonly processes: number;
-  /** One of its processes, as this machine numbers them. */
+  /** One of its processes, in the host's PID namespace. */
   readonly pid: number | undefined;
-  /** What it has written into its own root: counted by the runtime, or to be counted in a folder. */
+  /** Usage of its writable layer, or the directory in which to measure it. */
   readonly written: DiskUse | string | undefined;
 }
 
@@ -325,7 +325,7 @@ export interface Image {
   readonly names: readonly string[];
 }
 
-/** What a registry is shown, in the members of CRI's `AuthConfig`. */
+/** Registry credentials, with the fields of CRI's `AuthConfig`. */
 export interface RegistryCredentials {
   readonly username?: string;
   readonly password?: string;
@@ -343,7 +343,7 @@ export interface StreamOptions {
   readonly stdin: boolean;
   readonly stdout: boolean;
   readonly stderr: boolean;
-  /** A terminal of its own, on which stdout and stderr are one. */
+  /** Allocates a terminal, which merges stdout and stderr. */
   readonly tty: boolean;
 }
 
@@ -354,11 +354,11 @@ export interface TerminalSize {
 }
 
 export interface CommandEnd {
-  /** 128 + n for a command that signal n ended. */
+  /** 128 + n for a command killed by signal n. */
   readonly exitCode: number;
 }
 
-/** A process whose streams the caller holds. Only those that were asked for and that the process has are there. */
+/** A process whose streams the caller holds. A stream is present only if it was requested and the process has it. */
 export interface AttachedProcess {
   readonly stdin: Writable | undefined;
   readonly stdout: Readable | undefined;
@@ -366,21 +366,21 @@ export interface AttachedProcess {
   readonly ended: Promise<CommandEnd>;
   /** Does nothing without a terminal. */
   resize(size: TerminalSize): void;
-  /** Lets go of the streams; the process goes on, as far as it can without them. Idempotent. */
+  /** Releases the streams without stopping the process. Idempotent. */
   detach(): void;
 }
 
-/** The runtime's refusal, in words for `kubectl describe`. */
+/** A runtime failure, with a message for `kubectl describe`. */
 export class RuntimeError extends Error {
   override readonly name: string = 'RuntimeError';
 }
 
-/** The refusal of something that the pod itself rules out, such as an image that runs as root under `runAsNonRoot`. */
+/** A violation of the pod's own spec, such as an image that runs as root under `runAsNonRoot`. */
 export class RuntimeConfigError extends RuntimeError {
   override readonly name = 'RuntimeConfigError';
 }
 
-/** The instant at which a stop turns into a kill. It can be brought forward, never put off. */
+/** The time at which a stop turns into a kill. It can be brought forward, never postponed. */
 export class StopDeadline {
   #atMs: number;
   readonly #listeners = new Set<() => void>();
