@@ -22,8 +22,8 @@ test('flags have the names and defaults of kube-apiserver', () => {
 
 for (const [argv, message] of [
   [['--etcd-servers', 'ftp://x'], /--etcd-servers: invalid URL "ftp:\/\/x"/],
-  [['--etcd-certfile', 'x'], /--etcd-certfile and --etcd-keyfile go together/],
-  [['--kubelet-client-key', 'x'], /--kubelet-client-certificate and --kubelet-client-key go together/],
+  [['--etcd-certfile', 'x'], /--etcd-certfile and --etcd-keyfile must be specified together/],
+  [['--kubelet-client-key', 'x'], /--kubelet-client-certificate and --kubelet-client-key must be specified together/],
   [['--service-cluster-ip-range', '10.0.0.0'], /--service-cluster-ip-range: invalid CIDR/],
   [['--service-node-port-range', '9-1'], /--service-node-port-range: invalid range/],
   [['--watch-cache-sizes', 'pods'], /--watch-cache-sizes: invalid value of watch cache size: pods$/],
@@ -35,8 +35,8 @@ for (const [argv, message] of [
   [['--authorization-webhook-config-file', 'a'], /needs Webhook in --authorization-mode/],
   [['--authorization-config', 'a', '--authorization-mode', 'RBAC'], /cannot be combined/],
   [['--service-cluster-ip-range', '10.0.0.0/24,fd00::/108'], /dual-stack and IPv6 Services are not supported/],
-  [['--kubelet-preferred-address-types', 'InternalIP,Nearby'], /"Nearby" is none of InternalIP, /],
-  [['--event-ttl', '0s'], /--event-ttl: must be a second at least/],
+  [['--kubelet-preferred-address-types', 'InternalIP,Nearby'], /"Nearby" is not one of InternalIP, /],
+  [['--event-ttl', '0s'], /--event-ttl: must be at least 1s/],
 ] as const) {
   test(`refused: ${argv.join(' ')}`, () => {
     assert.throws(

@@ -16,7 +16,7 @@ import { type AuthenticationFlags, addAuthenticationFlags, checkAuthenticationFl
 import { addressTypesByDefault } from './http/nodes/kubelet-client.js';
 import { readsInFlightMax, requestTimeoutMs, streamsByDefault, watchWindowEventsMax, writesInFlightMax } from './limits.js';
 
-/** The flags of kube-apiserver that this one has, parsed. Durations are milliseconds. */
+/** The supported kube-apiserver flags, parsed. Durations are milliseconds. */
 export interface ApiServerFlags extends AuthenticationFlags, AuthorizationFlags, AuditFlags, TlsPolicyFlags {
   readonly bindAddress: string;
   readonly securePort: number;
@@ -65,29 +65,29 @@ export function addFlags(command: Command): void {
   addAuditFlags(command);
   addTlsPolicyFlags(command);
   command
-    .option('--bind-address <ip>', 'the address to listen on', '127.0.0.1')
+    .option('--bind-address <ip>', 'IP address to listen on', '127.0.0.1')
     .option(
       '--advertise-address <ip>',
-      'the address on which others reach this server (default: --bind-address, or if that is 0.0.0.0 the address of the default route)',
+      'IP address to advertise to the cluster (default: --bind-address or, if that is 0.0.0.0, the address of the default route)',
     )
-    .option('--etcd-cafile <file>', 'the authority of the store')
-    .option('--etcd-certfile <file>', 'the client certificate for the store')
-    .option('--etcd-keyfile <file>', 'the key of --etcd-certfile')
-    .option('--etcd-prefix <path>', 'where all keys lie in the store', '/registry')
-    .option('--encryption-provider-config <file>', 'EncryptionConfiguration: which resources are encrypted in the store, and how')
-    .option('--tracing-config-file <file>', 'TracingConfiguration: where the spans of requests are sent, and of how many')
-    .option('--tls-cert-file <file>', 'the certificate of this server')
-    .option('--tls-private-key-file <file>', 'the key of --tls-cert-file')
+    .option('--etcd-cafile <file>', 'CA certificate that verifies the etcd servers')
+    .option('--etcd-certfile <file>', 'client certificate for etcd')
+    .option('--etcd-keyfile <file>', 'private key for --etcd-certfile')
+    .option('--etcd-prefix <path>', 'prefix of all keys in etcd', '/registry')
+    .option('--encryption-provider-config <file>', 'EncryptionConfiguration: which resources are encrypted at rest, and how')
+    .option('--tracing-config-file <file>', 'TracingConfiguration: OTLP endpoint and sampling rate')
+    .option('--tls-cert-file <file>', 'serving certificate')
+    .option('--tls-private-key-file <file>', 'private key for --tls-cert-file')
     .option('--admission-control-config-file <file>', 'AdmissionConfiguration for PodSecurity and PodNodeSelector')
-    .option('--service-cluster-ip-range <cidr>', 'where Services get their addresses', '10.96.0.0/16')
-    .option('--service-node-port-range <from-to>', 'where Services get their node ports', '30000-32767')
-    .option('--proxy-client-cert-file <file>', 'the client certificate for extension API servers')
-    .option('--proxy-client-key-file <file>', 'the key of --proxy-client-cert-file')
-    .option('--kubelet-client-certificate <file>', 'the client certificate for kubelets')
-    .option('--kubelet-client-key <file>', 'the key of --kubelet-client-certificate')
-    .option('--kubelet-certificate-authority <file>', 'the authority of kubelets');
-  integerFlag(command, 'secure-port', 'the HTTPS port; 0: any free one', 6443, { min: 0, max: 65_535 });
-  listFlag(command, 'etcd-servers', 'the endpoints of the store: https://host:port,…');
+    .option('--service-cluster-ip-range <cidr>', 'CIDR from which cluster IPs are allocated', '10.96.0.0/16')
+    .option('--service-node-port-range <from-to>', 'range from which node ports are allocated', '30000-32767')
+    .option('--proxy-client-cert-file <file>', 'client certificate for extension API servers')
+    .option('--proxy-client-key-file <file>', 'private key for --proxy-client-cert-file')
+    .option('--kubelet-client-certificate <file>', 'client certificate for kubelets')
+    .option('--kubelet-client-key <file>', 'private key for --kubelet-client-certificate')
+    .option('--kubelet-certificate-authority <file>', 'CA certificate that verifies kubelets');
+  integerFlag(command, 'secure-port', 'HTTPS port; 0 picks a free port', 6443, { min: 0, max: 65_535 });
+  listFlag(command, 'etcd-servers', 'etcd or Flotilla store endpoints: https://host:port,…');
   listFlag(
     command,
     'runtime-config',
@@ -99,48 +99,37 @@ export function addFlags(command: Command): void {
     'time limit of requests other than watches and streams',
     `${requestTimeoutMs / 1_000}s`,
   );
-  const types = "the sorts of a node's addresses by which its kubelet is reached, the best first";
+  const types = 'node address types for kubelet connections, in order of preference';
   listFlag(command, 'kubelet-preferred-address-types', types, addressTypesByDefault);
-  booleanFlag(
-    command,
-    'allow-privileged',
-    'whether there may be privileged containers (in Kubernetes not unless it is said)',
-    true,
-  );
+  booleanFlag(command, 'allow-privileged', 'allow privileged containers; kube-apiserver defaults to false', true);
   durationFlag(command, 'event-ttl', 'how long Events are kept', '1h');
-  durationFlag(command, 'etcd-compaction-interval', 'how often old revisions are dropped; 0: never', '5m');
-  durationFlag(command, 'etcd-healthcheck-timeout', 'how long the store may take to answer the check `etcd`', '2s');
-  durationFlag(command, 'etcd-readycheck-timeout', 'how long it may take to answer `etcd-readiness`', '2s');
-  listFlag(command, 'enable-admission-plugins', 'admission plugins beside those that are on by default');
-  listFlag(command, 'disable-admission-plugins', 'admission plugins that are off, though on by default');
+  durationFlag(command, 'etcd-compaction-interval', 'interval between compactions; 0 disables them', '5m');
+  durationFlag(command, 'etcd-healthcheck-timeout', 'timeout of the etcd health check', '2s');
+  durationFlag(command, 'etcd-readycheck-timeout', 'timeout of the etcd-readiness check', '2s');
+  listFlag(command, 'enable-admission-plugins', 'admission plugins to enable in addition to the defaults');
+  listFlag(command, 'disable-admission-plugins', 'default admission plugins to disable');
   integerFlag(command, 'default-not-ready-toleration-seconds', 'how long pods tolerate a node that is not ready', 300, {
     min: 0,
   });
   integerFlag(command, 'default-unreachable-toleration-seconds', 'how long pods tolerate a node that is unreachable', 300, {
     min: 0,
   });
-  booleanFlag(
-    command,
-    'enable-priority-and-fairness',
-    'whether requests wait their turn by FlowSchemas and PriorityLevelConfigurations',
-    true,
-  );
-  integerFlag(command, 'max-requests-inflight', 'reads worked on at a time', readsInFlightMax, { min: 1 });
-  integerFlag(command, 'max-mutating-requests-inflight', 'writes worked on at a time', writesInFlightMax, { min: 1 });
-  const remembered =
-    'recent changes of a resource that are remembered for watches of the past; 0: it has no cache, as events have none';
-  integerFlag(command, 'default-watch-cache-size', remembered, watchWindowEventsMax, { min: 0 });
-  listFlag(command, 'watch-cache-sizes', 'the same for single resources, by resource[.group]#size');
-  const streams = `requests of one HTTP/2 connection that are worked on at a time; 0: ${streamsByDefault}`;
+  booleanFlag(command, 'enable-priority-and-fairness', 'queue requests with API Priority and Fairness', true);
+  integerFlag(command, 'max-requests-inflight', 'maximum concurrent read requests', readsInFlightMax, { min: 1 });
+  integerFlag(command, 'max-mutating-requests-inflight', 'maximum concurrent mutating requests', writesInFlightMax, { min: 1 });
+  const cacheSize = 'watch events cached per resource; 0 disables the watch cache (Events are never cached)';
+  integerFlag(command, 'default-watch-cache-size', cacheSize, watchWindowEventsMax, { min: 0 });
+  listFlag(command, 'watch-cache-sizes', 'watch cache sizes of individual resources, as resource[.group]#size');
+  const streams = `maximum concurrent streams per HTTP/2 connection; 0 means ${streamsByDefault}`;
   integerFlag(command, 'http2-max-streams-per-connection', streams, 0, { min: 0 });
   command.option(
     '--goaway-chance <chance>',
-    'how likely a request is the last of its HTTP/2 connection, so that clients spread over servers anew: 0 to 0.02',
+    'probability of sending GOAWAY after an HTTP/2 request, to rebalance clients across servers: 0 to 0.02',
     '0',
   );
 }
 
-/** @throws ConfigError for what cannot work, in the words of the flag */
+/** @throws ConfigError that names the invalid flag */
 export function checkFlags(flags: ApiServerFlags): void {
   if (flags.etcdServers.length === 0) throw new ConfigError('--etcd-servers must be specified');
   for (const endpoint of flags.etcdServers) {
@@ -150,18 +139,18 @@ export function checkFlags(flags: ApiServerFlags): void {
   if (flags.tlsCertFile === undefined) throw new ConfigError('--tls-cert-file must be specified');
   if (flags.tlsPrivateKeyFile === undefined) throw new ConfigError('--tls-private-key-file must be specified');
   if ((flags.etcdCertfile === undefined) !== (flags.etcdKeyfile === undefined)) {
-    throw new ConfigError('--etcd-certfile and --etcd-keyfile go together');
+    throw new ConfigError('--etcd-certfile and --etcd-keyfile must be specified together');
   }
   if ((flags.kubeletClientCertificate === undefined) !== (flags.kubeletClientKey === undefined)) {
-    throw new ConfigError('--kubelet-client-certificate and --kubelet-client-key go together');
+    throw new ConfigError('--kubelet-client-certificate and --kubelet-client-key must be specified together');
   }
   const unknown = flags.kubeletPreferredAddressTypes.find((type) => !addressTypesByDefault.includes(type));
   if (unknown !== undefined)
-    throw new ConfigError(`--kubelet-preferred-address-types: "${unknown}" is none of ${addressTypesByDefault.join(', ')}`);
+    throw new ConfigError(`--kubelet-preferred-address-types: "${unknown}" is not one of ${addressTypesByDefault.join(', ')}`);
   checkAuthenticationFlags(flags);
   checkAuditFlags(flags);
   if ((flags.proxyClientCertFile === undefined) !== (flags.proxyClientKeyFile === undefined)) {
-    throw new ConfigError('--proxy-client-cert-file and --proxy-client-key-file go together');
+    throw new ConfigError('--proxy-client-cert-file and --proxy-client-key-file must be specified together');
   }
   if (!flags.etcdPrefix.startsWith('/')) throw new ConfigError(`--etcd-prefix: "${flags.etcdPrefix}" must start with /`);
   checkAuthorizationFlags(flags);
@@ -169,7 +158,7 @@ export function checkFlags(flags: ApiServerFlags): void {
   parseWatchCacheSizes(flags.watchCacheSizes);
   parseGoawayChance(flags.goawayChance);
   tlsPolicy(flags);
-  if (flags.eventTtl < 1_000) throw new ConfigError('--event-ttl: must be a second at least');
+  if (flags.eventTtl < 1_000) throw new ConfigError('--event-ttl: must be at least 1s');
   parseServiceRange(flags.serviceClusterIpRange);
   parsePortRange(flags.serviceNodePortRange);
 }

@@ -2,38 +2,35 @@ import { assert } from '@flotilla/base';
 
 /** Kubernetes' limit of a request body; above it the client gets 413. */
 export const bodyBytesMax = 3 * 1024 * 1024;
-/** How long a client that sends a refused body may go on, so that it reads the answer; Go's HTTP server waits as long. */
+/** How long a rejected body is drained, so that the client can read the response; the same as Go's HTTP server. */
 export const lingerMs = 500;
-/** Deeper JSON or YAML is refused: no kind nests further, and recursion over it must not exhaust the stack. */
+/** Deeper JSON or YAML is rejected: no kind nests this deep, and recursion must not exhaust the stack. */
 export const bodyDepthMax = 512;
-/**
- * Objects within the object of a body: more of them than fit into the store with anything in them. Each takes microseconds to be given
- * defaults and to be judged, though it may take three bytes of a body.
- */
+/** Nested objects per body, more than the store could hold. Each can be three bytes long yet take microseconds to default and validate. */
 export const bodyObjectsMax = 250_000;
-/** Values that a small body may multiply itself to with YAML aliases: Kubernetes' number. A larger one may have one a character. */
+/** Values that YAML aliases may expand a small body to, as in Kubernetes. A larger body may have one per character. */
 export const yamlValuesMin = 400_000;
-/** Of a YAML body in which all duplicate keys are named, about 50 ms of work. */
+/** Largest YAML body for which all duplicate keys are reported: about 50 ms of work. */
 export const yamlDuplicatesBytesMax = 64 * 1024;
 
-/** Request line and headers together; a longer one is answered with 431. Room for a token, a selector and a continue token. */
+/** Request line plus headers; more gets 431. Fits a token, a selector and a continue token. */
 export const headerBytesMax = 64 * 1024;
-/** Warnings of one answer end where they are longer than this together, and then each is cut: Kubernetes' numbers. */
+/** Total length of a response's warnings, above which each is truncated; as in Kubernetes. */
 export const warningCharactersMax = 4 * 1024;
 export const cutWarningCharacters = 256;
-/** Of HTTP/2, where every name and value is a field of its own. */
+/** Header fields per HTTP/2 request. */
 export const headerFieldsMax = 1_000;
-/** What a client may send of one body before some of it is read: Kubernetes' number. */
+/** HTTP/2 flow-control window per stream, as in Kubernetes. */
 export const streamWindowBytes = 256 * 1024;
 /** `--http2-max-streams-per-connection`, when it is 0: Kubernetes' number. */
 export const streamsByDefault = 100;
-/** What Node.js may hold for one connection of HTTP/2; beyond it new requests are refused. */
+/** Memory that Node.js may use per HTTP/2 connection; above it, new streams are rejected. */
 export const sessionMemoryMebibytes = 64;
-/** A connection of HTTP/2 without requests is closed after this time: Kubernetes' number. */
+/** Idle timeout of an HTTP/2 connection, as in Kubernetes. */
 export const idleSessionMs = 90_000;
-/** How long a client may take to let the news of a broken answer through; after it, the whole connection is cut. */
+/** How long the reset of a failed response may stay unsent before the connection is closed. */
 export const resetWaitMs = 5_000;
-/** Longer request targets are answered with 414. */
+/** Longer request targets get 414. */
 export const urlBytesMax = 32 * 1024;
 /** How long a client may take to send its headers and its body: stops slow-loris clients. */
 export const headersTimeoutMs = 30_000;
@@ -49,7 +46,7 @@ export const retryAfterSeconds = 1;
 /** Responses above it are compressed when the client accepts gzip: Kubernetes' threshold. */
 export const gzipBytesMin = 128 * 1024;
 
-/** A watch ends after a random time in this range when the client names none, so that watches spread over API servers. */
+/** A watch without a timeout gets a random one in this range, which spreads watches across API servers. */
 export const watchTimeoutMinMs = 30 * 60_000;
 export const watchTimeoutMaxMs = 60 * 60_000;
 /** How long a watcher may leave its full connection unread before it is dropped; it resumes or relists. */
@@ -57,32 +54,32 @@ export const readerStallMs = 30_000;
 /** Unsent bytes of one watcher's WebSocket beyond which no more events are taken from its queue. */
 export const watchBufferBytesMax = 64 * 1024;
 
-/** Any other request may take this long before it is answered with a timeout. */
+/** Timeout of requests other than watches and streams. */
 export const requestTimeoutMs = 60_000;
-/** How long a request that came before roles were loaded waits for them; after it the client is told to come back. */
+/** How long a request waits for RBAC roles to load at startup before the client is asked to retry. */
 export const startupWaitMs = 5_000;
-/** How long requests under way may take after SIGTERM before their connections are cut. */
+/** How long requests in flight may take after SIGTERM before their connections are closed. */
 export const shutdownDrainMs = 10_000;
-/** How long the store may be unreachable at the start before the process gives up. */
+/** How long the store may be unreachable at startup before the process exits. */
 export const storeConnectTimeoutMs = 60_000;
 export const storeRetryMs = 500;
 
-/** Verified tokens are remembered this long: a revoked one works no longer than that. */
+/** How long verified tokens are cached, and so how long a revoked token can still work. */
 export const tokenCacheTtlMs = 10_000;
 export const tokenCacheEntriesMax = 4_096;
-/** Distinct Accept headers whose parse is remembered. */
+/** Parsed Accept headers to cache. */
 export const acceptCacheEntriesMax = 256;
 
-/** An answer of the store is taken as healthy this long, so that many probes cost one request. */
+/** How long a successful store health check is cached, so that many probes cost one request. */
 export const storeHealthTtlMs = 500;
-/** At the start, longer than the store client tries by itself (5 s, and 2 s for an attempt under way): its error says why, such as a certificate that nobody trusts. */
+/** Longer than the store client's own retries (5 s, plus 2 s for the last attempt), whose error has the cause, such as an untrusted certificate. */
 export const storeProbeTimeoutMs = 8_000;
 
-/** How long a component may take to answer, when somebody lists ComponentStatuses; and how much of the answer is shown. */
+/** Timeout of a ComponentStatus probe, and how much of its response is shown. */
 export const componentProbeTimeoutMs = 2_000;
 export const componentAnswerBytesMax = 10_240;
 
-/** How often extension-apiserver-authentication is looked at, and how long an authority stays in it that has expired: Kubernetes' own. */
+/** Sync period of extension-apiserver-authentication, and how long an expired CA stays in it; as in Kubernetes. */
 export const authenticationInfoCheckMs = 60_000;
 export const expiredAuthorityGraceMs = 5 * 60_000;
 
@@ -91,31 +88,28 @@ export const apiServerLeaseRenewMs = 10_000;
 export const apiServerLeaseTtlSeconds = 15;
 assert(apiServerLeaseTtlSeconds * 1_000 > apiServerLeaseRenewMs, 'an API server renews its lease before it expires');
 
-/** A kubelet has to accept the connection and answer with headers within this time; the body may stream on for ever. */
+/** Timeout for connecting to a kubelet and receiving its response headers; the body may stream indefinitely. */
 export const kubeletHeadersTimeoutMs = 30_000;
 
-/** Neighbours in a watch cache whose text is put together once for all lists: a change makes one block's text anew, about 350 kB of pods. */
+/** Adjacent cached objects that are encoded as one block for all lists. A change re-encodes one block, about 350 kB of pods. */
 export const listBlockObjectsMax = 128;
-/** A list's small texts are sent in pieces of about this size: each piece costs a system call, and none should be held for long. */
+/** Lists are written in chunks of about this size: each chunk costs a system call, and none should be buffered for long. */
 export const listPieceBytes = 128 * 1024;
-/** Labels and fields by which one watch cache can find objects; the one that was asked for longest ago goes first. */
+/** Label and field indexes per watch cache; the least recently used is evicted. */
 export const objectIndexesMax = 8;
-/** Policies and webhook configurations whose expressions are kept compiled, those included that are gone: more than a cluster has. */
+/** Policies and webhook configurations, including deleted ones, whose compiled expressions are cached. */
 export const compiledObjectsMax = 1_024;
-/** Objects that this server writes and whose event has not come yet: far more than are ever under way. */
+/** Writes by this server whose watch event is still pending; far more than are ever in flight. */
 export const recentWritesMax = 1_024;
-/** Events that one watch cache remembers, so that watches can start or resume from the recent past without the store. */
+/** Events cached per resource, so that watches can start from a recent revision without the store. */
 export const watchWindowEventsMax = 4_096;
-/** Of them those that are kept however old they are: as kube-apiserver has it. */
+/** Events that are kept regardless of age, as in kube-apiserver. */
 export const watchWindowEventsMin = 100;
-/**
- * How long the others are kept at least: long enough for clients that move to another server. Busy times would otherwise fill the memory
- * with what hardly anybody asks for: the store has it as well.
- */
+/** Minimum retention of the other events: enough for a client to fail over. Keeping more wastes memory under load; the store has them too. */
 export const watchWindowFreshMs = 10_000;
-/** Events that wait for one watcher. More: it is told 410 Expired and lists again, and nobody else waits for it. */
+/** Events queued per watcher. A slower watcher gets 410 Expired and relists, so it blocks no other. */
 export const watchQueueEventsMax = 10_000;
-/** Objects of a watch's initial list that are encoded in one go. */
+/** Objects of a watch's initial list that are encoded per batch. */
 export const watchBatchEventsMax = 500;
 /** History that is replayed from the store for one watcher older than the window; beyond it, relisting is cheaper. */
 export const watchReplayEventsMax = 10_000;
@@ -124,53 +118,50 @@ export const bookmarkPeriodMs = 60_000;
 
 /** How long a read waits for its cache to reach the revision it must see: Kubernetes' blockTimeout. */
 export const freshWaitMsMax = 3_000;
-/** The cache asks the store how far its watch has come: first after the shorter time, then ever less often. */
+/** Backoff between progress requests on the cache's store watch. */
 export const progressRetryMinMs = 2;
 export const progressRetryMaxMs = 64;
-/** Objects that one range request of a cache being filled, or of a list from the past, fetches. */
+/** Page size for filling a cache, or for listing at an older revision. */
 export const rangePageObjectsMax = 1_000;
 export const cacheRetryMinMs = 50;
 export const cacheRetryMaxMs = 1_000;
 
-/** How long a count of objects in the store is good enough for metrics and for the shares of requests: as in Kubernetes. */
+/** How long an object count is cached for metrics and seat estimates, as in Kubernetes. */
 export const objectCountFreshMs = 60_000;
 
-/** Attempts of a write against ever-changing objects; beyond it the client is told of the conflict. */
+/** Attempts of a write to a contended object before the client gets a conflict. */
 export const updateAttemptsMax = 16;
-/**
- * How often, and every how many milliseconds at least and at most, a pod's namespace is looked at for the ServiceAccount `default`,
- * which a controller makes a moment after the namespace: Kubernetes' numbers.
- */
+/** Attempts and delays while waiting for the controller to create a new namespace's `default` ServiceAccount; as in Kubernetes. */
 export const defaultAccountAttempts = 10;
 export const defaultAccountRetryMinMs = 100;
 export const defaultAccountRetryMaxMs = 200;
 
-/** Attempts to charge quotas that other servers charge at the same time; beyond it the client hears of the conflict. */
+/** Attempts to update a contended quota before the client gets a conflict. */
 export const quotaAttemptsMax = 16;
-/** Names that are tried for one generateName before the client hears of the collision: Kubernetes' number. */
+/** Names tried for one generateName before the client gets an error, as in Kubernetes. */
 export const generateNameAttemptsMax = 8;
 
-/** Of service-account tokens. */
+/** Default lifetime of a service account token. */
 export const tokenLifetimeByDefaultSeconds = 3_600;
 export const tokenLifetimeMinSeconds = 600;
 export const tokenLifetimeMaxSeconds = 2 ** 32;
-/** `--service-account-max-token-expiration` may not be below it: clients would have to renew without a pause. */
+/** Minimum of `--service-account-max-token-expiration`; with less, clients would renew constantly. */
 export const tokenExpirationMinMs = 3_600_000;
-/** What kubelets ask for a pod that reads its token only once, and what such a token really gets (KEP-1205). */
+/** The requested lifetime that marks a projected token as extendable, and its extended lifetime (KEP-1205). */
 export const extendableTokenSeconds = 3_607;
 export const extendedTokenSeconds = 365 * 24 * 3_600;
-/** How long a token outlives the deletionTimestamp of what it is bound to: time for a last request of a pod that ends. */
+/** How long a token stays valid after the deletionTimestamp of its bound object, for the last requests of a terminating pod. */
 export const deletedObjectGraceMs = 60_000;
 /** How far the clocks of the API servers that issue and verify tokens may be apart, as in Kubernetes. */
 export const tokenClockSkewSeconds = 60;
 
-/** An OpenID provider that does not answer must not hold requests; it is asked again after a while. */
+/** An unresponsive OpenID provider must not block requests; it is retried after a delay. */
 export const oidcRequestTimeoutMs = 10_000;
 export const oidcDiscoveryRetryMs = 10_000;
-/** How far a provider's clock may be ahead of ours, as in Kubernetes. */
+/** Tolerated clock skew of an OpenID provider, as in Kubernetes. */
 export const oidcClockSkewSeconds = 300;
 
-/** How long a stopping server tries to take itself out of the kubernetes Service; else its lease runs out. */
+/** How long a stopping server tries to remove itself from the kubernetes Service; otherwise its lease expires. */
 export const leaveTimeoutMs = 2_000;
 
 /** How long Events live: Kubernetes' default of --event-ttl. */
@@ -179,65 +170,65 @@ export const eventTtlSeconds = 3_600;
 export const leaseReuseMs = 60_000;
 export const leaseObjectsMax = 1_000;
 
-/** How long the deletion of a CustomResourceDefinition waits for the finalizers of its objects before it says so and begins anew: Kubernetes' minute. */
+/** How long the deletion of a CustomResourceDefinition waits for its objects' finalizers before it reports that and retries; as in Kubernetes. */
 export const instancesGoneWaitMs = 60_000;
 export const instancesGonePollMs = 250;
-/** Between attempts to bring the status of a CustomResourceDefinition up to date. */
+/** Backoff between attempts to update the status of a CustomResourceDefinition. */
 export const crdRetryMinMs = 50;
 export const crdRetryMaxMs = 30_000;
 /** Longer results of a messageExpression are not shown: Kubernetes' number. */
 export const ruleMessageBytesMax = 5 * 1024;
 
-/** Of one file of the audit log, when `--audit-log-maxsize` does not say: the default of the library that Kubernetes rotates it with. */
+/** Default of `--audit-log-maxsize`, the same as in the log rotation library of Kubernetes. */
 export const auditFileBytesByDefault = 100 * 1024 * 1024;
-/** Of a client's own Audit-ID: what is longer is cut, as Kubernetes does. */
+/** A longer client-supplied Audit-ID is truncated, as in Kubernetes. */
 export const auditIdCharactersMax = 64;
 
-/** What a webhook may answer: no object that it could patch is larger. */
+/** Largest admission webhook response; no object that it could patch is larger. */
 export const webhookAnswerBytesMax = 3_145_728;
 /** Clients kept for webhooks, one for each host name and certificate bundle. */
 export const webhookClientsMax = 64;
-/** What a conversion webhook may answer: it is asked for whole lists at a time. */
+/** Largest conversion webhook response; it converts whole lists. */
 export const conversionAnswerBytesMax = 134_217_728;
-/** How long it may take for that: Kubernetes' limit. */
+/** Timeout of a conversion webhook, as in Kubernetes. */
 export const conversionTimeoutMs = 30_000;
-/** How long a webhook may take that does not say so: Kubernetes' default. */
+/** Default timeout of an admission webhook, as in Kubernetes. */
 export const webhookTimeoutByDefaultMs = 10_000;
 
-/** How long an extension API server may take to tell of itself: Kubernetes' number. */
+/** Timeout of discovery requests to an extension API server, as in Kubernetes. */
 export const extensionTimeoutMs = 5_000;
-/** Of a document that an extension API server publishes of itself. */
+/** Largest discovery or OpenAPI document of an extension API server. */
 export const extensionDocumentBytesMax = 32 * 1024 * 1024;
-/** How often an extension API server is asked whether it is there, when nothing else gives a reason to: Kubernetes' resync. */
+/** Resync period of the availability checks of extension API servers, as in Kubernetes. */
 export const extensionCheckPeriodMs = 30_000;
-/** After a check that failed: first after the shorter time. */
+/** Backoff after a failed check. */
 export const extensionRetryMinMs = 200;
 export const extensionRetryMaxMs = 10_000;
-/** Between attempts to write the status of an object of which the API server is the controller. */
+/** Backoff between status updates by the API server's own controllers. */
 export const statusRetryMinMs = 50;
 export const statusRetryMaxMs = 30_000;
 
-/** How long a request may wait in its queue: a quarter of the time that it has, as in Kubernetes. */
+/** How long a request may be queued: a quarter of its timeout, as in Kubernetes. */
 export const queueWaitMsMax = requestTimeoutMs / 4;
-/** How often priority levels lend each other seats anew: Kubernetes' period. */
+/** How often seats are redistributed between priority levels, as in Kubernetes. */
 export const seatAdjustPeriodMs = 10_000;
-/** A list takes a seat for so many objects, up to so many seats: Kubernetes' numbers. */
+/** Objects per seat of a list request, and its maximum seats; as in Kubernetes. */
 export const objectsPerSeat = 100;
 export const seatsPerRequestMax = 10;
-/** Kinds of requests of one user whose flow is remembered. */
+/** Cached flow classifications per user. */
 export const classifiedPerUserMax = 256;
 
-/** A key management service has so long to answer, unless the configuration says otherwise; Kubernetes' number, as are the next ones. */
+/** Default timeout of a KMS plugin. This and the following values are those of Kubernetes. */
 export const kmsTimeoutByDefaultMs = 3_000;
-/** How often it is asked which key it uses, and how soon again after a failure. */
+/** Period of KMS status polls, and the retry delay after a failure. */
 export const kmsStatusPeriodMs = 60_000;
 export const kmsRetryMs = 10_000;
-/** How long values are encrypted with a key after the service was last heard of. */
+/** How long a key is used for encryption after the last successful status poll. */
 export const kmsKeyUsableMs = 180_000;
-/** Each start of a server makes a seed, and each key of the service one more. */
+/** Cached seeds. Each server start and each KMS key rotation generates one. */
 export const kmsSeedsMax = 10_000;
 
-/** Of an authentication or authorization webhook, unless configured: Kubernetes' value. */
+/** Default timeout of an authentication or authorization webhook, as in Kubernetes. */
 export const reviewTimeoutMs = 30_000;
 /** Cached responses per such webhook; the oldest is evicted. */
 export const reviewCacheEntriesMax = 8_192;

@@ -50,10 +50,7 @@ import { tracedStore } from './tracing/traced-store.js';
 import { tracerOf } from './tracing/tracer-of.js';
 import { WebhookClient } from './webhooks/webhook-client.js';
 
-/**
- * Builds the API server from its flags and runs it until the context's signal aborts. The port is bound first, so that a
- * mistake shows at once; `/readyz` fails until roles and namespaces are there and loaded.
- */
+/** Runs the API server until the signal aborts. The port is bound first to fail fast; `/readyz` fails until bootstrap is complete. */
 export async function runApiServer(flags: ApiServerFlags, context: DaemonContext): Promise<void> {
   checkFlags(flags);
   const { clock, random, log, signal, metrics } = context;
@@ -81,9 +78,9 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
   const plugins = pluginsOf({ ...flags, admissionConfig, webhooks, admissionMetrics: counted, authorizer, clock, random, log });
   warnIgnored(log, unusedAdmissionConfig(admissionConfig, plugins));
   const registry = registryOf(flags, context, { store, staleValues, catalogue, plugins, admissionMetrics: counted });
-  // Outlives the signal, so that requests under way can finish.
+  // Outlives the signal, so that requests in flight can finish.
   const work = new AbortController();
-  // Every read and write under way listens to it.
+  // Every request in flight adds a listener.
   setMaxListeners(0, work.signal, signal);
   const background = { registry, clock, random, log, signal: work.signal };
   const flowControl = openFlowControl(flags, registry, catalogue, clock);
@@ -147,7 +144,7 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
         ...(flowControl === undefined ? [] : [followFlowConfig(flowControl, background)]),
       ]);
       await aggregation.load();
-      // After the custom resources, whose types policies may be about.
+      // After custom resources, because policies are type-checked against their schemas.
       await keepPolicyStatuses({ ...background, catalogue });
       complete();
       server.markReady();
@@ -168,7 +165,10 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
       server.stopping();
       await Promise.race([
         leaveKubernetesService({ ...service, signal: work.signal }).catch((error: unknown) =>
-          log.warn({ err: error }, 'left behind in the Service'),
+          log.warn(
+            { err: error },
+            'failed to remove this server from the endpoints of the kubernetes Service; its lease will expire',
+          ),
         ),
         new Promise<void>((resolve) => clock.after(leaveTimeoutMs, resolve)),
       ]);

@@ -65,7 +65,7 @@ export interface ApiServerOptions {
   readonly audit: Audit | undefined;
   /** Absent: nothing is traced. */
   readonly tracer?: Tracer | undefined;
-  /** Undefined: reads and writes have a limit each, and nothing waits. */
+  /** Undefined: only the max-in-flight limits apply, and nothing is queued. */
   readonly flowControl: FlowControl | undefined;
   readonly readsInFlightMax: number;
   readonly writesInFlightMax: number;
@@ -94,7 +94,7 @@ export interface ApiServer {
 export async function startApiServer(options: ApiServerOptions): Promise<ApiServer> {
   const { clock, random, log, metrics, registry, catalogue, aggregation, authorizer, tokens } = options;
   const startup = new Startup();
-  // With flow control the two limits are its seats, together.
+  // With flow control, the sum of the two limits is the number of seats.
   const limit = (max: number) => (options.flowControl === undefined ? max : Number.POSITIVE_INFINITY);
   const inFlight = new InFlight(limit(options.readsInFlightMax), limit(options.writesInFlightMax));
   if (options.flowControl !== undefined) flowControlMetrics(metrics, options.flowControl);
@@ -108,7 +108,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
     extensions: () => aggregation.versions,
   });
   const servedReviews = reviews.filter((review) => options.runtimeConfig.serves(review));
-  const asked = askedKinds(servedReviews);
+  const asked = reviewKinds(servedReviews);
   const checks = healthChecks(options, startup);
   const discovery = new Discovery(servedVersions(catalogue, asked, aggregation));
   const router = new Router({
@@ -210,7 +210,7 @@ function healthChecks({ store, clock, storeCheckMs }: ApiServerOptions, startup:
 }
 
 /** Review kinds, which are never stored. */
-function askedKinds(served: typeof reviews): readonly (Discoverable & Documented)[] {
+function reviewKinds(served: typeof reviews): readonly (Discoverable & Documented)[] {
   return served.map((review) => ({
     ...review,
     singular: review.kind.toLowerCase(),

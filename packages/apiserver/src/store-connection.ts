@@ -69,7 +69,7 @@ async function answers(store: KeyValueStore, clock: Clock, signal: AbortSignal):
   const abort = new AbortController();
   const stop = () => abort.abort(signal.reason);
   signal.addEventListener('abort', stop);
-  const cancel = clock.after(storeProbeTimeoutMs, () => abort.abort(new Error('no answer in time')));
+  const cancel = clock.after(storeProbeTimeoutMs, () => abort.abort(new Error('timed out')));
   try {
     await store.range({ key: Buffer.from('/registry/health'), countOnly: true }, abort.signal);
   } finally {

@@ -58,7 +58,7 @@ class Parser {
 
   get #next(): Token {
     const token = this.#tokens[this.#position] ?? this.#tokens.at(-1);
-    if (token === undefined) throw new TypeError('tokens end with an end');
+    if (token === undefined) throw new TypeError('the last token is EOF');
     return token;
   }
 

@@ -30,7 +30,7 @@ export function templateColumns<T extends HasTemplate>(): Column<T>[] {
 
 export function selectorColumn<T extends HasSelector>(): Column<T> {
   return wide(
-    textColumn('Selector', 'The labels of its pods.', (object: T) => {
+    textColumn('Selector', 'The pod selector or labels.', (object: T) => {
       const text = object.spec.selector === undefined ? '' : labelSelectorText(object.spec.selector);
       return text === '' ? '<none>' : text;
     }),

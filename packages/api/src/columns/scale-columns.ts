@@ -7,8 +7,8 @@ export function scaleColumnsOf({ schema }: Pick<Definition, 'schema'>): readonly
   return (schema === undefined ? scaleColumns : customScaleColumns) as readonly Column[]; // their cells read scales
 }
 
-const desired = countColumn<Scale>('Desired', 'How many replicas are wanted.', ({ spec }) => spec?.replicas ?? 0);
-const available = countColumn<Scale>('Available', 'How many replicas there are.', ({ status }) => status?.replicas ?? 0);
+const desired = countColumn<Scale>('Desired', 'The desired number of replicas.', ({ spec }) => spec?.replicas ?? 0);
+const available = countColumn<Scale>('Available', 'The current number of replicas.', ({ status }) => status?.replicas ?? 0);
 
 const scaleColumns: readonly Column<Scale>[] = [
   { ...nameColumn, format: '', cell: (scale, nowMs) => nameColumn.cell(scale, nowMs) },

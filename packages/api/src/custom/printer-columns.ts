@@ -23,8 +23,7 @@ const ageByPath: CustomResourceColumnDefinition = {
   name: 'Age',
   type: 'date',
   jsonPath: '.metadata.creationTimestamp',
-  description:
-    'When the object was created on the server, by its own clock; related operations may have happened in another order. Set by the system.',
+  description: 'The server time at which the object was created. It does not order separate operations. Set by the system.',
 };
 
 function printerColumn(given: CustomResourceColumnDefinition, path: JsonPath): Column {

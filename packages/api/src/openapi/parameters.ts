@@ -29,7 +29,7 @@ const fieldManager = query(
 const fieldValidation = query(
   'fieldValidation',
   'string',
-  'What happens to unknown and duplicate fields of the body: Ignore drops them, Warn drops them with a warning, Strict refuses the request.',
+  'What happens to unknown and duplicate fields of the body: Ignore drops them, Warn drops them with a warning, Strict rejects the request.',
 );
 const force = query('force', 'boolean', 'Take over fields that other managers own; for apply patches only.');
 
@@ -37,32 +37,32 @@ const listParameters: readonly Parameter[] = [
   query(
     'allowWatchBookmarks',
     'boolean',
-    'Ask for watch events of type BOOKMARK, which carry a resourceVersion and nothing else.',
+    'Request watch events of type BOOKMARK, which carry a resourceVersion and nothing else.',
   ),
-  query('continue', 'string', 'Where the next page of a list begins, as the page before it said.'),
+  query('continue', 'string', 'The continue token from the previous page of the list.'),
   query('fieldSelector', 'string', 'Restricts the objects by their fields. Defaults to everything.'),
   query('labelSelector', 'string', 'Restricts the objects by their labels. Defaults to everything.'),
-  query('limit', 'integer', 'The most objects that one answer holds; the rest is had with continue.'),
-  query('resourceVersion', 'string', 'Which state of the objects may be served; resourceVersionMatch tells how it is meant.'),
+  query('limit', 'integer', 'The maximum number of objects to return; use continue to get the rest.'),
+  query('resourceVersion', 'string', 'Constrains the resource versions that may be served; see resourceVersionMatch.'),
   query('resourceVersionMatch', 'string', 'NotOlderThan or Exact.'),
-  query('sendInitialEvents', 'boolean', 'Begin a watch with the objects that there are, and a bookmark after them.'),
+  query('sendInitialEvents', 'boolean', 'Begin a watch with events for the existing objects, followed by a bookmark.'),
   query('timeoutSeconds', 'integer', 'How long a list or watch may take.'),
-  query('watch', 'boolean', 'Answer with a stream of changes: add, update and delete notifications.'),
+  query('watch', 'boolean', 'Return a stream of changes: add, update and delete notifications.'),
 ];
 
 const deleteParameters: readonly Parameter[] = [
-  query('gracePeriodSeconds', 'integer', 'How long the object may take to end; zero deletes it at once.'),
+  query('gracePeriodSeconds', 'integer', 'The grace period in seconds; zero deletes the object immediately.'),
   query('orphanDependents', 'boolean', 'Deprecated: use propagationPolicy.'),
-  query('propagationPolicy', 'string', 'What becomes of the dependents: Orphan, Background or Foreground.'),
+  query('propagationPolicy', 'string', 'How dependents are garbage collected: Orphan, Background or Foreground.'),
 ];
 
 const container = query('container', 'string', 'Which container of the pod; needed when it has several.');
 const attachParameters: readonly Parameter[] = [
   container,
-  query('stderr', 'boolean', 'Receive what the process writes to its standard error.'),
-  query('stdin', 'boolean', 'Send to its standard input.'),
-  query('stdout', 'boolean', 'Receive what it writes to its standard output.'),
-  query('tty', 'boolean', 'Give it a terminal.'),
+  query('stderr', 'boolean', 'Stream the standard error of the process.'),
+  query('stdin', 'boolean', 'Stream the standard input of the process.'),
+  query('stdout', 'boolean', 'Stream the standard output of the process.'),
+  query('tty', 'boolean', 'Allocate a TTY.'),
 ];
 
 /** What only these subresources take. */
@@ -71,17 +71,17 @@ const subresourceParameters: Readonly<Record<string, readonly Parameter[]>> = {
   exec: [query('command', 'string', 'The command to run and its arguments, once for each.'), ...attachParameters],
   log: [
     container,
-    query('follow', 'boolean', 'Go on with what is written from now on.'),
-    query('insecureSkipTLSVerifyBackend', 'boolean', 'Believe a kubelet whose certificate cannot be verified.'),
-    query('limitBytes', 'integer', 'The most bytes to answer with.'),
-    query('previous', 'boolean', 'The log of the container that was there before the last restart.'),
-    query('sinceSeconds', 'integer', 'Only lines that are not older.'),
+    query('follow', 'boolean', 'Follow the log.'),
+    query('insecureSkipTLSVerifyBackend', 'boolean', "Skip verification of the kubelet's serving certificate."),
+    query('limitBytes', 'integer', 'The maximum number of bytes to return.'),
+    query('previous', 'boolean', 'Return the log of the previous container instance.'),
+    query('sinceSeconds', 'integer', 'Return only lines newer than this many seconds.'),
     query('stream', 'string', 'All, Stdout or Stderr.'),
-    query('tailLines', 'integer', 'Only so many lines from the end.'),
+    query('tailLines', 'integer', 'The number of lines to return from the end of the log.'),
     query('timestamps', 'boolean', 'Begin each line with the time at which it was written.'),
   ],
   portforward: [query('ports', 'integer', 'The ports to forward, over WebSockets.')],
-  proxy: [query('path', 'string', 'The path to ask for at the other side.')],
+  proxy: [query('path', 'string', 'The URL path to request from the proxy target.')],
 };
 
 /** @param subresource empty for the object itself */

@@ -24,7 +24,7 @@ const anySchemas: Readonly<Record<string, SchemaObject>> = {
   [rawExtension]: { description: 'RawExtension is an object of any kind.', type: 'object' },
   [fieldsV1]: { description: 'FieldsV1 is a set of fields, as a tree of their names.', type: 'object' },
   [`${apiextensions}.CustomResourceSubresourceStatus`]: {
-    description: 'CustomResourceSubresourceStatus says that there is a status that is written on a path of its own.',
+    description: 'CustomResourceSubresourceStatus enables the status subresource.',
     type: 'object',
   },
   [`${apiextensions}.JSON`]: { description: 'JSON is any JSON value.' },

@@ -4,7 +4,7 @@ import type { GroupVersionKind } from '../objects.js';
 import { atomicMaps, atomicStructs, granularStructs, listRule } from '../schema/list-rules.js';
 import { modelSchema, type Schema } from '../schema/schema.js';
 import { customSchemas } from './custom-schemas.js';
-import { defaultOf, enumOf } from './member-values.js';
+import { defaultOf, enumOf } from './enums-and-defaults.js';
 import { modelClosure, modelsOf, scalarNames } from './model-names.js';
 import type { Documented } from './operations.js';
 import type { PlainOperation } from './plain-operations.js';

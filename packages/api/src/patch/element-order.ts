@@ -1,4 +1,4 @@
-import { Places } from './places.js';
+import { Places } from './list-index.js';
 
 /**
  * Sorts a merged list as $setElementOrder says. Items that the order does not name were on the server alone: they keep

@@ -2,8 +2,8 @@ import { jsonText } from '../exact-json.js';
 import { isRecord } from '../json.js';
 import type { Schema } from '../schema/schema.js';
 import { inElementOrder } from './element-order.js';
+import { Places } from './list-index.js';
 import { badPatch, type MergeMaps } from './patch-directives.js';
-import { Places } from './places.js';
 
 export interface ListMerge {
   /** What the target has. */

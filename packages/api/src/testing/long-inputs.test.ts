@@ -18,7 +18,7 @@ import { validateValue } from '../structural/validate-value.js';
 import { validateFieldManager } from '../validation/field-manager.js';
 import { parseGoDuration } from '../values/go-duration.js';
 import { canonicalQuantity } from '../values/quantity.js';
-import { warnOfVolumes } from '../warnings/warn-of-volumes.js';
+import { warnOfVolumes } from '../warnings/volume-warnings.js';
 
 /** No test here looks at a clock: what grows with the square of its input, or faster, takes minutes or years for these. */
 const many = 1_000_000;

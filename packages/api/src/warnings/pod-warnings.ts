@@ -5,11 +5,11 @@ import { appArmorContainer, appArmorOf, seccompContainer, seccompPod } from '../
 import { containersWithPaths } from '../pods/visit-containers.js';
 import { dns1123LabelProblems } from '../validation/names.js';
 import { repeated } from '../validation/repeated.js';
-import { warnOfAddress } from './warn-of-address.js';
-import { warnOfBytes, warnOfEnv, warnOfResources } from './warn-of-containers.js';
-import { warnOfPorts } from './warn-of-ports.js';
-import { warnOfNodes, warnOfPodAffinity } from './warn-of-scheduling.js';
-import { warnOfVolumes } from './warn-of-volumes.js';
+import { warnOfAddress } from './address-warnings.js';
+import { warnOfBytes, warnOfEnv, warnOfResources } from './container-warnings.js';
+import { warnOfPorts } from './port-warnings.js';
+import { warnOfNodes, warnOfPodAffinity } from './scheduling-warnings.js';
+import { warnOfVolumes } from './volume-warnings.js';
 
 /** Annotations that nobody reads any more. */
 const deprecatedAnnotations: readonly (readonly [string, string])[] = [

@@ -154,7 +154,9 @@ export class Aggregation {
         if (changed) this.#changed();
         this.#report(this.#known.get(name) ?? extension.service, condition);
       })
-      .catch((error: unknown) => log.warn({ err: error, apiService: name }, 'an extension API server could not be checked'))
+      .catch((error: unknown) =>
+        log.warn({ err: error, apiService: name }, 'failed to check the availability of an extension API server'),
+      )
       .finally(() => {
         if (this.#extensions.get(name) !== extension || signal.aborted) return;
         const limits = { baseMs: extensionRetryMinMs, maxMs: extensionRetryMaxMs };
@@ -166,7 +168,7 @@ export class Aggregation {
   #report(service: APIService, condition: Parameters<typeof writeAvailability>[1]): void {
     const { log, signal } = this.#options;
     writeAvailability(service, condition, this.#options).catch((error: unknown) => {
-      if (!signal.aborted) log.warn({ err: error, apiService: service.metadata.name }, 'an APIService keeps its old status');
+      if (!signal.aborted) log.warn({ err: error, apiService: service.metadata.name }, 'failed to update the APIService status');
     });
   }
 
@@ -187,7 +189,7 @@ export class Aggregation {
     this.#locals = this.#locals.then(async () => {
       if (signal.aborted) return;
       await reconcileLocalServices(this.#known, this.#options).catch((error: unknown) => {
-        if (!signal.aborted) log.warn({ err: error }, 'the APIServices of local groups are not up to date');
+        if (!signal.aborted) log.warn({ err: error }, 'failed to sync local APIServices');
       });
     });
     return this.#locals;

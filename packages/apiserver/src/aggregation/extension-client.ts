@@ -106,7 +106,7 @@ async function readText(answer: IncomingMessage): Promise<string> {
   let bytes = 0;
   for await (const chunk of answer as AsyncIterable<Buffer>) {
     bytes += chunk.length;
-    if (bytes > extensionDocumentBytesMax) throw new Error(`the answer is larger than ${extensionDocumentBytesMax} bytes`);
+    if (bytes > extensionDocumentBytesMax) throw new Error(`the response is larger than ${extensionDocumentBytesMax} bytes`);
     chunks.push(chunk);
   }
   return Buffer.concat(chunks).toString('utf8');

@@ -47,17 +47,17 @@ const defaults = {
 
 export function addAuditFlags(command: Command): void {
   command
-    .option('--audit-policy-file <file>', 'what is recorded of requests; without it nothing is')
-    .option('--audit-log-path <file>', 'where it is recorded; -: standard output')
-    .option('--audit-log-format <format>', 'json or legacy', 'json')
-    .option('--audit-webhook-config-file <file>', 'kubeconfig of whom the events are sent to');
-  integerFlag(command, 'audit-log-maxage', 'days that old audit files are kept; 0: for ever', 0, { min: 0 });
-  integerFlag(command, 'audit-log-maxbackup', 'old audit files that are kept; 0: all', 0, { min: 0 });
-  integerFlag(command, 'audit-log-maxsize', 'megabytes after which an audit file is set aside; 0: 100', 0, { min: 0 });
-  booleanFlag(command, 'audit-log-compress', 'compress audit files that are set aside', false);
+    .option('--audit-policy-file <file>', 'audit Policy; without one, no events are recorded')
+    .option('--audit-log-path <file>', 'audit log file; - means standard output')
+    .option('--audit-log-format <format>', 'audit log format: json or legacy', 'json')
+    .option('--audit-webhook-config-file <file>', 'kubeconfig of the audit webhook');
+  integerFlag(command, 'audit-log-maxage', 'days to keep rotated audit logs; 0 means no limit', 0, { min: 0 });
+  integerFlag(command, 'audit-log-maxbackup', 'number of rotated audit logs to keep; 0 keeps all', 0, { min: 0 });
+  integerFlag(command, 'audit-log-maxsize', 'megabytes at which the audit log is rotated; 0 means 100', 0, { min: 0 });
+  booleanFlag(command, 'audit-log-compress', 'compress rotated audit logs', false);
   addBackendFlags(command, 'log');
   addBackendFlags(command, 'webhook');
-  durationFlag(command, 'audit-webhook-initial-backoff', 'how long after a failure events are sent again', '10s');
+  durationFlag(command, 'audit-webhook-initial-backoff', 'delay before the first retry of a failed request', '10s');
 }
 
 function addBackendFlags(command: Command, backend: 'log' | 'webhook'): void {
@@ -66,22 +66,22 @@ function addBackendFlags(command: Command, backend: 'log' | 'webhook'): void {
   const batch = `${name}-batch`;
   const truncate = `${name}-truncate`;
   command
-    .option(`--${name}-mode <mode>`, 'who waits for events to be recorded: batch, blocking or blocking-strict', mode)
-    .option(`--${name}-version <version>`, 'of the events', 'audit.k8s.io/v1')
-    .option(`--${batch}-throttle-qps <number>`, 'batches a second', parseNumber, qps);
-  integerFlag(command, `${batch}-buffer-size`, 'events that wait in mode batch; more are lost', 10_000);
-  integerFlag(command, `${batch}-max-size`, 'events that go at a time', maxSize);
-  durationFlag(command, `${batch}-max-wait`, 'how long events wait for others to go with', maxWait);
-  booleanFlag(command, `${batch}-throttle-enable`, 'let no more batches go than the next two flags say', throttle);
-  integerFlag(command, `${batch}-throttle-burst`, 'batches at once', burst);
-  booleanFlag(command, `${truncate}-enabled`, 'record no larger events than the next two flags say', false);
-  integerFlag(command, `${truncate}-max-event-size`, 'bytes above which an event loses the objects in it', 100 * 1024);
-  integerFlag(command, `${truncate}-max-batch-size`, 'bytes of events that go at a time', 10 * 1024 * 1024);
+    .option(`--${name}-mode <mode>`, 'how events are sent: batch, blocking or blocking-strict', mode)
+    .option(`--${name}-version <version>`, 'API version of audit events', 'audit.k8s.io/v1')
+    .option(`--${batch}-throttle-qps <number>`, 'maximum batches per second', parseNumber, qps);
+  integerFlag(command, `${batch}-buffer-size`, 'events buffered in batch mode; any more are dropped', 10_000);
+  integerFlag(command, `${batch}-max-size`, 'maximum events per batch', maxSize);
+  durationFlag(command, `${batch}-max-wait`, 'how long to wait before sending a batch that is not full', maxWait);
+  booleanFlag(command, `${batch}-throttle-enable`, 'rate-limit batches', throttle);
+  integerFlag(command, `${batch}-throttle-burst`, 'maximum burst of batches', burst);
+  booleanFlag(command, `${truncate}-enabled`, 'truncate oversized events and batches', false);
+  integerFlag(command, `${truncate}-max-event-size`, "bytes above which an event's bodies are removed", 100 * 1024);
+  integerFlag(command, `${truncate}-max-batch-size`, 'maximum size of a batch in bytes', 10 * 1024 * 1024);
 }
 
 function parseNumber(text: string): number {
   const number = Number(text);
-  if (text.trim() === '' || Number.isNaN(number)) throw new InvalidArgumentError('It has to be a number.');
+  if (text.trim() === '' || Number.isNaN(number)) throw new InvalidArgumentError('It must be a number.');
   return number;
 }
 

@@ -68,6 +68,6 @@ export class AuditWebhook {
     });
     const text = await answer.body.text().catch(errorMessage);
     if (answer.statusCode < 200 || answer.statusCode > 299)
-      throw new Error(`the server answered ${answer.statusCode}: ${text.slice(0, 200)}`);
+      throw new Error(`the server responded with ${answer.statusCode}: ${text.slice(0, 200)}`);
   }
 }

@@ -3,7 +3,7 @@ import { booleanFlag, ConfigError, durationFlag, listFlag } from '@flotilla/proc
 import type { Command } from 'commander';
 import { tokenExpirationMinMs } from '../limits.js';
 
-/** The flags that say who is who. */
+/** The parsed authentication flags. */
 export interface AuthenticationFlags {
   readonly clientCaFile?: string;
   readonly tokenAuthFile?: string;
@@ -42,19 +42,19 @@ export function addAuthenticationFlags(command: Command): void {
   addTokenFlags(command);
   addOidcFlags(command);
   command
-    .option('--client-ca-file <file>', 'the authority of client certificates')
+    .option('--client-ca-file <file>', 'CA certificate that verifies client certificates')
     .option('--authentication-config <file>', 'AuthenticationConfiguration: JWT issuers, and where anonymous access is allowed')
-    .option('--requestheader-client-ca-file <file>', 'the authority of proxies that authenticate clients for this server');
+    .option('--requestheader-client-ca-file <file>', 'CA certificate that verifies authenticating proxies');
   booleanFlag(
     command,
     'anonymous-auth',
-    'whether clients without a credential are system:anonymous (default: on health endpoints only)',
+    'treat requests without credentials as system:anonymous (default: on health endpoints only)',
   );
-  listFlag(command, 'requestheader-allowed-names', 'common names that such a proxy may have; empty: any');
-  listFlag(command, 'requestheader-username-headers', 'headers that name the user');
-  listFlag(command, 'requestheader-uid-headers', 'headers that carry the uid of the user');
-  listFlag(command, 'requestheader-group-headers', 'headers that name the groups');
-  listFlag(command, 'requestheader-extra-headers-prefix', 'prefixes of headers that carry the extra');
+  listFlag(command, 'requestheader-allowed-names', 'common names allowed for authenticating proxies; empty allows any');
+  listFlag(command, 'requestheader-username-headers', 'request headers that carry the username');
+  listFlag(command, 'requestheader-uid-headers', 'request headers that carry the UID');
+  listFlag(command, 'requestheader-group-headers', 'request headers that carry the groups');
+  listFlag(command, 'requestheader-extra-headers-prefix', 'prefixes of request headers that carry extra user info');
 }
 
 function addTokenFlags(command: Command): void {
@@ -63,14 +63,9 @@ function addTokenFlags(command: Command): void {
     .option('--authentication-token-webhook-config-file <file>', 'kubeconfig of a webhook that receives TokenReviews')
     .option('--authentication-token-webhook-version <version>', 'version of those TokenReviews: v1 or v1beta1', 'v1beta1')
     .option('--token-auth-file <file>', 'CSV of static tokens: token,user,uid,"group1,group2"')
-    .option('--service-account-signing-key-file <file>', 'the key that signs service-account tokens')
-    .option('--service-account-jwks-uri <url>', 'where others find the keys of service-account tokens (default: this server)');
-  booleanFlag(
-    command,
-    'enable-bootstrap-token-auth',
-    'whether Secrets of type bootstrap.kubernetes.io/token are credentials',
-    false,
-  );
+    .option('--service-account-signing-key-file <file>', 'private key that signs service account tokens')
+    .option('--service-account-jwks-uri <url>', 'JWKS URI in the issuer discovery document (default: this server)');
+  booleanFlag(command, 'enable-bootstrap-token-auth', 'authenticate bootstrap tokens', false);
   command.option(
     '--service-account-key-file <list>',
     'keys that verify service-account tokens; may be repeated',
@@ -78,33 +73,33 @@ function addTokenFlags(command: Command): void {
     (text, before: readonly string[]) => [...before, ...(existsSync(text) ? [text] : text.split(',').filter(Boolean))],
     [],
   );
-  listFlag(command, 'service-account-issuer', 'who issues service-account tokens', [
+  listFlag(command, 'service-account-issuer', 'issuers of service account tokens', [
     'https://kubernetes.default.svc.cluster.local',
   ]);
-  durationFlag(command, 'service-account-max-token-expiration', 'the longest life of a service-account token; 0: no limit', '0s');
+  durationFlag(command, 'service-account-max-token-expiration', 'maximum token lifetime; 0 means no limit', '0s');
   booleanFlag(
     command,
     'service-account-extend-token-expiration',
-    'whether tokens in pods live on for a year, for clients that read them only once',
+    'extend projected tokens to a year, for clients that do not reload them',
     true,
   );
-  listFlag(command, 'api-audiences', 'whom tokens have to address (default: the issuers)');
+  listFlag(command, 'api-audiences', 'accepted token audiences (default: the issuers)');
 }
 
 function addOidcFlags(command: Command): void {
   command
-    .option('--oidc-issuer-url <url>', 'an OpenID provider whose ID tokens are credentials')
-    .option('--oidc-client-id <id>', 'the audience of those tokens')
-    .option('--oidc-ca-file <file>', 'the authority of the provider')
-    .option('--oidc-username-claim <claim>', 'the claim that names the user', 'sub')
-    .option('--oidc-username-prefix <prefix>', 'put before it (default: issuer#, nothing for email; -: nothing)')
-    .option('--oidc-groups-claim <claim>', 'the claim that names the groups')
-    .option('--oidc-groups-prefix <prefix>', 'put before each group');
-  listFlag(command, 'oidc-signing-algs', 'algorithms that tokens may be signed with', ['RS256']);
-  listFlag(command, 'oidc-required-claim', 'key=value that tokens have to carry; may be repeated');
+    .option('--oidc-issuer-url <url>', 'URL of an OpenID provider whose ID tokens are accepted')
+    .option('--oidc-client-id <id>', 'required audience of ID tokens')
+    .option('--oidc-ca-file <file>', 'CA certificate that verifies the OpenID provider')
+    .option('--oidc-username-claim <claim>', 'claim to use as the username', 'sub')
+    .option('--oidc-username-prefix <prefix>', 'prefix of usernames; - disables it (default: issuer#, none for email)')
+    .option('--oidc-groups-claim <claim>', 'claim to use as the groups')
+    .option('--oidc-groups-prefix <prefix>', 'prefix of group names');
+  listFlag(command, 'oidc-signing-algs', 'accepted signing algorithms', ['RS256']);
+  listFlag(command, 'oidc-required-claim', 'required claim, as key=value; may be repeated');
 }
 
-/** @throws ConfigError for what cannot work, in the words of the flag */
+/** @throws ConfigError that names the invalid flag */
 export function checkAuthenticationFlags(flags: AuthenticationFlags): void {
   const { oidcIssuerUrl, oidcClientId, authenticationConfig } = flags;
   if ((oidcIssuerUrl === undefined) !== (oidcClientId === undefined)) {
@@ -120,6 +115,6 @@ export function checkAuthenticationFlags(flags: AuthenticationFlags): void {
     throw new ConfigError('the service-account-max-token-expiration must be between 1 hour and 2^32 seconds');
   }
   if (flags.requestheaderClientCaFile !== undefined && flags.requestheaderUsernameHeaders.length === 0) {
-    throw new ConfigError('empty value for --requestheader-username-headers: a proxy has to name the user');
+    throw new ConfigError('empty value for --requestheader-username-headers: it is required with --requestheader-client-ca-file');
   }
 }

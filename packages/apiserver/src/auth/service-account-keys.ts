@@ -46,5 +46,5 @@ function algorithmOf(key: KeyObject, path: string): TokenKey['algorithm'] {
   const curve = key.asymmetricKeyDetails?.namedCurve;
   if (key.asymmetricKeyType === 'ec' && curve === 'prime256v1') return 'ES256';
   if (key.asymmetricKeyType === 'ec' && curve === 'secp384r1') return 'ES384';
-  throw new ConfigError(`${path}: service-account keys are RSA, or EC on P-256 or P-384`);
+  throw new ConfigError(`${path}: a service account key must be RSA, or EC on P-256 or P-384`);
 }

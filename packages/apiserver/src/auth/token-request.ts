@@ -17,10 +17,10 @@ import { respondValue } from '../http/respond.js';
 import { extendableTokenSeconds, extendedTokenSeconds } from '../limits.js';
 import type { Registry, RequestContext } from '../requests/registry.js';
 import { serviceAccountUserPrefix } from '../requests/user-info.js';
-import { checkAccount, lifetimeSeconds, readTokenRequest, tokenRequestKind } from './asked-token.js';
 import type { Bound } from './authenticators/service-account/claims.js';
 import { boundObject } from './bound-objects.js';
 import type { TokenKey } from './service-account-keys.js';
+import { checkAccount, lifetimeSeconds, readTokenRequest, tokenRequestKind } from './token-request-validation.js';
 
 export interface TokenIssuer {
   readonly key: TokenKey;
@@ -42,7 +42,10 @@ export function tokenRequestHandler(issuer: TokenIssuer | undefined): Subresourc
   return async (exchange) => {
     const { info, user, signal } = exchange;
     if (info.verb !== 'create') throw statusErrors.methodNotAllowed();
-    if (issuer === undefined) throw statusErrors.serviceUnavailable('this server has no --service-account-signing-key-file');
+    if (issuer === undefined)
+      throw statusErrors.serviceUnavailable(
+        'cannot issue tokens: the API server was started without --service-account-signing-key-file',
+      );
     const rendering = negotiateObject(exchange.header('accept'));
     const request = await readTokenRequest(exchange);
     const context = { user, signal, namespace: info.namespace };

@@ -29,7 +29,7 @@ export async function keepAuthenticationInfo(options: AuthenticationInfoOptions)
   let told = Promise.resolve();
   const again = () => {
     told = told.then(tell).catch((error: unknown) => {
-      if (!signal.aborted) log.warn({ err: error }, 'extension-apiserver-authentication was not updated');
+      if (!signal.aborted) log.warn({ err: error }, 'failed to update the ConfigMap extension-apiserver-authentication');
     });
   };
   tls.onChange(again);

@@ -42,8 +42,8 @@ export async function ensureDefaults(registry: Registry, signal: AbortSignal): P
 }
 
 const criticalFor: Readonly<Record<string, string>> = {
-  'system-cluster-critical': 'For pods without which the cluster does not work, on whichever node.',
-  'system-node-critical': 'For pods without which their node does not work.',
+  'system-cluster-critical': 'For pods that are critical to the cluster and can run on any node.',
+  'system-node-critical': 'For pods that are critical to their node.',
 };
 
 function priorityClasses(): readonly Wanted[] {

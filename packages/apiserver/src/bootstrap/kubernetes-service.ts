@@ -33,7 +33,7 @@ export async function keepKubernetesService(options: KubernetesServiceOptions): 
       await leases.renew();
       await reconcile(options);
     } catch (error) {
-      if (!signal.aborted) log.warn({ err: error }, 'the kubernetes Service could not be kept up to date');
+      if (!signal.aborted) log.warn({ err: error }, 'failed to sync the kubernetes Service');
     }
     await sleep(clock, apiServerLeaseRenewMs, signal).catch(() => {});
   }

@@ -24,5 +24,5 @@ export function convertLocally(object: KubernetesObject, from: Definition, to: D
 }
 
 function only(objects: readonly KubernetesObject[]): KubernetesObject {
-  return defined(objects[0], 'as many come back as were given');
+  return defined(objects[0], 'conversion returns one object per input');
 }

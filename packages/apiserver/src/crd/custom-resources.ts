@@ -100,7 +100,7 @@ export class CustomResources {
     try {
       catalogue.set(name, isConditionTrue(crd, 'Established') ? this.#definitionsOf(crd) : []);
     } catch (error) {
-      log.error({ err: error, crd: name }, 'a CustomResourceDefinition cannot be served');
+      log.error({ err: error, crd: name }, 'failed to serve a CustomResourceDefinition');
       catalogue.set(name, []);
     }
   }
@@ -175,7 +175,7 @@ export class CustomResources {
     const { clock, random, log, signal } = this.#options;
     if (signal.aborted) return;
     const failures = (this.#retries.get(name)?.failures ?? 0) + 1;
-    log.warn({ err: error, crd: name, failures }, 'a CustomResourceDefinition could not be brought up to date');
+    log.warn({ err: error, crd: name, failures }, 'failed to sync a CustomResourceDefinition');
     const delayMs = backoffMs(failures, { baseMs: crdRetryMinMs, maxMs: crdRetryMaxMs }, random);
     this.#retries.get(name)?.cancel();
     this.#retries.set(name, { failures, cancel: clock.after(delayMs, () => this.#reconcile(name)) });

@@ -11,8 +11,8 @@ import { type Clock, errorMessage, type Random } from '@flotilla/base';
 import { conversionAnswerBytesMax, conversionTimeoutMs } from '../limits.js';
 import { newUid } from '../storage/identity.js';
 import type { ServiceReads, WebhookClient } from '../webhooks/webhook-client.js';
-import { acceptConverted, ConvertedObjectError, convertedObjects } from './conversion-answer.js';
 import type { ConversionFailure, CountConversion } from './conversion-metrics.js';
+import { acceptConverted, ConvertedObjectError, convertedObjects } from './conversion-response.js';
 
 /** What it takes to ask conversion webhooks. */
 export interface ConversionTools {

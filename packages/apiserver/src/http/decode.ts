@@ -187,7 +187,7 @@ function readJson(text: string, bytes: Buffer, wanted: string): Body {
 
 /** @throws StatusError RequestEntityTooLarge */
 function checkObjects(count: number): void {
-  if (count > bodyObjectsMax) throw statusErrors.requestEntityTooLarge(`limit is ${bodyObjectsMax} objects within the object`);
+  if (count > bodyObjectsMax) throw statusErrors.requestEntityTooLarge(`limit is ${bodyObjectsMax} nested objects`);
 }
 
 function countObjects(value: unknown): number {

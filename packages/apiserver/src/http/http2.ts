@@ -124,8 +124,8 @@ class MultiplexedRequest extends Http2ServerRequest {
     this.once('end', () => {
       this.complete = true;
     });
-    const session = defined(stream.session, 'a stream begins in a session');
-    this.socket = defined(sockets.get(session), 'the session of a socket that was taken');
+    const session = defined(stream.session, 'a stream has a session');
+    this.socket = defined(sockets.get(session), 'the session of an accepted socket');
   }
 }
 

@@ -199,7 +199,7 @@ function registerRequests(
   );
   new Gauge({
     name: 'apiserver_current_inflight_requests',
-    help: 'Number of requests currently being worked on, by kind of request.',
+    help: 'Number of requests in flight, by kind of request.',
     labelNames: ['request_kind'],
     registers,
     collect() {

@@ -94,11 +94,11 @@ export class WatchStreams {
 
   #accept({ upgrade }: Exchange, answer: WatchAnswer): Promise<Sink> {
     return new Promise((resolve, reject) => {
-      if (upgrade === undefined) return reject(new ClientGoneError('the watcher has gone'));
+      if (upgrade === undefined) return reject(new ClientGoneError('the watch client disconnected'));
       // A handshake that fails is answered on the socket, which then closes.
       upgrade.socket.once('close', () => {
         answer.close();
-        reject(new ClientGoneError('the watcher has gone'));
+        reject(new ClientGoneError('the watch client disconnected'));
       });
       upgrade.detach();
       this.#webSockets.handleUpgrade(upgrade.request, upgrade.socket, upgrade.head, (socket) => {
@@ -121,7 +121,7 @@ function responseSink(response: Response, clock: Clock): Sink {
   const out = socket !== null && response.chunkedEncoding === true ? socket : response;
   return {
     send(events) {
-      if (out.destroyed) return Promise.reject(new ClientGoneError('the watcher has gone'));
+      if (out.destroyed) return Promise.reject(new ClientGoneError('the watch client disconnected'));
       const texts = events.map(out === response ? ({ bytes }) => bytes : ({ chunk }) => chunk);
       const [first] = texts;
       const more = first === undefined || out.write(texts.length === 1 ? first : Buffer.concat(texts));
@@ -138,7 +138,7 @@ function webSocketSink(socket: WebSocket, connection: Pick<Duplex, 'cork' | 'unc
   socket.on('error', () => answer.close());
   return {
     send(events) {
-      if (socket.readyState !== WebSocket.OPEN) return Promise.reject(new ClientGoneError('the watcher has gone'));
+      if (socket.readyState !== WebSocket.OPEN) return Promise.reject(new ClientGoneError('the watch client disconnected'));
       const last = events.length - 1;
       if (socket.bufferedAmount < watchBufferBytesMax) {
         connection.cork(); // all of a batch in one record
@@ -152,7 +152,7 @@ function webSocketSink(socket: WebSocket, connection: Pick<Duplex, 'cork' | 'unc
           socket.send(bytes, textFrame, (error) => {
             if (i !== last) return;
             cancelStall();
-            if (error) reject(new ClientGoneError('the watcher has gone'));
+            if (error) reject(new ClientGoneError('the watch client disconnected'));
             else resolve();
           });
         });

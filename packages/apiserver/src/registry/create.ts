@@ -28,7 +28,7 @@ import { ownCreated, setOwners } from './ownership.js';
 import { type RegistryContext, resourceOf } from './registry-context.js';
 import { warnOfObject } from './warn.js';
 
-/** @param owned what is known of the owners of the object's fields; absent: whoever creates it owns what is in the request */
+/** @param owned the object's field managers, if known; by default the creator owns the fields in the request */
 export async function createObject(
   context: RegistryContext,
   definition: Definition,
@@ -63,7 +63,7 @@ export async function createObject(
   return insert(context, definition, request, draft, admitted);
 }
 
-/** Tries names until one is free, where the name is generated; and companions, where one stands in the way. */
+/** Retries on a conflict of a generated name, or of a companion key such as an allocated cluster IP. */
 async function insert(
   context: RegistryContext,
   definition: Definition,
@@ -82,12 +82,12 @@ async function insert(
     if (generated) meta.name = generateName(base, context.random);
     prepareForCreate(definition, draft);
     const name = meta.name ?? '';
-    // Addresses are part of what is validated, so they are chosen first; nothing is taken before the write.
+    // Allocated addresses are validated too, so they are chosen first; nothing is reserved until the write.
     const companion = (await hook?.create(draft)) ?? alone;
     checkCreate(definition, draft);
     warnOfObject(definition, request, draft);
     await context.admission.validate({ ...admitted, name, object: draft });
-    const object = draft as KubernetesObject; // checkCreate has made sure
+    const object = draft as KubernetesObject; // validated by checkCreate
     const result = await put(context, definition, request, object, companion);
     if (result === 'companion') continue;
     if (!(result instanceof StoredObject)) return result;

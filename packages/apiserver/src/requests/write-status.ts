@@ -32,7 +32,7 @@ export async function writeStatus(
       return;
     } catch (error) {
       if (signal.aborted || hasReason(error, 'NotFound', 'Conflict')) return;
-      log.warn({ err: error, resource: definition.plural, failures }, 'a status could not be written');
+      log.warn({ err: error, resource: definition.plural, failures }, 'failed to update status');
       const limits = { baseMs: statusRetryMinMs, maxMs: statusRetryMaxMs };
       await sleep(clock, backoffMs(failures, limits, random), signal).catch(() => undefined);
     }

@@ -9,7 +9,7 @@ export class AddressRange {
   constructor(cidr: string) {
     this.cidr = cidr;
     this.#range = ipv4Range(cidr);
-    if (this.#range.size < 4) throw new RangeError(`no room for services in ${cidr}`);
+    if (this.#range.size < 4) throw new RangeError(`the Service CIDR ${cidr} is too small`);
   }
 
   /** How many addresses can be given out. */

@@ -32,6 +32,6 @@ test('a prerelease version warns if it is enabled, and a misspelt name is an err
   const unmatched = (text: string) =>
     new RuntimeConfig(text.split(',')).unmatched(servedDefinitions).map(({ setting }) => setting);
   assert.deepEqual(unmatched('api/all,batch/v2alpha1=true,apps/v1beta1=false'), ['--runtime-config=batch/v2alpha1']);
-  assert.throws(() => unmatched('batch/v1/cronjob=false'), /"batch\/v1\/cronjob" is no built-in API/);
+  assert.throws(() => unmatched('batch/v1/cronjob=false'), /"batch\/v1\/cronjob" is not a built-in API/);
   for (const bad of ['batch=false', 'batch/v1=no', 'api/all=false']) assert.throws(() => unmatched(bad), /--runtime-config: /);
 });

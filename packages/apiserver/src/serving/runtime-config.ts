@@ -54,7 +54,7 @@ export class RuntimeConfig {
     return [...this.#settings].flatMap(([key, enabled]) => {
       if (known.has(key) || key === 'api/all' || key === 'api/ga') return [];
       const isPrerelease = /alpha|beta/.test(key);
-      if (!isPrerelease) throw new ConfigError(`--runtime-config: "${key}" is no built-in API; see "kubectl api-resources"`);
+      if (!isPrerelease) throw new ConfigError(`--runtime-config: "${key}" is not a built-in API; see "kubectl api-resources"`);
       return enabled ? [{ setting: `--runtime-config=${key}`, reason: 'only stable API versions are served' }] : [];
     });
   }

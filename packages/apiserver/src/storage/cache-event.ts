@@ -27,7 +27,7 @@ export class CacheEvent {
 
   /** What was there before, under the revision of this change: for those from whose sight the object vanishes. */
   get gone(): StoredObject {
-    assert(this.previous !== undefined, 'only what was there can be gone');
+    assert(this.previous !== undefined, 'a deleted object has a previous state');
     this.#gone ??= this.previous.at(this.revision);
     return this.#gone;
   }
@@ -46,7 +46,7 @@ export class CacheEvent {
     const shown = this.#shown.find((each) => each.type === type && each.view === view);
     if (shown !== undefined) return shown.event;
     const object = type === 'DELETED' ? this.gone : this.object;
-    assert(object !== undefined, 'only what is there was added or changed');
+    assert(object !== undefined, 'an added or modified object has a current state');
     const event = new EncodedEvent(
       type,
       view.of(object),

@@ -89,7 +89,7 @@ export class Caches {
     const cache = this.#byPath.get(storagePath);
     if (cache === undefined) return;
     this.#byPath.delete(storagePath);
-    cache.close().catch((error: unknown) => this.#options.log.warn({ err: error, storagePath }, 'a watch cache did not close'));
+    cache.close().catch((error: unknown) => this.#options.log.warn({ err: error, storagePath }, 'failed to close a watch cache'));
   }
 
   #windowSize({ group, plural, storagePath }: Definition): number {

@@ -159,7 +159,7 @@ export class ObjectStore {
 
 function currentOf(key: string, answer: TxnResponse): StoredObject | undefined {
   const response = answer.responses[0];
-  assert(response !== undefined && 'range' in response, 'a refused transaction answers with the current state');
+  assert(response !== undefined && 'range' in response, 'a failed transaction returns the current state');
   const kv = response.range.kvs[0];
   return kv === undefined ? undefined : new StoredObject(key, kv.value, kv.modRevision);
 }

@@ -22,7 +22,7 @@ export class RemoteView implements View {
 
   of(stored: StoredObject): EncodedObject {
     const encoded = this.#converted.get(stored);
-    assert(encoded !== undefined, 'what somebody else converts is prepared before it is shown');
+    assert(encoded !== undefined, 'webhook conversion finishes before an object is served');
     return encoded;
   }
 
@@ -84,7 +84,7 @@ export class RemoteView implements View {
     const converted = await this.#conversion.fromStorage(objects);
     for (const [i, each] of asked.entries()) {
       const result = converted[i];
-      assert(result !== undefined, 'as many come back as were given');
+      assert(result !== undefined, 'conversion returns one object per input');
       this.#converted.set(each, result === objects[i] ? each : encodedOnce(result));
     }
   }

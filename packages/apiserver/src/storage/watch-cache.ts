@@ -24,26 +24,26 @@ import { type IndexedField, WatcherIndex } from './watcher-index.js';
 export interface WatchCacheOptions {
   readonly store: KeyValueStore;
   readonly recent: RecentWrites;
-  /** Of the keys of the resource; ends with a slash. */
+  /** Key prefix of the resource; ends with a slash. */
   readonly prefix: string;
   readonly indexedFields: readonly IndexedField[];
-  /** How many of the latest events are remembered; 0: the past is always read from the store. */
+  /** Number of recent events to cache; 0: history is always read from the store. */
   readonly windowEventsMax: number;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
 }
 
-/** What a watcher tells its cache. */
+/** A watcher's callbacks to its cache. */
 type Notices = 'onClose' | 'onSlow';
 
-/** All objects of a resource, and the revision up to which they are right. It changes as events arrive: read it without awaiting in between. */
+/** All objects of a resource at a revision. Events mutate it, so do not await while reading it. */
 export interface Snapshot {
   readonly objects: SortedObjects;
   readonly revision: number;
 }
 
-/** Replaced as a whole when the cache has to be filled again: whoever still holds the old one reads a consistent past. */
+/** Replaced on a relist, so a reader that holds the old state still sees a consistent snapshot. */
 class State implements Snapshot {
   readonly #windowEventsMax: number;
   readonly objects = new SortedObjects();
@@ -95,12 +95,12 @@ export class WatchCache {
     this.#running = this.#run();
   }
 
-  /** What is known now: nothing, before the cache has been filled. */
+  /** The current state; empty until the initial list completes. */
   get current(): Snapshot {
     return this.#state;
   }
 
-  /** Whether `current` is all there is: `snapshot` would not wait. */
+  /** Whether the initial list is complete, so that `snapshot` would not wait. */
   get isFilled(): boolean {
     return this.#isFilled;
   }
@@ -132,8 +132,8 @@ export class WatchCache {
   }
 
   /**
-   * A watch of everything after `revision`, from memory where the window reaches back that far, else with the store's help.
-   * @throws StatusError Expired when that past is forgotten
+   * A watch of everything after `revision`, from the event window if possible, otherwise replayed from the store.
+   * @throws StatusError Expired if that revision has been compacted
    */
   async watchAfter(revision: number, options: Omit<WatcherOptions, 'after' | 'initial' | Notices>): Promise<CacheWatcher> {
     await this.#filled;
@@ -182,7 +182,7 @@ export class WatchCache {
         await this.#follow();
       } catch (error) {
         if (this.#stop.signal.aborted) break;
-        log.warn({ err: error, prefix }, 'watch cache lost touch with the store; it is filled again');
+        log.warn({ err: error, prefix }, 'watch cache is out of sync with the store; relisting');
         this.#reset(statusOfStoreFailure(error));
         const delayMs = backoffMs(failures++, { baseMs: cacheRetryMinMs, maxMs: cacheRetryMaxMs }, random);
         await sleep(clock, delayMs, this.#stop.signal).catch(() => undefined);
@@ -198,7 +198,7 @@ export class WatchCache {
     let revision = 0;
     let key = keyBytes(prefix);
     for (let more = true; more; ) {
-      // Every page is read at the revision of the first: together they are one state.
+      // Every page is read at the revision of the first, so the list is consistent.
       const page = await store.range({ key, rangeEnd, limit: rangePageObjectsMax, revision }, this.#stop.signal);
       if (revision === 0) revision = page.revision;
       for (const kv of page.kvs) {
@@ -225,7 +225,7 @@ export class WatchCache {
     const key = keyBytes(prefix);
     while (!this.#stop.signal.aborted) {
       this.#stream = store.watch({ key, rangeEnd: prefixEnd(key), startRevision: this.#state.revision + 1 });
-      this.#stream.created.catch(() => undefined); // the iteration tells of it too
+      this.#stream.created.catch(() => undefined); // the iteration throws the same error
       try {
         for await (const response of this.#stream) {
           for (const event of response.events) this.#apply(event);
@@ -234,7 +234,7 @@ export class WatchCache {
       } catch (error) {
         if (isStoreError(error, 'compacted')) throw error;
         if (this.#stop.signal.aborted) return;
-        log.warn({ err: error, prefix }, 'the store watch broke; it goes on after the last revision seen');
+        log.warn({ err: error, prefix }, 'store watch failed; resuming from the last revision seen');
       }
       if (!this.#stop.signal.aborted) await sleep(clock, cacheRetryMinMs, this.#stop.signal).catch(() => undefined);
     }
@@ -259,8 +259,7 @@ export class WatchCache {
     const own = this.#options.recent.take(key, kv.value, kv.modRevision);
     if (own !== undefined) return own;
     const object = readObject(key, kv);
-    if (object === undefined)
-      this.#options.log.error({ key }, 'the store holds something else than an object here; it is ignored');
+    if (object === undefined) this.#options.log.error({ key }, 'ignoring a stored value that is not a valid object');
     return object;
   }
 
@@ -270,7 +269,7 @@ export class WatchCache {
     this.#fresh.reached(revision);
   }
 
-  /** The state is no longer known to be right: every watch ends, and reads wait for the next fill. */
+  /** The state may be stale: closes every watch, and makes reads wait for the relist. */
   #reset(reason: unknown): void {
     this.#settleFilled.reject(reason);
     this.#isFilled = false;
@@ -283,7 +282,7 @@ export class WatchCache {
     const filled = new Promise<void>((resolve, reject) => {
       this.#settleFilled = { resolve, reject };
     });
-    filled.catch(() => undefined); // whoever waits hears of it; nobody may be waiting
+    filled.catch(() => undefined); // avoids an unhandled rejection when no read is waiting
     return filled;
   }
 

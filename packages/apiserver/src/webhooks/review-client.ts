@@ -76,7 +76,7 @@ export class ReviewClient {
     if (response.statusCode < 200 || response.statusCode > 299)
       throw new Error(`Post "${url}": status code ${response.statusCode}`);
     const review: unknown = JSON.parse(text);
-    if (!isRecord(review)) throw new Error(`Post "${url}": the response is no ${this.#options.kind}`);
+    if (!isRecord(review)) throw new Error(`Post "${url}": the response is not a ${this.#options.kind}`);
     return isRecord(review['status']) ? review['status'] : {};
   }
 }

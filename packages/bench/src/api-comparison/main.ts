@@ -47,17 +47,17 @@ function usage(): string {
     [
       `\n${known}: ${what}`,
       ...Object.entries(flags).map(([flag, says]) => line(`--${flag}`, says)),
-      line('--cases', `${cases} unless told otherwise`),
+      line('--cases', `number of cases (default: ${cases})`),
     ].join('\n'),
   );
   return `usage: pnpm compare ${Object.keys(comparisons).join('|')} --against URL [options]
 
-Gives the same requests, made by chance, to our API server and to a real Kubernetes API server, and prints what they answer differently:
-each sort of difference once, by the smallest request that shows it.
+Sends the same random requests to Flotilla's API server and to kube-apiserver, and prints how the responses differ:
+each kind of difference once, with the smallest request that reproduces it.
 
-${line('--against URL', 'the other server, with none but throw-away data, and without the admission plugin ServiceAccount')}
-${line('--token TOKEN', 'of an administrator there')}
-${line('--ca FILE', 'its authority; without it, its certificate is not verified')}
-${line('--seed 1', 'the same seed makes the same requests')}
+${line('--against URL', 'a kube-apiserver with disposable data and the ServiceAccount admission plugin disabled')}
+${line('--token TOKEN', 'bearer token of an administrator of that server')}
+${line('--ca FILE', 'CA certificate of that server; without it, the server is not verified')}
+${line('--seed 1', 'the same seed generates the same requests')}
 ${kinds.join('\n')}`;
 }

@@ -22,7 +22,7 @@ interface Round {
 /** How soon a browser without a cache shows a list of 10,000 pods, and what scrolling in it takes. */
 export async function benchPage(): Promise<void> {
   const executable = findBrowser();
-  if (executable === undefined) throw new Error('there is no Chromium');
+  if (executable === undefined) throw new Error('Chromium is not installed');
   const cluster = await TestCluster.start({ hosts: 'namespaces', nodes: 1, controlPlanes: 1, bare: true, dashboard: true });
   let browser: Browser | undefined;
   try {

@@ -55,11 +55,11 @@ function recorded(file: string): Record<string, Telling[string]> {
 }
 
 function usage(): string {
-  return `usage: pnpm compare-controllers --controller-manager PATH --scheduler PATH [--only EXPRESSION] [--keep FOLDER]
+  return `usage: pnpm compare-controllers --controller-manager PATH --scheduler PATH [--only EXPRESSION] [--keep DIR]
 
-Tells the same stories to our API server twice: once Kubernetes' own kube-controller-manager and kube-scheduler act on it, once ours.
-Prints what the objects say differently in the end: "-" theirs, "+" ours.
+Runs the same scenarios twice against Flotilla's API server: with kube-controller-manager and kube-scheduler, then with Flotilla's.
+Prints how the resulting objects differ: "-" Kubernetes, "+" Flotilla.
 
-  --only EXPRESSION  only stories whose name matches: ${Object.keys(stories).join(', ')}
-  --keep FOLDER      keeps there what was seen, and logs; what was seen of theirs is used the next time`;
+  --only EXPRESSION  run only the scenarios whose name matches: ${Object.keys(stories).join(', ')}
+  --keep DIR         save results and logs there; the Kubernetes results are reused by the next run`;
 }

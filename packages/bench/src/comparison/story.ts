@@ -63,7 +63,7 @@ export class Teller {
   async until(what: string, isSo: () => boolean, withinMs = patienceMs): Promise<void> {
     const untilMs = performance.now() + withinMs;
     while (!isSo()) {
-      if (performance.now() > untilMs) throw new Error(`not within ${withinMs} ms: ${what}`);
+      if (performance.now() > untilMs) throw new Error(`timed out after ${withinMs} ms waiting for: ${what}`);
       await sleep(pollMs);
     }
   }

@@ -36,7 +36,7 @@ export function addMachineFlags(command: Command): void {
     .option('--node-name <name>', "the node's name (default: the host's name)")
     .option(
       '--apiserver-advertise-address <ip>',
-      'the address at which other machines reach this one (default: that of the interface with the default route)',
+      'IP address to advertise to other machines (default: that of the interface with the default route)',
     )
     .option('--apiserver-bind-port <port>', "the API server's port on a control plane (default: 6443)")
     .option(

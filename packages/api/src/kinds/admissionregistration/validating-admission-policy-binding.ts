@@ -21,7 +21,7 @@ export const validatingAdmissionPolicyBindings = define<ValidatingAdmissionPolic
   allowUnconditionalUpdate: false,
   columns: [
     nameColumn,
-    textColumn('PolicyName', 'The policy that it puts into force.', ({ spec }) => spec.policyName ?? ''),
+    textColumn('PolicyName', 'The policy that it binds.', ({ spec }) => spec.policyName ?? ''),
     textColumn('ParamRef', 'The objects that parametrize the policy.', ({ spec }) => paramText(spec.paramRef)),
     ageColumn,
   ],

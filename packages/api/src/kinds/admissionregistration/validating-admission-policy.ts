@@ -15,7 +15,7 @@ export const validatingAdmissionPolicies = define<ValidatingAdmissionPolicy>({
   statusKeeps: metadataParts,
   columns: [
     nameColumn,
-    countColumn('Validations', 'How many rules an object must fulfil.', ({ spec }) => (spec.validations ?? []).length),
+    countColumn('Validations', 'The number of validations.', ({ spec }) => (spec.validations ?? []).length),
     textColumn('ParamKind', 'The kind of the objects that parametrize it.', ({ spec: { paramKind } }) =>
       paramKind === undefined ? '<unset>' : `${paramKind.apiVersion ?? ''}/${paramKind.kind ?? ''}`,
     ),

@@ -22,7 +22,7 @@ export const apiServices = define<APIService>({
   nameProblems: (name) => pathSegmentProblems(name),
   columns: [
     nameColumn,
-    textColumn('Service', 'The service behind which the extension API server is, or Local.', ({ spec }) =>
+    textColumn('Service', 'The Service of the extension API server, or Local.', ({ spec }) =>
       spec.service === undefined ? 'Local' : `${spec.service.namespace ?? ''}/${spec.service.name ?? ''}`,
     ),
     textColumn('Available', 'Whether requests for this version can be served.', availability),

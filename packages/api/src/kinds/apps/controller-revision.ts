@@ -11,7 +11,7 @@ export const controllerRevisions = define<ControllerRevision>({
   ...resourceTypes.controllerRevisions,
   columns: [
     nameColumn,
-    textColumn('Controller', 'The object whose past this is.', controllerText),
+    textColumn('Controller', 'The controller that owns the revision.', controllerText),
     textColumn('Revision', 'The number of the revision.', ({ revision = 0 }) => revision),
     ageColumn,
   ],

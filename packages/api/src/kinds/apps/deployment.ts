@@ -28,11 +28,11 @@ export const deployments = define<Deployment>({
     nameColumn,
     textColumn(
       'Ready',
-      'How many replicas are ready, of how many.',
+      'Ready and desired replicas.',
       ({ spec, status }) => `${status?.readyReplicas ?? 0}/${spec.replicas ?? 0}`,
     ),
     textColumn('Up-to-date', 'How many replicas have the newest template.', ({ status }) => status?.updatedReplicas ?? 0),
-    textColumn('Available', 'How many replicas have been ready for long enough.', ({ status }) => status?.availableReplicas ?? 0),
+    textColumn('Available', 'The number of available replicas.', ({ status }) => status?.availableReplicas ?? 0),
     ageColumn,
     ...templateColumns<Deployment>(),
     selectorColumn<Deployment>(),

@@ -24,8 +24,8 @@ export const replicaSets = define<ReplicaSet>({
   },
   columns: [
     nameColumn,
-    countColumn('Desired', 'How many replicas are wanted.', ({ spec }) => spec.replicas ?? 0),
-    countColumn('Current', 'How many replicas there are.', ({ status }) => status?.replicas ?? 0),
+    countColumn('Desired', 'The desired number of replicas.', ({ spec }) => spec.replicas ?? 0),
+    countColumn('Current', 'The current number of replicas.', ({ status }) => status?.replicas ?? 0),
     countColumn('Ready', 'How many replicas are ready.', ({ status }) => status?.readyReplicas ?? 0),
     ageColumn,
     ...templateColumns<ReplicaSet>(),

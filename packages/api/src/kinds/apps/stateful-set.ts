@@ -7,7 +7,7 @@ import type { Draft } from '../../objects.js';
 import { defaultPodTemplate } from '../../pods/default-pod-spec.js';
 import { labelSelectorText } from '../../selectors/label-selector.js';
 import { dns1123LabelProblems, maskTrailingDash } from '../../validation/names.js';
-import { warnOfFractions } from '../../warnings/warn-of-containers.js';
+import { warnOfFractions } from '../../warnings/container-warnings.js';
 import { warningsOfPods } from '../../warnings/workload-warnings.js';
 import { define, scaleOf, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
@@ -42,7 +42,7 @@ export const statefulSets = define<StatefulSet>({
     nameColumn,
     textColumn(
       'Ready',
-      'How many replicas are ready, of how many.',
+      'Ready and desired replicas.',
       ({ spec, status }) => `${status?.readyReplicas ?? 0}/${spec.replicas ?? 0}`,
     ),
     ageColumn,

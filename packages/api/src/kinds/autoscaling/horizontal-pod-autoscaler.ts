@@ -18,11 +18,15 @@ export const horizontalPodAutoscalers = define<V2HorizontalPodAutoscaler>({
   subresources: [statusOf(resourceTypes.horizontalPodAutoscalers)],
   columns: [
     nameColumn,
-    textColumn('Reference', 'What it scales.', ({ spec: { scaleTargetRef } }) => `${scaleTargetRef.kind}/${scaleTargetRef.name}`),
-    textColumn('Targets', 'Its metrics: what is measured, and what is aimed at.', targetsText),
-    textColumn('MinPods', 'The fewest pods.', ({ spec }) => String(spec.minReplicas ?? '<unset>')),
-    textColumn('MaxPods', 'The most pods.', ({ spec }) => spec.maxReplicas),
-    textColumn('Replicas', 'How many pods there are.', ({ status }) => status?.currentReplicas ?? 0),
+    textColumn(
+      'Reference',
+      'The scale target.',
+      ({ spec: { scaleTargetRef } }) => `${scaleTargetRef.kind}/${scaleTargetRef.name}`,
+    ),
+    textColumn('Targets', 'Current and target values of the metrics.', targetsText),
+    textColumn('MinPods', 'The minimum number of replicas.', ({ spec }) => String(spec.minReplicas ?? '<unset>')),
+    textColumn('MaxPods', 'The maximum number of replicas.', ({ spec }) => spec.maxReplicas),
+    textColumn('Replicas', 'The current number of replicas.', ({ status }) => status?.currentReplicas ?? 0),
     ageColumn,
   ],
 

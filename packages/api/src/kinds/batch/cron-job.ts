@@ -21,14 +21,14 @@ export const cronJobs = define<CronJob>({
   subresources: [statusOf(resourceTypes.cronJobs)],
   columns: [
     nameColumn,
-    textColumn('Schedule', 'When it runs, in the notation of cron.', ({ spec }) => spec.schedule),
-    textColumn('Timezone', 'Where the schedule is meant.', ({ spec }) => spec.timeZone ?? '<none>'),
+    textColumn('Schedule', 'The schedule in cron format.', ({ spec }) => spec.schedule),
+    textColumn('Timezone', 'The time zone of the schedule.', ({ spec }) => spec.timeZone ?? '<none>'),
     {
       ...textColumn<CronJob>('Suspend', 'Whether it is suspended.', suspendText),
       type: 'boolean',
     },
     countColumn('Active', 'How many of its jobs are running.', ({ status }) => (status?.active ?? []).length),
-    textColumn('Last Schedule', 'When it ran last.', ({ status }, nowMs) =>
+    textColumn('Last Schedule', 'When a job was last scheduled.', ({ status }, nowMs) =>
       status?.lastScheduleTime === undefined ? '<none>' : sinceText(status.lastScheduleTime, nowMs),
     ),
     ageColumn,
@@ -97,7 +97,7 @@ function jobColumns(): Column<CronJob>[] {
           .join(','),
       ),
     ),
-    wide(textColumn('Selector', 'The labels of its pods.', () => '<none>')), // validation allows none
+    wide(textColumn('Selector', 'The pod selector or labels.', () => '<none>')), // validation allows none
   ];
 }
 

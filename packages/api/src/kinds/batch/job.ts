@@ -15,8 +15,8 @@ export const jobs = define<Job>({
   subresources: [statusOf(resourceTypes.jobs)],
   columns: [
     nameColumn,
-    textColumn('Status', 'Whether the job runs, and how it ended.', statusText),
-    textColumn('Completions', 'How many of its pods have succeeded, of how many.', completionsText),
+    textColumn('Status', 'The status of the job.', statusText),
+    textColumn('Completions', 'Successful and desired completions.', completionsText),
     textColumn('Duration', 'How long it has run, or ran.', durationText),
     ageColumn,
     ...templateColumns<Job>(),

@@ -29,9 +29,9 @@ export const certificateSigningRequests = define<CertificateSigningRequest>({
   columns: [
     nameColumn,
     ageColumn,
-    textColumn('SignerName', 'Who is asked to sign.', ({ spec }) => spec.signerName),
-    textColumn('Requestor', 'Who asks.', ({ spec }) => spec.username ?? ''),
-    textColumn('RequestedDuration', 'For how long.', ({ spec }) =>
+    textColumn('SignerName', 'The requested signer.', ({ spec }) => spec.signerName),
+    textColumn('Requestor', 'The user who created the request.', ({ spec }) => spec.username ?? ''),
+    textColumn('RequestedDuration', 'The requested validity of the certificate.', ({ spec }) =>
       spec.expirationSeconds === undefined ? '<none>' : ageText(spec.expirationSeconds * 1000),
     ),
     textColumn('Condition', 'Whether it was approved, and signed.', conditionText),

@@ -9,7 +9,11 @@ export const leases = define<Lease>({
   ...resourceTypes.leases,
   allowUnconditionalUpdate: false,
   allowCreateOnUpdate: true,
-  columns: [nameColumn, textColumn('Holder', 'Who holds the lease.', (lease) => lease.spec.holderIdentity ?? ''), ageColumn],
+  columns: [
+    nameColumn,
+    textColumn('Holder', 'The identity of the holder.', (lease) => lease.spec.holderIdentity ?? ''),
+    ageColumn,
+  ],
 
   prepareForCreate({ spec }) {
     delete spec?.strategy;

@@ -12,8 +12,8 @@ export const componentStatuses = define<ComponentStatus>({
   columns: [
     nameColumn,
     textColumn('Status', 'Whether it is healthy.', (component) => healthText(healthOf(component))),
-    textColumn('Message', 'What it answered.', (component) => healthOf(component)?.message ?? ''),
-    textColumn('Error', 'What went wrong.', (component) => healthOf(component)?.error ?? ''),
+    textColumn('Message', 'The response to the health check.', (component) => healthOf(component)?.message ?? ''),
+    textColumn('Error', 'The error of the health check.', (component) => healthOf(component)?.error ?? ''),
   ],
 });
 

@@ -1,5 +1,5 @@
 import { ageColumn, nameColumn, textColumn } from '../../columns/column.js';
-import { fewOf } from '../../columns/few.js';
+import { fewOf } from '../../columns/truncated-list.js';
 import { type FieldError, required } from '../../errors/field-error.js';
 import type { EndpointAddress, EndpointPort, Endpoints } from '../../generated/types.js';
 import { equalButEmptyLists } from '../../json.js';
@@ -8,7 +8,7 @@ import { protocols } from '../../pods/validate-ports.js';
 import { oneOf, portNumber, problemsOf } from '../../validation/check.js';
 import { validateEndpointIp, validateIp } from '../../validation/ip.js';
 import { dns1123LabelProblems, dns1123SubdomainProblems, qualifiedNameProblems } from '../../validation/names.js';
-import { warnOfAddress } from '../../warnings/warn-of-address.js';
+import { warnOfAddress } from '../../warnings/address-warnings.js';
 import { define } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 

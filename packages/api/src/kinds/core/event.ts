@@ -11,14 +11,14 @@ export const eventColumns: readonly Column<Event>[] = [
   textColumn('Last Seen', 'When the event was seen last.', lastSeenText),
   textColumn('Type', 'Normal or Warning.', (event) => event.type ?? ''),
   textColumn('Reason', 'Why, in one word.', (event) => event.reason ?? ''),
-  textColumn('Object', 'What the event is about.', ({ involvedObject: { kind = '', name = '' } }) =>
+  textColumn('Object', 'The object that the event is about.', ({ involvedObject: { kind = '', name = '' } }) =>
     name === '' ? kind.toLowerCase() : `${kind.toLowerCase()}/${name}`,
   ),
   wide(
     textColumn('Subobject', 'The part of the object that the event is about.', (event) => event.involvedObject.fieldPath ?? ''),
   ),
-  wide(textColumn('Source', 'Who reported it.', sourceText)),
-  textColumn('Message', 'What happened, for people.', (event) => (event.message ?? '').trim()),
+  wide(textColumn('Source', 'The reporting component.', sourceText)),
+  textColumn('Message', 'A human-readable description.', (event) => (event.message ?? '').trim()),
   wide(textColumn('First Seen', 'When the event was seen first.', (event, nowMs) => sinceText(firstSeen(event), nowMs))),
   wide(textColumn('Count', 'How often it was seen.', countOf)),
   nameHidden,

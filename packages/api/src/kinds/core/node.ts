@@ -1,7 +1,7 @@
 import { ageColumn, nameColumn, textColumn, wide } from '../../columns/column.js';
 import type { Node, NodeSpec } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
-import { warnOfCidr } from '../../warnings/warn-of-address.js';
+import { warnOfCidr } from '../../warnings/address-warnings.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 import { validateNode, validateNodeStatus, validateNodeUpdate } from './node-validation.js';
@@ -19,7 +19,7 @@ export const nodes = define<Node>({
   ],
   columns: [
     nameColumn,
-    textColumn('Status', 'Whether the node is ready, and whether it takes new pods.', statusText),
+    textColumn('Status', 'Whether the node is ready and schedulable.', statusText),
     textColumn('Roles', 'The roles that its labels give it.', rolesText),
     ageColumn,
     textColumn('Version', 'The version of its kubelet.', (node) => node.status?.nodeInfo?.kubeletVersion ?? ''),
@@ -28,7 +28,7 @@ export const nodes = define<Node>({
     wide(textColumn('OS-Image', 'Its operating system.', (node) => known(node.status?.nodeInfo?.osImage))),
     wide(textColumn('Kernel-Version', 'Its kernel.', (node) => known(node.status?.nodeInfo?.kernelVersion))),
     wide(
-      textColumn('Container-Runtime', 'What runs its containers.', (node) =>
+      textColumn('Container-Runtime', 'The container runtime and its version.', (node) =>
         known(node.status?.nodeInfo?.containerRuntimeVersion),
       ),
     ),

@@ -21,18 +21,14 @@ export const persistentVolumeClaims = define<PersistentVolumeClaim>({
       metadata.deletionTimestamp === undefined ? (status?.phase ?? '') : 'Terminating',
     ),
     textColumn('Volume', 'The volume that it is bound to.', ({ spec }) => spec.volumeName ?? ''),
-    textColumn('Capacity', 'How much the volume holds.', (claim) =>
+    textColumn('Capacity', 'The capacity of the volume.', (claim) =>
       isBound(claim) ? (claim.status?.capacity?.['storage'] ?? '0') : '',
     ),
     textColumn('Access Modes', 'How the volume can be mounted.', (claim) =>
       isBound(claim) ? accessModesText(claim.status?.accessModes) : '',
     ),
-    textColumn('StorageClass', 'The class that it asks for.', storageClassOf),
-    textColumn(
-      'VolumeAttributesClass',
-      'The class of its attributes.',
-      ({ spec }) => spec.volumeAttributesClassName ?? '<unset>',
-    ),
+    textColumn('StorageClass', 'The requested StorageClass.', storageClassOf),
+    textColumn('VolumeAttributesClass', 'The VolumeAttributesClass.', ({ spec }) => spec.volumeAttributesClassName ?? '<unset>'),
     ageColumn,
     wide(textColumn('VolumeMode', 'Whether it is a file system or a block device.', ({ spec }) => spec.volumeMode ?? '<unset>')),
   ],

@@ -15,25 +15,17 @@ export const persistentVolumes = define<PersistentVolume>({
   subresources: [statusOf(resourceTypes.persistentVolumes)],
   columns: [
     nameColumn,
-    textColumn('Capacity', 'How much it holds.', ({ spec }) => spec.capacity?.['storage'] ?? '0'),
+    textColumn('Capacity', 'The capacity of the volume.', ({ spec }) => spec.capacity?.['storage'] ?? '0'),
     textColumn('Access Modes', 'How it can be mounted.', ({ spec }) => accessModesText(spec.accessModes)),
-    textColumn(
-      'Reclaim Policy',
-      'What becomes of it when it is released.',
-      ({ spec }) => spec.persistentVolumeReclaimPolicy ?? '',
-    ),
+    textColumn('Reclaim Policy', 'The reclaim policy.', ({ spec }) => spec.persistentVolumeReclaimPolicy ?? ''),
     textColumn('Status', 'Its phase.', ({ metadata, status }) =>
       metadata.deletionTimestamp === undefined ? (status?.phase ?? '') : 'Terminating',
     ),
     textColumn('Claim', 'The claim that it is bound to.', ({ spec: { claimRef } }) =>
       claimRef === undefined ? '' : `${claimRef.namespace ?? ''}/${claimRef.name ?? ''}`,
     ),
-    textColumn('StorageClass', 'The class that it belongs to.', storageClassOf),
-    textColumn(
-      'VolumeAttributesClass',
-      'The class of its attributes.',
-      ({ spec }) => spec.volumeAttributesClassName ?? '<unset>',
-    ),
+    textColumn('StorageClass', 'The StorageClass.', storageClassOf),
+    textColumn('VolumeAttributesClass', 'The VolumeAttributesClass.', ({ spec }) => spec.volumeAttributesClassName ?? '<unset>'),
     textColumn('Reason', 'Why it has failed.', ({ status }) => status?.reason ?? ''),
     ageColumn,
     wide(textColumn('VolumeMode', 'Whether it is a file system or a block device.', ({ spec }) => spec.volumeMode ?? '<unset>')),

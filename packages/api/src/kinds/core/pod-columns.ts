@@ -14,7 +14,7 @@ export const podColumns: readonly Column<Pod>[] = [
   wide(textColumn('IP', 'Its address.', (pod) => orNone(pod.status?.podIPs?.[0]?.ip ?? pod.status?.podIP))),
   wide(textColumn('Node', 'The node that it is bound to.', (pod) => orNone(pod.spec.nodeName))),
   wide(
-    textColumn('Nominated Node', 'The node on which room is being made for it.', (pod) => orNone(pod.status?.nominatedNodeName)),
+    textColumn('Nominated Node', 'The node nominated for the pod by preemption.', (pod) => orNone(pod.status?.nominatedNodeName)),
   ),
   wide(textColumn('Readiness Gates', 'How many of its readiness gates are passed.', readinessGatesText)),
 ];

@@ -19,7 +19,7 @@ export const podTemplates = define<PodTemplate>({
     textColumn('Images', 'The images of its pods.', ({ template }) =>
       (template?.spec?.containers ?? []).map(({ image }) => image ?? '').join(','),
     ),
-    textColumn('Pod Labels', 'The labels of its pods.', ({ template }) => mapText(template?.metadata?.labels)),
+    textColumn('Pod Labels', 'The pod selector or labels.', ({ template }) => mapText(template?.metadata?.labels)),
   ],
 
   defaults(draft) {

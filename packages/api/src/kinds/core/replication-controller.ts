@@ -25,12 +25,12 @@ export const replicationControllers = define<ReplicationController>({
   },
   columns: [
     nameColumn,
-    countColumn('Desired', 'How many replicas are wanted.', ({ spec }) => spec.replicas ?? 0),
-    countColumn('Current', 'How many replicas there are.', ({ status }) => status?.replicas ?? 0),
+    countColumn('Desired', 'The desired number of replicas.', ({ spec }) => spec.replicas ?? 0),
+    countColumn('Current', 'The current number of replicas.', ({ status }) => status?.replicas ?? 0),
     countColumn('Ready', 'How many replicas are ready.', ({ status }) => status?.readyReplicas ?? 0),
     ageColumn,
     ...templateColumns<ReplicationController>(),
-    wide(textColumn('Selector', 'The labels of its pods.', ({ spec }) => mapText(spec.selector))),
+    wide(textColumn('Selector', 'The pod selector or labels.', ({ spec }) => mapText(spec.selector))),
   ],
   selectableFields: { 'status.replicas': ({ status }) => String(status?.replicas ?? 0) },
 

@@ -11,12 +11,8 @@ export const resourceQuotas = define<ResourceQuota>({
   subresources: [statusOf(resourceTypes.resourceQuotas)],
   columns: [
     nameColumn,
-    textColumn('Request', 'What is used of what may be requested.', (quota) =>
-      usageText(quota, (name) => !name.startsWith('limits.')),
-    ),
-    textColumn('Limit', 'What is used of what may be limited.', (quota) =>
-      usageText(quota, (name) => name.startsWith('limits.')),
-    ),
+    textColumn('Request', 'Usage and quota of requests.', (quota) => usageText(quota, (name) => !name.startsWith('limits.'))),
+    textColumn('Limit', 'Usage and quota of limits.', (quota) => usageText(quota, (name) => name.startsWith('limits.'))),
     ageColumn,
   ],
 

@@ -11,7 +11,7 @@ export const secrets = define<Secret>({
   ...resourceTypes.secrets,
   columns: [
     nameColumn,
-    textColumn('Type', 'Tells programs what the data means.', (secret) => secret.type ?? ''),
+    textColumn('Type', 'The type of the Secret.', (secret) => secret.type ?? ''),
     textColumn('Data', 'The number of entries.', (secret) => Object.keys(secret.data ?? {}).length),
     ageColumn,
   ],

@@ -30,12 +30,12 @@ export const services = define<Service>({
   ],
   columns: [
     nameColumn,
-    textColumn('Type', 'How the service is reached.', (service) => service.spec.type ?? ''),
-    textColumn('Cluster-IP', 'Its virtual address.', (service) => orNone(service.spec.clusterIPs?.[0] ?? service.spec.clusterIP)),
-    textColumn('External-IP', 'Where it is reached from outside.', externalText),
-    textColumn('Port(s)', 'Its ports, and the ports of the nodes that lead to them.', portsText),
+    textColumn('Type', 'The type of the Service.', (service) => service.spec.type ?? ''),
+    textColumn('Cluster-IP', 'The cluster IP.', (service) => orNone(service.spec.clusterIPs?.[0] ?? service.spec.clusterIP)),
+    textColumn('External-IP', 'The external addresses.', externalText),
+    textColumn('Port(s)', 'The ports and node ports.', portsText),
     ageColumn,
-    wide(textColumn('Selector', 'The labels of its pods.', ({ spec }) => mapText(spec.selector))),
+    wide(textColumn('Selector', 'The pod selector or labels.', ({ spec }) => mapText(spec.selector))),
   ],
   selectableFields: {
     'spec.clusterIP': (service) => service.spec.clusterIP ?? '',

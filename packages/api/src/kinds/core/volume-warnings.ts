@@ -1,8 +1,8 @@
 import type { PersistentVolume, PersistentVolumeClaim } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
+import { warnOfFractions } from '../../warnings/container-warnings.js';
 import { warnOfVolumeTypes } from '../../warnings/deprecated-volumes.js';
-import { warnOfFractions } from '../../warnings/warn-of-containers.js';
-import { warnOfTerm } from '../../warnings/warn-of-scheduling.js';
+import { warnOfTerm } from '../../warnings/scheduling-warnings.js';
 import { classAnnotation } from '../storage/class-name.js';
 
 const optionsAnnotation = 'volume.beta.kubernetes.io/mount-options';

@@ -1,10 +1,10 @@
 import { ageColumn, nameColumn, textColumn } from '../../columns/column.js';
-import { fewOf } from '../../columns/few.js';
+import { fewOf } from '../../columns/truncated-list.js';
 import { increment } from '../../exact-json.js';
 import type { EndpointSlice } from '../../generated/types.js';
 import { equalJson } from '../../json.js';
 import type { Draft } from '../../objects.js';
-import { warnOfAddress } from '../../warnings/warn-of-address.js';
+import { warnOfAddress } from '../../warnings/address-warnings.js';
 import { define } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 import { validateEndpointSlice, validateEndpointSliceUpdate } from './endpoint-slice-validation.js';
@@ -18,7 +18,7 @@ export const endpointSlices = define<EndpointSlice>({
   columns: [
     nameColumn,
     textColumn('AddressType', 'The type of its addresses.', (slice) => slice.addressType),
-    textColumn('Ports', 'The ports that every endpoint of it has.', ({ ports }) => {
+    textColumn('Ports', 'The ports of every endpoint.', ({ ports }) => {
       const shown = (ports ?? []).map(({ port, name }) => (port === undefined ? (name ?? '*') : String(port)));
       return fewOf(shown) || '<unset>';
     }),

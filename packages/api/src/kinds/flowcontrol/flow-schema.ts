@@ -16,9 +16,9 @@ export const flowSchemas = define<FlowSchema>({
   statusKeeps: metadataParts,
   columns: [
     nameColumn,
-    textColumn('PriorityLevel', 'The level that its requests go to.', ({ spec }) => spec.priorityLevelConfiguration.name),
-    textColumn('MatchingPrecedence', 'Who is asked first: the lowest number.', precedenceOf),
-    textColumn('DistinguisherMethod', 'What tells its flows apart.', ({ spec }) => spec.distinguisherMethod?.type ?? '<none>'),
+    textColumn('PriorityLevel', 'The priority level of matching requests.', ({ spec }) => spec.priorityLevelConfiguration.name),
+    textColumn('MatchingPrecedence', 'The matching precedence; the lowest is tried first.', precedenceOf),
+    textColumn('DistinguisherMethod', 'The flow distinguisher method.', ({ spec }) => spec.distinguisherMethod?.type ?? '<none>'),
     ageColumn,
     textColumn(
       'MissingPL',

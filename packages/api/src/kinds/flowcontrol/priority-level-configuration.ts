@@ -16,7 +16,7 @@ export const priorityLevelConfigurations = define<PriorityLevelConfiguration>({
     textColumn('Type', 'Whether its requests may have to wait.', ({ spec }) => spec.type),
     textColumn(
       'NominalConcurrencyShares',
-      'Its share of the requests that run at a time.',
+      'The nominal concurrency shares.',
       ({ spec }) => spec.limited?.nominalConcurrencyShares ?? '<none>',
     ),
     textColumn('Queues', 'How many queues it has.', (level) => queuing(level, 'queues')),

@@ -18,8 +18,8 @@ export const ingressClasses = define<IngressClass>({
   generation: true,
   columns: [
     nameColumn,
-    textColumn('Controller', 'Who serves ingresses of this class.', ({ spec }) => spec.controller ?? ''),
-    textColumn('Parameters', 'An object that says more.', ({ spec: { parameters } }) =>
+    textColumn('Controller', 'The controller of this class.', ({ spec }) => spec.controller ?? ''),
+    textColumn('Parameters', "A reference to the controller's parameters.", ({ spec: { parameters } }) =>
       parameters === undefined
         ? '<none>'
         : `${parameters.kind}${parameters.apiGroup === undefined ? '' : `.${parameters.apiGroup}`}/${parameters.name}`,

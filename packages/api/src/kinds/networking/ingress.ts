@@ -16,9 +16,9 @@ export const ingresses = define<Ingress>({
   columns: [
     nameColumn,
     textColumn('Class', 'Which controller serves it.', ({ spec }) => spec.ingressClassName ?? '<none>'),
-    textColumn('Hosts', 'The hosts that it answers for.', hostsText),
-    textColumn('Address', 'Where it is reached.', ({ status }) => addressesOf(status?.loadBalancer?.ingress).join(',')),
-    textColumn('Ports', 'The ports that it answers on.', ({ spec }) => ((spec.tls ?? []).length > 0 ? '80, 443' : '80')),
+    textColumn('Hosts', 'The hosts that it serves.', hostsText),
+    textColumn('Address', 'The load balancer addresses.', ({ status }) => addressesOf(status?.loadBalancer?.ingress).join(',')),
+    textColumn('Ports', 'The ports that it serves.', ({ spec }) => ((spec.tls ?? []).length > 0 ? '80, 443' : '80')),
     ageColumn,
   ],
 

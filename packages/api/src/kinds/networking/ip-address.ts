@@ -14,7 +14,7 @@ export const ipAddresses = define<IPAddress>({
   ...resourceTypes.ipAddresses,
   shortNames: ['ip'],
   nameProblems: strictIpProblems,
-  columns: [nameColumn, textColumn('ParentRef', 'What has the address.', parentText)],
+  columns: [nameColumn, textColumn('ParentRef', 'The object that the address is allocated to.', parentText)],
 
   validate({ spec }) {
     if (spec?.parentRef === undefined) return [required('spec.parentRef')];

@@ -2,7 +2,7 @@ import { ageColumn, nameColumn, textColumn } from '../../columns/column.js';
 import type { NetworkPolicy, NetworkPolicyPeer } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
 import { labelSelectorText } from '../../selectors/label-selector.js';
-import { warnOfCidr } from '../../warnings/warn-of-address.js';
+import { warnOfCidr } from '../../warnings/address-warnings.js';
 import { define } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 import { validateNetworkPolicy } from './network-policy-validation.js';
@@ -13,7 +13,11 @@ export const networkPolicies = define<NetworkPolicy>({
   generation: true,
   columns: [
     nameColumn,
-    textColumn('Pod-Selector', 'The pods that it is about.', ({ spec }) => labelSelectorText(spec.podSelector ?? {}) || '<none>'),
+    textColumn(
+      'Pod-Selector',
+      'The pods that the policy applies to.',
+      ({ spec }) => labelSelectorText(spec.podSelector ?? {}) || '<none>',
+    ),
     ageColumn,
   ],
 

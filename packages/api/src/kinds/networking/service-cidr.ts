@@ -14,11 +14,7 @@ export const serviceCidrs = define<ServiceCIDR>({
   ...resourceTypes.serviceCidrs,
   subresources: [statusOf(resourceTypes.serviceCidrs)],
   statusKeeps: metadataParts,
-  columns: [
-    nameColumn,
-    textColumn('CIDRs', 'The ranges of service addresses.', ({ spec }) => (spec.cidrs ?? []).join(',')),
-    ageColumn,
-  ],
+  columns: [nameColumn, textColumn('CIDRs', 'The Service CIDRs.', ({ spec }) => (spec.cidrs ?? []).join(',')), ageColumn],
 
   validate({ spec }) {
     const { cidrs = [] } = spec ?? {};

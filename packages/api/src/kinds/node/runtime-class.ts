@@ -18,7 +18,7 @@ export const runtimeClasses = define<RuntimeClass>({
   ...resourceTypes.runtimeClasses,
   allowCreateOnUpdate: true,
   allowUnconditionalUpdate: false,
-  columns: [nameColumn, textColumn('Handler', 'What the container runtime calls it.', ({ handler }) => handler), ageColumn],
+  columns: [nameColumn, textColumn('Handler', 'The handler in the container runtime.', ({ handler }) => handler), ageColumn],
 
   validate({ handler = '', overhead, scheduling = {} }) {
     const { nodeSelector = {}, tolerations = [] } = scheduling;

@@ -14,7 +14,7 @@ export const resourceClaims = define<ResourceClaim>({
   returnsDeleted: true,
   subresources: [statusOf(resourceTypes.resourceClaims)],
   statusKeeps: metadataParts,
-  columns: [nameColumn, textColumn('State', 'Whether it has its devices, and whether somebody uses them.', stateText), ageColumn],
+  columns: [nameColumn, textColumn('State', 'Whether the claim is allocated and reserved.', stateText), ageColumn],
 
   defaults: (draft) => defaultDeviceClaim(draft.spec?.devices ?? {}),
   prepareForStatusUpdate(draft, old) {

@@ -21,7 +21,7 @@ export const resourceSlices = define<ResourceSlice>({
   columns: [
     nameColumn,
     textColumn('Node', 'The node whose devices these are.', ({ spec }) => spec.nodeName ?? ''),
-    textColumn('Driver', 'The driver that knows them.', ({ spec }) => spec.driver),
+    textColumn('Driver', 'The driver that publishes the devices.', ({ spec }) => spec.driver),
     textColumn('Pool', 'The pool that they belong to.', ({ spec }) => spec.pool?.name),
     ageColumn,
   ],

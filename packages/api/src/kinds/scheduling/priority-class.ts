@@ -25,7 +25,7 @@ export const priorityClasses = define<PriorityClass>({
     {
       ...textColumn<PriorityClass>(
         'Global-Default',
-        'Whether pods of no class have it.',
+        'Whether it is the default for pods without a class.',
         ({ globalDefault }) => globalDefault ?? false,
       ),
       type: 'boolean',
@@ -33,7 +33,7 @@ export const priorityClasses = define<PriorityClass>({
     ageColumn,
     textColumn(
       'PreemptionPolicy',
-      'Whether its pods drive others away.',
+      'The preemption policy.',
       ({ preemptionPolicy }) => preemptionPolicy ?? 'PreemptLowerPriority',
     ),
   ],

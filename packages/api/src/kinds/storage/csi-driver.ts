@@ -26,8 +26,16 @@ export const csiDrivers = define<CSIDriver>({
       'Whether volumes are attached before they are mounted.',
       ({ attachRequired }) => attachRequired ?? true,
     ),
-    flag('PodInfoOnMount', 'Whether the driver is told of the pod.', ({ podInfoOnMount }) => podInfoOnMount ?? false),
-    flag('StorageCapacity', 'Whether the scheduler looks at its capacity.', ({ storageCapacity }) => storageCapacity ?? false),
+    flag(
+      'PodInfoOnMount',
+      'Whether the driver receives pod information on mount.',
+      ({ podInfoOnMount }) => podInfoOnMount ?? false,
+    ),
+    flag(
+      'StorageCapacity',
+      'Whether the scheduler considers storage capacity.',
+      ({ storageCapacity }) => storageCapacity ?? false,
+    ),
     textColumn('TokenRequests', 'The audiences of the tokens that it gets.', ({ spec }) =>
       listText(
         spec.tokenRequests?.map(({ audience }) => audience),
@@ -35,7 +43,7 @@ export const csiDrivers = define<CSIDriver>({
       ),
     ),
     flag('RequiresRepublish', 'Whether mounts are refreshed.', ({ requiresRepublish }) => requiresRepublish ?? false),
-    textColumn('Modes', 'What volumes it can make.', ({ spec }) => listText(spec.volumeLifecycleModes, '<none>')),
+    textColumn('Modes', 'The supported volume lifecycle modes.', ({ spec }) => listText(spec.volumeLifecycleModes, '<none>')),
     ageColumn,
   ],
 

@@ -20,8 +20,8 @@ export const storageClasses = define<StorageClass>({
   returnsDeleted: true,
   columns: [
     markedNameColumn(defaultAnnotations),
-    textColumn('Provisioner', 'Who makes its volumes.', ({ provisioner }) => provisioner),
-    textColumn('ReclaimPolicy', 'What becomes of its volumes.', ({ reclaimPolicy }) => reclaimPolicy ?? 'Delete'),
+    textColumn('Provisioner', 'The provisioner.', ({ provisioner }) => provisioner),
+    textColumn('ReclaimPolicy', 'The reclaim policy.', ({ reclaimPolicy }) => reclaimPolicy ?? 'Delete'),
     textColumn('VolumeBindingMode', 'When claims are bound.', ({ volumeBindingMode }) => volumeBindingMode ?? 'Immediate'),
     textColumn('AllowVolumeExpansion', 'Whether volumes can grow.', ({ allowVolumeExpansion }) => allowVolumeExpansion ?? false),
     ageColumn,

@@ -13,7 +13,7 @@ export const volumeAttributesClasses = define<VolumeAttributesClass>({
   returnsDeleted: true,
   columns: [
     nameColumn,
-    textColumn('DriverName', 'The driver that knows its parameters.', ({ driverName }) => driverName),
+    textColumn('DriverName', 'The CSI driver that the parameters apply to.', ({ driverName }) => driverName),
     ageColumn,
   ],
 

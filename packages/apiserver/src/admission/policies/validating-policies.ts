@@ -8,7 +8,7 @@ import {
 } from '@flotilla/api';
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../admission.js';
 import type { Access } from '../matching/access-memo.js';
-import { CompiledOnce } from '../matching/compiled-once.js';
+import { CompiledOnce } from '../matching/compilation-cache.js';
 import { isExempt, matchRules } from '../matching/rules.js';
 import { namespaceMatches, namespaceOf, objectMatches } from '../matching/selectors.js';
 import { type CompiledPolicy, compilePolicy } from './compiled-policy.js';

@@ -1,7 +1,7 @@
 import type { KubernetesObject, MutatingWebhook, ValidatingWebhook } from '@flotilla/api';
 import type { AdmissionReads } from '../admission.js';
 import { admissionVariables } from '../matching/admission-variables.js';
-import { CompiledOnce } from '../matching/compiled-once.js';
+import { CompiledOnce } from '../matching/compilation-cache.js';
 import { type Conditions, compileConditions } from '../matching/match-conditions.js';
 
 /** One webhook of a configuration, ready to be matched. */

@@ -64,7 +64,7 @@ export class BackendClient {
     };
     const connection = this.#tls.verify === undefined ? { ...this.#tls, agent: false } : { createConnection };
     const outgoing = send(url, { ...connection, method, headers: all, signal });
-    outgoing.setTimeout(kubeletHeadersTimeoutMs, () => outgoing.destroy(new Error('the answer does not come')));
+    outgoing.setTimeout(kubeletHeadersTimeoutMs, () => outgoing.destroy(new Error('timed out waiting for response headers')));
     return new Promise((resolve, reject) => {
       outgoing.on('error', (error) => reject(unreachable(error, url)));
       outgoing.on('response', resolve);

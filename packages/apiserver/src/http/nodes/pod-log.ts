@@ -5,10 +5,10 @@ import type { SubresourceHandler } from '../../http/exchange.js';
 import type { Registry } from '../../requests/registry.js';
 import type { Exchange } from '../exchange.js';
 import { booleanParameter, numberParameter } from '../query-parameters.js';
-import { pour } from '../streams/pass-back.js';
+import { pour } from '../streams/forward-response.js';
 import { WebSocketReader } from '../streams/web-socket-reader.js';
 import type { BackendClient } from './backend-client.js';
-import { endedLogs } from './ended-logs.js';
+import { endedLogs } from './deleted-pod-logs.js';
 import type { KubeletClient } from './kubelet-client.js';
 import { kubeletUrl } from './node-location.js';
 import { containerOf } from './pod-container.js';
@@ -52,7 +52,7 @@ async function open({ signal }: Exchange, kubelet: BackendClient, url: string): 
   if (answer.statusCode >= 400) {
     const message = (await answer.body.text()).trim();
     if (answer.statusCode === 400) throw statusErrors.badRequest(message);
-    throw new StatusError(answer.statusCode, '', message || `the kubelet answered ${answer.statusCode}`);
+    throw new StatusError(answer.statusCode, '', message || `the kubelet responded with ${answer.statusCode}`);
   }
   return answer.body;
 }

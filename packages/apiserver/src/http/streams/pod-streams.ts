@@ -6,7 +6,7 @@ import type { KubeletClient } from '../nodes/kubelet-client.js';
 import { kubeletUrl } from '../nodes/node-location.js';
 import { containerOf } from '../nodes/pod-container.js';
 import { booleanParameter } from '../query-parameters.js';
-import { passOnUpgrade } from './pass-on.js';
+import { passOnUpgrade } from './forward-upgrade.js';
 
 /** What the API calls a stream, and what the kubelet does. */
 const streamFlags = { stdin: 'input', stdout: 'output', stderr: 'error', tty: 'tty' } as const;

@@ -35,9 +35,9 @@ export class WebSocketReader {
 
   #accept({ upgrade }: Exchange): Promise<WebSocket> {
     return new Promise((resolve, reject) => {
-      if (upgrade === undefined) return reject(new ClientGoneError('the reader has gone'));
+      if (upgrade === undefined) return reject(new ClientGoneError('the client disconnected'));
       // A handshake that fails is answered on the socket, which then closes.
-      upgrade.socket.once('close', () => reject(new ClientGoneError('the reader has gone')));
+      upgrade.socket.once('close', () => reject(new ClientGoneError('the client disconnected')));
       upgrade.detach();
       this.#sockets.handleUpgrade(upgrade.request, upgrade.socket, upgrade.head, resolve);
     });

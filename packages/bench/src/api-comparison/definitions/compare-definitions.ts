@@ -11,7 +11,7 @@ const crds = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 
 export const definitions: Comparison = {
   what: 'CustomResourceDefinitions are checked, and objects of those that both accept',
-  flags: { objects: 'for each definition that is accepted; 0 unless told otherwise' },
+  flags: { objects: 'objects per accepted definition (default: 0)' },
   cases: 200,
   compare: (run) => new DefinitionComparison(run).compare(),
 };

@@ -10,7 +10,7 @@ import { type OpenApiV2, PublishedSchemas } from './published-schemas.js';
 type Json = Record<string, unknown>;
 
 export const objects: Comparison = {
-  what: 'objects of every kind are created, shown, replaced, told their status and deleted',
+  what: 'create, get, update, update the status of and delete objects of every kind',
   flags: {
     only: 'kinds, as pods,apps/deployments',
     enforce: 'the Pod Security Standard that pods are held to: baseline or restricted',

@@ -12,7 +12,7 @@ const usage = `usage: pnpm bench cluster [--only start|rest] [-o json]
   [--start-nodes 500] [--start-pods 5000] [--rest-nodes 1000] [--rest-pods 30000]
 
 start  a Deployment on hollow nodes, until all of its pods are Running
-rest   what the control plane uses when nothing happens to many nodes and pods
+rest   resource usage of an idle control plane with many nodes and pods
 
 Hollow nodes are real kubelets without containers, all in one process.`;
 
@@ -123,8 +123,8 @@ export function hollowDeployment(name: string, replicas: number): Deployment {
 async function until({ hollow }: Pick<HollowCluster, 'hollow'>, done: () => Promise<boolean>): Promise<void> {
   const beganMs = performance.now();
   while (!(await done())) {
-    if (hollow.hasEnded) throw new Error('the hollow nodes have ended');
-    if (performance.now() - beganMs > timeoutMs) throw new Error('it takes too long');
+    if (hollow.hasEnded) throw new Error('the hollow node process exited');
+    if (performance.now() - beganMs > timeoutMs) throw new Error(`timed out after ${timeoutMs} ms`);
     await sleep(pollMs);
   }
 }

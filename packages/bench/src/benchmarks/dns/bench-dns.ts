@@ -31,7 +31,7 @@ export async function benchDns(args: readonly string[]): Promise<void> {
     const forward = `${addresses.upstream}:${upstreamPort}`;
     servers.push(await startOurs(cluster, addresses.ours, forward));
     if (isInstalled(options.coredns)) servers.push(await startCoredns(options.coredns, cluster, addresses.coredns, forward));
-    else report.note(`${options.coredns} is not installed: ours alone`);
+    else report.note(`${options.coredns} is not installed; measuring only Flotilla`);
     for (const load of loadsOf(options)) await compare(load, servers, options, report);
   } finally {
     for (const server of servers) server.stop();

@@ -10,12 +10,12 @@ export interface BenchOptions {
 }
 
 export const usage = `usage: pnpm bench dns [options]
-  --coredns coredns   the program to compare with, where there is one
-  --services 1000     that are asked for in turns
-  --seconds 3         of each measurement, after one of warming up
-  --rounds 3          of which the median is shown
-  --quick             a little of everything
-  -o json             for programs`;
+  --coredns coredns   CoreDNS binary to compare with, if installed
+  --services 1000     Services, queried round-robin
+  --seconds 3         duration of each measurement, after a 1 s warm-up
+  --rounds 3          rounds; the median is reported
+  --quick             a short run of every scenario
+  -o json             print JSON`;
 
 /** @throws TypeError for an option that does not exist */
 export function parseOptions(args: readonly string[]): BenchOptions {

@@ -26,11 +26,11 @@ const requestsAtOnce = 32;
 const changePauseMs = 150;
 const insideVariable = 'FLOTILLA_BENCH_NETWORK';
 
-const usage = `usage: pnpm bench network [options]   (as root: in a network namespace of its own)
+const usage = `usage: pnpm bench network [options]   (requires root; runs in its own network namespace)
   --services 5000   with ${objects.endpointsPerService} endpoints each
   --policies 200    over five times as many pods
   --changes 200     of an endpoint, and of a policy
-  -o json           for programs`;
+  -o json           print JSON`;
 
 interface Sizes {
   readonly services: number;

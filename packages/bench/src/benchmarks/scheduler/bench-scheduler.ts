@@ -8,10 +8,10 @@ import { allocatable, requests, shapeOf, type Workload, workloads, zoneLabel, zo
 
 const usage = `usage: pnpm bench scheduler [--only plain|spreading|anti-affinity] [--runs 5] [-o json]
   [--nodes 5000] [--pods 10000]                          scheduling alone
-  [--server-nodes 1000] [--server-pods 5000]             with an API server; 0 nodes: not at all
-  [--peer FILE]                                          beside this kube-scheduler
+  [--server-nodes 1000] [--server-pods 5000]             with an API server; 0 nodes skips this
+  [--peer FILE]                                          also measure this kube-scheduler
 
-How many pods a second the scheduler places: at first the real one in this process, on a cluster that answers at once, then as a process on an API server.`;
+Measures pods scheduled per second: first in-process against a fake cluster with no latency, then as a daemon against an API server.`;
 
 interface Result {
   readonly perSecond: number;

@@ -10,7 +10,7 @@ export class SchedulerProcess {
   readonly #kill = () => void this.#child.kill('SIGKILL');
   /** Nobody would bind the pods that the bench waits for. */
   readonly #ended = (code: number | null) => {
-    throw new Error(`${this.#child.spawnfile} ended by itself with ${code}`);
+    throw new Error(`${this.#child.spawnfile} exited unexpectedly with ${code}`);
   };
 
   /** @param peer path of a kube-scheduler; undefined: ours */

@@ -74,7 +74,7 @@ async function answers(member: StoreMember): Promise<void> {
   const key = benchKey(1).toString('base64');
   await eventually(`${member.name} answers`, async () => {
     const { count } = await member.call('/v3/kv/range', { key });
-    if (count !== '1') throw new Error('the key is not there');
+    if (count !== '1') throw new Error('key not found');
   });
 }
 

@@ -27,17 +27,17 @@ export interface BenchOptions {
 }
 
 export const usage = `usage: pnpm bench store [options]
-  --only put,range,…     of ${scenarioNames.join(', ')}
-  --against etcd|none    etcd as well, where it is installed (default), or our store alone
-  --faces native,…       of ${faceNames.join(', ')}
-  --clients 1,64,512     closed loops: so many requests under way
-  --conns 3              connections that they share
-  --values 256,1024      bytes of a value
-  --seconds 3            of each measurement, after one of warming up
-  --rounds 3             of which the median is shown
-  --tls                  certificates on all ports, and asked of everybody
-  --quick                one short round of a few
-  -o json                for programs`;
+  --only put,range,…     scenarios: ${scenarioNames.join(', ')}
+  --against etcd|none    also measure etcd, if installed (default), or only Flotilla's store
+  --faces native,…       protocols: ${faceNames.join(', ')}
+  --clients 1,64,512     concurrent closed-loop clients
+  --conns 3              connections shared by the clients
+  --values 256,1024      value sizes in bytes
+  --seconds 3            duration of each measurement, after a 1 s warm-up
+  --rounds 3             rounds; the median is reported
+  --tls                  mutual TLS on all ports
+  --quick                one short round of a few scenarios
+  -o json                print JSON`;
 
 /** @throws TypeError for an option that does not exist */
 export function parseOptions(args: readonly string[]): BenchOptions {
@@ -75,7 +75,7 @@ function names<T extends string>(given: string | undefined, known: readonly T[])
   if (given === undefined) return known;
   return given.split(',').map((name) => {
     const found = known.find((each) => each === name);
-    if (found === undefined) throw new TypeError(`${name} is none of ${known.join(', ')}`);
+    if (found === undefined) throw new TypeError(`${name} is not one of ${known.join(', ')}`);
     return found;
   });
 }

@@ -35,7 +35,7 @@ export function measureDeployment(subject: Subject): Promise<Figures> {
       await eventually('all nodes are schedulable', async () => {
         const { items } = await client.resource(kinds.nodes).list();
         if (items.filter(({ spec }) => (spec?.taints ?? []).length === 0).length < nodes)
-          throw new Error('some are missing or tainted');
+          throw new Error('some nodes are missing or tainted');
       });
       const all = new Map([...pids, ['hollow nodes', hollow.pid]]);
       const [before, startMs] = [cpuMs(all), performance.now()];

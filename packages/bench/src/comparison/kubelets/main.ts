@@ -28,7 +28,8 @@ if (flags.help === true || chosen.length === 0 || (unknown.length > 0 && flags.k
   print(usage());
   process.exit(1);
 }
-const problem = unknown.length > 0 ? whyNoContainerd() : process.getuid?.() === 0 ? undefined : 'only root makes machines';
+const problem =
+  unknown.length > 0 ? whyNoContainerd() : process.getuid?.() === 0 ? undefined : 'creating test machines requires root';
 if (problem !== undefined) {
   print(problem);
   process.exit(1);
@@ -64,11 +65,11 @@ function read(file: string): Record<string, Telling[string]> {
 }
 
 function usage(): string {
-  return `usage: pnpm compare-kubelets --kubelet PATH [--only EXPRESSION] [--keep FOLDER]
+  return `usage: pnpm compare-kubelets --kubelet PATH [--only EXPRESSION] [--keep DIR]
 
-Tells the same stories of pods to our API server twice: once Kubernetes' own kubelet runs them, with containerd, and once ours does, with its built-in
-runtime. Prints what statuses, events and logs say differently: "-" theirs, "+" ours. Needs root.
+Runs the same pod scenarios twice against Flotilla's API server: with the Kubernetes kubelet and containerd, then with Flotilla's kubelet and built-in
+runtime. Prints how statuses, events and logs differ: "-" Kubernetes, "+" Flotilla. Requires root.
 
-  --only EXPRESSION  only stories whose name matches: ${Object.keys(podStories).join(', ')}
-  --keep FOLDER      keeps there what was seen, and logs; what was seen of theirs is used the next time`;
+  --only EXPRESSION  run only the scenarios whose name matches: ${Object.keys(podStories).join(', ')}
+  --keep DIR         save results and logs there; the Kubernetes results are reused by the next run`;
 }

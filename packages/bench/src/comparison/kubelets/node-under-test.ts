@@ -57,7 +57,9 @@ export class NodeUnderTest {
   check(): void {
     const ended = this.#children.find(({ exitCode, signalCode }) => exitCode !== null || signalCode !== null);
     if (ended === undefined) return;
-    throw new Error(`the node's programs ended:\n${readFileSync(join(this.#files.folder, 'kubelet.log'), 'utf8').slice(-3_000)}`);
+    throw new Error(
+      `the node's processes exited:\n${readFileSync(join(this.#files.folder, 'kubelet.log'), 'utf8').slice(-3_000)}`,
+    );
   }
 
   #start(name: string, program: string, args: readonly string[]): void {

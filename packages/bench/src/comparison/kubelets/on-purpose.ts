@@ -1,25 +1,28 @@
 /** Where our kubelet says something else than Kubernetes' because it is better for whoever reads it, by story and object. */
 const onPurpose: readonly (readonly [what: RegExp, why: string])[] = [
   [/^deletion\S* Log\//, 'logs of a deleted pod can be read until it is gone'],
-  [/^deletion Pod\/over .*observedGeneration/, 'the status of a pod that had ended says that its deletion was seen'],
-  [/^commands .*Pod\/folder .*exec: /, 'who tries to run a folder is told so, as newer versions of runc do'],
-  [/^readiness Event .* Pod\/(grpc-nobody|no-program|no-such-port) /, 'events say in plain words why a probe got no answer'],
-  [/^liveness Event Normal Killing .* Pod\/badly-never /, 'the event says which probe has ended a pod'],
+  [/^deletion Pod\/over .*observedGeneration/, 'observedGeneration of a terminated pod reflects its deletion'],
+  [/^commands .*Pod\/folder .*exec: /, 'executing a directory is reported as such, as in newer versions of runc'],
+  [/^readiness Event .* Pod\/(grpc-nobody|no-program|no-such-port) /, 'events explain why a probe got no response'],
+  [/^liveness Event Normal Killing .* Pod\/badly-never /, 'the event names the probe that stopped the pod'],
   [/^(hooks|deletion-with-hooks) (Event .*Hook failed|Pod\/badly .*waiting\.message)/, 'events say why a hook failed'],
   [
     /^deletion-before-the-start Pod\/initializing .*Ready\]/,
     'a pod that failed while it was initialized is not ready for that reason',
   ],
-  [/^slow-start Log\//, 'the log of a container can be read while its postStart hook goes on'],
+  [/^slow-start Log\//, 'the log of a container can be read while its postStart hook runs'],
   [/^names Log\/on-the-host/, "nodes that share a machine have names of their own, and so have pods on a node's network"],
-  [/^static-pods .*observedGeneration/, 'the status of a static pod says for which generation it holds, as that of any other'],
+  [/^static-pods .*observedGeneration/, 'static pods report observedGeneration like other pods'],
   [
     /^volumes-missing Event Warning FailedMount .* Pod\/(no-claim|no-key): /,
     'events name the object that is missing, and no other volume',
   ],
-  [/^too-large (Log|Pod)\/(fills|writes)[ /]/, 'the containers of an evicted pod have ended, and are not "unknown"'],
-  [/^resize Pod\/grows .*lastProbeTime/, 'a refused resize is no new status each time that it is looked at'],
-  [/^ephemeral-containers Pod\/looked-into .*\[h\]/, 'an ephemeral container without its program has ended, and does not wait'],
+  [/^too-large (Log|Pod)\/(fills|writes)[ /]/, 'the containers of an evicted pod are terminated, not "unknown"'],
+  [/^resize Pod\/grows .*lastProbeTime/, 'a rejected resize does not update the status on every sync'],
+  [
+    /^ephemeral-containers Pod\/looked-into .*\[h\]/,
+    'an ephemeral container whose executable is missing is terminated, not waiting',
+  ],
   [/^commands Log\/\S+ \.text: "("|runc run failed: )/, "runc's start error also appears in the container's log"],
   [/^inside-view \S+pids\.max:/, 'a container is limited to 8,192 processes'],
   [

@@ -19,7 +19,7 @@ import type { Verb } from '../verb.js';
 export const doctor: Verb = {
   name: 'doctor',
   named: true,
-  description: 'Try what a cluster needs from this machine and print the fix for whatever fails; exits 1 if anything does',
+  description: 'Check that this machine can run a cluster and print a fix for each failed check; exits 1 if any fails',
   options(command) {
     command.addOption(new Option('-o, --output <format>', 'output format').choices(['json']));
     command.addOption(new Option('--in-scope').hideHelp());

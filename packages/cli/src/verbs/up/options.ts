@@ -42,7 +42,7 @@ export function addUpOptions(command: Command): void {
     .option('--etcd-servers <urls>', 'an external etcd to use instead of store members: https://host:port,…')
     .option('--etcd-cafile <file>', 'CA certificate that verifies the etcd servers')
     .option('--etcd-certfile <file>', 'client certificate for the etcd servers')
-    .option('--etcd-keyfile <file>', 'the key of --etcd-certfile')
+    .option('--etcd-keyfile <file>', 'private key for --etcd-certfile')
     .option('--api-port <port>', 'port of the API on 127.0.0.1 (default: 6443, or a free port with --name)')
     .option('--stats-port <port>', "the load balancer's statistics page (default: 8404, or a free port with --name)")
     .option('--dashboard-port <port>', 'port of the dashboard on 127.0.0.1 (default: 76 after --stats-port, so 8480)')

@@ -235,7 +235,7 @@ function writeResponse(w: ByteWriter, response: CommandResponse): void {
   else if ('leaseRevoke' in response) w.u53(response.leaseRevoke.revision);
   else if ('leaseKeepAlive' in response) writeLease(w, response.leaseKeepAlive);
   else if ('alarm' in response) w.u53(response.alarm.revision);
-  else throw new StoreError('invalid', 'etcdserver: no answer of the native protocol');
+  else throw new StoreError('invalid', 'etcdserver: no response in the native protocol');
 }
 
 function writeLease(w: ByteWriter, { id, ttlSeconds, revision }: LeaseResponse): void {

@@ -1,6 +1,6 @@
 import type { Draft, Pod } from '@flotilla/api';
 import type { AdmissionPlugin, AdmissionRequest } from '../../admission.js';
-import { refused } from '../refusal.js';
+import { refused } from '../rejection.js';
 
 const lists = ['initContainers', 'containers', 'ephemeralContainers'] as const;
 

@@ -1,6 +1,6 @@
 import type { Authorizer } from '../../../auth/authorizers/authorizer.js';
 import type { AdmissionPlugin } from '../../admission.js';
-import { refused } from '../refusal.js';
+import { refused } from '../rejection.js';
 import { isSigningRequest, maySigner, signerOf } from './signing-request.js';
 
 /** Who approves a certificate has to have `approve` on its signer, beside the right to the subresource. */

@@ -1,7 +1,7 @@
 import { type CertificateSigningRequest, equalJson } from '@flotilla/api';
 import type { Authorizer } from '../../../auth/authorizers/authorizer.js';
 import type { AdmissionPlugin } from '../../admission.js';
-import { refused } from '../refusal.js';
+import { refused } from '../rejection.js';
 import { isSigningRequest, maySigner, signerOf } from './signing-request.js';
 
 /** Who issues a certificate, or says that it failed, has to have `sign` on its signer. */

@@ -1,7 +1,7 @@
 import type { CertificateSigningRequest } from '@flotilla/api';
 import { systemMasters } from '../../../requests/user-info.js';
 import type { AdmissionPlugin } from '../../admission.js';
-import { refused } from '../refusal.js';
+import { refused } from '../rejection.js';
 import { parsePkcs10 } from './pkcs10.js';
 import { isSigningRequest, signerOf } from './signing-request.js';
 

@@ -1,6 +1,6 @@
 import type { Draft, KubernetesObject, LimitRange, PersistentVolumeClaim, Pod } from '@flotilla/api';
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../../admission.js';
-import { refused } from '../refusal.js';
+import { refused } from '../rejection.js';
 import { applyLimitDefaults } from './defaults.js';
 import { claimLimitProblems, podLimitProblems } from './problems.js';
 

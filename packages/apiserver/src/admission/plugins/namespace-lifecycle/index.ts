@@ -1,6 +1,6 @@
 import { type Namespace, StatusError, statusErrors } from '@flotilla/api';
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../../admission.js';
-import { refused } from '../refusal.js';
+import { refused } from '../rejection.js';
 
 /** Namespaces without which no cluster works. */
 const immortal: ReadonlySet<string> = new Set(['default', 'kube-system', 'kube-public']);

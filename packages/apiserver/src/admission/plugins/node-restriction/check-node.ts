@@ -1,6 +1,6 @@
 import { type Draft, equalJson, type Node } from '@flotilla/api';
 import type { AdmissionRequest } from '../../admission.js';
-import { refused } from '../refusal.js';
+import { refused } from '../rejection.js';
 
 /** Labels of Kubernetes' own that a kubelet sets by itself. */
 const kubeletLabels: ReadonlySet<string> = new Set([

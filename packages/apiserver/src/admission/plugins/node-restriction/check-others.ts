@@ -1,6 +1,6 @@
 import { type Draft, equalJson, type Lease, type PersistentVolumeClaim } from '@flotilla/api';
 import type { AdmissionRequest } from '../../admission.js';
-import { refused } from '../refusal.js';
+import { refused } from '../rejection.js';
 
 const leaseNamespace = 'kube-node-lease';
 

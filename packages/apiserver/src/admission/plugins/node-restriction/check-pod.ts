@@ -1,7 +1,7 @@
 import { type Draft, equalJson, isMirror, mirrorAnnotation, type Pod, statusErrors } from '@flotilla/api';
 import { referencesOfPod } from '../../../auth/authorizers/node/references.js';
 import type { AdmissionReads, AdmissionRequest } from '../../admission.js';
-import { refused } from '../refusal.js';
+import { refused } from '../rejection.js';
 
 const pods = { group: '', plural: 'pods' } as const;
 const nodes = { group: '', plural: 'nodes' } as const;

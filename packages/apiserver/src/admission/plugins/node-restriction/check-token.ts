@@ -1,6 +1,6 @@
 import { type Pod, statusErrors } from '@flotilla/api';
 import type { AdmissionReads, AdmissionRequest } from '../../admission.js';
-import { refused } from '../refusal.js';
+import { refused } from '../rejection.js';
 
 const pods = { group: '', plural: 'pods' } as const;
 

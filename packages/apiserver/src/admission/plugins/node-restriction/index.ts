@@ -1,6 +1,6 @@
 import { nodesGroup, nodeUserPrefix } from '../../../requests/user-info.js';
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../../admission.js';
-import { refused } from '../refusal.js';
+import { refused } from '../rejection.js';
 import { checkNode } from './check-node.js';
 import { checkClaim, checkCsiNode, checkLease } from './check-others.js';
 import { checkPod } from './check-pod.js';

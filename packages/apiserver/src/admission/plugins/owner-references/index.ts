@@ -1,7 +1,7 @@
 import { type Definition, equalJson, type OwnerReference, parseApiVersion } from '@flotilla/api';
 import type { Attributes, Authorizer } from '../../../auth/authorizers/authorizer.js';
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../../admission.js';
-import { refused } from '../refusal.js';
+import { refused } from '../rejection.js';
 
 /**
  * Who changes the owners of an object could as well delete it, so they must be allowed to; and who makes an owner wait

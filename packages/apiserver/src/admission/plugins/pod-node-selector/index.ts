@@ -1,6 +1,6 @@
 import type { Draft, Pod } from '@flotilla/api';
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../../admission.js';
-import { refused } from '../refusal.js';
+import { refused } from '../rejection.js';
 import { type Labels, type NodeSelectorConfig, parseLabels } from './config.js';
 
 const namespaces = { group: '', plural: 'namespaces' } as const;

@@ -14,11 +14,11 @@ import {
 } from '@flotilla/api';
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../../admission.js';
 import { podPartsOf, templateHolders } from '../pod-templates.js';
-import { refused } from '../refusal.js';
+import { refused } from '../rejection.js';
 import type { PodSecurityConfig } from './config.js';
+import { warningsOnPods } from './existing-pod-warnings.js';
 import { isSignificantUpdate } from './pod-update.js';
 import { isStricter } from './stricter.js';
-import { warningsOnPods } from './warnings-on-pods.js';
 
 const namespaces = { group: '', plural: 'namespaces' } as const;
 const pods = { group: '', plural: 'pods' } as const;

@@ -1,6 +1,6 @@
 import { type Draft, type Pod, type PodSpec, type PriorityClass, systemPriorityClasses } from '@flotilla/api';
 import type { AdmissionPlugin, AdmissionReads } from '../../admission.js';
-import { refused } from '../refusal.js';
+import { refused } from '../rejection.js';
 
 const priorityClasses = { group: 'scheduling.k8s.io', plural: 'priorityclasses' } as const;
 

@@ -2,7 +2,7 @@ import { chargeQuotas, type KubernetesObject, type ResourceQuota, type StatusErr
 import type { Clock } from '@flotilla/base';
 import { quotaAttemptsMax } from '../../../limits.js';
 import type { AdmissionReads, AdmissionRequest } from '../../admission.js';
-import { refused } from '../refusal.js';
+import { refused } from '../rejection.js';
 
 const resourceQuotas = { group: '', plural: 'resourcequotas' } as const;
 

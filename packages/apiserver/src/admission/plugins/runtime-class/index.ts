@@ -1,6 +1,6 @@
 import { cloneJson, compareQuantities, type Draft, equalJson, type Pod, type RuntimeClass } from '@flotilla/api';
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../../admission.js';
-import { refused } from '../refusal.js';
+import { refused } from '../rejection.js';
 
 const runtimeClasses = { group: 'node.k8s.io', plural: 'runtimeclasses' } as const;
 

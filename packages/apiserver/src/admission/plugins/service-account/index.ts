@@ -3,7 +3,7 @@ import { type Clock, type Random, sleep } from '@flotilla/base';
 import { defaultAccountAttempts, defaultAccountRetryMaxMs, defaultAccountRetryMinMs } from '../../../limits.js';
 import { generateName } from '../../../storage/identity.js';
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../../admission.js';
-import { refused } from '../refusal.js';
+import { refused } from '../rejection.js';
 import { mountToken, tokenVolumePrefix } from './mount-token.js';
 import { mirrorPodProblem, unlistedSecret, wantsToken } from './rules.js';
 

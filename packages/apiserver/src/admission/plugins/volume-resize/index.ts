@@ -1,6 +1,6 @@
 import { compareQuantities, type Draft, type PersistentVolumeClaim, type StorageClass, storageClassOf } from '@flotilla/api';
 import type { AdmissionPlugin, AdmissionReads } from '../../admission.js';
-import { refused } from '../refusal.js';
+import { refused } from '../rejection.js';
 
 const storageClasses = { group: 'storage.k8s.io', plural: 'storageclasses' } as const;
 

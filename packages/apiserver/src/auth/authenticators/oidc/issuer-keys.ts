@@ -45,7 +45,8 @@ export class IssuerKeys {
     if (document['issuer'] !== url)
       throw new Error(`oidc: issuer did not match: want ${url}, found ${String(document['issuer'])}`);
     const keysUrl = document['jwks_uri'];
-    if (typeof keysUrl !== 'string' || !keysUrl.startsWith('https://')) throw new Error('oidc: no jwks_uri with https');
+    if (typeof keysUrl !== 'string' || !keysUrl.startsWith('https://'))
+      throw new Error('oidc: the discovery document has no https jwks_uri');
     const { createRemoteJWKSet, customFetch } = await import('jose'); // only clusters that use tokens pay for loading it
     const throughAgent: FetchImplementation = (address, { headers, signal }) =>
       this.#fetch(address, { headers, signal }) as unknown as Promise<Response>; // undici's Response is the standard one

@@ -17,7 +17,7 @@ export function staticTokenAuthenticator(csv: string, path: string): TokenAuthen
       throw new ConfigError(`${path}:${index + 1}: want at least three columns: token, user name, user uid`);
     }
     const key = digest(token);
-    if (users.has(key)) throw new ConfigError(`${path}:${index + 1}: this token occurs twice`);
+    if (users.has(key)) throw new ConfigError(`${path}:${index + 1}: duplicate token`);
     const named = groups
       .split(',')
       .map((group) => group.trim())

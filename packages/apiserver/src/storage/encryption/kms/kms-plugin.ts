@@ -109,7 +109,7 @@ export class KmsPlugin implements ProviderKey {
     const asked = { plaintext: seed, uid: randomUUID() };
     const { ciphertext: source, keyId, annotations } = await this.#client.call(kmsService.encrypt, asked, this.#options);
     if (source.length === 0 || keyId === '')
-      throw new Error('failed to encrypt DEK, error: the answer has no ciphertext or key id');
+      throw new Error('failed to encrypt DEK, error: the response has no ciphertext or key ID');
     const lock = { source, keyId, annotations };
     this.#remember(idOf(lock), seed);
     return { ...lock, seed };

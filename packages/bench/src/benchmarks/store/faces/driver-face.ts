@@ -31,7 +31,7 @@ async function openFace(open: typeof openNative, { endpoints, connections, crede
         success: [{ put: { key, value } }],
         failure: [{ range: { key } }],
       });
-      if (!succeeded) throw new Error('somebody else wrote the key');
+      if (!succeeded) throw new Error('the key was modified concurrently');
       return revision;
     },
     async watch(client, prefix, onValue) {

@@ -33,7 +33,7 @@ export async function openJsonFace({ endpoints, connections, credentials }: Face
         failure: [{ request_range: { key: name } }],
       });
       const answer = JSON.parse(text) as { succeeded?: boolean; header?: { revision?: string } };
-      if (answer.succeeded !== true) throw new Error('somebody else wrote the key');
+      if (answer.succeeded !== true) throw new Error('the key was modified concurrently');
       return Number(answer.header?.revision);
     },
     watch: () => Promise.reject(new Error('watches are not measured through the gateway')),

@@ -3,9 +3,9 @@ import { statusErrors } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import type { Exchange } from '../exchange.js';
 import type { BackendClient } from '../nodes/backend-client.js';
+import { passBack } from './forward-response.js';
 import { forwardedHeaders } from './forwarded-headers.js';
 import { isUpgraded, join, type Upgraded } from './join.js';
-import { passBack } from './pass-back.js';
 
 /** Passes a request that asks to leave HTTP on to a kubelet or a pod, and from its agreement on every byte, both ways. */
 export async function passOnUpgrade(exchange: Exchange, client: BackendClient, url: string): Promise<void> {

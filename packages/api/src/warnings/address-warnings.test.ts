@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { kinds } from '../kinds/kinds.js';
 import { created } from '../testing/refusal.js';
-import { warnOfAddress } from './warn-of-address.js';
+import { warnOfAddress } from './address-warnings.js';
 
 const canonical: readonly [string, string][] = [
   ['2001:DB8::1', '2001:db8::1'],

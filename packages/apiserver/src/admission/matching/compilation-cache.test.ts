@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { compiledObjectsMax } from '../../limits.js';
-import { CompiledOnce } from './compiled-once.js';
+import { CompiledOnce } from './compilation-cache.js';
 
 test('an object is compiled once for each of its versions, however often it is decoded', () => {
   let compilations = 0;

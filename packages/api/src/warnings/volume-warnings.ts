@@ -1,7 +1,7 @@
 import type { Volume, VolumeProjection } from '../generated/types.js';
 import type { Draft } from '../objects.js';
+import { warnOfFractions } from './container-warnings.js';
 import { deprecatedVolumes, warnOfVolumeTypes } from './deprecated-volumes.js';
-import { warnOfFractions } from './warn-of-containers.js';
 
 /** @param at the path of the list */
 export function warnOfVolumes(volumes: readonly Draft<Volume>[], at: string): string[] {
