@@ -6,7 +6,7 @@ ignoredBuiltDependencies: [classic-level, esbuild, koffi, protobufjs]
 # One package serves both architectures, so it needs the native addons of both.
 supportedArchitectures:
   cpu: [x64, arm64, current]
-# The checker of the layer walls reads TypeScript through the compiler's JavaScript API, which ends with version 6.
+# The import rule checker reads TypeScript through the compiler's JavaScript API, which ends with version 6.
 packageExtensions:
   dependency-cruiser:
     dependencies:

@@ -3,7 +3,7 @@
 ARG BASE_IMAGE=node:24.11.1-bookworm-slim
 
 FROM ${BASE_IMAGE} AS build
-# What /version says; the sources come without their repository.
+# The commit that /version reports; the build context has no .git.
 ARG GIT_COMMIT
 WORKDIR /opt/flotilla
 COPY package.json pnpm-lock.yaml pnpm-workspace.yaml tsconfig.base.json ./

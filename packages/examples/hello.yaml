@@ -1,4 +1,4 @@
-# Three copies of a small web server, one on each node, behind a Service that every node answers for on port 30080.
+# Three replicas of a small web server, one on each node, behind a Service on node port 30080.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

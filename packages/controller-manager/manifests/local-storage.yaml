@@ -1,4 +1,4 @@
-# The class of claims that name none: a folder on the node where the claim's first pod lands. `flotilla up` applies this. To have another default,
+# The default StorageClass: a directory on the node of the claim's first pod. `flotilla up` applies this. To make another class the default,
 # set its annotation `storageclass.kubernetes.io/is-default-class` to "true" and this one's to "false".
 apiVersion: storage.k8s.io/v1
 kind: StorageClass
@@ -11,7 +11,7 @@ reclaimPolicy: Delete
 volumeBindingMode: WaitForFirstConsumer
 allowVolumeExpansion: true
 ---
-# Kubelets make and delete the folders, asked through the API server.
+# Kubelets create and delete the directories, on requests proxied by the API server.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -1,5 +1,5 @@
-# What the dashboard needs: a place for sign-in links, which it may take and nothing else, and the service account whose rights a link of the
-# cluster's administrator carries.
+# A namespace for sign-in links, which the dashboard may only redeem, and the service account whose permissions an
+# administrator's link grants.
 apiVersion: v1
 kind: Namespace
 metadata:

@@ -1,6 +1,6 @@
 # What a cluster needs for cluster DNS. Two things differ from cluster to cluster and are filled in by `flotilla up`: the Service's
-# `clusterIP`, the tenth address of the service range and what kubelets are given as --cluster-dns, and the slice's `endpoints`, the hosts
-# on which `flotilla dns` answers.
+# `clusterIP`, the tenth address of the Service CIDR and the kubelets' --cluster-dns, and the slice's `endpoints`, the hosts
+# that run `flotilla dns`.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

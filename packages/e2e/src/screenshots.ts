@@ -8,7 +8,7 @@ const folder = fileURLToPath(new URL('../../docs/images/', import.meta.url));
 /** `pnpm screenshots`: regenerates the README's screenshot, from a cluster with one problem. */
 const executable = findBrowser();
 if (executable === undefined) {
-  console.error('there is no Chromium; install it, and try again');
+  console.error('Chromium is not installed; install it, and try again');
   process.exit(1);
 }
 mkdirSync(folder, { recursive: true });

@@ -56,7 +56,7 @@ scrape_configs:
     kubernetes_sd_configs:
       - { api_server: "https://127.0.0.1:6443", authorization: *token, tls_config: *ca, role: node }
 
-  # What nodes and containers use.
+  # Resource usage of nodes and containers.
   - job_name: usage
     scheme: https
     metrics_path: /metrics/resource

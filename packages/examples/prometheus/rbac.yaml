@@ -1,4 +1,4 @@
-# Who Prometheus is, and what it may read: what there is to scrape, and the metrics of the API server and the kubelets.
+# The service account of Prometheus. It may discover scrape targets, and read the metrics of the API server and the kubelets.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -1,4 +1,4 @@
-# How HTTP gets to `flotilla gateway`, and what it may read. `flotilla up` fills in the slice's `endpoints`, the hosts on which gateways run.
+# The IngressClass, RBAC rules and Service of `flotilla gateway`. `flotilla up` fills in the slice's `endpoints`, the hosts on which gateways run.
 apiVersion: networking.k8s.io/v1
 kind: IngressClass
 metadata:

@@ -41,7 +41,7 @@ export interface Options {
 
 export const daemon = defineDaemon<Options>({
   name: 'gateway',
-  description: 'run the Ingress and Gateway API controller, which routes HTTP requests to pods by host and path',
+  description: 'Runs the Ingress and Gateway API controller, which routes HTTP requests to pods by host and path',
   options(command) {
     command
       .option('--kubeconfig <file>', 'kubeconfig for the API server')

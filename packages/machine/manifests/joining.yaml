@@ -1,11 +1,11 @@
-# Who may do what while a machine joins, and afterwards. Names are kubeadm's where kubeadm has the same.
+# RBAC for joining and joined machines. Objects that kubeadm also has use its names.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: { name: "kubeadm:bootstrap-signer-clusterinfo", namespace: kube-public }
 rules:
   - { apiGroups: [""], resources: [configmaps], resourceNames: [cluster-info], verbs: [get] }
 ---
-# Who joins knows nobody yet: what he is told is signed with his token. Nodes look there for the authority's next certificate.
+# A joining machine trusts no CA yet, so cluster-info is signed with its token. Nodes also read the renewed CA certificate from it.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata: { name: "kubeadm:bootstrap-signer-clusterinfo", namespace: kube-public }
@@ -28,7 +28,7 @@ subjects:
   - { apiGroup: rbac.authorization.k8s.io, kind: Group, name: "system:bootstrappers:kubeadm:default-node-token" }
   - { apiGroup: rbac.authorization.k8s.io, kind: Group, name: "system:nodes" }
 ---
-# What "kubeadm join" gives a kubelet of Kubernetes' own.
+# The configuration that "kubeadm join" reads for a stock kubelet.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: { name: "kubeadm:kubelet-config", namespace: kube-system }
@@ -43,7 +43,7 @@ subjects:
   - { apiGroup: rbac.authorization.k8s.io, kind: Group, name: "system:bootstrappers:kubeadm:default-node-token" }
   - { apiGroup: rbac.authorization.k8s.io, kind: Group, name: "system:nodes" }
 ---
-# The authorities of the cluster, encrypted with a key that only a person has.
+# The cluster's CAs, encrypted with the certificate key, which the cluster does not store.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: { name: "kubeadm:kubeadm-certs", namespace: kube-system }
@@ -57,7 +57,7 @@ roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: "kubeadm:kubea
 subjects:
   - { apiGroup: rbac.authorization.k8s.io, kind: Group, name: "system:bootstrappers:kubeadm:default-node-token" }
 ---
-# To find out whether a name is taken.
+# Lets a joining machine check whether its node name is taken.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata: { name: "kubeadm:get-nodes" }
@@ -98,7 +98,7 @@ roleRef:
 subjects:
   - { apiGroup: rbac.authorization.k8s.io, kind: Group, name: "system:nodes" }
 ---
-# Kubelets serve with certificates of the cluster's authority, for the addresses of their own Node.
+# Kubelets get serving certificates from the cluster CA, for the addresses of their own Node.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata: { name: "system:certificates.k8s.io:certificatesigningrequests:selfnodeserver" }
@@ -115,7 +115,7 @@ roleRef:
 subjects:
   - { apiGroup: rbac.authorization.k8s.io, kind: Group, name: "system:nodes" }
 ---
-# The proxy of a machine is known as its node.
+# A machine's proxy authenticates as its node.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata: { name: "flotilla:node-proxier" }
@@ -130,7 +130,7 @@ roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: "flotil
 subjects:
   - { apiGroup: rbac.authorization.k8s.io, kind: Group, name: "system:nodes" }
 ---
-# Who approves them.
+# Lets the controller manager approve the CSRs for kubelet serving certificates.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata: { name: "flotilla:kubelet-serving-approver" }

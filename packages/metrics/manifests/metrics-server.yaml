@@ -1,5 +1,5 @@
 # What a cluster needs for `kubectl top` and autoscalers. `flotilla up` fills in the slice's `endpoints`, the hosts on which
-# `flotilla metrics` answers, and the APIService's `caBundle`. Applying upstream's metrics-server replaces the Service and the APIService.
+# `flotilla metrics` runs, and the APIService's `caBundle`. Applying upstream's metrics-server replaces the Service and the APIService.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

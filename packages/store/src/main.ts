@@ -12,7 +12,7 @@ import { addSnapshotCommands } from './snapshot/snapshot-commands.js';
 
 export const daemon = defineDaemon<StoreFlags>({
   name: 'store',
-  description: 'run a member of the replicated key-value store, which serves the etcd v3 API',
+  description: 'Runs a member of the replicated key-value store, which serves the etcd v3 API',
   environmentPrefix: 'ETCD',
   version: `etcd Version: ${etcdVersion}`,
   flagTable,

@@ -1,10 +1,10 @@
 #!/bin/sh
-# Pid 1 of a laptop cluster: makes its hosts, each with a network of its own, and then does nothing. All of the cluster lives in the
-# namespaces of this process and goes with it.
-#   hosts.sh FOLDER     holds `bridge` and, in `hosts/`, a file a host: commands for `ip -batch`
+# PID 1 of a local cluster: creates its hosts, each with its own network namespace, and then sleeps. The whole cluster runs in the
+# namespaces of this process and exits with it.
+#   hosts.sh DIR     DIR holds `bridge` and one file per host in `hosts/`, with commands for `ip -batch`
 set -e
 folder=$1
-read -r stat </proc/self/stat # before there is a new /proc: the pid as it is outside
+read -r stat </proc/self/stat # read before /proc is remounted, to get the PID outside the namespace
 mount --make-rprivate /
 mount -t proc -o nosuid,nodev,noexec proc /proc
 mkdir -p "$folder/networks"
@@ -17,7 +17,7 @@ for host in "$folder"/hosts/*; do
   nsenter --net="$network" /bin/sh -c "$forward"' && exec ip -batch "$1"' sh "$host"
 done
 ip -batch "$folder/bridge"
-# The way out, which comes later if at all, asks for each address behind it.
+# The egress helper, which may start later, sends ARP requests for each address behind the bridge.
 echo 1 >/proc/sys/net/ipv4/conf/default/proxy_arp
 echo "$stat" >"$folder/init.new"
 mv "$folder/init.new" "$folder/init"

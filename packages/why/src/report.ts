@@ -54,7 +54,12 @@ export async function diagnoseCluster(
 ): Promise<Report> {
   const snapshot = new Snapshot(client, { openPorts, allNamespaces: namespace === undefined });
   const findings = await snapshot.settle((view) => analyseCluster(view, namespace));
-  const scope = snapshot.skipped.size > 0 ? ' in what you may read' : namespace === undefined ? '' : ` in namespace ${namespace}`;
+  const scope =
+    snapshot.skipped.size > 0
+      ? ' in the resources that you may read'
+      : namespace === undefined
+        ? ''
+        : ` in namespace ${namespace}`;
   const summary = `${findings.length === 0 ? 'No problems' : count(findings.length, 'problem')} found${scope}.`;
   return { summary, findings, skipped: [...snapshot.skipped] };
 }

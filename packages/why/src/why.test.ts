@@ -184,7 +184,7 @@ test('policies follow the NetworkPolicy rules for peers and ports', () => {
 test('a report says what the user may not read', async () => {
   const request = () => Promise.reject(statusErrors.forbidden(undefined, '', 'no access'));
   const { summary, skipped } = await diagnoseCluster({ clock: { wallMs: () => 0 }, request } as unknown as ApiClient);
-  assert.equal(summary, 'No problems found in what you may read.');
+  assert.equal(summary, 'No problems found in the resources that you may read.');
   assert.match(skipped.join(), /no access/);
 });
 

@@ -48,8 +48,8 @@ export function journeyOf(pod: KubeObject, events: readonly KubeObject[]): reado
       what: 'stored the pod',
       detail:
         owner === undefined
-          ? `asked by ${creator ?? 'a client'}`
-          : `asked by ${creator ?? 'a controller'} for ${owner.kind} ${owner.name}`,
+          ? `requested by ${creator ?? 'a client'}`
+          : `requested by ${creator ?? 'a controller'} for ${owner.kind} ${owner.name}`,
     },
   ];
   if (pod['status']?.startTime !== undefined)

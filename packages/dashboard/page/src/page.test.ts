@@ -119,7 +119,7 @@ test('a pod’s way is told in the order in which it can have happened', () => {
       'kubelet found the pod ready',
     ],
   );
-  assert.equal(steps[0]?.detail, 'asked by kubectl');
+  assert.equal(steps[0]?.detail, 'requested by kubectl');
 });
 
 test('kinds are what discovery lists, each once, in its preferred version', () => {

@@ -15,7 +15,7 @@ Description=Flotilla: the Kubernetes processes of this machine
 Wants=network-online.target
 # At shutdown these outlive the unit, which needs them to terminate pods.
 After=network-online.target remote-fs.target dbus.service containerd.service
-# However often it has failed, for want of room on the disk, say.
+# Keep restarting after any number of failures, such as on a full disk.
 StartLimitIntervalSec=0
 
 [Service]

@@ -10,7 +10,7 @@ import { randomValue } from './random-values.js';
 const crds = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 
 export const definitions: Comparison = {
-  what: 'CustomResourceDefinitions are checked, and objects of those that both accept',
+  what: 'validate CustomResourceDefinitions, and objects of those that both servers accept',
   flags: { objects: 'objects per accepted definition (default: 0)' },
   cases: 200,
   compare: (run) => new DefinitionComparison(run).compare(),

@@ -7,7 +7,7 @@ import { RandomExpressions } from './random-expressions.js';
 const rulesAtOnce = 50;
 
 export const rules: Comparison = {
-  what: 'rules in CEL are checked, and judge an object',
+  what: 'compile CEL rules, and validate an object with them',
   flags: { file: 'expressions, one a line, in place of those of chance' },
   cases: 400,
 
