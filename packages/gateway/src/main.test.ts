@@ -4,6 +4,7 @@ import { Agent, type IncomingMessage, type RequestListener } from 'node:http';
 import { connect, createServer as createHttp2Server } from 'node:http2';
 import { request as askSecurely } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
+import { connect as connectTcp } from 'node:net';
 import { after, before, test } from 'node:test';
 import type { TLSSocket } from 'node:tls';
 import { type Event, type Ingress, kinds, type Persisted } from '@flotilla/api';
@@ -175,6 +176,14 @@ test('WebSockets go through', async () => {
   socket.close();
   const refused = new WebSocket(`ws://${gateway.host}:8080/`, { headers: { host: 'nobody.test' } });
   assert.match(String((await once(refused, 'error'))[0]), /404/);
+});
+
+test('an upgrade behind a pending request closes only its connection', async () => {
+  const socket = connectTcp(8080, gateway.host).on('error', () => {});
+  const request = 'GET / HTTP/1.1\r\nHost: chat.test\r\n';
+  socket.resume().write(`${request}\r\n${request}Connection: Upgrade\r\nUpgrade: websocket\r\n\r\n`);
+  await new Promise((resolve) => socket.once('close', resolve));
+  assert.equal((await get('nobody.test')).code, 404);
 });
 
 test('each host has its certificate, which may change, and HTTP/2', async () => {

@@ -64,7 +64,10 @@ export async function startServers(gateway: Gateway, options: ServerOptions): Pr
   const sockets = new Set<{ destroy(): void }>();
   for (const [server, port] of servers) {
     server.on('request', (request: IncomingMessage, response: ServerResponse) => void gateway.serve({ request, response }));
-    server.on('upgrade', (request, _socket, head) => void gateway.serve(upgradeExchange(request, head)));
+    server.on('upgrade', (request, _socket, head) => {
+      const exchange = upgradeExchange(request, head);
+      if (exchange !== undefined) void gateway.serve(exchange);
+    });
     server.on('connection', (socket) => {
       sockets.add(socket);
       socket.once('close', () => sockets.delete(socket));

@@ -2,3 +2,4 @@ export { endToEndHeaderList, endToEndHeaders, type HeaderList, headerObject } fr
 export { connectToOrigin, LazyAgent } from './lazy-agent.js';
 export { keepConnection, requestWith } from './request.js';
 export { Agent, Client } from './undici.js';
+export { upgradeResponse } from './upgrade-response.js';

@@ -1,11 +1,12 @@
 import { constants, randomUUID } from 'node:crypto';
 import type { EventEmitter } from 'node:events';
-import { type IncomingMessage, METHODS, ServerResponse } from 'node:http';
+import { type IncomingMessage, METHODS, type ServerResponse } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import { StatusError, statusErrors } from '@flotilla/api';
 import type { Clock, Logger, Random } from '@flotilla/base';
+import { upgradeResponse } from '@flotilla/http';
 import { listenBacklog, listenError, type ReloadingFile, type ReloadingTls, type TlsPolicy } from '@flotilla/process';
 import { type FastifyInstance, fastify } from 'fastify';
 import {
@@ -76,6 +77,7 @@ export async function startHttpServer(options: HttpServerOptions): Promise<HttpS
     frameworkErrors: (_error, request, reply) => sendStatus(reply.hijack().raw, invalidUrl(request.url)),
     // A stopping server fails /readyz and finishes what it still receives.
     return503OnClosing: false,
+    pluginTimeout: 0, // the default of 10 s would fail a start on an overloaded machine
     // The Exchange parses the query as Go does.
     routerOptions: { ignoreTrailingSlash: true, maxParamLength: headerBytesMax, querystringParser: () => ({}) },
   });
@@ -112,10 +114,12 @@ async function listen(app: FastifyInstance, options: HttpServerOptions, http2: H
   divert(server, 'h2', (socket) => http2.take(socket));
   const upgraded = new Set<Duplex>();
   server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
+    const response = upgradeResponse(request);
+    if (response === undefined) return;
     upgraded.add(socket);
     socket.once('close', () => upgraded.delete(socket));
-    socket.on('error', () => socket.destroy());
-    app.routing(request, upgradeResponse(request, socket, head));
+    upgrades.set(request, { request, socket, head, detach: () => response.detachSocket(request.socket) });
+    app.routing(request, response);
   });
   try {
     await app.listen({ host: options.address, port: options.port, backlog: listenBacklog });
@@ -187,16 +191,6 @@ function auditIdOf({ headers }: Request): string {
 }
 
 const upgrades = new WeakMap<Request, Upgrade>();
-
-/** A handler either takes over the socket, or sends this response, after which the connection closes. */
-function upgradeResponse(request: IncomingMessage, socket: Duplex, head: Buffer): ServerResponse {
-  const response = new ServerResponse(request);
-  response.assignSocket(socket as Socket); // always a TLS socket
-  response.shouldKeepAlive = false;
-  response.once('finish', () => socket.end());
-  upgrades.set(request, { request, socket, head, detach: () => response.detachSocket(socket as Socket) });
-  return response;
-}
 
 function rejectMalformed(error: Error, socket: Socket): void {
   if (socket.destroyed || !socket.writable) return;

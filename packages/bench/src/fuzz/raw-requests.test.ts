@@ -97,6 +97,7 @@ const table: readonly (readonly [string, string, readonly number[]])[] = [
     [400],
   ],
   ['a compressed body', post('Content-Encoding: gzip\r\nContent-Length: 2\r\n', '\u001f\u008b'), [400]],
+  ['an upgrade behind a pending request', get(configMaps) + get(`${configMaps}?watch=1`, webSocket), []],
   ['a WebSocket without a key', get(`${configMaps}?watch=1`, 'Connection: Upgrade\r\nUpgrade: websocket\r\n'), [400]],
   ...frames.map(([what, bytes]) => [`a WebSocket of ${what}`, get(`${configMaps}?watch=1`, webSocket) + bytes, [101]] as const),
 ];

@@ -1,6 +1,6 @@
-import { type IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
+import { type IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { headerObject } from '@flotilla/http';
+import { headerObject, upgradeResponse } from '@flotilla/http';
 import { type Exchange, hasBody } from './exchange.js';
 import { responseHeaders } from './headers.js';
 
@@ -22,14 +22,13 @@ export class GatewayRequest extends IncomingMessage {
   }
 }
 
-/** Gives an upgrade request a response object, for every outcome other than 101. @param head bytes that followed the request */
-export function upgradeExchange(request: IncomingMessage, head: Buffer): Exchange {
+/** @param head bytes that followed the request @returns undefined if the connection had to be closed */
+export function upgradeExchange(request: IncomingMessage, head: Buffer): Exchange | undefined {
   const { socket } = request;
-  const response = new ServerResponse(request);
+  const response = upgradeResponse(request);
+  if (response === undefined) return undefined;
   socket.unshift(head);
-  socket.on('error', () => socket.destroy()).on('drain', () => response.emit('drain'));
-  response.shouldKeepAlive = false;
-  response.assignSocket(socket);
+  socket.on('drain', () => response.emit('drain'));
   response.once('finish', () => socket.destroySoon());
   return { request, response, isUpgrade: true };
 }

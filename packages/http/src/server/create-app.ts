@@ -1,7 +1,8 @@
-import { type IncomingMessage, type Server, ServerResponse } from 'node:http';
+import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from 'fastify';
+import { upgradeResponse } from '../upgrade-response.js';
 
 export interface AppOptions {
   /** Runs first for every request, including upgrades, unknown paths and malformed URLs. Throw to reject the request. */
@@ -79,11 +80,12 @@ export function createApp(server: Server, options: AppOptions): FastifyInstance 
   const upgraded = new Set<Duplex>();
   if (options.upgrades === true)
     server.on('upgrade', (request: IncomingMessage, socket: Socket, head: Buffer) => {
+      const response = upgradeResponse(request);
+      if (response === undefined) return;
       upgraded.add(socket);
       socket.once('close', () => upgraded.delete(socket));
-      socket.on('error', () => socket.destroy());
       upgrades.set(request, { request, socket, head });
-      route(request, rejectionResponse(request, socket));
+      route(request, response);
     });
   app.addHook('onClose', (_app, done) => {
     server.close(() => done());
@@ -91,19 +93,6 @@ export function createApp(server: Server, options: AppOptions): FastifyInstance 
     for (const socket of upgraded) socket.destroy();
   });
   return app;
-}
-
-/** A rejected upgrade gets an ordinary response, after which the connection closes. */
-function rejectionResponse(request: IncomingMessage, socket: Socket): ServerResponse {
-  const response = new ServerResponse(request);
-  response.shouldKeepAlive = false;
-  try {
-    response.assignSocket(socket);
-  } catch {
-    socket.destroy(); // the upgrade was pipelined behind a request that is still being served
-  }
-  response.once('finish', () => socket.end());
-  return response;
 }
 
 /** Loads Ajv and compiles the schema on the route's first request, so that an idle daemon pays for neither. */
