@@ -184,6 +184,21 @@ test('history is dropped one interval behind, once for all API servers', async (
   await assert.rejects(store.range({ key: Buffer.from('/registry/x'), revision: early - 1 || 1 }), /compacted/);
 });
 
+test('losing the race for the kubernetes Service is no error, but a taken cluster IP is', async (t) => {
+  const registries = new Registries(1, systemClock);
+  t.after(() => registries.close());
+  const { registry } = registries.at();
+  await ensureDefaults(registry, never);
+  const leases = new MasterLeases(registries.store, '/registry', '192.168.7.1');
+  const service = { serviceCidr: '10.96.0.0/24', clusterIp: '10.96.0.1', port: 6443 };
+  const options = { ...service, registry, leases, clock: systemClock, log: silentLogger, signal: never };
+  await leaveKubernetesService(options);
+  t.mock.method(registry, 'cached', () => ({ get: () => undefined })); // a cache that lags
+  await leaveKubernetesService(options);
+  t.mock.method(registry, 'get', () => Promise.reject(new Error('not found'))); // another Service has the address
+  await assert.rejects(leaveKubernetesService(options), /already allocated/);
+});
+
 /** What Kubernetes 1.34 lets its components and controllers do where it is easily taken for less, or more. */
 const ruleTable: readonly (readonly [string, PolicyRule])[] = [
   ['system:controller:namespace-controller', allow('delete deletecollection get list watch', '*', '*')],

@@ -104,8 +104,17 @@ async function ensure({ registry, signal }: KubernetesServiceOptions, kind: unkn
     if (wanted.kind === 'Service' || sameEndpoints(current, wanted)) return;
     await registry.update(definition, { ...context, name, body: { ...current, ...wanted, metadata: current.metadata } });
   } catch (error) {
+    // The cluster IP of a Service that another API server has just created is reported as allocated.
+    if (wanted.kind === 'Service' && hasReason(error, 'Invalid') && (await exists(registry, definition, signal))) return;
     if (!hasReason(error, 'AlreadyExists', 'Conflict')) throw error;
   }
+}
+
+function exists(registry: Registry, definition: Definition, signal: AbortSignal): Promise<boolean> {
+  return registry.get(definition, { user: apiServerUser, signal, namespace, name, resourceVersion: '' }).then(
+    () => true,
+    () => false,
+  );
 }
 
 function sameEndpoints(current: WantedObject, wanted: WantedObject): boolean {
