@@ -152,7 +152,6 @@ const directoryLayers = {
 };
 
 const directoryRules = Object.keys(allowed).flatMap((name) => {
-  if (directoryLayers[name] === null) return [];
   const layers = directoryLayers[name] ?? [];
   const src = `^packages/${name}/src/`;
   const rule = (from, lower) => ({

@@ -77,7 +77,7 @@ test('the sample has no warnings, and init understands it with its options uncom
     parseConfig(initConfig, 'f'),
     '10.0.0.1',
   );
-  assert.deepEqual([warnings, clusterName, extraArgs], [[], 'a', { apiserver: ['--audit-log-path=/var/log/audit.log'] }]);
+  assert.deepEqual([warnings, clusterName, extraArgs], [[], 'a', { apiserver: ['--event-ttl=4h'] }]);
   assert.deepEqual(uploads[0], ['ca.crt', externalStore?.caFile]);
   assert.match(kubeletConfiguration ?? '', /"maxPods":110/);
   assert.ok(initFlags.includes('--load-balancer-addresses=192.0.2.200-192.0.2.220'));

@@ -37,7 +37,7 @@ spec:
     clusterName: ${JSON.stringify(name)}
     # dnsDomain: cluster.local
     # maxPods: 110
-    # apiserverArgs: [audit-log-path=/var/log/audit.log]
+    # apiserverArgs: [event-ttl=4h]
   # To use an existing etcd, remove the etcd role group. The files are read on this machine.
   # etcd:
   #   type: external

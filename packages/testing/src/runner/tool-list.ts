@@ -31,6 +31,7 @@ export const systemTools: Packages = {
   dockerd: 'docker.io',
   faketime: 'faketime',
   git: 'git',
+  h2load: 'nghttp2-client',
   iptables: 'iptables',
   'mkfs.ext4': 'e2fsprogs',
   newuidmap: 'uidmap',
