@@ -47,3 +47,4 @@ export {
   randomSuffix,
   seededRandom,
 } from './random.js';
+export { verifiedSubject } from './verified-subject.js';

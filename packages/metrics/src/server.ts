@@ -1,7 +1,7 @@
 import { createServer } from 'node:https';
 import type { TLSSocket } from 'node:tls';
 import { StatusError, statusErrors } from '@flotilla/api';
-import { errorMessage, type Logger } from '@flotilla/base';
+import { errorMessage, type Logger, verifiedSubject } from '@flotilla/base';
 import { createApp, rejectionCode } from '@flotilla/http/server';
 import { listen, type ReloadingTls } from '@flotilla/process';
 import {
@@ -73,7 +73,6 @@ export async function serveMetrics({ address, port, tls, proxies, source, log }:
 }
 
 function isProxy(socket: TLSSocket, names: readonly string[]): boolean {
-  // A resumed TLS 1.3 session is `authorized` even if it never had a certificate.
-  const subject = socket.authorized ? socket.getPeerCertificate().subject : undefined;
+  const subject = verifiedSubject(socket);
   return subject !== undefined && (names.length === 0 || names.includes(String(subject.CN)));
 }

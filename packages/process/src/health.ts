@@ -2,7 +2,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import { errorMessage, type Logger } from '@flotilla/base';
+import { errorMessage, type Logger, verifiedSubject } from '@flotilla/base';
 import { listen } from './listen.js';
 import type { Metrics } from './metrics.js';
 import { metricsText } from './metrics-text.js';
@@ -117,8 +117,7 @@ async function refusalOf(
   const matches = (open: string) => (open.endsWith('*') ? path.startsWith(open.slice(0, -1)) : path === open);
   const isOpen = delegation?.openPaths.some(matches) ?? (tls?.clientCa === undefined || path !== '/metrics');
   const socket = request.socket as TLSSocket; // read only under TLS
-  // A resumed TLS 1.3 session is `authorized` even if it never had a certificate.
-  const verified = tls?.clientCa !== undefined && socket.authorized && socket.getPeerCertificate().subject !== undefined;
+  const verified = tls?.clientCa !== undefined && verifiedSubject(socket) !== undefined;
   if (isOpen || (verified && delegation?.authorizeCertificates !== true)) return undefined;
   return access === undefined
     ? { code: 401, text: 'Unauthorized: /metrics requires a client certificate\n' }

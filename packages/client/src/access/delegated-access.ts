@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import type { TLSSocket } from 'node:tls';
-import { type Clock, errorMessage } from '@flotilla/base';
+import { type Clock, errorMessage, verifiedSubject } from '@flotilla/base';
 import type { ApiClient } from '../api-client.js';
 import { accessCacheEntriesMax } from '../limits.js';
 import { ExpiringCache } from './expiring-cache.js';
@@ -49,8 +49,7 @@ export class DelegatedAccess {
   /** @returns undefined for who shows no credential, or none that is good @throws when the API server cannot be asked */
   async userOf(request: IncomingMessage): Promise<AccessUser | undefined> {
     const socket = request.socket as TLSSocket; // an HTTPS server's sockets are TLS sockets
-    // A resumed TLS 1.3 session is `authorized` even if it never had a certificate.
-    const subject = socket.authorized ? socket.getPeerCertificate().subject : undefined;
+    const subject = verifiedSubject(socket);
     if (subject !== undefined) {
       const { CN: name, O: organizations = [] } = subject;
       return { username: String(name), groups: [organizations].flat().concat('system:authenticated') };

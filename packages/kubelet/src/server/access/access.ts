@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import type { TLSSocket } from 'node:tls';
-import type { Clock } from '@flotilla/base';
+import { type Clock, verifiedSubject } from '@flotilla/base';
 import { type AccessTtls, type ApiClient, DelegatedAccess } from '@flotilla/client';
 import type { KubeletSettings } from '../../configuration/kubelet-configuration.js';
 import { HttpError } from '../http-error.js';
@@ -21,8 +21,7 @@ export class Access {
   /** @throws HttpError 401 or 403; another error when the API server cannot be asked */
   async check(request: IncomingMessage, path: string): Promise<void> {
     const socket = request.socket as TLSSocket; // an HTTPS server's sockets are TLS sockets
-    // A resumed TLS 1.3 session is `authorized` even if it never had a certificate.
-    const hasCertificate = socket.authorized && socket.getPeerCertificate().subject !== undefined;
+    const hasCertificate = verifiedSubject(socket) !== undefined;
     const user = hasCertificate || this.#acceptsTokens ? await this.#access.userOf(request) : undefined;
     if (user === undefined) throw new HttpError(401, 'Unauthorized');
     const { verb, subresources } = accessOf(request.method ?? '', path);
