@@ -47,7 +47,7 @@ test('of two pods that find one volume, one gets it; a volume that cannot be mad
   cluster.storage.setClaim('rose', wants('made'));
   cluster.create(user('rose', 'rose'));
   await turns();
-  cluster.storage.setClaim('rose', wants('made')); // without the node that was chosen: whoever makes volumes has given it up
+  cluster.storage.setClaim('rose', wants('made')); // without the selected node: the provisioner has removed it
   await turns();
   assert.deepEqual(cluster.failures.at(-1)?.message, 'provisioning failed for PVC "rose"');
 });

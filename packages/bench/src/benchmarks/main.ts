@@ -35,5 +35,6 @@ if (bench === undefined) {
   console.error(`usage: pnpm bench <${Object.keys(benches).join('|')}>`);
   process.exit(1);
 }
+process.setMaxListeners(0); // every server of every round adds an exit handler
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1)); // exit handlers stop what was started
 await bench(args);

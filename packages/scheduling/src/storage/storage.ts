@@ -24,7 +24,7 @@ export interface Storage {
   capacities(): readonly CSIStorageCapacity[];
   /** Sets a volume aside for a claim; the volume binder does the rest. @throws StatusError Conflict when somebody was faster */
   reserve(volume: Volume, claim: Claim, signal: AbortSignal): Promise<void>;
-  /** Asks for a volume on a node, of whoever makes volumes of the claim's class. */
+  /** Requests a volume on a node from the provisioner of the claim's StorageClass. */
   request(claim: Claim, nodeName: string, signal: AbortSignal): Promise<void>;
   /** Resolves at the next change of a claim. */
   changed(signal: AbortSignal): Promise<void>;

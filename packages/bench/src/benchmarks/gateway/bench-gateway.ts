@@ -20,7 +20,7 @@ export async function benchGateway(): Promise<void> {
   if (!hasNginx) throw new Error('nginx is not installed; it is both the backend and the peer');
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-bench-'));
   process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
-  chmodSync(folder, 0o755); // nginx's workers are somebody else
+  chmodSync(folder, 0o755); // nginx's workers run as another user
   const authority = new TestAuthority();
   const certificate = authority.issue({ commonName: 'gateway', hosts: ['127.200.0.2', '127.200.0.3'] });
   await startBackend(folder);

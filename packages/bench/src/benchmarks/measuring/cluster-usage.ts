@@ -1,4 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
+import { pssBytes } from './process-usage.js';
 
 /** What one process of a cluster uses. */
 export interface ClusterProcess {
@@ -31,14 +32,13 @@ export function clusterUsage(stateDir: string): Map<number, ClusterProcess> {
       const belongs = command.includes(stateDir) || environ.includes(stateDir) || found.has(parent);
       if (!belongs || pid === process.pid) continue;
       const rss = /^VmRSS:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1];
-      const pss = /^Pss:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8'))?.[1];
       const name = /--name=(\S+)|--hostname-override=(\S+)/.exec(command);
       const component = /main\.js (\S+)/.exec(command)?.[1] ?? 'pod';
       found.set(pid, {
         name: `${component} ${name?.[1] ?? name?.[2] ?? ''}`,
         ticks: (fields[11] ?? 0) + (fields[12] ?? 0),
         rssBytes: Number(rss ?? 0) * 1_024,
-        pssBytes: Number(pss ?? 0) * 1_024,
+        pssBytes: pssBytes(pid),
       });
     } catch {
       // Ended while it was looked at.

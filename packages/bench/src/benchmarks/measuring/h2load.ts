@@ -3,8 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { output } from '@flotilla/e2e/harness/command.js';
 import { requiredProgram } from '../../servers/programs.js';
-import { processUsage } from './process-usage.js';
-import { Latencies } from './statistics.js';
+import { totalCpuMs } from './process-usage.js';
 
 export interface Load {
   /** Each connection requests them in this order, and starts over after the last. */
@@ -22,8 +21,6 @@ export interface Load {
 
 export interface LoadFigures {
   readonly perSecond: number;
-  readonly p50Ms: number;
-  readonly p99Ms: number;
   /** CPU time of all servers per request. */
   readonly cpuUs: number;
   /** The number of responses by status code; -1 counts reset streams. */
@@ -33,24 +30,21 @@ export interface LoadFigures {
 /** Runs nghttp2's load generator, a client that is tuned for neither server. */
 export async function h2load(load: Load): Promise<LoadFigures> {
   const directory = mkdtempSync(join(tmpdir(), 'flotilla-h2load-'));
-  const cpuMs = () => load.pids.reduce((sum, pid) => sum + processUsage(pid).cpuMs, 0);
   try {
     const log = join(directory, 'log');
     const args = [...argumentsOf(load, directory), `--log-file=${log}`];
-    const beforeMs = cpuMs();
+    const beforeMs = totalCpuMs(load.pids);
     const summary = await output(requiredProgram('h2load'), args, { timeoutMs: 600_000 });
-    const usedMs = cpuMs() - beforeMs;
-    const latencies = new Latencies();
+    const usedMs = totalCpuMs(load.pids) - beforeMs;
+    const lines = readFileSync(log, 'utf8').split('\n').slice(0, -1);
+    if (lines.length === 0) throw new Error(`h2load completed no request:\n${summary}`);
     const statuses = new Map<number, number>();
-    for (const line of readFileSync(log, 'utf8').split('\n').slice(0, -1)) {
-      const [, status = -1, durationUs = 0] = line.split('\t').map(Number);
+    for (const line of lines) {
+      const [, status = -1] = line.split('\t').map(Number);
       statuses.set(status, (statuses.get(status) ?? 0) + 1);
-      latencies.add(durationUs / 1_000);
     }
-    if (latencies.count === 0) throw new Error(`h2load completed no request:\n${summary}`);
-    const { p50Ms, p99Ms } = latencies.quantiles();
     const perSecond = Number(/finished in .*?, ([\d.]+) req\/s/.exec(summary)?.[1]);
-    return { perSecond, p50Ms, p99Ms, cpuUs: (usedMs * 1_000) / latencies.count, statuses };
+    return { perSecond, cpuUs: (usedMs * 1_000) / lines.length, statuses };
   } finally {
     rmSync(directory, { recursive: true });
   }

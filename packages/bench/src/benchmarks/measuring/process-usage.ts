@@ -22,5 +22,10 @@ export function processUsage(pid: number): Usage {
 
 /** Private memory plus the process's share of shared pages, so that sizes can be added up. */
 export function pssBytes(pid: number): number {
-  return Number(/^Pss:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8'))?.[1]) * 1_024;
+  return Number(/^Pss:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8'))?.[1] ?? 0) * 1_024;
+}
+
+/** The CPU time of these processes together. */
+export function totalCpuMs(pids: Iterable<number>): number {
+  return [...pids].reduce((sum, pid) => sum + processUsage(pid).cpuMs, 0);
 }

@@ -8,7 +8,7 @@ import { ServerUnderTest } from '../../servers/server-under-test.js';
 import { writeKubeconfig } from '../../servers/write-kubeconfig.js';
 import { hollowDeployment } from '../cluster/bench-cluster.js';
 import { HollowProcess } from '../cluster/hollow-process.js';
-import { processUsage, pssBytes } from '../measuring/process-usage.js';
+import { processUsage, pssBytes, totalCpuMs } from '../measuring/process-usage.js';
 import type { Figures } from '../measuring/rounds.js';
 import { mebibyte } from '../measuring/units.js';
 
@@ -57,13 +57,16 @@ export function measureDeployment(subject: Subject): Promise<Figures> {
 /** A control plane without nodes or clients. */
 export function measureIdle(subject: Subject): Promise<Figures> {
   return withControlPlane(subject, async ({ pids }) => {
-    const sum = (values: Iterable<number>) => [...values].reduce((total, value) => total + value, 0);
     await sleep(settleMs);
-    const beforeMs = sum(cpuMs(pids).values());
+    const beforeMs = totalCpuMs(pids.values());
     await sleep(idleMs);
     const sizes = new Map([...pids].map(([name, pid]) => [`PSS of the ${name}, MiB`, pssBytes(pid) / mebibyte]));
-    const percent = ((sum(cpuMs(pids).values()) - beforeMs) * 100) / idleMs;
-    return { 'CPU, % of a core': percent, 'PSS, MiB': sum(sizes.values()), ...Object.fromEntries(sizes) };
+    const percent = ((totalCpuMs(pids.values()) - beforeMs) * 100) / idleMs;
+    return {
+      'CPU, % of a core': percent,
+      'PSS, MiB': [...sizes.values()].reduce((sum, size) => sum + size, 0),
+      ...Object.fromEntries(sizes),
+    };
   });
 }
 
