@@ -173,6 +173,9 @@ importers:
       '@flotilla/testing':
         specifier: workspace:*
         version: link:../testing
+      commander:
+        specifier: 14.0.3
+        version: 14.0.3
       undici:
         specifier: 7.30.2
         version: 7.30.2(patch_hash=c11fe38049797c58647bbbad15954b813e2a08deb8fc909cd8c4f840bd0933f1)
@@ -659,6 +662,9 @@ importers:
       '@flotilla/tracing':
         specifier: workspace:*
         version: link:../tracing
+      commander:
+        specifier: 14.0.3
+        version: 14.0.3
       undici:
         specifier: 7.30.2
         version: 7.30.2(patch_hash=c11fe38049797c58647bbbad15954b813e2a08deb8fc909cd8c4f840bd0933f1)

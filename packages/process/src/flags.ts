@@ -71,7 +71,8 @@ function parseDurationFlag(text: string): number {
   }
 }
 
-function parseInteger(text: string, bounds: { readonly min?: number; readonly max?: number }): number {
+/** @throws InvalidArgumentError */
+export function parseInteger(text: string, bounds: { readonly min?: number; readonly max?: number }): number {
   const value = Number(text);
   if (!/^[+-]?\d+$/.test(text) || !Number.isSafeInteger(value)) throw new InvalidArgumentError(`"${text}" is not an integer`);
   if (bounds.min !== undefined && value < bounds.min) throw new InvalidArgumentError(`must be at least ${bounds.min}`);

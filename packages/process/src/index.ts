@@ -15,7 +15,7 @@ export {
 export { parseDuration } from './duration.js';
 export { checkFeatureGates, type FeatureGates, isFeatureGate, parseFeatureGates } from './feature-gates.js';
 export { addFlagTable, checkFlagTable, type FlagTable, type IgnoredSetting, ignoredFlags, rejectedFlags } from './flag-table.js';
-export { booleanFlag, durationFlag, hasCloudController, integerFlag, listFlag, requiredFlag } from './flags.js';
+export { booleanFlag, durationFlag, hasCloudController, integerFlag, listFlag, parseInteger, requiredFlag } from './flags.js';
 export { type HealthCheck, type HealthOptions, type HealthServer, runChecks, serveHealth } from './health.js';
 export { collectWhenQuiet } from './idle-gc.js';
 export {

@@ -1,15 +1,13 @@
 import type { Ask } from '@flotilla/apiserver/internal/testing/ask.js';
 import type { Random } from '@flotilla/base';
+import type { Option } from 'commander';
 
 export interface Servers {
   readonly ours: Ask;
   readonly theirs: Ask;
 }
 
-/** What the flags say, by their names. */
-type Flags = Readonly<Record<string, string | undefined>>;
-
-export interface Run {
+export interface Run<Flags> {
   readonly servers: Servers;
   readonly flags: Flags;
   /** The same seed makes the same requests. */
@@ -21,13 +19,12 @@ export interface Run {
   print(line: string): void;
 }
 
-/** One sort of requests that are given to both servers. */
-export interface Comparison {
+/** One kind of request that is sent to both servers. */
+export interface Comparison<Flags> {
   /** For the help: what is compared. */
   readonly what: string;
-  /** Flags of its own, each with what it says. */
-  readonly flags: Readonly<Record<string, string>>;
+  readonly options: readonly Option[];
   readonly cases: number;
   /** Prints each sort of difference once. @returns how many there are */
-  compare(run: Run): Promise<number>;
+  compare(run: Run<Flags>): Promise<number>;
 }

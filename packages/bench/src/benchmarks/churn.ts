@@ -1,26 +1,30 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { TestCluster } from '@flotilla/e2e/harness/cluster.js';
+import { parseInteger } from '@flotilla/process';
+import { Command } from 'commander';
 import { clusterUsage } from './measuring/cluster-usage.js';
 import { PodTimer } from './node/pod-timer.js';
 
 const podsPerRound = 40;
 const minuteMs = 60_000;
 
-/**
- * What the default cluster keeps in memory after busy times: before, right after so many rounds of 40 pods made and deleted, and ten minutes
- * later. Sizes are proportional, so that pages which processes share count once.
- * @param args the number of rounds, 61 by default, and the minutes of rest, 10 by default
- */
-export async function benchChurn([rounds = '61', restMinutes = '10']: readonly string[]): Promise<void> {
+/** Memory is PSS, so that pages which processes share count once. */
+export const benchChurn: Command = new Command('churn')
+  .description(`The default cluster's memory before and after creating and deleting pods, and after a rest`)
+  .argument('[rounds]', `rounds of ${podsPerRound} pods`, (text) => parseInteger(text, { min: 1 }), 61)
+  .argument('[minutes]', 'duration of the rest', (text) => parseInteger(text, { min: 0 }), 10)
+  .action(measure);
+
+async function measure(rounds: number, restMinutes: number): Promise<void> {
   const cluster = await TestCluster.start({ hosts: 'namespaces' });
   try {
     const timer = new PodTimer(await cluster.client());
     await timer.start();
     await sleep(minuteMs);
     const moments = [['at the start', sizes(cluster.stateDir)]] as [string, ReadonlyMap<string, number>][];
-    for (let round = 0; round < Number(rounds); round++) await timer.run(podsPerRound);
+    for (let round = 0; round < rounds; round++) await timer.run(podsPerRound);
     moments.push([`after ${rounds} rounds of ${podsPerRound} pods`, sizes(cluster.stateDir)]);
-    await sleep(Number(restMinutes) * minuteMs);
+    await sleep(restMinutes * minuteMs);
     moments.push([`${restMinutes} minutes later`, sizes(cluster.stateDir)]);
     timer.stop();
     const components = new Set(moments.flatMap(([, found]) => [...found.keys()]));

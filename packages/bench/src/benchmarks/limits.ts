@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { checkout } from '@flotilla/e2e/harness/cluster.js';
 import type { RecordedDuration } from '@flotilla/testing';
+import { Command } from 'commander';
 
 /** The test files that call `recordDuration`. */
 const scenarios = [
@@ -12,11 +13,12 @@ const scenarios = [
   'packages/e2e/src/machine-faults.test.ts',
 ];
 
-/**
- * Runs the fault scenarios one at a time and compares recovery times with their limits. Exits with 1 if one is exceeded.
- * @param files test files to run instead of all scenarios
- */
-export function benchLimits(files: readonly string[]): void {
+export const benchLimits: Command = new Command('limits')
+  .description('Run the fault scenarios one at a time; exit with 1 if a recovery time exceeds its limit')
+  .argument('[files...]', 'test files to run instead of all scenarios')
+  .action(check);
+
+function check(files: readonly string[]): void {
   const directory = mkdtempSync(join(tmpdir(), 'flotilla-limits-'));
   process.once('exit', () => rmSync(directory, { recursive: true }));
   const records = join(directory, 'durations');

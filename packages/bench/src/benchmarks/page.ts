@@ -2,6 +2,7 @@ import { loadavg } from 'node:os';
 import { kinds } from '@flotilla/api';
 import { findBrowser, startBrowser } from '@flotilla/e2e/harness/browser.js';
 import { TestCluster } from '@flotilla/e2e/harness/cluster.js';
+import { Command } from 'commander';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { median } from './measuring/statistics.js';
 
@@ -19,8 +20,11 @@ interface Round {
   readonly frameCpuMs: number;
 }
 
-/** How soon a browser without a cache shows a list of 10,000 pods, and what scrolling in it takes. */
-export async function benchPage(): Promise<void> {
+export const benchPage: Command = new Command('page')
+  .description('The dashboard in a browser without a cache: loading and scrolling a list of 10,000 pods')
+  .action(benchList);
+
+async function benchList(): Promise<void> {
   const executable = findBrowser();
   if (executable === undefined) throw new Error('Chromium is not installed');
   const cluster = await TestCluster.start({ hosts: 'namespaces', nodes: 1, controlPlanes: 1, bare: true, dashboard: true });

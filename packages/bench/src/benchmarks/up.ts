@@ -1,5 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { TestCluster } from '@flotilla/e2e/harness/cluster.js';
+import { parseInteger } from '@flotilla/process';
+import { Command } from 'commander';
 import { clusterUsage } from './measuring/cluster-usage.js';
 import { ticksPerSecond } from './measuring/process-usage.js';
 
@@ -7,20 +9,20 @@ import { ticksPerSecond } from './measuring/process-usage.js';
 const settleMs = 60_000;
 const idleMs = 30_000;
 
-/**
- * How long a new cluster takes from `up` to the example's answer, on a built tree, and what the whole of it uses when nobody
- * asks anything of it: CPU of one core, and memory, pods and their shims included.
- * @param args the number of runs, 5 by default
- */
-export async function benchUp([runs = '5']: readonly string[]): Promise<void> {
+export const benchUp: Command = new Command('up')
+  .description(`The time from "up" until the example responds; then the idle cluster's CPU and memory, pods included`)
+  .argument('[runs]', 'clusters to start', (text) => parseInteger(text, { min: 1 }), 5)
+  .action(measure);
+
+async function measure(runs: number): Promise<void> {
   const seconds: number[] = [];
-  for (let run = 1; run <= Number(runs); run++) {
+  for (let run = 1; run <= runs; run++) {
     const beganMs = performance.now();
     const cluster = await TestCluster.start({ hosts: 'namespaces' });
     seconds.push((performance.now() - beganMs) / 1_000);
     console.log(`run ${run}: ${seconds.at(-1)?.toFixed(1)} s`);
     try {
-      if (run === Number(runs)) await measureIdle(cluster);
+      if (run === runs) await measureIdle(cluster);
     } finally {
       await cluster.wipe();
     }

@@ -1,47 +1,42 @@
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
+import { Command } from 'commander';
+import { matchingOption } from '../options.js';
 import type { Programs } from '../servers/control-loops.js';
 import { differencesOf } from './differences.js';
 import { stories } from './stories/index.js';
 import { type Telling, tellStories } from './tell-stories.js';
 
-const text = { type: 'string' } as const;
-const { values: flags } = parseArgs({
-  options: { 'controller-manager': text, scheduler: text, only: text, keep: text, help: { type: 'boolean' } },
-});
+const command: Command = new Command('pnpm compare-controllers')
+  .description(
+    `Run the same scenarios twice against Flotilla's API server: with kube-controller-manager and kube-scheduler, then with Flotilla's. Prints how the resulting objects differ: "-" Kubernetes, "+" Flotilla.`,
+  )
+  .option('--controller-manager <path>', 'the stock kube-controller-manager')
+  .option('--scheduler <path>', 'the stock kube-scheduler')
+  .addOption(matchingOption(Object.keys(stories)))
+  .option('--keep <directory>', 'save results and logs there; the next run reuses the results of Kubernetes');
+const { only, keep, ...theirs } = command.parse().opts<Programs & { only: readonly string[]; keep?: string }>();
 const print = (line: string) => void process.stdout.write(`${line}\n`);
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1)); // what was started is ended
 
-const chosen = Object.entries(stories).filter(([name]) => flags.only === undefined || new RegExp(flags.only).test(name));
-const theirs: Programs = {
-  ...(flags['controller-manager'] !== undefined && { controllerManager: flags['controller-manager'] }),
-  ...(flags.scheduler !== undefined && { scheduler: flags.scheduler }),
-};
-if (flags.help === true || chosen.length === 0) {
-  print(usage());
-  process.exit(1);
-}
-
-const folder = flags.keep ?? mkdtempSync(join(tmpdir(), 'flotilla-comparison-'));
+const chosen = Object.entries(stories).filter(([name]) => only.includes(name));
+const folder = keep ?? mkdtempSync(join(tmpdir(), 'flotilla-comparison-'));
 mkdirSync(folder, { recursive: true });
 process.once('exit', () => {
-  if (flags.keep === undefined) rmSync(folder, { recursive: true, force: true });
+  if (keep === undefined) rmSync(folder, { recursive: true, force: true });
 });
 const fileOf = (whose: string) => join(folder, `${whose}.json`);
 const known = recorded(fileOf('theirs'));
 const unknown = chosen.filter(([name]) => known[name] === undefined);
 if (unknown.length > 0) {
-  if (Object.keys(theirs).length === 0) {
-    print(usage());
-    process.exit(1);
-  }
-  print("\nKubernetes' own:");
+  if (Object.keys(theirs).length === 0)
+    command.error('error: nothing to compare with; pass --controller-manager and --scheduler');
+  print('\nKubernetes:');
   Object.assign(known, await tellStories(Object.fromEntries(unknown), theirs, join(folder, 'theirs'), print));
   writeFileSync(fileOf('theirs'), JSON.stringify(known));
 }
-print('\nours:');
+print('\nFlotilla:');
 const ours = await tellStories(Object.fromEntries(chosen), {}, join(folder, 'ours'), print);
 writeFileSync(fileOf('ours'), JSON.stringify(ours));
 let differences = 0;
@@ -52,14 +47,4 @@ process.exitCode = differences === 0 ? 0 : 1;
 function recorded(file: string): Record<string, Telling[string]> {
   if (!existsSync(file)) return {};
   return JSON.parse(readFileSync(file, 'utf8')) as Record<string, Telling[string]>; // written here
-}
-
-function usage(): string {
-  return `usage: pnpm compare-controllers --controller-manager PATH --scheduler PATH [--only EXPRESSION] [--keep DIR]
-
-Runs the same scenarios twice against Flotilla's API server: with kube-controller-manager and kube-scheduler, then with Flotilla's.
-Prints how the resulting objects differ: "-" Kubernetes, "+" Flotilla.
-
-  --only EXPRESSION  run only the scenarios whose name matches: ${Object.keys(stories).join(', ')}
-  --keep DIR         save results and logs there; the Kubernetes results are reused by the next run`;
 }

@@ -1,32 +1,31 @@
-import { parseArgs } from 'node:util';
 import { TestServer } from '@flotilla/apiserver/internal/testing/api-servers.js';
+import { Command } from 'commander';
+import { integerOption, namesOption } from '../options.js';
 import { decoderTargets } from './decoders.js';
 import { attack, FuzzFailure } from './fuzz.js';
 import { serverTarget } from './server-target.js';
 
-/**
- * `pnpm fuzz --seeds 1000` runs on where the tests stop; `pnpm fuzz --seed 17` replays one attack, `--only CEL` one decoder's share, `--only server` a whole
- * server's.
- * Prints the seed, the decoder and its input, and ends with status 1 when a decoder failed.
- */
-const { values } = parseArgs({
-  options: {
-    seed: { type: 'string', default: '1' },
-    seeds: { type: 'string', default: '1' },
-    cases: { type: 'string', default: '1500' },
-    only: { type: 'string' },
-  },
-});
-const first = Number(values.seed);
-const seeds = Number(values.seeds);
+const {
+  seed: first,
+  seeds,
+  cases,
+  only,
+} = new Command('pnpm fuzz')
+  .description('Fuzz the decoders and the API server. Prints the seed, target and input of each failure, and then exits with 1.')
+  .addOption(integerOption('seed', 'the first seed; the same seed generates the same inputs', 1, 0))
+  .addOption(integerOption('seeds', 'number of seeds', 1))
+  .addOption(integerOption('cases', 'inputs per seed', 1_500))
+  .addOption(namesOption('only', 'targets', [...decoderTargets.map(({ name }) => name), 'server']))
+  .parse()
+  .opts<{ seed: number; seeds: number; cases: number; only: readonly string[] }>();
 const server = await TestServer.start();
-const targets = [...decoderTargets, serverTarget(server)].filter(({ name }) => values.only === undefined || name === values.only);
+const targets = [...decoderTargets, serverTarget(server)].filter(({ name }) => only.includes(name));
 const print = (line: string) => process.stdout.write(`${line}\n`);
 let failures = 0;
 
 for (let seed = first; seed < first + seeds; seed++) {
   try {
-    await attack(targets, seed, Number(values.cases));
+    await attack(targets, seed, cases);
   } catch (error) {
     if (!(error instanceof FuzzFailure)) throw error;
     failures += 1;

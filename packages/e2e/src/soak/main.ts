@@ -2,34 +2,15 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
+import { integerFlag } from '@flotilla/process';
 import { program, requires } from '@flotilla/testing';
+import { Command, InvalidArgumentError, Option } from 'commander';
 import { machineHosts } from '../harness/requirements.js';
 import { cleanUp, soak } from './soak.js';
 import { hosts, SoakCluster } from './soak-cluster.js';
 import { Workload } from './workload.js';
 
-const usage = 'Usage: pnpm soak [--seed N] [--minutes M]    N: an integer, default 1; M: up to 1440, default 15';
 const problemsShownMax = 30;
-
-function fail(message: string): never {
-  console.error(message);
-  process.exit(2);
-}
-
-function readFlags(): { readonly seed: number; readonly minutes: number; readonly isolated: boolean } {
-  try {
-    const { values } = parseArgs({
-      options: { seed: { type: 'string' }, minutes: { type: 'string' }, isolated: { type: 'boolean' } },
-    });
-    const [seed, minutes] = [Number(values.seed ?? 1), Number(values.minutes ?? 15)];
-    return Number.isInteger(seed) && minutes > 0 && minutes <= 1_440
-      ? { seed, minutes, isolated: values.isolated === true }
-      : fail(usage);
-  } catch {
-    return fail(usage);
-  }
-}
 
 function log(line: string): void {
   console.log(`${new Date().toISOString()} ${line}`);
@@ -45,10 +26,21 @@ async function saveLogs(cluster: SoakCluster): Promise<void> {
   log(`logs are in ${directory}`);
 }
 
-const { seed, minutes, isolated } = readFlags();
+function parseMinutes(text: string): number {
+  const minutes = Number(text);
+  if (minutes > 0 && minutes <= 1_440) return minutes;
+  throw new InvalidArgumentError('must be a number above 0, up to 1440');
+}
+
+const command = new Command('pnpm soak')
+  .description('Inject faults into a cluster of machines and check its guarantees. Requires root; exits with 1 on a violation.')
+  .option('--minutes <number>', 'how long to inject faults', parseMinutes, 15)
+  .addOption(new Option('--isolated').hideHelp());
+integerFlag(command, 'seed', 'fixes the sequence of faults', 1);
+const { seed, minutes, isolated } = command.parse().opts<{ seed: number; minutes: number; isolated?: true }>();
 if (!isolated) {
   const { skip } = requires(machineHosts, program('containerd'));
-  if (skip !== false) fail(`The soak test ${skip}; "scripts/test all" installs its tools.`);
+  if (skip !== false) command.error(`The soak test ${skip}; "scripts/test all" installs its tools.`, { exitCode: 2 });
   // No route leads out of these namespaces, and every process and mount in them ends with this one.
   const namespaces = ['--net', '--pid', '--kill-child', '--mount-proc', 'sh', '-c', 'ip link set lo up && "$@"; exit $?', 'sh'];
   process.exit(spawnSync('unshare', [...namespaces, ...process.argv, '--isolated'], { stdio: 'inherit' }).status ?? 1);

@@ -1,27 +1,20 @@
-import { parseArgs } from 'node:util';
+import { integerFlag } from '@flotilla/process';
+import { Command, Option } from 'commander';
 import { mutations } from './mutations/index.js';
-import { SimulationFailure, type SimulationOptions, simulate } from './simulation.js';
+import { defaultDurationMs, SimulationFailure, type SimulationOptions, simulate } from './simulation.js';
 
-/**
- * `pnpm sim --seeds 1000` runs more seeds than the tests; `pnpm sim --seed 17` replays one history.
- * Prints the seed, the violated guarantee and, for a single seed, the last events. Exits with status 1 after a violation.
- */
-const { values } = parseArgs({
-  options: {
-    seed: { type: 'string', default: '1' },
-    seeds: { type: 'string', default: '1' },
-    members: { type: 'string', default: '3' },
-    /** Virtual milliseconds under faults. */
-    duration: { type: 'string' },
-    mutation: { type: 'string' },
-  },
-});
-const firstSeed = Number(values.seed);
-const seeds = Number(values.seeds);
+const command = new Command('pnpm sim')
+  .description(
+    'Simulate the store. Prints each violation with its seed, and for a single seed the last events; then exits with 1.',
+  )
+  .addOption(new Option('--members <count>', 'founding members').choices(['3', '5']).default('3'))
+  .addOption(new Option('--mutation <name>', 'plant a bug').choices(mutations.map(({ name }) => name)));
+integerFlag(command, 'seed', 'the first seed; the same seed replays the same history', 1, { min: 0 });
+integerFlag(command, 'seeds', 'number of seeds', 1, { min: 1 });
+integerFlag(command, 'duration', 'virtual milliseconds under faults', defaultDurationMs, { min: 1 });
+const values = command.parse().opts<{ seed: number; seeds: number; duration: number; members: string; mutation?: string }>();
+const { seed: firstSeed, seeds } = values;
 const mutation = mutations.find(({ name }) => name === values.mutation);
-if (values.mutation !== undefined && mutation === undefined) {
-  throw new Error(`unknown mutation; use one of:\n${mutations.map(({ name }) => `  ${name}`).join('\n')}`);
-}
 const print = (line: string) => process.stdout.write(`${line}\n`);
 const beganMs = performance.now();
 let operations = 0;
@@ -47,8 +40,9 @@ process.exitCode = failures === 0 ? 0 : 1;
 
 function optionsOf(seed: number): SimulationOptions {
   return {
-    ...{ seed, members: values.members === '5' ? 5 : 3 },
-    ...(values.duration === undefined ? {} : { durationMs: Number(values.duration) }),
+    seed,
+    members: values.members === '5' ? 5 : 3,
+    durationMs: values.duration,
     ...(mutation === undefined
       ? {}
       : { plant: mutation.plant(), ...(mutation.faults === undefined ? {} : { faults: mutation.faults }) }),

@@ -53,6 +53,7 @@ export class SimulationFailure extends Error {
 
 const clients = 4;
 const watchers = 3;
+export const defaultDurationMs = 6_000;
 /** Until members have recovered, clients have seen it, and every lease has run out. */
 const recoveryMs = 1_500;
 const calmMs = 7_000;
@@ -64,7 +65,7 @@ const writeWithinMs = 3_000;
  * @throws SimulationFailure that names the promise that was broken
  */
 export async function simulate(options: SimulationOptions): Promise<SimulationResult> {
-  const { seed, durationMs = 6_000 } = options;
+  const { seed, durationMs = defaultDurationMs } = options;
   const random = seededRandom(seed);
   const queue = new EventQueue();
   const recorder = new Recorder(queue);

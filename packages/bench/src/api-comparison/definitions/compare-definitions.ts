@@ -1,6 +1,7 @@
 import type { Ask } from '@flotilla/apiserver/internal/testing/ask.js';
 import type { Reply } from '@flotilla/apiserver/internal/testing/https-call.js';
 import { pick } from '@flotilla/base';
+import { integerOption } from '../../options.js';
 import type { Comparison, Run } from '../comparison.js';
 import { shrink } from '../shrink.js';
 import { compareReplies } from './compare-replies.js';
@@ -9,24 +10,26 @@ import { randomValue } from './random-values.js';
 
 const crds = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 
-export const definitions: Comparison = {
+type Flags = { readonly objects: number };
+
+export const definitions: Comparison<Flags> = {
   what: 'validate CustomResourceDefinitions, and objects of those that both servers accept',
-  flags: { objects: 'objects per accepted definition (default: 0)' },
+  options: [integerOption('objects', 'objects per accepted definition', 0, 0)],
   cases: 200,
   compare: (run) => new DefinitionComparison(run).compare(),
 };
 
 class DefinitionComparison {
-  readonly #run: Run;
+  readonly #run: Run<Flags>;
   readonly #known = new Set<string>();
 
-  constructor(run: Run) {
+  constructor(run: Run<Flags>) {
     this.#run = run;
   }
 
   async compare(): Promise<number> {
     const { random, cases, name, flags } = this.#run;
-    const objects = Number(flags['objects'] ?? 0);
+    const { objects } = flags;
     const schemas = new RandomSchemas(random, objects > 0 ? 0.04 : 0.25);
     for (let i = 0; i < cases; i++) {
       const group = `g${i}.${name}.io`;

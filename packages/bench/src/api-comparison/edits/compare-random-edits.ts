@@ -1,5 +1,6 @@
 import { pick, randomInt } from '@flotilla/base';
-import type { Comparison, Run, Servers } from '../comparison.js';
+import { integerOption, namesOption } from '../../options.js';
+import type { Comparison, Servers } from '../comparison.js';
 import { shown } from '../differences.js';
 import { shrink } from '../shrink.js';
 import { customDefinition } from './edited-custom-resource.js';
@@ -7,23 +8,23 @@ import { compareEdits, type EditDisagreement } from './edited-life.js';
 import { type EditedKind, editedKinds } from './edited-objects.js';
 import { type Edit, editSorts, RandomEdits } from './random-edits.js';
 
-export const edits: Comparison = {
+export const edits: Comparison<{ only: readonly string[]; how: readonly string[]; pause: number }> = {
   what: 'several managers apply, patch and update the same objects',
-  flags: {
-    only: 'kinds, as Pod,Deployment',
-    how: `of ${editSorts.join(',')}`,
-    pause: 'milliseconds between writes; from 3000 on, the times of managedFields are compared too',
-  },
+  options: [
+    namesOption('only', 'kinds', [...new Set(editedKinds.map(({ kind }) => kind))]),
+    namesOption('how', 'kinds of edit', editSorts),
+    integerOption('pause', 'milliseconds between writes; from 3000 on, the times of managedFields are compared too', 0, 0),
+  ],
   cases: 1_000,
 
-  async compare({ servers, flags, random, name, cases, print }: Run) {
+  async compare({ servers, flags, random, name, cases, print }) {
     await prepare(servers);
     const made = new RandomEdits(random);
-    const kinds = editedKinds.filter(({ kind }) => flags['only']?.split(',').includes(kind) ?? true);
-    const sorts = editSorts.filter((sort) => flags['how']?.split(',').includes(sort) ?? true);
+    const kinds = editedKinds.filter(({ kind }) => flags.only.includes(kind));
+    const sorts = editSorts.filter((sort) => flags.how.includes(sort));
     let names = 0;
     const compare = (kind: EditedKind, story: readonly Edit[]) =>
-      compareEdits(servers, kind, `${name}-${++names}`, story, Number(flags['pause'] ?? 0));
+      compareEdits(servers, kind, `${name}-${++names}`, story, flags.pause);
 
     const known = new Set<string>();
     for (let i = 0; i < cases; i++) {

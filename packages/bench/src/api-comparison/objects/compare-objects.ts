@@ -1,7 +1,9 @@
 import { type Definition, definitions } from '@flotilla/api';
 import { sampleNames, sampleObjects } from '@flotilla/apiserver/internal/testing/sample-objects.js';
 import { pick, type Random, randomInt } from '@flotilla/base';
-import type { Comparison, Run, Servers } from '../comparison.js';
+import { Option } from 'commander';
+import { namesOption } from '../../options.js';
+import type { Comparison, Servers } from '../comparison.js';
 import { shown } from '../differences.js';
 import { shrink } from '../shrink.js';
 import { compareLife, type Disagreement, type ObjectLife } from './object-life.js';
@@ -9,23 +11,21 @@ import { type OpenApiV2, PublishedSchemas } from './published-schemas.js';
 
 type Json = Record<string, unknown>;
 
-export const objects: Comparison = {
+const sampled = definitions.filter(({ group, plural }) => sampleObjects[`${group}/${plural}`] !== undefined);
+const resourceOf = ({ group, plural }: Definition) => (group === '' ? plural : `${group}/${plural}`);
+
+export const objects: Comparison<{ only: readonly string[]; enforce?: string }> = {
   what: 'create, get, update, update the status of and delete objects of every kind',
-  flags: {
-    only: 'kinds, as pods,apps/deployments',
-    enforce: 'the Pod Security Standard that pods are held to: baseline or restricted',
-  },
+  options: [
+    namesOption('only', 'resources', sampled.map(resourceOf)),
+    new Option('--enforce <level>', 'the Pod Security Standard that pods must meet').choices(['baseline', 'restricted']),
+  ],
   cases: 1_000,
 
-  async compare({ servers, flags, random, name, cases, print }: Run) {
+  async compare({ servers, flags, random, name, cases, print }) {
     const makeLife = await lifeMaker(servers, random, name);
-    await prepareNamespace(servers, flags['enforce']);
-    const only = flags['only']?.split(',');
-    const compared = definitions.filter(
-      ({ group, plural }) =>
-        sampleObjects[`${group}/${plural}`] !== undefined &&
-        (only?.includes(group === '' ? plural : `${group}/${plural}`) ?? true),
-    );
+    await prepareNamespace(servers, flags.enforce);
+    const compared = sampled.filter((definition) => flags.only.includes(resourceOf(definition)));
     const known = new Set<string>();
     for (let i = 0; i < cases; i++) {
       const life = makeLife(pick(random, compared));

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { Option } from 'commander';
 import type { Comparison, Run } from '../comparison.js';
 import { compareExpressions } from './compare-expressions.js';
 import { RandomExpressions } from './random-expressions.js';
@@ -6,12 +7,14 @@ import { RandomExpressions } from './random-expressions.js';
 /** Of one definition: Kubernetes bounds what all its rules may cost together. */
 const rulesAtOnce = 50;
 
-export const rules: Comparison = {
+type Flags = { readonly file?: string };
+
+export const rules: Comparison<Flags> = {
   what: 'compile CEL rules, and validate an object with them',
-  flags: { file: 'expressions, one a line, in place of those of chance' },
+  options: [new Option('--file <file>', 'expressions, one per line, instead of random ones')],
   cases: 400,
 
-  async compare(run: Run) {
+  async compare(run) {
     const { servers, name, print } = run;
     const expressions = expressionsOf(run);
     let differences = 0;
@@ -26,11 +29,11 @@ export const rules: Comparison = {
   },
 };
 
-function expressionsOf({ flags: { file }, random, cases }: Run): readonly string[] {
+function expressionsOf({ flags: { file }, random, cases }: Run<Flags>): readonly string[] {
   if (file === undefined) {
     const made = new RandomExpressions(random);
     return Array.from({ length: cases }, () => made.printable());
   }
-  const lines = readFileSync(file, 'utf8').split('\n');
+  const lines = readFileSync(file, 'utf8').split(/\r?\n/);
   return lines.filter((line) => line !== '' && !line.startsWith('#'));
 }

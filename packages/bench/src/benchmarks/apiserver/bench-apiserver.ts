@@ -1,4 +1,5 @@
-import { parseArgs } from 'node:util';
+import { Command } from 'commander';
+import { integerOption, integersOption, roundsOption, secondsOption } from '../../options.js';
 import type { Subject } from '../../servers/programs.js';
 import { ServerUnderTest } from '../../servers/server-under-test.js';
 import { processUsage } from '../measuring/process-usage.js';
@@ -7,30 +8,27 @@ import { mebibyte } from '../measuring/units.js';
 import { fanOutMs } from './fan-out.js';
 import { PodLoad } from './pod-load.js';
 
-const usage = `usage: pnpm bench apiserver [--pods 5000] [--watchers 500,5000] [--seconds 3] [--rounds 3] [--stock]
-
-One API server on three store members: requests, watch fan-out and restart. --stock also measures kube-apiserver on etcd.`;
-
-export async function benchApiserver(args: readonly string[]): Promise<void> {
-  const text = (value: string) => ({ type: 'string', default: value }) as const;
-  const flag = { type: 'boolean' } as const;
-  const options = {
-    pods: text('5000'),
-    watchers: text('500,5000'),
-    seconds: text('3'),
-    rounds: text('3'),
-    stock: flag,
-    help: flag,
-  };
-  const { values } = parseArgs({ args: [...args], options });
-  if (values.help === true) return console.log(usage);
-  const subjects: readonly Subject[] = values.stock === true ? ['flotilla', 'stock'] : ['flotilla'];
-  await inTurns(subjects, Number(values.rounds), async (subject) => {
-    const server = await ServerUnderTest.start({ subject });
-    const watchers = values.watchers.split(',').map(Number);
-    return measure(server, Number(values.pods), watchers, Number(values.seconds)).finally(() => server.wipe());
-  });
+interface Flags {
+  readonly pods: number;
+  readonly watchers: readonly number[];
+  readonly seconds: number;
+  readonly rounds: number;
+  readonly stock?: true;
 }
+
+export const benchApiserver: Command = new Command('apiserver')
+  .description('One API server on three store members: requests, watch fan-out and restart')
+  .addOption(integerOption('pods', 'pods to create, patch and delete', 5_000))
+  .addOption(integersOption('watchers', 'watchers that receive one event', [500, 5_000]))
+  .addOption(secondsOption('duration of each read load'))
+  .addOption(roundsOption())
+  .option('--stock', 'also measure kube-apiserver on etcd')
+  .action(({ pods, watchers, seconds, rounds, stock }: Flags) =>
+    inTurns<Subject>(stock ? ['flotilla', 'stock'] : ['flotilla'], rounds, async (subject) => {
+      const server = await ServerUnderTest.start({ subject });
+      return measure(server, pods, watchers, seconds).finally(() => server.wipe());
+    }),
+  );
 
 async function measure(server: ServerUnderTest, pods: number, watchers: readonly number[], seconds: number): Promise<Figures> {
   const load = await PodLoad.prepare(server);

@@ -1,4 +1,16 @@
+import { kinds } from '@flotilla/api';
+import type { ApiClient } from '@flotilla/client';
+
 export const benchNamespace = 'bench';
+
+/** Also creates the default service account, for which no controller runs. */
+export async function createBenchNamespace(client: ApiClient): Promise<void> {
+  await client
+    .resource(kinds.namespaces)
+    .create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: benchNamespace }, spec: {} });
+  const metadata = { name: 'default', namespace: benchNamespace };
+  await client.resource(kinds.serviceAccounts).create({ apiVersion: 'v1', kind: 'ServiceAccount', metadata });
+}
 
 /** A pod like those of a Deployment: about 2.9 kB as it is returned, with managed fields. */
 export const benchPod = {

@@ -1,7 +1,7 @@
 import { kinds } from '@flotilla/api';
 import type { ServerUnderTest } from '../../servers/server-under-test.js';
 import { type Load, type LoadFigures, successfulLoad } from '../measuring/h2load.js';
-import { benchNamespace, benchPod } from './bench-pod.js';
+import { benchNamespace, benchPod, createBenchNamespace } from './bench-pod.js';
 
 /** Requests for pods, sent as client-go sends them: concurrently on one HTTP/2 connection. */
 export class PodLoad {
@@ -14,14 +14,8 @@ export class PodLoad {
     this.#collection = `${server.url}/api/v1/namespaces/${benchNamespace}/pods`;
   }
 
-  /** Creates the namespace and its service account, for which no controller runs. */
   static async prepare(server: ServerUnderTest): Promise<PodLoad> {
-    const client = server.client();
-    await client
-      .resource(kinds.namespaces)
-      .create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: benchNamespace }, spec: {} });
-    const metadata = { name: 'default', namespace: benchNamespace };
-    await client.resource(kinds.serviceAccounts).create({ apiVersion: 'v1', kind: 'ServiceAccount', metadata });
+    await createBenchNamespace(server.client());
     return new PodLoad(server);
   }
 

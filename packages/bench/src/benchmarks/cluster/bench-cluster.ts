@@ -1,20 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
 import { type Deployment, kinds } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { TestCluster } from '@flotilla/e2e/harness/cluster.js';
+import { Command } from 'commander';
+import { integerOption, namesOption, outputOption } from '../../options.js';
 import { processUsage } from '../measuring/process-usage.js';
 import { Report } from '../measuring/report.js';
 import { mebibyte } from '../measuring/units.js';
 import { HollowProcess } from './hollow-process.js';
-
-const usage = `usage: pnpm bench cluster [--only start|rest] [-o json]
-  [--start-nodes 500] [--start-pods 5000] [--rest-nodes 1000] [--rest-pods 30000]
-
-start  a Deployment on hollow nodes, until all of its pods are Running
-rest   resource usage of an idle control plane with many nodes and pods
-
-Hollow nodes are real kubelets without containers, all in one process.`;
 
 /** Pods come in Deployments of this size: a namespace of a thousand web servers is rare. */
 const podsPerDeployment = 1_000;
@@ -24,21 +17,25 @@ const settleMs = 60_000;
 const restMs = 60_000;
 const timeoutMs = 1_200_000;
 
-/** A control plane of one member each, with very many nodes. */
-export async function benchCluster(args: readonly string[]): Promise<void> {
-  const text = { type: 'string' } as const;
-  const sizes = { 'start-nodes': text, 'start-pods': text, 'rest-nodes': text, 'rest-pods': text };
-  const options = { ...sizes, only: text, output: { ...text, short: 'o' }, help: { type: 'boolean' } } as const;
-  const { values } = parseArgs({ args: [...args], options });
-  if (values.help === true) return console.log(usage);
-  const size = (name: keyof typeof sizes, otherwise: number) => Number(values[name] ?? otherwise);
-  const report = new Report(values.output === 'json');
-  if (values.only !== 'rest')
-    await withNodes(size('start-nodes', 500), (cluster) => benchStart(cluster, size('start-pods', 5_000), report));
-  if (values.only !== 'start')
-    await withNodes(size('rest-nodes', 1_000), (cluster) => benchRest(cluster, size('rest-pods', 30_000), report));
-  report.end();
+interface Flags extends Readonly<Record<'startNodes' | 'startPods' | 'restNodes' | 'restPods', number>> {
+  readonly only: readonly string[];
+  readonly output?: 'json';
 }
+
+export const benchCluster: Command = new Command('cluster')
+  .description('One control plane with many hollow nodes: real kubelets without containers, all in one process')
+  .addOption(namesOption('only', 'scenarios', ['start', 'rest']))
+  .addOption(integerOption('start-nodes', 'nodes for a Deployment, which is timed until all of its pods are Running', 500))
+  .addOption(integerOption('start-pods', 'its replicas', 5_000))
+  .addOption(integerOption('rest-nodes', 'nodes of an idle cluster, whose resource usage is measured', 1_000))
+  .addOption(integerOption('rest-pods', 'its pods', 30_000))
+  .addOption(outputOption())
+  .action(async ({ only, startNodes, startPods, restNodes, restPods, output }: Flags) => {
+    const report = new Report(output === 'json');
+    if (only.includes('start')) await withNodes(startNodes, (cluster) => benchStart(cluster, startPods, report));
+    if (only.includes('rest')) await withNodes(restNodes, (cluster) => benchRest(cluster, restPods, report));
+    report.end();
+  });
 
 interface HollowCluster {
   readonly nodes: number;

@@ -1,10 +1,12 @@
 import { kinds } from '@flotilla/api';
 import { TestCluster } from '@flotilla/e2e/harness/cluster.js';
+import { Command, Option } from 'commander';
+import { integerOption, outputOption, roundsOption, secondsOption } from '../../options.js';
+import { each } from '../measuring/each.js';
 import { Report } from '../measuring/report.js';
 import { runGenerator } from '../measuring/run-generator.js';
 import { median } from '../measuring/statistics.js';
 import { mebibyte } from '../measuring/units.js';
-import { type BenchOptions, parseOptions, usage } from './options.js';
 import { isInstalled, type ServerUnderTest, startCoredns, startOurs } from './servers.js';
 import { type DnsLoadResult, type LoadSpec, recordTypes } from './specs.js';
 import { serveUpstream } from './upstream.js';
@@ -14,15 +16,26 @@ const addresses = { upstream: '127.200.0.1', ours: '127.200.0.2', coredns: '127.
 const upstreamPort = 5_300;
 /** Of the headless Service. */
 const endpoints = 20;
-const creators = 16;
 
 type Load = Pick<LoadSpec, 'names' | 'type' | 'code' | 'clients'> & { readonly measure: string };
 
-/** `flotilla dns` and CoreDNS, in turns, on the same cluster. */
-export async function benchDns(args: readonly string[]): Promise<void> {
-  if (args.includes('--help')) return console.log(usage);
-  const options = parseOptions(args);
-  const report = new Report(options.json);
+interface BenchOptions extends Readonly<Record<'services' | 'rounds' | 'seconds', number>> {
+  readonly coredns: string;
+  readonly output?: 'json';
+}
+
+export const benchDns: Command = new Command('dns')
+  .description('"flotilla dns" and CoreDNS, in turns, on the same cluster')
+  .option('--coredns <program>', 'the CoreDNS to compare with, if it is installed', 'coredns')
+  .addOption(integerOption('services', 'Services, queried round-robin', 1_000))
+  .addOption(secondsOption('duration of each measurement, after a 1 s warm-up'))
+  .addOption(roundsOption())
+  .addOption(new Option('--quick', 'a short run of every scenario').implies({ services: 50, seconds: 0.5, rounds: 1 }))
+  .addOption(outputOption())
+  .action(bench);
+
+async function bench(options: BenchOptions): Promise<void> {
+  const report = new Report(options.output === 'json');
   const cluster = await TestCluster.start({ nodes: 1, controlPlanes: 1, bare: true });
   const upstream = await serveUpstream(addresses.upstream, upstreamPort);
   const servers: ServerUnderTest[] = [];
@@ -47,13 +60,9 @@ async function fill(cluster: TestCluster, count: number): Promise<void> {
   const slices = client.resource(kinds.endpointSlices);
   const metadata = (name: string) => ({ name, namespace: 'default' });
   const ports = [{ name: 'http', port: 80 }];
-  let next = 0;
-  const create = async () => {
-    while (next < count) {
-      await services.create({ apiVersion: 'v1', kind: 'Service', metadata: metadata(`web-${next++}`), spec: { ports } });
-    }
-  };
-  await Promise.all(Array.from({ length: creators }, create));
+  await each(count, (i) =>
+    services.create({ apiVersion: 'v1', kind: 'Service', metadata: metadata(`web-${i}`), spec: { ports } }),
+  );
   await services.create({ apiVersion: 'v1', kind: 'Service', metadata: metadata('db'), spec: { clusterIP: 'None', ports } });
   await slices.create({
     apiVersion: 'discovery.k8s.io/v1',

@@ -2,6 +2,7 @@ import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { TestAuthority } from '@flotilla/process/testing';
+import { Command } from 'commander';
 import { successfulLoad } from '../measuring/h2load.js';
 import { processUsage } from '../measuring/process-usage.js';
 import { inTurns } from '../measuring/rounds.js';
@@ -15,8 +16,11 @@ const loads = [
   ['64 KiB, 16 connections', '/large', 16],
 ] as const;
 
-/** `flotilla gateway` and nginx as HTTPS proxies, in turns, in front of the same nginx. */
-export async function benchGateway(): Promise<void> {
+export const benchGateway: Command = new Command('gateway')
+  .description('"flotilla gateway" and nginx as HTTPS proxies, in turns, in front of the same nginx')
+  .action(compare);
+
+async function compare(): Promise<void> {
   if (!hasNginx) throw new Error('nginx is not installed; it is both the backend and the peer');
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-bench-'));
   process.once('exit', () => rmSync(folder, { recursive: true, force: true }));

@@ -2,14 +2,14 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { connect, createServer, type Server } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
 import { kinds } from '@flotilla/api';
-import { silentLogger } from '@flotilla/base';
-import { ApiClient, loadKubeconfig } from '@flotilla/client';
+import type { ApiClient } from '@flotilla/client';
 import { output } from '@flotilla/e2e/harness/command.js';
-import { systemClock, systemRandom } from '@flotilla/process';
+import { Command } from 'commander';
+import { integerOption, outputOption } from '../../options.js';
 import { ServerUnderTest } from '../../servers/server-under-test.js';
-import { benchNamespace } from '../apiserver/bench-pod.js';
+import { createBenchNamespace } from '../apiserver/bench-pod.js';
+import { each } from '../measuring/each.js';
 import { Report } from '../measuring/report.js';
 import { Latencies } from '../measuring/statistics.js';
 import { mebibyte } from '../measuring/units.js';
@@ -21,16 +21,9 @@ const fewServices = 10;
 const connections = 5_000;
 /** A lost SYN is sent again after a second: whoever waits for it learns late that a Service answers. */
 const attemptMs = 100;
-const requestsAtOnce = 32;
 /** The proxy gathers what comes within 100 ms, and each change is to be seen by itself. */
 const changePauseMs = 150;
 const insideVariable = 'FLOTILLA_BENCH_NETWORK';
-
-const usage = `usage: pnpm bench network [options]   (requires root; runs in its own network namespace)
-  --services 5000   with ${objects.endpointsPerService} endpoints each
-  --policies 200    over five times as many pods
-  --changes 200     of an endpoint, and of a policy
-  -o json           print JSON`;
 
 interface Sizes {
   readonly services: number;
@@ -38,33 +31,26 @@ interface Sizes {
   readonly changes: number;
 }
 
-/** Services and policies in the kernel: a proxy and an API server in a network namespace of their own. */
-export async function benchNetwork(args: readonly string[]): Promise<void> {
-  const text = { type: 'string' } as const;
-  const options = {
-    services: text,
-    policies: text,
-    changes: text,
-    output: { ...text, short: 'o' },
-    help: { type: 'boolean' },
-  } as const;
-  const { values } = parseArgs({ args: [...args], options });
-  if (values.help === true) console.log(usage);
-  else if (process.env[insideVariable] === undefined) process.exitCode = await runInside(args);
-  else {
-    const { services = 5_000, policies = 200, changes = 200 } = values;
-    const sizes = { services: Number(services), policies: Number(policies), changes: Number(changes) };
-    const report = new Report(values.output === 'json');
-    await measure(sizes, report);
+export const benchNetwork: Command = new Command('network')
+  .description('Services and NetworkPolicies in the kernel; requires root, and runs in its own network namespace')
+  .addOption(integerOption('services', `Services with ${objects.endpointsPerService} endpoints each`, 5_000, fewServices))
+  .addOption(integerOption('policies', 'policies, over five times as many pods', 200))
+  .addOption(integerOption('changes', 'changes of an endpoint, and of a policy', 200))
+  .addOption(outputOption())
+  .action(async (flags: Sizes & { readonly output?: 'json' }) => {
+    if (process.env[insideVariable] === undefined) return runInside();
+    const report = new Report(flags.output === 'json');
+    await measure(flags, report);
     report.end();
-  }
-}
+  });
 
-async function runInside(args: readonly string[]): Promise<number> {
-  const again = [process.execPath, ...process.argv.slice(1, 2), 'network', ...args];
-  const child = spawn('unshare', ['--net', ...again], { stdio: 'inherit', env: { ...process.env, [insideVariable]: '1' } });
+async function runInside(): Promise<void> {
+  const child = spawn('unshare', ['--net', ...process.argv], {
+    stdio: 'inherit',
+    env: { ...process.env, [insideVariable]: '1' },
+  });
   const [code] = await once(child, 'exit');
-  return code ?? 1;
+  process.exitCode = code ?? 1;
 }
 
 async function measure(sizes: Sizes, report: Report): Promise<void> {
@@ -75,15 +61,13 @@ async function measure(sizes: Sizes, report: Report): Promise<void> {
   const server = await ServerUnderTest.start();
   const proxy = new ProxyUnderTest(server.target);
   const kernel = new KernelWatch();
-  const connection = await loadKubeconfig(proxy.kubeconfig);
-  const client = new ApiClient({ connection, clock: systemClock, random: systemRandom, log: silentLogger, userAgent: 'bench' });
+  const client = server.client();
   try {
-    await prepare(client);
+    await createBenchNamespace(client);
     await benchServices(client, proxy, kernel, sizes, report);
     await benchPolicies(client, proxy, kernel, sizes, report);
   } finally {
     kernel.close();
-    await client.close();
     await proxy.wipe();
     await server.wipe();
     await end(pods);
@@ -102,14 +86,6 @@ async function makeNetwork(): Promise<void> {
     `route add local ${objects.podRange} dev lo`,
   ];
   await output('ip', ['-batch', '-'], { stdin: commands.join('\n') });
-}
-
-async function prepare(client: ApiClient): Promise<void> {
-  await client
-    .resource(kinds.namespaces)
-    .create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: benchNamespace }, spec: {} });
-  const account = { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { namespace: benchNamespace, name: 'default' } };
-  await client.resource(kinds.serviceAccounts).create(account);
 }
 
 async function benchServices(
@@ -228,14 +204,6 @@ async function timeConnect(host: string, port: number, timeout = 1_000): Promise
   const tookMs = performance.now() - beganMs;
   socket.resume().end();
   return tookMs;
-}
-
-async function each(count: number, run: (index: number) => Promise<unknown>): Promise<void> {
-  let next = 0;
-  const worker = async () => {
-    while (next < count) await run(next++);
-  };
-  await Promise.all(Array.from({ length: requestsAtOnce }, worker));
 }
 
 async function end(server: Server): Promise<void> {

@@ -2,27 +2,26 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { parseArgs } from 'node:util';
 import { TestCluster } from '@flotilla/e2e/harness/cluster.js';
 import { whyNoContainerd } from '@flotilla/kubelet/testing';
+import { Command } from 'commander';
 import { runInOwnMachine } from '../../comparison/kubelets/own-machine.js';
 import { Report, type Row } from '../measuring/report.js';
 import { measureNode } from './measure-node.js';
 
 type Size = 'full' | 'quick';
 
-/**
- * Pod start latency and memory per container, on one node.
- * @param args `--kubelet PATH` also measures that stock kubelet on containerd, under the same control plane; `--quick`; `--json`
- */
-export async function benchNode(args: readonly string[]): Promise<void> {
-  const options = { kubelet: { type: 'string' }, quick: { type: 'boolean' }, json: { type: 'boolean' } } as const;
-  const { kubelet, quick, json = false } = parseArgs({ args: [...args], options }).values;
-  const size = quick ? 'quick' : 'full';
-  const report = new Report(json);
-  for (const row of await (kubelet === undefined ? alone(size) : besideStock(resolve(kubelet), size))) report.add(row);
-  report.end();
-}
+export const benchNode: Command = new Command('node')
+  .description('Pod start latency and memory per container, on one node')
+  .option('--kubelet <path>', 'also measure this stock kubelet on containerd, under the same control plane')
+  .option('--quick', 'start fewer pods')
+  .option('--json', 'print JSON')
+  .action(async ({ kubelet, quick, json }: { readonly kubelet?: string; readonly quick?: true; readonly json?: true }) => {
+    const size = quick ? 'quick' : 'full';
+    const report = new Report(json === true);
+    for (const row of await (kubelet === undefined ? alone(size) : besideStock(resolve(kubelet), size))) report.add(row);
+    report.end();
+  });
 
 async function alone(size: Size): Promise<readonly Row[]> {
   const cluster = await TestCluster.start({ hosts: 'namespaces', controlPlanes: 1, nodes: 1, bare: true });

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import type { ApiClient } from '@flotilla/client';
+import { pssBytes } from '../measuring/process-usage.js';
 import type { Row } from '../measuring/report.js';
 import { Latencies } from '../measuring/statistics.js';
 import { PodTimer } from './pod-timer.js';
@@ -47,7 +48,7 @@ function pssKiB(commandLine: RegExp, skipped: ReadonlySet<string>): number {
   for (const pid of readdirSync('/proc').filter((entry) => !skipped.has(entry))) {
     try {
       if (commandLine.test(readFileSync(`/proc/${pid}/cmdline`, 'utf8').replaceAll('\0', ' ')))
-        sum += Number(/^Pss:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8'))?.[1] ?? 0);
+        sum += pssBytes(Number(pid)) / 1_024;
     } catch {
       // it has exited
     }

@@ -1,17 +1,17 @@
-import { parseArgs } from 'node:util';
 import { makeNode, makePod, SimulatedCluster } from '@flotilla/scheduler/testing';
+import { Command } from 'commander';
+import { integerOption, namesOption, outputOption } from '../../options.js';
 import { Report } from '../measuring/report.js';
 import { median } from '../measuring/statistics.js';
 import { costBetween, takeStock } from '../measuring/stock.js';
 import { benchEndToEnd } from './end-to-end.js';
 import { allocatable, requests, shapeOf, type Workload, workloads, zoneLabel, zones } from './workloads.js';
 
-const usage = `usage: pnpm bench scheduler [--only plain|spreading|anti-affinity] [--runs 5] [-o json]
-  [--nodes 5000] [--pods 10000]                          scheduling alone
-  [--server-nodes 1000] [--server-pods 5000]             with an API server; 0 nodes skips this
-  [--peer FILE]                                          also measure this kube-scheduler
-
-Measures pods scheduled per second: first in-process against a fake cluster with no latency, then as a daemon against an API server.`;
+interface Flags extends Readonly<Record<'nodes' | 'pods' | 'serverNodes' | 'serverPods' | 'runs', number>> {
+  readonly only: readonly string[];
+  readonly peer?: string;
+  readonly output?: 'json';
+}
 
 interface Result {
   readonly perSecond: number;
@@ -19,23 +19,25 @@ interface Result {
   readonly cpuUs: number;
 }
 
-/** Scheduling alone: no API server, no network, no other process. */
-export async function benchScheduler(args: readonly string[]): Promise<void> {
-  const text = { type: 'string' } as const;
-  const sizes = { nodes: text, pods: text, 'server-nodes': text, 'server-pods': text, runs: text };
-  const options = { ...sizes, only: text, peer: text, output: { ...text, short: 'o' }, help: { type: 'boolean' } } as const;
-  const { values } = parseArgs({ args: [...args], options });
-  if (values.help === true) {
-    console.log(usage);
-    return;
-  }
-  const { nodes = 5_000, pods = 10_000, runs = 5, only, peer } = values;
-  const report = new Report(values.output === 'json');
+export const benchScheduler: Command = new Command('scheduler')
+  .description('Pods scheduled per second: in-process against a fake cluster, then as a daemon against an API server')
+  .addOption(namesOption('only', 'workloads', Object.keys(workloads)))
+  .addOption(integerOption('runs', 'runs, of which the median is reported', 5))
+  .addOption(integerOption('nodes', 'nodes of the fake cluster; 0 skips it', 5_000, 0))
+  .addOption(integerOption('pods', 'its pods', 10_000))
+  .addOption(integerOption('server-nodes', 'nodes on the API server; 0 skips it', 1_000, 0))
+  .addOption(integerOption('server-pods', 'its pods', 5_000))
+  .option('--peer <file>', 'also measure this kube-scheduler')
+  .addOption(outputOption())
+  .action(bench);
+
+async function bench({ only, runs, nodes, pods, serverNodes, serverPods, peer, output }: Flags): Promise<void> {
+  const report = new Report(output === 'json');
   for (const [measure, spec] of Object.entries(workloads)) {
-    if (Number(nodes) === 0 || (only !== undefined && only !== measure)) continue;
-    await placeAll(Number(nodes), Number(pods), spec); // until code is compiled
+    if (nodes === 0 || !only.includes(measure)) continue;
+    await placeAll(nodes, pods, spec); // until code is compiled
     const results: Result[] = [];
-    for (let run = 0; run < Number(runs); run++) results.push(await placeAll(Number(nodes), Number(pods), spec));
+    for (let run = 0; run < runs; run++) results.push(await placeAll(nodes, pods, spec));
     const rates = results.map(({ perSecond }) => perSecond);
     const figures = {
       ...{ 'pods/s': median(rates), lowest: Math.min(...rates), highest: Math.max(...rates) },
@@ -43,9 +45,7 @@ export async function benchScheduler(args: readonly string[]): Promise<void> {
     };
     report.add({ measure, subject: `${nodes} nodes`, figures });
   }
-  const { 'server-nodes': serverNodes = 1_000, 'server-pods': serverPods = 5_000 } = values;
-  const size = { nodes: Number(serverNodes), pods: Number(serverPods), runs: Number(runs) };
-  if (size.nodes > 0) await benchEndToEnd({ ...size, only, peer }, report);
+  if (serverNodes > 0) await benchEndToEnd({ nodes: serverNodes, pods: serverPods, runs, only, peer }, report);
   report.end();
 }
 

@@ -8,7 +8,8 @@ import { ApiClient, InformerFactory, loadKubeconfig } from '@flotilla/client';
 import { systemClock, systemRandom } from '@flotilla/process';
 import { ServerUnderTest } from '../../servers/server-under-test.js';
 import { writeKubeconfig } from '../../servers/write-kubeconfig.js';
-import { benchNamespace as namespace } from '../apiserver/bench-pod.js';
+import { createBenchNamespace, benchNamespace as namespace } from '../apiserver/bench-pod.js';
+import { each } from '../measuring/each.js';
 import { processUsage } from '../measuring/process-usage.js';
 import type { Report } from '../measuring/report.js';
 import { median } from '../measuring/statistics.js';
@@ -19,7 +20,7 @@ export interface EndToEndOptions {
   readonly nodes: number;
   readonly pods: number;
   readonly runs: number;
-  readonly only: string | undefined;
+  readonly only: readonly string[];
   /** Path of a kube-scheduler. */
   readonly peer: string | undefined;
 }
@@ -30,7 +31,6 @@ interface Result {
   readonly serverUs: number;
 }
 
-const requestsAtOnce = 64;
 const pollMs = 20;
 const timeoutMs = 300_000;
 
@@ -50,7 +50,7 @@ export async function benchEndToEnd(options: EndToEndOptions, report: Report): P
     const peers = { flotilla: undefined, ...(options.peer !== undefined && { 'kube-scheduler': options.peer }) };
     const [serverPid = 0] = server.target.pids;
     for (const [measure, workload] of Object.entries(workloads)) {
-      if (options.only !== undefined && options.only !== measure) continue;
+      if (!options.only.includes(measure)) continue;
       const results = new Map<string, Result[]>(Object.keys(peers).map((subject) => [subject, []]));
       for (let run = 0; run <= options.runs; run++) {
         for (const [subject, peer] of Object.entries(peers)) {
@@ -78,11 +78,7 @@ export async function benchEndToEnd(options: EndToEndOptions, report: Report): P
 }
 
 async function prepare(client: ApiClient, count: number): Promise<void> {
-  await client
-    .resource(kinds.namespaces)
-    .create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace }, spec: {} });
-  const account = { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'default', namespace } };
-  await client.resource(kinds.serviceAccounts).create(account);
+  await createBenchNamespace(client);
   const nodes = client.resource(kinds.nodes);
   await each(count, async (i) => {
     const labels = { 'kubernetes.io/hostname': `n${i}`, [zoneLabel]: `z${i % zones}` };
@@ -160,12 +156,4 @@ class BoundPods {
   stop(): void {
     this.#stop.abort();
   }
-}
-
-async function each(count: number, run: (index: number) => Promise<unknown>): Promise<void> {
-  let next = 0;
-  const worker = async () => {
-    while (next < count) await run(next++);
-  };
-  await Promise.all(Array.from({ length: requestsAtOnce }, worker));
 }

@@ -1,27 +1,62 @@
+import { etcdInstalled } from '@flotilla/e2e/harness/store-cluster.js';
+import { Command, Option } from 'commander';
+import { integerOption, integersOption, namesOption, outputOption, roundsOption, secondsOption } from '../../options.js';
 import { Report } from '../measuring/report.js';
+import { faceNames } from './faces/face.js';
 import { benchFailover } from './failover-scenario.js';
 import { benchFanOut } from './fan-out-scenario.js';
 import { benchLoad } from './load-scenario.js';
 import { benchMemory } from './memory-scenario.js';
-import { type BenchOptions, parseOptions, type ScenarioName, usage } from './options.js';
+import type { BenchOptions } from './options.js';
 
-const scenarios: Readonly<Record<ScenarioName, (options: BenchOptions, report: Report) => Promise<void>>> = {
+const scenarios = {
   put: (options, report) => benchLoad('put', options, report),
   range: (options, report) => benchLoad('range', options, report),
   txn: (options, report) => benchLoad('txn', options, report),
   'fan-out': benchFanOut,
   failover: benchFailover,
   memory: benchMemory,
-};
+} satisfies Record<string, (options: BenchOptions, report: Report) => Promise<void>>;
 
-/** Our store and etcd side by side: three members each, on this machine, synced writes, the same keys and values. */
-export async function benchStore(args: readonly string[]): Promise<void> {
-  if (args.includes('--help')) {
-    console.log(usage);
-    return;
-  }
-  const options = parseOptions(args);
-  const report = new Report(options.json);
-  for (const name of options.only) await scenarios[name](options, report);
+interface Flags extends Pick<BenchOptions, 'faces' | 'clients' | 'keys' | 'rounds' | 'seconds'> {
+  readonly only: readonly (keyof typeof scenarios)[];
+  readonly against: 'etcd' | 'none';
+  readonly conns: number;
+  readonly values: readonly number[];
+  readonly tls?: true;
+  readonly quick?: true;
+  readonly output?: 'json';
+}
+
+export const benchStore: Command = new Command('store')
+  .description("Flotilla's store and etcd, with three members each, synced writes, and the same keys and values")
+  .addOption(namesOption('only', 'scenarios', Object.keys(scenarios)))
+  .addOption(new Option('--against <peer>', 'the peer, if it is installed').choices(['etcd', 'none']).default('etcd'))
+  .addOption(namesOption('faces', 'protocols', faceNames))
+  .addOption(integersOption('clients', 'concurrent closed-loop clients', [1, 64, 512]))
+  .addOption(integerOption('conns', 'connections that the clients share', 3))
+  .addOption(integersOption('values', 'value sizes in bytes', [256, 1_024]))
+  .addOption(integerOption('keys', 'distinct keys', 10_000))
+  .addOption(secondsOption('duration of each measurement, after a 1 s warm-up'))
+  .addOption(roundsOption())
+  .option('--tls', 'mutual TLS on all ports')
+  .addOption(new Option('--quick', 'one short round').implies({ clients: [1, 64], values: [256], rounds: 1, seconds: 0.5 }))
+  .addOption(outputOption())
+  .action(bench);
+
+async function bench({ only, against, conns, values, tls, quick, output, ...flags }: Flags): Promise<void> {
+  const options: BenchOptions = {
+    ...flags,
+    programs: against === 'etcd' && etcdInstalled() ? ['flotilla', 'etcd'] : ['flotilla'],
+    connections: conns,
+    valueBytes: values,
+    warmUpSeconds: quick ? 0.5 : 1,
+    watchers: quick ? 50 : 1_000,
+    memoryKeys: quick ? 1_000 : 100_000,
+    settle: !quick,
+    tls: tls === true,
+  };
+  const report = new Report(output === 'json');
+  for (const name of only) await scenarios[name](options, report);
   report.end();
 }

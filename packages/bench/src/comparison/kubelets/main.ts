@@ -2,8 +2,9 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { parseArgs } from 'node:util';
 import { whyNoContainerd } from '@flotilla/kubelet/testing';
+import { Command } from 'commander';
+import { matchingOption } from '../../options.js';
 import { differencesOf } from '../differences.js';
 import type { Telling } from '../tell-stories.js';
 import { Meant } from './on-purpose.js';
@@ -11,10 +12,16 @@ import { runInOwnMachine } from './own-machine.js';
 import { plainPods } from './plain-pods.js';
 import { podStories } from './stories/index.js';
 
-const text = { type: 'string' } as const;
-const { values: flags } = parseArgs({ options: { kubelet: text, only: text, keep: text, help: { type: 'boolean' } } });
+const command: Command = new Command('pnpm compare-kubelets')
+  .description(
+    `Run the same pod scenarios twice against Flotilla's API server: with the stock kubelet and containerd, then with Flotilla's kubelet and built-in runtime. Prints how statuses, events and logs differ: "-" Kubernetes, "+" Flotilla. Requires root.`,
+  )
+  .option('--kubelet <path>', 'the stock kubelet')
+  .addOption(matchingOption(Object.keys(podStories)))
+  .option('--keep <directory>', 'save results and logs there; the next run reuses the results of Kubernetes');
+const flags = command.parse().opts<{ kubelet?: string; only: readonly string[]; keep?: string }>();
 const print = (line: string) => void process.stdout.write(`${line}\n`);
-const chosen = Object.keys(podStories).filter((name) => flags.only === undefined || new RegExp(flags.only).test(name));
+const chosen = flags.only;
 const folder = resolve(flags.keep ?? mkdtempSync(join(tmpdir(), 'flotilla-comparison-')));
 mkdirSync(folder, { recursive: true });
 process.once('exit', () => {
@@ -24,22 +31,16 @@ process.once('exit', () => {
 const record = join(folder, 'record.json');
 const known = existsSync(record) ? read(record) : {};
 const unknown = chosen.filter((name) => known[name] === undefined);
-if (flags.help === true || chosen.length === 0 || (unknown.length > 0 && flags.kubelet === undefined)) {
-  print(usage());
-  process.exit(1);
-}
+if (unknown.length > 0 && flags.kubelet === undefined) command.error('error: nothing to compare with; pass --kubelet');
 const problem =
   unknown.length > 0 ? whyNoContainerd() : process.getuid?.() === 0 ? undefined : 'creating test machines requires root';
-if (problem !== undefined) {
-  print(problem);
-  process.exit(1);
-}
+if (problem !== undefined) command.error(`error: ${problem}`);
 if (unknown.length > 0) {
-  print("\nKubernetes' own:");
+  print('\nKubernetes:');
   Object.assign(known, await tell('theirs', resolve(flags.kubelet ?? ''), unknown));
   writeFileSync(record, JSON.stringify(known));
 }
-print('\nours:');
+print('\nFlotilla:');
 const ours = await tell('ours', '', chosen);
 let differences = 0;
 let same = 0;
@@ -50,7 +51,7 @@ for (const name of chosen) {
   if (count === 0) same++;
 }
 if (meant.reasons.length > 0) print(`\non purpose:\n${meant.reasons.map((line) => `  ${line}`).join('\n')}`);
-print(`\n${differences} differences; ${same} of ${chosen.length} stories are the same`);
+print(`\n${differences} differences; ${same} of ${chosen.length} scenarios are the same`);
 process.exitCode = differences === 0 ? 0 : 1;
 
 async function tell(whose: string, kubelet: string, names: readonly string[]): Promise<Record<string, Telling[string]>> {
@@ -62,14 +63,4 @@ async function tell(whose: string, kubelet: string, names: readonly string[]): P
 
 function read(file: string): Record<string, Telling[string]> {
   return JSON.parse(readFileSync(file, 'utf8')) as Record<string, Telling[string]>; // written here
-}
-
-function usage(): string {
-  return `usage: pnpm compare-kubelets --kubelet PATH [--only EXPRESSION] [--keep DIR]
-
-Runs the same pod scenarios twice against Flotilla's API server: with the Kubernetes kubelet and containerd, then with Flotilla's kubelet and built-in
-runtime. Prints how statuses, events and logs differ: "-" Kubernetes, "+" Flotilla. Requires root.
-
-  --only EXPRESSION  run only the scenarios whose name matches: ${Object.keys(podStories).join(', ')}
-  --keep DIR         save results and logs there; the Kubernetes results are reused by the next run`;
 }
