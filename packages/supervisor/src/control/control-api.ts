@@ -1,6 +1,8 @@
+import { createServer } from 'node:http';
 import { defined, errorMessage, type Logger } from '@flotilla/base';
 import { identify } from '@flotilla/cluster';
-import { type FastifyError, type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from 'fastify';
+import { createApp, rejectionCode } from '@flotilla/http/server';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { CheckResult } from '../checks/check.js';
 import { type HostFault, hostFaults, processFaults } from '../processes/fault-injection.js';
 import type { Supervisor } from '../supervisor.js';
@@ -23,14 +25,16 @@ const actionSchema = (actions: readonly string[]) => ({
 
 /** The routes that `ControlClient` calls. Other versions of the CLI call them too, and expect every error as `{ message }`. */
 export async function createControlApi({ supervisor, checks, log }: ControlApiOptions): Promise<FastifyInstance> {
-  // A process name contains a node name, which can be 253 characters long.
-  const app = fastify({ routerOptions: { maxParamLength: 512 } });
-  app.setNotFoundHandler(unknownRoute);
-  app.setErrorHandler((error: FastifyError, request: FastifyRequest, reply) => {
-    if (error.validation !== undefined) return unknownRoute(request, reply);
-    log.error({ err: error, url: request.url }, 'control request failed');
-    return reply.code(500).send({ message: errorMessage(error) });
+  // This server never listens: `serveControl` passes its requests to the router.
+  const app = createApp(createServer(), {
+    onRequest: () => {},
+    onError(error, request, reply) {
+      if (rejectionCode(error) !== undefined) return unknownRoute(request, reply);
+      log.error({ err: error, url: request.url }, 'control request failed');
+      return reply.code(500).send({ message: errorMessage(error) });
+    },
   });
+  app.setNotFoundHandler(unknownRoute);
 
   app.get('/supervisor', async () => ({ ...defined(identify(process.pid), 'this process runs'), stopping: supervisor.stopping }));
   app.get('/processes', async () => ({ processes: await supervisor.status() }));
