@@ -1,23 +1,15 @@
 import assert from 'node:assert/strict';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { markdownPages, proseOf } from './markdown.js';
 
 const checkout = fileURLToPath(new URL('../../..', import.meta.url));
 
-function pagesIn(dir: string): string[] {
-  return readdirSync(dir, { withFileTypes: true }).flatMap((entry) => {
-    if (!entry.isDirectory()) return entry.name.endsWith('.md') ? [join(dir, entry.name)] : [];
-    return ['node_modules', 'dist', 'bundle'].includes(entry.name) ? [] : pagesIn(join(dir, entry.name));
-  });
-}
-
-const prose = (page: string) => readFileSync(page, 'utf8').replace(/^ *```.*?^ *```/gms, '');
-
 /** As GitHub derives them from headings. */
 function anchorsOf(page: string): string[] {
-  const headings = [...prose(page).matchAll(/^#+ (.*)$/gm)].map(([, text = '']) => text);
+  const headings = [...proseOf(page).matchAll(/^#+ (.*)$/gm)].map(([, text = '']) => text);
   return headings.map((text) =>
     text
       .toLowerCase()
@@ -27,9 +19,8 @@ function anchorsOf(page: string): string[] {
 }
 
 test('every relative link in the docs leads to an existing file and heading', () => {
-  const pages = [join(checkout, 'README.md'), ...pagesIn(join(checkout, 'packages'))];
-  const links = pages.flatMap((page) =>
-    [...prose(page).matchAll(/\]\((?!\w+:)([^)\s]+)\)/g)].map(([, link = '']) => ({ page, link })),
+  const links = markdownPages().flatMap((page) =>
+    [...proseOf(page).matchAll(/\]\((?!\w+:)([^)\s]+)\)/g)].map(([, link = '']) => ({ page, link })),
   );
   const broken = links.filter(({ page, link }) => {
     const [path = '', anchor] = link.split('#');
