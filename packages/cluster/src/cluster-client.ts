@@ -1,4 +1,5 @@
-import { silentLogger } from '@flotilla/base';
+import { existsSync } from 'node:fs';
+import { ConfigError, silentLogger } from '@flotilla/base';
 import { ApiClient, loadKubeconfig } from '@flotilla/client';
 import { systemClock, systemRandom } from '@flotilla/process';
 import { StateDir } from './state-dir.js';
@@ -10,6 +11,12 @@ export async function openCluster(options: Readonly<Record<string, unknown>>): P
   const environment = process.env['KUBECONFIG'];
   const saved = state.load();
   const fallback = saved === undefined && environment !== undefined ? environment : state.kubeconfig;
+  if (options['kubeconfig'] === undefined && fallback === state.kubeconfig && !existsSync(fallback))
+    throw new ConfigError(
+      saved === undefined
+        ? `no cluster in ${state.root}; create one with "flotilla up" or "flotilla init", or pass --kubeconfig`
+        : `${fallback} does not exist; run this command on a control plane, or pass --kubeconfig`,
+    );
   const connection = await loadKubeconfig(String(options['kubeconfig'] ?? fallback));
   // On a control plane, commands work while the cluster's endpoint is down.
   const own = options['kubeconfig'] === undefined && saved?.machine?.controlPlane === true ? [apiUrl(saved.cluster)] : [];

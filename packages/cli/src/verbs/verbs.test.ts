@@ -21,6 +21,14 @@ test('a word that is no verb is refused, and the help lists all', () => {
   for (const word of Object.keys(verbs)) assert.match(stdout, new RegExp(`^  ${word}\\b`, 'm'));
 });
 
+test('without a cluster, a command that needs one says how to get one', () => {
+  const { status, stderr } = spawnSync(flotillaCommand[0], [...flotillaCommand.slice(1), 'get', 'pods', '--state-dir=/no/such'], {
+    encoding: 'utf8',
+  });
+  assert.equal(status, 1);
+  assert.match(stderr, /no cluster in \/no\/such; create one with "flotilla up"/);
+});
+
 const flotilla = (...words: readonly string[]) =>
   spawnSync(flotillaCommand[0], [...flotillaCommand.slice(1), ...words], { encoding: 'utf8' }).stdout;
 

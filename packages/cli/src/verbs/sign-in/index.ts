@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { createSignInLink } from '@flotilla/client/sign-in-link';
 import { openCluster, StateDir } from '@flotilla/cluster';
 import { addKubeconfigFlag } from '../kubeconfig-flag.js';
@@ -14,8 +15,11 @@ export const signIn: Verb = {
     command.option('--url <url>', "where the browser reaches the dashboard (default: the local cluster's own)");
   },
   async run(_, options) {
-    const specs = new StateDir(String(options['stateDir'])).load()?.specs ?? [];
-    const dashboard = specs.find(({ component }) => component === 'dashboard');
+    const state = new StateDir(String(options['stateDir']));
+    const dashboard = state.load()?.specs.find(({ component }) => component === 'dashboard');
+    // Only a cluster of `up` lists all its processes here; elsewhere the dashboard may run on another host.
+    if (dashboard === undefined && options['url'] === undefined && existsSync(state.upFinished))
+      console.error('Warning: this cluster runs no dashboard; run "flotilla down", then "up" without --no-dashboard');
     const url = String(options['url'] ?? (dashboard === undefined ? defaultUrl : `http://${dashboard.address}`));
     const client = await openCluster(options);
     try {
