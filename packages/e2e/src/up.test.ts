@@ -171,6 +171,10 @@ describe('flotilla up, status, env, down', () => {
     assert.equal((await cluster.flotilla('delete', 'widget', 'one')).stdout, 'widget.example.com "one" deleted\n');
   });
 
+  test('sign-in warns that its link leads nowhere in a cluster without a dashboard', async () => {
+    assert.match((await cluster.flotilla('sign-in')).stderr, /^Warning: this cluster runs no dashboard/);
+  });
+
   test('down stops everything, pods too, and up brings it back', async () => {
     const pids = (await cluster.processes()).map(({ pid }) => pid);
     const down = await cluster.flotilla('down');
@@ -178,6 +182,9 @@ describe('flotilla up, status, env, down', () => {
     for (const pid of pids) assert.throws(() => process.kill(pid, 0), `pid ${pid} is gone`);
     const left = await run('pgrep', ['-af', cluster.stateDir]);
     assert.equal(left.stdout, '', 'nothing of the cluster runs');
+    const resized = await cluster.up(['--nodes=2']);
+    assert.equal(resized.code, 1);
+    assert.match(resized.stderr, /different topology: it was created with --nodes=3;/);
     const again = await cluster.up();
     assert.equal(again.code, 0, again.stdout + again.stderr);
     assert.match(again.stdout, /cluster found/);

@@ -48,7 +48,10 @@ export function inRange(range: Ipv4Range, address: string): boolean {
 
 /** The address `offset` places after the first one. @throws RangeError when it lies behind the last */
 export function addressAt(range: Ipv4Range, offset: number): string {
-  if (offset < 0 || offset >= range.size) throw new RangeError(`no address ${offset} in ${range.text}`);
+  if (offset < 0 || offset >= range.size)
+    throw new RangeError(
+      `${range.text} is too small: it has ${range.size} addresses, and number ${offset} is needed; use a shorter prefix`,
+    );
   return ipv4Text(range.first + offset);
 }
 

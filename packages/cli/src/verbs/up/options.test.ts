@@ -49,6 +49,15 @@ test('a trace collector is known to clusters with hosts of either kind', () => {
   assert.ok(!('tracingEndpoint' in read().namespaceCluster));
 });
 
+test('an address flag without effect on a kind of hosts gets a warning', () => {
+  const flags = (warnings: readonly string[]) => warnings.map((warning) => warning.split(' is ignored: ')[0]);
+  assert.deepEqual(read().ignoredFlags, { namespaces: [], loopback: [] });
+  const { ignoredFlags } = read('--cluster-cidr=10.1.0.0/16', '--control-plane-cidr=10.2.0.0/16', '--outside-cidr=127.20.0.0/15');
+  assert.deepEqual(flags(ignoredFlags.namespaces), ['--control-plane-cidr']);
+  assert.deepEqual(flags(ignoredFlags.loopback), ['--cluster-cidr', '--control-plane-cidr', '--outside-cidr']);
+  assert.deepEqual(read('--cluster-cidr=127.20.0.0/16').ignoredFlags.loopback, []);
+});
+
 test('mistakes are named', () => {
   for (const [args, message] of [
     [['--control-planes=2'], /--control-planes: want an odd number/],
@@ -59,6 +68,7 @@ test('mistakes are named', () => {
     [['--tracing-endpoint=http://localhost:4317'], /--tracing-endpoint: want host:port, such as localhost:4317, not "http:/],
     [['--tracing-endpoint=localhost:99999'], /--tracing-endpoint: want host:port/],
     [['--tracing-endpoint=localhost'], /--tracing-endpoint: want host:port/],
+    [['--control-plane-cidr=127.77.0.0/24'], /127.77.0.0\/24 is too small: .* use a shorter prefix/],
     [['--hosts=vm'], /--hosts: want namespaces or loopback, not "vm"/],
     [['--hosts=namespaces', '--control-plane-cidr=127.20.0.0/16'], /--hosts=namespaces: cannot be combined/],
   ] as const) {

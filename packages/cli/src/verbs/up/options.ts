@@ -21,6 +21,8 @@ export interface UpOptions {
   /** The cluster that the flags describe, with hosts of either kind. */
   readonly namespaceCluster: Cluster;
   readonly loopbackCluster: Cluster;
+  /** Warnings about address flags that have no effect with each kind of hosts. */
+  readonly ignoredFlags: Readonly<Record<HostKind, readonly string[]>>;
   readonly apiPort: number;
   readonly statsPort: number;
   /** Undefined: without. */
@@ -33,6 +35,9 @@ type HostKind = 'namespaces' | 'loopback';
 
 const controlPlanesMax = 7;
 const nodesMax = 200;
+const loopbackRanges = ['clusterCidr', 'controlPlaneCidr', 'serviceClusterIpRange'];
+
+const flagName = (name: string) => `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 
 export function addUpOptions(command: Command): void {
   command
@@ -85,9 +90,7 @@ export function readUpOptions(flags: VerbOptions, instance?: Instance): UpOption
   const count = (name: string, min: number, max: number): number => {
     const value = Number(given[name]);
     if (!Number.isInteger(value) || value < min || value > max) {
-      throw new ConfigError(
-        `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}: want an integer from ${min} to ${max}`,
-      );
+      throw new ConfigError(`${flagName(name)}: want an integer from ${min} to ${max}`);
     }
     return value;
   };
@@ -133,6 +136,7 @@ export function readUpOptions(flags: VerbOptions, instance?: Instance): UpOption
     hosts,
     namespaceCluster: inNamespaces,
     loopbackCluster,
+    ignoredFlags: ignoredFlags(given),
     apiPort: size.apiPort,
     statsPort: count('statsPort', 1, 65_535),
     dashboardPort: readDashboardPort(given, count),
@@ -164,12 +168,23 @@ function readHosts(given: VerbOptions): HostKind | undefined {
   const wanted = given['hosts'];
   if (wanted !== undefined && wanted !== 'namespaces' && wanted !== 'loopback')
     throw new ConfigError(`--hosts: want namespaces or loopback, not "${wanted}"`);
-  const reason = ['clusterCidr', 'controlPlaneCidr', 'serviceClusterIpRange'].find((name) =>
-    String(given[name] ?? '').startsWith('127.'),
-  );
+  const reason = loopbackRanges.find((name) => String(given[name] ?? '').startsWith('127.'));
   if (reason === undefined) return wanted;
   if (wanted === 'namespaces') throw new ConfigError('--hosts=namespaces: cannot be combined with CIDRs in 127.0.0.0/8');
   return 'loopback';
+}
+
+function ignoredFlags(given: VerbOptions): UpOptions['ignoredFlags'] {
+  const ignored = (names: readonly string[], reason: string) =>
+    names.filter((name) => given[name] !== undefined).map((name) => `${flagName(name)} is ignored: ${reason}`);
+  const routable = loopbackRanges.filter((name) => !String(given[name]).startsWith('127.'));
+  return {
+    namespaces: ignored(['controlPlaneCidr'], 'it applies only to loopback hosts; see --outside-cidr'),
+    loopback: [
+      ...ignored(routable, 'loopback hosts need a range in 127.0.0.0/8'),
+      ...ignored(['outsideCidr'], 'it applies only to hosts with their own network namespaces'),
+    ],
+  };
 }
 
 function rangesOrError<T>(read: () => T): T {

@@ -1,16 +1,8 @@
 import { writeFileSync } from 'node:fs';
-import {
-  type Cluster,
-  type Host,
-  isMachine,
-  localProcesses,
-  namespaceProcesses,
-  outsideAddress,
-  type SavedCluster,
-  type StateDir,
-} from '@flotilla/cluster';
+import { type Cluster, isMachine, localProcesses, namespaceProcesses, type SavedCluster, type StateDir } from '@flotilla/cluster';
 import { ConfigError, systemClock } from '@flotilla/process';
 import { Internet, namespacesProblem } from '@flotilla/supervisor';
+import { changedFlags } from './changed-flags.js';
 import type { UpOptions } from './options.js';
 import type { Progress } from './progress.js';
 import { prepareTracing } from './tracing.js';
@@ -25,7 +17,14 @@ export async function prepare(options: UpOptions, state: StateDir, progress: Pro
   const cluster = await chooseCluster(options, before);
   // A new name, as for a copy that is to run beside its original, changes the published addresses and so the certificates.
   const renamed = before !== undefined && before.cluster.instance?.name !== cluster.instance?.name;
-  if (before !== undefined) refuseOtherShape(before, cluster, options.stateDir, renamed);
+  const changed = before === undefined ? [] : changedFlags(before.cluster, cluster, renamed);
+  if (changed.length > 0)
+    throw new ConfigError(
+      `${options.stateDir} contains a cluster with a different topology: it was created with ${changed.join(', ')}; ` +
+        'use the same flags or another --state-dir, or delete it with "flotilla down --wipe"',
+    );
+  for (const warning of options.ignoredFlags[cluster.bridge === undefined ? 'loopback' : 'namespaces'])
+    console.error(`Warning: ${warning}`);
   const { ensureStatePki } = await import('@flotilla/cluster/generate-pki');
   const saved = { cluster, specs: processesOf(cluster, options, state) };
   const written = await ensureStatePki(state, cluster, systemClock.wallMs(), renamed);
@@ -56,15 +55,4 @@ function processesOf(cluster: Cluster, { extraArgs, apiPort, statsPort: stats, d
     stats,
     dashboard: dashboardPort,
   });
-}
-
-function refuseOtherShape(before: SavedCluster, cluster: Cluster, folder: string, renamed: boolean): void {
-  const addresses = (hosts: readonly Host[]) => hosts.map((host) => (renamed ? host.address : outsideAddress(host))).join(' ');
-  const shape = ({ controlPlanes, nodes, serviceCidr, externalStore }: Cluster) =>
-    `${addresses(controlPlanes)}, nodes ${addresses(nodes)}, services ${serviceCidr}, store ${externalStore?.endpoints.join(' ')}`;
-  if (shape(before.cluster) === shape(cluster)) return;
-  throw new ConfigError(
-    `${folder} contains a cluster with a different topology (${before.cluster.controlPlanes.length} control planes, ${before.cluster.nodes.length} nodes); ` +
-      'use the same flags or another --state-dir, or delete it with "flotilla down --wipe"',
-  );
 }

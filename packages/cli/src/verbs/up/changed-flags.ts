@@ -1,0 +1,23 @@
+import { type Cluster, type Host, outsideAddress } from '@flotilla/cluster';
+
+/**
+ * What `up` must be given for `wanted` to match the cluster that exists. Certificates, Nodes and Services hold these values, so they cannot change.
+ * @param renamed whether the cluster gets a new name, and with it new published addresses
+ */
+export function changedFlags(existing: Cluster, wanted: Cluster, renamed: boolean): string[] {
+  const namespaces = existing.bridge !== undefined;
+  if (namespaces !== (wanted.bridge !== undefined)) return [`--hosts=${namespaces ? 'namespaces' : 'loopback'}`];
+  const address = ([first]: readonly Host[]) => first && (renamed ? first.address : outsideAddress(first));
+  const rangeFlag = namespaces ? '--outside-cidr' : '--control-plane-cidr';
+  const flagsOf = ({ controlPlanes, nodes, clusterCidr, serviceCidr, externalStore }: Cluster) => [
+    `--control-planes=${controlPlanes.length}`,
+    `--nodes=${nodes.length}`,
+    `--cluster-cidr=${clusterCidr}`,
+    `--service-cluster-ip-range=${serviceCidr}`,
+    externalStore === undefined ? 'no --etcd-servers' : `--etcd-servers=${externalStore.endpoints.join()}`,
+    // The range itself is not stored.
+    `the ${rangeFlag} that put control-plane-1 at ${address(controlPlanes)}${namespaces ? ` and node-1 at ${address(nodes)}` : ''}`,
+  ];
+  const given = flagsOf(wanted);
+  return flagsOf(existing).filter((flag) => !given.includes(flag));
+}
