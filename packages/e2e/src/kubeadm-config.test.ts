@@ -69,4 +69,8 @@ test('init applies a corrected kubeadm file, and nodes that join get its kubelet
   assert.match(await machines.output('n1', 'curl', '-sS', 'http://127.0.0.1:10300/metrics'), /^process_/m);
   assert.equal(await get('..capacity.pods'), '42 42');
   assert.match(await get('.items[0].spec.taints'), /control-plane/);
+
+  const upgrade = await machines.run('n1', ['sh', '-c', 'touch /etc/kubernetes/manifests/etcd.yaml && flotilla upgrade apply']);
+  assert.equal(upgrade.code, 1);
+  assert.match(upgrade.stderr, /nothing was changed.*\[ERROR FileAvailable--etc-kubernetes-manifests-etcd\.yaml\]/s);
 });

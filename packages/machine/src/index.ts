@@ -46,7 +46,15 @@ export { type KubeadmConfig, listAt, readConfigFile, textAt, valueAt } from './j
 export { readTokens } from './joining/configured-tokens.js';
 export { tokenTtlMs } from './limits.js';
 export { clockCheck } from './preflight/clock-check.js';
-export { type Check, machineChecks, portChecks, refuseOtherCluster, rootCheck, runChecks } from './preflight/preflight.js';
+export {
+  type Check,
+  kubeadmManifestChecks,
+  machineChecks,
+  portChecks,
+  refuseOtherCluster,
+  rootCheck,
+  runChecks,
+} from './preflight/preflight.js';
 export { storeChecks } from './preflight/store-checks.js';
 export { parseClusterFile } from './remote/cluster-file.js';
 export { createCluster } from './remote/create-cluster.js';

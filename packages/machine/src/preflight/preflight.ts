@@ -49,20 +49,22 @@ export const rootCheck: Check = {
 };
 
 /** The kubelet would run these static pods of kubeadm's, and they would compete for the same ports. */
-const kubeadmManifests = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'etcd'].map((name): Check => {
-  const file = `${staticPodPath}/${name}.yaml`;
-  return {
-    name: `FileAvailable-${file.replaceAll('/', '-')}`,
-    problem: () => (existsSync(file) ? `${file} already exists; run "kubeadm reset", or move the file away` : undefined),
-  };
-});
+export const kubeadmManifestChecks = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'etcd'].map(
+  (name): Check => {
+    const file = `${staticPodPath}/${name}.yaml`;
+    return {
+      name: `FileAvailable-${file.replaceAll('/', '-')}`,
+      problem: () => (existsSync(file) ? `${file} already exists; run "kubeadm reset", or move the file away` : undefined),
+    };
+  },
+);
 
 /** What a machine needs, whatever it becomes. @param specs its processes @param dryRun leaves IP forwarding as it is */
 export function machineChecks(state: StateDir, machine: Machine, specs: readonly ProcessSpec[], dryRun = false): Check[] {
   const { host, runtime } = machine;
   return [
     rootCheck,
-    ...kubeadmManifests,
+    ...kubeadmManifestChecks,
     {
       name: 'Hostname',
       problem: () =>

@@ -13,8 +13,16 @@ import {
   StateDir,
   storeHostProcesses,
 } from '@flotilla/cluster';
-import { allHealthy, controlPlaneHosts, startService, stopService, withClient } from '@flotilla/machine';
-import { ConfigError, progressPrefix, withProgress } from '@flotilla/process';
+import {
+  allHealthy,
+  controlPlaneHosts,
+  kubeadmManifestChecks,
+  runChecks,
+  startService,
+  stopService,
+  withClient,
+} from '@flotilla/machine';
+import { ConfigError, listFlag, progressPrefix, withProgress } from '@flotilla/process';
 import { stopProcesses } from '@flotilla/supervisor';
 import { buildFacts } from '../../build-info.js';
 import type { Verb, VerbGroup } from '../verb.js';
@@ -52,12 +60,18 @@ const plan: Verb = {
 const apply: Verb = {
   name: 'apply',
   description: 'Restart the daemons of this machine with the installed version; pods keep running',
+  options(command) {
+    listFlag(command, 'ignore-preflight-errors', "checks whose errors become warnings; 'all' ignores every one");
+  },
   async run(_, options) {
     const { state, saved } = openMachine(options['stateDir']);
     const { machine, storeHost } = saved;
     const { pki, data } = state;
-    if (machine !== undefined)
+    if (machine !== undefined) {
+      // The kubelet that is being replaced may not have read the static pod directory.
+      await runChecks(kubeadmManifestChecks, options['ignorePreflightErrors'] as readonly string[], console.log);
       state.save({ cluster: clusterOf(machine), specs: machineProcesses(machine, { pki, data }), machine });
+    }
     if (storeHost !== undefined) state.save({ ...saved, specs: storeHostProcesses(storeHost, { pki, data }) });
     console.error(`${progressPrefix}Stopping the processes of this machine`); // stopService blocks the event loop
     stopService();
