@@ -2,22 +2,14 @@ import { existsSync } from 'node:fs';
 import { ConfigError, silentLogger } from '@flotilla/base';
 import { ApiClient, loadKubeconfig } from '@flotilla/client';
 import { systemClock, systemRandom } from '@flotilla/process';
-import { StateDir } from './state-dir.js';
+import { hasAdminKubeconfig, type SavedCluster, StateDir } from './state-dir.js';
 import { apiUrl } from './topology/cluster.js';
 
 /** Opens a client for the cluster that the parsed flags `stateDir` and `kubeconfig` select. */
 export async function openCluster(options: Readonly<Record<string, unknown>>): Promise<ApiClient> {
   const state = new StateDir(String(options['stateDir']));
-  const environment = process.env['KUBECONFIG'];
   const saved = state.load();
-  const fallback = saved === undefined && environment !== undefined ? environment : state.kubeconfig;
-  if (options['kubeconfig'] === undefined && fallback === state.kubeconfig && !existsSync(fallback))
-    throw new ConfigError(
-      saved === undefined
-        ? `no cluster in ${state.root}; create one with "flotilla up" or "flotilla init", or pass --kubeconfig`
-        : `${fallback} does not exist; run this command on a control plane, or pass --kubeconfig`,
-    );
-  const connection = await loadKubeconfig(String(options['kubeconfig'] ?? fallback));
+  const connection = await loadKubeconfig(String(options['kubeconfig'] ?? defaultKubeconfig(state, saved)));
   // On a control plane, commands work while the cluster's endpoint is down.
   const own = options['kubeconfig'] === undefined && saved?.machine?.controlPlane === true ? [apiUrl(saved.cluster)] : [];
   return new ApiClient({
@@ -27,4 +19,15 @@ export async function openCluster(options: Readonly<Record<string, unknown>>): P
     log: silentLogger,
     userAgent: 'flotilla/0.1.0',
   });
+}
+
+function defaultKubeconfig(state: StateDir, saved: SavedCluster | undefined): string {
+  const environment = process.env['KUBECONFIG'];
+  if (environment && (saved === undefined || !hasAdminKubeconfig(saved))) return environment;
+  if (existsSync(state.kubeconfig)) return state.kubeconfig;
+  throw new ConfigError(
+    saved === undefined
+      ? `no cluster in ${state.root}; create one with "flotilla up" or "flotilla init", or pass --kubeconfig`
+      : `${state.kubeconfig} does not exist; run this command on a control plane, or pass --kubeconfig`,
+  );
 }

@@ -17,7 +17,7 @@ export {
   signalProcess,
 } from './process-identity.js';
 export { shellQuote } from './shell-quote.js';
-export { isMachine, type SavedCluster, StateDir } from './state-dir.js';
+export { hasAdminKubeconfig, isMachine, type SavedCluster, StateDir } from './state-dir.js';
 export { parseCidr } from './topology/addresses.js';
 export {
   adminUrl,

@@ -26,6 +26,11 @@ export function isMachine(saved: SavedCluster | undefined): boolean {
   return saved?.machine !== undefined || saved?.storeHost !== undefined;
 }
 
+/** Nodes and store hosts have no administrator's kubeconfig. */
+export function hasAdminKubeconfig({ machine, storeHost }: SavedCluster): boolean {
+  return storeHost === undefined && machine?.controlPlane !== false;
+}
+
 /** The folder of one cluster, `.flotilla/` unless told otherwise: everything it is lies in here. */
 export class StateDir {
   readonly root: string;

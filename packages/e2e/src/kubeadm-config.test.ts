@@ -70,7 +70,13 @@ test('init applies a corrected kubeadm file, and nodes that join get its kubelet
   assert.equal(await get('..capacity.pods'), '42 42');
   assert.match(await get('.items[0].spec.taints'), /control-plane/);
 
-  const upgrade = await machines.run('n1', ['sh', '-c', 'touch /etc/kubernetes/manifests/etcd.yaml && flotilla upgrade apply']);
+  // A node has no admin kubeconfig.
+  const onNode = (command: string) => machines.run('n1', ['sh', '-c', `unset KUBECONFIG; ${command}`]);
+  assert.match((await onNode('flotilla upgrade plan')).stdout, /cp1 {2}\(control plane\)\n {2}n1$/m);
+  assert.match((await onNode('flotilla token list')).stderr, /run this command on a control plane/);
+  assert.match((await onNode('KUBECONFIG=/var/lib/flotilla/pki/proxy-n1.conf flotilla get nodes')).stdout, /^n1 /m);
+  assert.equal((await onNode('flotilla env')).stdout, 'export FLOTILLA_STATE_DIR=/var/lib/flotilla\n');
+  const upgrade = await onNode('touch /etc/kubernetes/manifests/etcd.yaml && flotilla upgrade apply');
   assert.equal(upgrade.code, 1);
   assert.match(upgrade.stderr, /nothing was changed.*\[ERROR FileAvailable--etc-kubernetes-manifests-etcd\.yaml\]/s);
 });

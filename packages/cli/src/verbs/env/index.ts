@@ -1,4 +1,4 @@
-import { certificateNames, StateDir, shellQuote, storeOf } from '@flotilla/cluster';
+import { certificateNames, hasAdminKubeconfig, StateDir, shellQuote, storeOf } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import type { Verb } from '../verb.js';
 
@@ -13,12 +13,15 @@ export const env: Verb = {
     const { endpoints, caFile, certFile, keyFile } = storeOf(saved.cluster, state, certificateNames.storeClient, 'outside');
     const variables = {
       FLOTILLA_STATE_DIR: state.root,
-      KUBECONFIG: state.kubeconfig,
-      ETCDCTL_API: '3',
-      ETCDCTL_ENDPOINTS: endpoints.join(','),
-      ETCDCTL_CACERT: caFile,
-      ETCDCTL_CERT: certFile,
-      ETCDCTL_KEY: keyFile,
+      KUBECONFIG: hasAdminKubeconfig(saved) ? state.kubeconfig : undefined,
+      // A node has no credentials for the store.
+      ...(saved.machine?.controlPlane !== false && {
+        ETCDCTL_API: '3',
+        ETCDCTL_ENDPOINTS: endpoints.join(','),
+        ETCDCTL_CACERT: caFile,
+        ETCDCTL_CERT: certFile,
+        ETCDCTL_KEY: keyFile,
+      }),
     };
     for (const [name, value] of Object.entries(variables)) {
       if (value !== undefined) console.log(`export ${name}=${shellQuote(value)}`);

@@ -40,7 +40,9 @@ const plan: Verb = {
       );
       return 0;
     }
-    await withClient(openCluster({ stateDir: state.root }), async (client) => {
+    const { machine } = saved;
+    const kubeconfig = machine?.controlPlane === false ? join(state.pki, kubeconfigNames.proxy(machine.host.name)) : undefined;
+    await withClient(openCluster({ stateDir: state.root, kubeconfig }), async (client) => {
       const running = await client.request<{ readonly gitCommit: string; readonly buildDate: string }>({
         method: 'GET',
         path: '/version',
