@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
+import { createServer as createHttpServer } from 'node:http';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
+import { controlAttemptsMax } from '../limits.js';
 import { ControlClient } from './control-client.js';
 
 test('a supervisor that is killed while it is asked is no supervisor', async (t) => {
@@ -21,4 +24,18 @@ test('a supervisor that is killed while it is asked is no supervisor', async (t)
   await once(server, 'listening');
   assert.equal(await new ControlClient({ answeringSocket: path }).processes(), undefined);
   assert.equal(connections, 1);
+});
+
+test('a supervisor that exits while the event loop is blocked is not running, however many requests it served', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'flotilla-control-'));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const path = join(folder, 'socket');
+  const server = createHttpServer((_, response) => response.end('{}'));
+  await once(server.listen(path), 'listening');
+  const client = new ControlClient({ answeringSocket: path });
+  await Promise.all(Array.from({ length: 2 * controlAttemptsMax }, () => client.act('kubelet', 'stop')));
+  await setImmediate();
+  server.close();
+  server.closeAllConnections();
+  assert.equal(await client.supervisor(), undefined);
 });

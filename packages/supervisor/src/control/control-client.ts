@@ -87,7 +87,8 @@ export class ControlClient {
 
   #callOnce(method: string, path: string): Promise<unknown> {
     return new Promise((resolve, reject) => {
-      const outgoing = request({ socketPath: this.#state.answeringSocket, method, path }, (response) => {
+      // No connection pool: after a blocking "systemctl stop" it would hold more dead connections than there are attempts.
+      const outgoing = request({ socketPath: this.#state.answeringSocket, method, path, agent: false }, (response) => {
         let text = '';
         response.setEncoding('utf8');
         response.on('data', (chunk: string) => {
