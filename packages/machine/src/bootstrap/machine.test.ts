@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import type { Machine } from '@flotilla/cluster';
+import { clusterOf, type Machine, StateDir } from '@flotilla/cluster';
 import { ownAddress } from '@flotilla/process';
 import { portHolder } from '../preflight/port-owner.js';
-import { runChecks } from '../preflight/preflight.js';
+import { refuseOtherCluster, runChecks } from '../preflight/preflight.js';
 import { movedTo } from './address-change.js';
 import { unitText } from './service.js';
 
@@ -34,6 +37,22 @@ test('a node follows its address, a control plane does not', () => {
   assert.equal(movedTo(node, at('10.0.0.6')), '10.0.0.6');
   assert.equal(movedTo({ ...node, controlPlane: true }, at('10.0.0.6')), undefined);
   assert.equal(movedTo(node, { routes: '', interfaces: {} }), undefined);
+});
+
+test('a changed CIDR is rejected with the CIDRs in use', (t) => {
+  const state = new StateDir(mkdtempSync(join(tmpdir(), 'flotilla-state-')));
+  t.after(() => rmSync(state.root, { recursive: true }));
+  const machine = (serviceSubnet: string): Machine => ({
+    ...{ host: { name: 'n', address: '10.0.0.5' }, controlPlane: true, runtime: 'auto', taints: [], kubeletArgs: [] },
+    settings: { controlPlaneEndpoint: 'a:1', podSubnet: '10.244.0.0/16', serviceSubnet, certSANs: [], extraArgs: {} },
+  });
+  const saved = machine('10.96.0.0/16');
+  state.save({ cluster: clusterOf(saved), specs: [], machine: saved });
+  refuseOtherCluster(state, saved);
+  assert.throws(
+    () => refuseOtherCluster(state, machine('10.97.0.0/16')),
+    /the Service CIDR 10\.96\.0\.0\/16; run "flotilla reset"/,
+  );
 });
 
 test('who holds a port is named', async (t) => {

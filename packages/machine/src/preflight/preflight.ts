@@ -158,6 +158,7 @@ export function refuseOtherCluster(state: StateDir, machine: Machine): void {
   }
   const what = before.controlPlane ? 'a control plane' : 'a node';
   throw other(
-    `shows that this machine is already ${what} of the cluster at ${before.settings.controlPlaneEndpoint}, as "${before.host.name}" (${before.host.address})`,
+    `shows that this machine is already ${what} of the cluster at ${before.settings.controlPlaneEndpoint}, as "${before.host.name}" (${before.host.address}), ` +
+      `with the pod CIDR ${before.settings.podSubnet} and the Service CIDR ${before.settings.serviceSubnet}`,
   );
 }

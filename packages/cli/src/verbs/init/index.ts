@@ -117,7 +117,7 @@ export const init: Verb = {
     const { pki, data } = state;
     const specs = machineProcesses(machine, { pki, data });
 
-    say('[preflight] Running pre-flight checks');
+    if (!skipped.includes('preflight')) say('[preflight] Running pre-flight checks');
     refuseOtherCluster(state, machine);
     const checks = [...machineChecks(state, machine, specs, dryRun), ...storeChecks(state, machine, true)];
     if (!skipped.includes('preflight')) await runChecks(checks, options.ignored, say);

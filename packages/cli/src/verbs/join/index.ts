@@ -96,7 +96,7 @@ export const join: Verb = {
     const options = readMachineOptions(flags, config.join);
     const check = (checks: readonly Check[]) => runChecks(skipped.includes('preflight') ? [] : checks, options.ignored, say);
 
-    say('[preflight] Running pre-flight checks');
+    if (!skipped.includes('preflight')) say('[preflight] Running pre-flight checks');
     const { info, clusterMs } = await plan.discover();
     await check([clockCheck(systemClock.wallMs(), clusterMs)]);
     const { id, secret } = plan.token;
