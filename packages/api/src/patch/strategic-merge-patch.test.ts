@@ -184,3 +184,11 @@ test('ordering keeps every item, follows the order asked for, and keeps the serv
     }),
   );
 });
+
+test('a directive in a new atomic list does not become an empty item', () => {
+  const patched = (egress: unknown) => strategicMergePatch('NetworkPolicy', { spec: {} }, { spec: { egress } });
+  assert.deepEqual(patched([{ $patch: 'replace' }]), { spec: { egress: [] } });
+  assert.deepEqual(patched([{ $patch: 'replace' }, { ports: [{ port: 53 }, { $patch: 'delete', port: 80 }] }]), {
+    spec: { egress: [{ ports: [{ port: 53 }] }] },
+  });
+});

@@ -54,6 +54,7 @@ function mergeMember(
     const result = mergeList({ before, value, order, deletions, mergeKey: rule?.patchMergeKey, field, items }, mergeMaps);
     return result.length === 0 && before === undefined && value === undefined ? undefined : result;
   }
+  if (Array.isArray(value) && !Array.isArray(before)) return withoutDirectives(value);
   if (!isRecord(value)) return value === undefined ? before : cloneJson(value);
   if (rule?.patchStrategy === 'replace') return stripped(value);
   return mergeMaps(isRecord(before) ? before : {}, value, memberSchema);
@@ -72,6 +73,19 @@ function retain(target: Record<string, unknown>, patch: Record<string, unknown>,
   const missing = Object.entries(patch).some(([key, value]) => !key.startsWith('$') && value !== null && !kept.has(key));
   if (missing) throw badPatch('$retainKeys list must contain all fields present in the patch');
   return Object.fromEntries(Object.entries(target).filter(([key]) => kept.has(key)));
+}
+
+/**
+ * A new list loses every object that has a `$patch` directive, as in Kubernetes. Such an item would otherwise be stored as `{}`, which in a
+ * NetworkPolicy allows all traffic.
+ */
+function withoutDirectives(value: unknown): unknown {
+  const isData = (item: unknown) => !(isRecord(item) && Object.hasOwn(item, '$patch'));
+  if (Array.isArray(value)) return value.filter(isData).map(withoutDirectives);
+  if (!isRecord(value)) return value;
+  const copy: Record<string, unknown> = {};
+  for (const [key, item] of Object.entries(value)) if (isData(item)) setMember(copy, key, withoutDirectives(item));
+  return copy;
 }
 
 /** A replacement, without the directives and nulls that it may hold further down. */
