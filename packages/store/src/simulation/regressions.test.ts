@@ -10,6 +10,7 @@ import { stateKey } from '../node/keys.js';
 import { openDisk } from '../node/open-disk.js';
 import { SnapshotService } from '../node/snapshot-service.js';
 import type { SnapshotStream } from '../node/transport.js';
+import { simulate } from './simulation.js';
 
 /** What the simulation has found, each as the shortest way to it. */
 
@@ -85,4 +86,9 @@ test('a leader whose state is damaged stops, instead of sending a snapshot that 
   assert.equal(await run(sent), false);
   assert.ok(stopped instanceof DamagedValueError);
   assert.equal(closed, true);
+});
+
+test('a member that reads a damaged value while a watch catches up exits, and the cluster converges', async () => {
+  const { faults } = await simulate({ seed: 5_569, members: 3 });
+  assert.ok(faults.has('flipped bit'));
 });

@@ -128,7 +128,13 @@ export class SimMember {
     const files = plant.files?.(this.files) ?? this.files;
     const database = plant.database?.(this.database) ?? this.database;
     const openMachine = (backend: Backend) =>
-      MvccStore.open(backend, { defer: (work) => void queue.after(0.05, host.guard(work)) });
+      MvccStore.open(backend, {
+        defer: (work) =>
+          void queue.after(
+            0.05,
+            host.guard(() => this.#inProcess(work)),
+          ),
+      });
     const { storage, restored, machine, reserve } = await openDisk(
       { dataDir: `of ${name}`, files, database, log },
       { bootstrap, forceNewCluster: false, openMachine, reserveBytes: 1_000 },
@@ -183,6 +189,16 @@ export class SimMember {
     this.#observe(machine);
     await node.start(contacts);
     this.life = { node, service };
+  }
+
+  /** An uncaught exception ends the process, unless its cause already has: a damaged value stops the member before it is thrown. */
+  #inProcess(work: () => void): void {
+    const { life } = this.host;
+    try {
+      work();
+    } catch (error) {
+      if (this.host.life === life) this.#died(error);
+    }
   }
 
   #observe(machine: MvccStore): void {
