@@ -32,7 +32,7 @@ function remove(value: unknown, path: Path): boolean {
   let parent = value as Record<string | number, unknown> | undefined;
   for (const name of path.slice(0, -1)) parent = parent?.[name] as typeof parent;
   const last = path.at(-1);
-  if (parent === undefined || last === undefined || !(last in parent)) return false;
+  if (typeof parent !== 'object' || parent === null || last === undefined || !(last in parent)) return false;
   if (Array.isArray(parent)) parent.splice(Number(last), 1);
   else delete parent[last];
   return true;
