@@ -54,7 +54,8 @@ function mergeMember(
     const result = mergeList({ before, value, order, deletions, mergeKey: rule?.patchMergeKey, field, items }, mergeMaps);
     return result.length === 0 && before === undefined && value === undefined ? undefined : result;
   }
-  if (Array.isArray(value) && !Array.isArray(before)) return withoutDirectives(value);
+  // Without a schema this is part of a replacement, whose lists Kubernetes takes as they are.
+  if (schema !== undefined && Array.isArray(value) && !Array.isArray(before)) return withoutDirectives(value);
   if (!isRecord(value)) return value === undefined ? before : cloneJson(value);
   if (rule?.patchStrategy === 'replace') return stripped(value);
   return mergeMaps(isRecord(before) ? before : {}, value, memberSchema);
