@@ -1,7 +1,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
-import { createServer, type Server } from 'node:net';
+import { type Socket as Connection, createServer, type Server } from 'node:net';
 import { errorMessage } from '@flotilla/base';
 import { type DoorAnswer, type DoorRequest, doorKey, listenError } from '@flotilla/process';
 
@@ -20,7 +20,8 @@ export function openDoorsFor(child: ChildProcess): void {
 }
 
 async function open({ protocol, host, port }: DoorRequest): Promise<Server | Socket> {
-  const socket = protocol === 'TCP' ? createServer() : createSocket('udp4');
+  // Until the child has the listener, this process accepts its connections. Nothing here serves them, so a client must not wait.
+  const socket = protocol === 'TCP' ? createServer(reset) : createSocket('udp4');
   if ('bind' in socket) socket.bind(port, host);
   else socket.listen(port, host);
   try {
@@ -29,6 +30,11 @@ async function open({ protocol, host, port }: DoorRequest): Promise<Server | Soc
     throw listenError(error, host, port);
   }
   return socket;
+}
+
+function reset(connection: Connection): void {
+  connection.on('error', () => {}); // the client may have reset it first
+  connection.resetAndDestroy();
 }
 
 /** This process's own copy is closed once the child has its: two would share the connections. */
