@@ -1,6 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type APIService, hasReason, type KubernetesObject, type Service } from '@flotilla/api';
+import {
+  type APIService,
+  type EndpointSlice,
+  type Endpoints,
+  hasReason,
+  type KubernetesObject,
+  type Service,
+} from '@flotilla/api';
 import { backoffMs, sleep } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { systemClock, systemRandom } from '@flotilla/process';
@@ -61,7 +68,11 @@ export async function applyAddons(
   for (const manifest of manifests) {
     const objects = readManifests(join(checkoutRoot, 'packages', manifest));
     if (await isReplaced(client, objects)) continue;
-    for (const object of objects) if (onlyKinds?.includes(object.kind) ?? true) await put(client, fillIn(object, particulars));
+    for (const object of objects.filter(({ kind }) => onlyKinds?.includes(kind) ?? true)) {
+      const complete = fillIn(object, particulars);
+      await put(client, complete);
+      if (complete.kind === 'EndpointSlice') await put(client, endpointsOf(complete as EndpointSlice));
+    }
   }
 }
 
@@ -117,6 +128,18 @@ async function find(client: ApiClient, object: KubernetesObject): Promise<Kubern
     if (hasReason(error, 'NotFound')) return undefined;
     throw error;
   }
+}
+
+/** The same addresses for clients of the older API, such as the Prometheus operator. No controller writes them for a Service without a selector. */
+function endpointsOf({ metadata: { name = '', namespace = '' }, endpoints, ports = [] }: EndpointSlice): Endpoints {
+  const addresses = endpoints.flatMap((endpoint) => endpoint.addresses.map((ip) => ({ ip })));
+  const subset = { addresses, ports: ports.map(({ port = 0, ...rest }) => ({ ...rest, port })) };
+  return {
+    apiVersion: 'v1',
+    kind: 'Endpoints',
+    metadata: { name, namespace, labels: { 'endpointslice.kubernetes.io/skip-mirror': 'true' } },
+    subsets: addresses.length === 0 ? [] : [subset],
+  };
 }
 
 function fillIn(object: KubernetesObject, { dnsAddress, hosts, authority }: Particulars): KubernetesObject {
