@@ -5,23 +5,30 @@ import { fileRequires, longRun, program } from '@flotilla/testing';
 import { checkout, TestCluster } from './harness/cluster.js';
 import { eventually } from './harness/eventually.js';
 import { Prometheus } from './harness/prometheus.js';
-import { recentKubectl } from './harness/requirements.js';
+import { namespaceHosts, recentKubectl } from './harness/requirements.js';
 
-const { after, before, test } = fileRequires(longRun, recentKubectl, program('prometheus'));
+const { after, before, test } = fileRequires(longRun, namespaceHosts, recentKubectl, program('prometheus'));
 
 let cluster: TestCluster;
 let prometheus: Prometheus;
 
 before(async () => {
-  cluster = await TestCluster.start({ bare: true, nodes: 1, controlPlanes: 1 });
+  cluster = await TestCluster.start({ hosts: 'namespaces', bare: true, nodes: 1, controlPlanes: 1 });
   await cluster.kubectl(['apply', '-f', join(checkout, 'packages/examples/prometheus/rbac.yaml')]);
   await cluster.kubectl(['apply', '-f', '-'], { stdin: JSON.stringify(measuredPod) });
-  await cluster.kubectl(['wait', '--for=condition=Ready', 'pod/measured', '--timeout=30s']);
+  await cluster.kubectl(['wait', '--for=condition=Ready', 'pod/measured', '--timeout=50s']);
   const [, ca = ''] = await cluster.curlCredentials();
   const { address: front } = await cluster.process(({ component }) => component === 'loadbalancer');
+  const { address: apiServer } = await cluster.process(({ component }) => component === 'apiserver');
+  const prefixOf = (address: string): string => `${address.split('.', 2).join('.')}.`;
   prometheus = await Prometheus.start({
     apiUrl: cluster.apiUrl,
-    statsAddress: front.replace(/\d+$/, (port) => String(Number(port) + 1_000)), // as the harness chooses it
+    addresses: {
+      '127.0.0.1:6443': front,
+      '127.0.0.1:8404': front.replace(/\d+$/, (port) => String(Number(port) + 1_000)), // as the harness chooses it
+      '127.10.': prefixOf(cluster.nodeAddress(1)),
+      '127.11.': prefixOf(apiServer),
+    },
     files: {
       'ca.crt': readFileSync(ca, 'utf8'),
       token: (await cluster.kubectl(['create', 'token', 'prometheus'])).trim(),
@@ -43,9 +50,9 @@ const measuredPod = {
     containers: [
       {
         name: 'measured',
-        image: 'none',
+        image: 'flotilla/hello',
         command: [
-          process.execPath,
+          'node',
           '-e',
           `require('http').createServer((_, r) => r.end('answers 42\\n')).listen(8080, process.env.POD_IP)`,
         ],

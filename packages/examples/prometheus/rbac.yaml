@@ -1,4 +1,5 @@
-# The service account of Prometheus. It may discover scrape targets, and read the metrics of the API server and the kubelets.
+# The service account of Prometheus. It may discover scrape targets, read the metrics of the control plane and the kubelets,
+# and send GET requests to any pod through the API server.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -17,7 +18,7 @@ rules:
     resources: [endpointslices]
     verbs: [get, list, watch]
   - apiGroups: [""]
-    resources: [nodes/metrics]
+    resources: [nodes/metrics, pods/proxy]
     verbs: [get]
   - nonResourceURLs: [/metrics]
     verbs: [get]

@@ -13,7 +13,8 @@ const configFile = join(checkout, 'packages/examples/prometheus/prometheus.yml')
 /** What the example's configuration leaves to the reader. */
 interface PrometheusOptions {
   readonly apiUrl: string;
-  readonly statsAddress: string;
+  /** The test cluster's addresses, by those of the default cluster that they replace. */
+  readonly addresses: Readonly<Record<string, string>>;
   /** The contents of the files that stand beside the configuration. */
   readonly files: Readonly<Record<'ca.crt' | 'token', string>>;
 }
@@ -49,11 +50,13 @@ export class Prometheus {
     });
   }
 
-  static async start({ apiUrl, statsAddress, files }: PrometheusOptions): Promise<Prometheus> {
+  static async start({ apiUrl, addresses, files }: PrometheusOptions): Promise<Prometheus> {
     const folder = await mkdtemp(join(tmpdir(), 'flotilla-prometheus-'));
     const write = (name: string, text: string) => writeFile(join(folder, name), text, { mode: 0o600 });
     await Promise.all(Object.entries(files).map(([name, text]) => write(name, text)));
-    const example = parse(readFileSync(configFile, 'utf8').replaceAll('127.0.0.1:8404', statsAddress)) as Config;
+    let text = readFileSync(configFile, 'utf8');
+    for (const [usual, own] of Object.entries(addresses)) text = text.replaceAll(usual, own);
+    const example = parse(text) as Config;
     const discovery = new Discovery(apiUrl, join(folder, 'ca.crt'), files.token);
     const jobs = example.scrape_configs.map(async ({ kubernetes_sd_configs: [found] = [], ...job }) => {
       if (found === undefined) return job;
