@@ -1,7 +1,9 @@
 # Public images that work together: nginx proxies requests to a small Python program, which counts them in redis. They find each other by
 # their Services' names; redis keeps its data in a directory on its node.
 #
-#   kubectl apply -f packages/examples/three-tiers.yaml && curl http://127.0.0.1:30900/
+#   kubectl apply -f packages/examples/three-tiers.yaml
+#   kubectl wait --for=condition=Available --timeout=5m deployment/numbers deployment/count deployment/front
+#   curl http://127.0.0.1:30900/
 apiVersion: v1
 kind: ConfigMap
 metadata:
