@@ -84,6 +84,9 @@ describe('the dashboard in a real browser', () => {
     const second = await stranger.newPage();
     await second.goto(link);
     await second.getByRole('alert').getByText('This link has been used').waitFor();
+    await second.route('**/sign-in', (route) => route.fulfill({ status: 503, json: { message: 'no API server' } }));
+    await second.reload();
+    await second.getByRole('alert').getByText('Cannot sign in: no API server').waitFor();
     await stranger.close();
   });
 

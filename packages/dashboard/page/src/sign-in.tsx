@@ -1,7 +1,13 @@
 import { useEffect, useState } from 'preact/hooks';
-import { ask } from './api.js';
+import { ApiError, ask } from './api.js';
 import { go, place } from './routing.js';
 import { signIn } from './session.js';
+
+function explain(failure: Error): string {
+  return failure instanceof ApiError && failure.code === 401
+    ? 'This link has been used or has expired. “flotilla sign-in” prints a new one.'
+    : `Cannot sign in: ${failure.message}. Check “flotilla status”, then reload this page.`;
+}
 
 /** Signs in by the link that `flotilla up` has printed, or by a token that somebody has been given. */
 export function SignIn() {
@@ -15,7 +21,7 @@ export function SignIn() {
         go('/', 'replace');
         signIn(token);
       },
-      () => setError('This link has been used or has expired. “flotilla sign-in” prints a new one.'),
+      (failure: Error) => setError(explain(failure)),
     );
   }, [code]);
   if (code !== undefined && error === undefined) return <p class="quiet">Signing in…</p>;
