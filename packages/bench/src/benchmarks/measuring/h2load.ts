@@ -34,7 +34,9 @@ export async function h2load(load: Load): Promise<LoadFigures> {
     const log = join(directory, 'log');
     const args = [...argumentsOf(load, directory), `--log-file=${log}`];
     const beforeMs = totalCpuMs(load.pids);
-    const summary = await output(requiredProgram('h2load'), args, { timeoutMs: 600_000 });
+    // On an overloaded machine, h2load may not exit after a timed run.
+    const timeoutMs = 'seconds' in load.until ? load.until.seconds * 1_000 + 30_000 : 600_000;
+    const summary = await output(requiredProgram('h2load'), args, { timeoutMs });
     const usedMs = totalCpuMs(load.pids) - beforeMs;
     const lines = readFileSync(log, 'utf8').split('\n').slice(0, -1);
     if (lines.length === 0) throw new Error(`h2load completed no request:\n${summary}`);
