@@ -54,6 +54,7 @@ export const newerNodeVersion = 24;
 export const condaTools: Packages = {
   'docker-buildx': 'docker-buildx=0.17',
   'docker-compose': 'docker-compose=2',
+  flux: 'flux=2',
   helm: 'kubernetes-helm',
   kubectl: 'kubernetes-client=1.34',
   kustomize: 'kustomize',
@@ -61,11 +62,6 @@ export const condaTools: Packages = {
 };
 
 /** The only skips that `scripts/test all` accepts, because installing a package does not resolve them. */
-export const expectedSkips: readonly string[] = [
-  'flux',
-  'cgroup v1',
-  'cgroup v2',
-  'br_netfilter',
-  'a block device',
-  'loop devices',
-].map((name) => `requires ${name}`);
+export const expectedSkips: readonly string[] = ['cgroup v1', 'cgroup v2', 'br_netfilter', 'a block device', 'loop devices'].map(
+  (name) => `requires ${name}`,
+);
