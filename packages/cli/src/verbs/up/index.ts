@@ -43,7 +43,7 @@ export const up: Verb = {
       console.log(finished ? 'The cluster is already up.' : 'The cluster is already up; finishing its setup.');
       if (!finished) await finishSetup(options, state, saved, progress, new AbortController().signal);
     }
-    await printSummary(state, saved);
+    await printSummary(state, saved, options.bare);
     return 0;
   },
 };
@@ -117,9 +117,10 @@ async function finishSetup(
   writeFileSync(state.upFinished, '');
 }
 
-async function printSummary(state: StateDir, { cluster, specs }: SavedCluster): Promise<void> {
+async function printSummary(state: StateDir, { cluster, specs }: SavedCluster, bare: boolean): Promise<void> {
   const client = await openCluster({ stateDir: state.root });
-  console.log(`\n${summary(state, cluster, await signInLink(client, specs).finally(() => client.close()))}`);
+  const link = await signInLink(client, specs).finally(() => client.close());
+  console.log(`\n${summary(state, cluster, link, bare)}`);
   await printWarnings(state, console.log);
   const advice = endsAtLogout();
   if (advice !== undefined) console.log(`\n${advice}`);

@@ -2,7 +2,7 @@ import { adminUrl, type Cluster, defaultStateDir, outsideAddress, ownName, State
 import { helloNodePort } from './example.js';
 
 /** The block that `up` ends with. */
-export function summary(state: StateDir, cluster: Cluster, link: string | undefined): string {
+export function summary(state: StateDir, cluster: Cluster, link: string | undefined, bare: boolean): string {
   const cli = shellQuote(ownName(process.cwd()));
   const isSelected = state.root === new StateDir(process.env['FLOTILLA_STATE_DIR'] ?? defaultStateDir).root;
   const curl = process.env['http_proxy'] === undefined ? 'curl' : "curl --noproxy '*'";
@@ -17,7 +17,7 @@ export function summary(state: StateDir, cluster: Cluster, link: string | undefi
     'Try next',
     ...(isSelected ? [] : [`  eval "$(${cli} env --state-dir ${shellQuote(state.root)})"`]),
     `  ${cli} get pods -A -o wide`,
-    `  ${curl} http://${firstNode === undefined ? '' : outsideAddress(firstNode)}:${helloNodePort}/`,
+    ...(bare || firstNode === undefined ? [] : [`  ${curl} http://${outsideAddress(firstNode)}:${helloNodePort}/`]),
     `  ${cli} status`,
   ].join('\n');
 }
