@@ -23,7 +23,10 @@ const onPurpose: readonly (readonly [what: RegExp, why: string])[] = [
     /^ephemeral-containers Pod\/looked-into .*\[h\]/,
     'an ephemeral container whose executable is missing is terminated, not waiting',
   ],
-  [/^(commands|ephemeral-containers) Log\/\S+ \.text: "("|runc run failed: )/, "runc's start error also appears in the container's log"],
+  [
+    /^(commands|ephemeral-containers) Log\/\S+ \.text: "("|runc run failed: )/,
+    "runc's start error also appears in the container's log",
+  ],
   [/^inside-view \S+pids\.max:/, 'a container is limited to 8,192 processes'],
   [
     /^inside-view \S+fd\/0'_->_'(pipe|\/dev\/null)/,
