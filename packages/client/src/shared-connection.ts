@@ -1,6 +1,6 @@
 import type { ClientHttp2Session, ClientHttp2Stream } from 'node:http2';
 import type { Cancel, Clock } from '@flotilla/base';
-import { keepAliveMs, watchPingMs, watchTimeoutSecondsMax } from './limits.js';
+import { connectTimeoutMs, keepAliveMs, watchPingMs, watchTimeoutSecondsMax } from './limits.js';
 
 /** One HTTP/2 connection with any number of answers without an end. It is closed when it has not had one for a while, and keeps no process alive until then. */
 export class SharedConnection {
@@ -10,6 +10,7 @@ export class SharedConnection {
   /** After it, new answers come over a new connection, so that load spreads again after a server came back. */
   readonly #freshUntilMs: number;
   #streams = 0;
+  #retired = false;
   #cancelPing: Cancel = () => {};
 
   constructor(server: string, session: ClientHttp2Session, clock: Clock) {
@@ -25,22 +26,31 @@ export class SharedConnection {
   hasRoom(): boolean {
     const { closed, destroyed, remoteSettings } = this.#session;
     const streamsMax = remoteSettings.maxConcurrentStreams ?? Number.POSITIVE_INFINITY;
-    return !closed && !destroyed && this.#streams < streamsMax && this.#clock.monotonicMs() < this.#freshUntilMs;
+    if (this.#retired || closed || destroyed) return false;
+    return this.#streams < streamsMax && this.#clock.monotonicMs() < this.#freshUntilMs;
   }
 
   get(path: string, headers: Readonly<Record<string, string>>): ClientHttp2Stream {
     const stream = this.#session.request({ ...headers, ':path': path });
     if (this.#streams === 0) this.#wake();
     this.#streams += 1;
+    const cancelTimeout = this.#clock.after(connectTimeoutMs, () => {
+      this.retire(); // whatever is at its other end, the next request tries a new connection
+      stream.destroy(new Error(`no response within ${connectTimeoutMs} ms`));
+    });
+    stream.once('response', cancelTimeout); // a watch may be silent
     stream.once('close', () => {
+      cancelTimeout();
       this.#streams -= 1;
       if (this.#streams === 0) this.#rest();
     });
     return stream;
   }
 
+  /** Takes no new requests. The session stays open until its streams end, because Node.js sends no pings on a closing one. */
   retire(): void {
-    this.#session.close();
+    this.#retired = true;
+    if (this.#streams === 0) this.#session.close();
   }
 
   destroy(): void {
@@ -58,13 +68,15 @@ export class SharedConnection {
     if (this.#session.destroyed) return;
     this.#session.unref();
     this.#session.setTimeout(keepAliveMs);
+    if (this.#retired) this.#session.close();
   }
 
   /** A server that vanished without a word (power, network) is found out by its silence. */
   #ping(): void {
     let answered = false;
-    this.#session.ping(() => {
-      answered = true;
+    // After the server's GOAWAY, Node.js cancels every ping. That is no response, so the streams move to a connection that can be checked.
+    this.#session.ping((error) => {
+      answered = error === null;
     });
     this.#cancelPing = this.#clock.after(watchPingMs, () => {
       if (answered) this.#ping();

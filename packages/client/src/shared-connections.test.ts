@@ -173,6 +173,34 @@ describe('watches over HTTP/2', () => {
     await Promise.all([first.return(), next.return()]);
   });
 
+  test('are still checked by pings on a connection that takes no new ones, which closes after the last', async () => {
+    const first = watch('a');
+    await nextName(first);
+    answer = () => {};
+    const ignored = watch('b').next();
+    await eventually('the server has the request', () => seen === 2);
+    clock.advance(connectTimeoutMs);
+    await assert.rejects(ignored, /no response/);
+    let pings = 0;
+    sessions[0]?.on('ping', () => pings++);
+    clock.advance(watchPingMs);
+    await eventually('the server gets a ping', () => pings === 1);
+    await first.return();
+    await eventually('the connection is closed', () => sessions[0]?.destroyed === true);
+  });
+
+  test("leave a connection that cannot be checked after the server's GOAWAY", async () => {
+    const stranded = watch();
+    await nextName(stranded);
+    const ended = assert.rejects(stranded.next(), ConnectionError);
+    sessions[0]?.goaway();
+    await eventually('the watch fails', () => {
+      clock.advance(watchPingMs / 20); // slowly enough for every real ping to be answered
+      return sessions[0]?.destroyed === true;
+    });
+    await ended;
+  });
+
   test('end on the server when their reader leaves', async () => {
     let ended = false;
     answer = (stream) => {

@@ -36,7 +36,7 @@ export function feedWatch({ transport, clock }: ApiClient, pathAndQuery: string,
   const open = async () => {
     const request = await transport.openStream(server, pathAndQuery);
     transport.reachability.succeeded(server);
-    if (request !== undefined) return feedFromRequest(request, clock, stream, fail);
+    if (request !== undefined) return feedFromRequest(request, stream, fail);
     const { WatchSocket } = await import('./watch-socket.js'); // memory that most processes need not spend
     return new WatchSocket(transport, clock, server, pathAndQuery, stream, fail);
   };
