@@ -10,7 +10,13 @@ export { apiServerAddresses, joinAsControlPlane } from './bootstrap/join-as-cont
 export { joinAsNode } from './bootstrap/join-as-node.js';
 export { joinCommand } from './bootstrap/join-command.js';
 export { addKubeadmFlags, readKubeadmFlags } from './bootstrap/kubeadm-flags.js';
-export { addMachineFlags, type MachineFlags, type MachineOptions, readMachineOptions } from './bootstrap/machine-options.js';
+export {
+  addIgnorePreflightFlag,
+  addMachineFlags,
+  type MachineFlags,
+  type MachineOptions,
+  readMachineOptions,
+} from './bootstrap/machine-options.js';
 export { refuseTakenName } from './bootstrap/node-credentials.js';
 export {
   createToken,

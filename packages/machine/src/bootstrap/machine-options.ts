@@ -45,6 +45,10 @@ export function addMachineFlags(command: Command): void {
     )
     .option('--schedulable', 'do not taint this control plane, so that it runs pods', false)
     .option('--config <file>', 'a kubeadm configuration file, v1beta3 or v1beta4; flags take precedence');
+  addIgnorePreflightFlag(command);
+}
+
+export function addIgnorePreflightFlag(command: Command): void {
   listFlag(command, 'ignore-preflight-errors', "checks whose errors become warnings; 'all' ignores every one");
 }
 

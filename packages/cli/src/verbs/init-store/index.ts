@@ -10,7 +10,16 @@ import {
   type StoreHost,
   storeHostProcesses,
 } from '@flotilla/cluster';
-import { allHealthy, portChecks, rootCheck, runChecks, StoreMembers, startService, storeListens } from '@flotilla/machine';
+import {
+  addIgnorePreflightFlag,
+  allHealthy,
+  portChecks,
+  rootCheck,
+  runChecks,
+  StoreMembers,
+  startService,
+  storeListens,
+} from '@flotilla/machine';
 import { ConfigError, listFlag, readNetworkFacts, systemClock } from '@flotilla/process';
 import type { Verb } from '../verb.js';
 
@@ -28,7 +37,7 @@ export const initStore: Verb = {
   description: 'Make this machine a host that runs only a store member, for "init --store-hosts"',
   options(command) {
     listFlag(command, 'members', 'all store hosts, as name=address; the same list on each');
-    listFlag(command, 'ignore-preflight-errors', "checks whose errors become warnings; 'all' ignores every one");
+    addIgnorePreflightFlag(command);
     command.option('--join', 'add this machine to a running store, replacing a lost member that had its address', false);
   },
   async run(_, given) {

@@ -14,6 +14,7 @@ import {
   storeHostProcesses,
 } from '@flotilla/cluster';
 import {
+  addIgnorePreflightFlag,
   allHealthy,
   controlPlaneHosts,
   kubeadmManifestChecks,
@@ -22,7 +23,7 @@ import {
   stopService,
   withClient,
 } from '@flotilla/machine';
-import { ConfigError, listFlag, progressPrefix, withProgress } from '@flotilla/process';
+import { ConfigError, progressPrefix, withProgress } from '@flotilla/process';
 import { stopProcesses } from '@flotilla/supervisor';
 import { buildFacts } from '../../build-info.js';
 import type { Verb, VerbGroup } from '../verb.js';
@@ -62,9 +63,7 @@ const plan: Verb = {
 const apply: Verb = {
   name: 'apply',
   description: 'Restart the daemons of this machine with the installed version; pods keep running',
-  options(command) {
-    listFlag(command, 'ignore-preflight-errors', "checks whose errors become warnings; 'all' ignores every one");
-  },
+  options: addIgnorePreflightFlag,
   async run(_, options) {
     const { state, saved } = openMachine(options['stateDir']);
     const { machine, storeHost } = saved;
