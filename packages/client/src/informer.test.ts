@@ -71,6 +71,18 @@ describe('informer', () => {
     assert.equal(lists(), 1);
   });
 
+  test('retries a watch that gets 404 until the resource is served again', async () => {
+    await start();
+    await eventually('watching', () => watches() === 1);
+    cluster.definitions.delete(kinds.configMaps);
+    cluster.breakConnections();
+    await eventually('the watch is retried', () => watches() >= 3);
+    cluster.definitions.add(kinds.configMaps);
+    await maps.create(configMap('a'));
+    await eventually('a is seen', () => seen.length === 1);
+    assert.deepEqual(seen, ['+a=1']);
+  });
+
   test('lists again when its version is compacted, and finds what changed and what is gone', async () => {
     await maps.create(configMap('kept'));
     await maps.create(configMap('gone'));

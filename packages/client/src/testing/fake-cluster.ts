@@ -184,25 +184,25 @@ export class FakeCluster {
   #upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
     const line = `WATCH ${request.url}`;
     this.requests.push(line);
+    socket.on('error', () => socket.destroy()); // the HTTP server no longer handles errors of an upgraded socket
     const fault = this.fault(line);
     if (fault === 'drop') return void socket.destroy();
-    if (typeof fault === 'object' || this.plainWatches) {
-      this.#refuseUpgrade(request, socket, fault);
-      return;
+    try {
+      if (typeof fault === 'object') throw new StatusError(fault.code, fault.reason, fault.message ?? 'injected');
+      const target = this.#targetOf(request.url ?? '');
+      if (this.plainWatches) {
+        socket.write('HTTP/1.1 200 OK\r\nconnection: close\r\n\r\n');
+        this.#watch(target, (text) => void socket.write(`${text}\n`), socket);
+        return;
+      }
+      this.#sockets.handleUpgrade(request, socket, head, (webSocket) => {
+        this.#watch(target, (text) => webSocket.send(text), webSocket);
+      });
+    } catch (error) {
+      if (!(error instanceof StatusError)) throw error;
+      const body = JSON.stringify(error.status);
+      socket.end(`HTTP/1.1 ${error.code} Refused\r\ncontent-length: ${Buffer.byteLength(body)}\r\n\r\n${body}`);
     }
-    this.#sockets.handleUpgrade(request, socket, head, (webSocket) => {
-      this.#watch(this.#targetOf(request.url ?? ''), (text) => webSocket.send(text), webSocket);
-    });
-  }
-
-  #refuseUpgrade(request: IncomingMessage, socket: Duplex, fault: Fault): void {
-    if (typeof fault === 'object') {
-      const body = JSON.stringify(new StatusError(fault.code, fault.reason, fault.message ?? 'injected').status);
-      socket.end(`HTTP/1.1 ${fault.code} Refused\r\ncontent-length: ${body.length}\r\n\r\n${body}`);
-      return;
-    }
-    socket.write('HTTP/1.1 200 OK\r\nconnection: close\r\n\r\n');
-    this.#watch(this.#targetOf(request.url ?? ''), (text) => void socket.write(`${text}\n`), socket);
   }
 
   #watch(target: Target, send: (text: string) => void, connection: WebSocket | ServerResponse | Duplex): void {
