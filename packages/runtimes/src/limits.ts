@@ -12,6 +12,8 @@ export const portForwardConnectTimeoutMs = 10_000;
 export const dialerIdleMs = 30_000;
 /** How long a container runtime may take to answer: Kubernetes' `runtimeRequestTimeout`. What waits for a command or a stop waits so much longer. */
 export const runtimeRequestTimeoutMs = 120_000;
+/** The pauses before a stop that raced with the container's exit is repeated. */
+export const stopRetryDelaysMs: readonly number[] = [100, 400, 900];
 /** A runtime that tells no events is asked for all its pods this often; one that does, as rarely as this in case one is lost. */
 export const runtimeRelistMs = 1_000;
 export const eventedRelistMs = 300_000;

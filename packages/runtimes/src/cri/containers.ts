@@ -19,6 +19,7 @@ import type { Images } from './images.js';
 import { annotations, labels } from './labels.js';
 import { processesOf } from './pod-cgroups.js';
 import { runtimeService } from './protocol/runtime-service.js';
+import { retryStop } from './retry-stop.js';
 import type { Sandboxes } from './sandboxes.js';
 
 export interface ContainersOptions {
@@ -59,11 +60,11 @@ export class Containers {
   }
 
   async stop(containerId: string, deadline: StopDeadline): Promise<void> {
-    const { clock } = this.#options;
+    const { client, clock } = this.#options;
     const leftMs = () => Math.max(0, deadline.atMs - clock.monotonicMs());
     const stopIn = (ms: number) => {
       const request = { containerId, timeout: Math.ceil(ms / 1_000) };
-      return this.#options.client.find(runtimeService.stopContainer, request, ms + runtimeRequestTimeoutMs);
+      return retryStop(clock, () => client.find(runtimeService.stopContainer, request, ms + runtimeRequestTimeoutMs));
     };
     // The runtime counts whole seconds and keeps to what it was told first: at the deadline, wherever that is by then, it is told to kill.
     let cancel = () => {};

@@ -77,7 +77,7 @@ export class CriRuntime implements ContainerRuntime {
     this.version = version.runtimeVersion;
     this.#options = options;
     this.#client = client;
-    this.#sandboxes = new Sandboxes({ client, nodeName, hostIp, cgroupRoot, prepare: this.#prepared });
+    this.#sandboxes = new Sandboxes({ client, clock, nodeName, hostIp, cgroupRoot, prepare: this.#prepared });
     this.#images = new Images(client, clock);
     const seccompDir = join(rootDir, 'seccomp');
     this.#containers = new Containers({ client, nodeName, seccompDir, clock, sandboxes: this.#sandboxes, images: this.#images });

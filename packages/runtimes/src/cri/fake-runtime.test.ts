@@ -9,10 +9,11 @@ import { TestService } from '@flotilla/grpc/testing';
 import { systemClock } from '@flotilla/process';
 import { chooseRuntime } from '../choose-runtime.js';
 import { defaultHousekeeping } from '../housekeeping.js';
-import { runtimeConnectTimeoutMs } from '../limits.js';
-import type { RegistryCredentials } from '../runtime.js';
+import { runtimeConnectTimeoutMs, stopRetryDelaysMs } from '../limits.js';
+import { type RegistryCredentials, StopDeadline } from '../runtime.js';
 import { writeCniConfig } from './cni-config.js';
 import { CriClient } from './cri-client.js';
+import { CriRuntime } from './cri-runtime.js';
 import { ImageCollector } from './image-collector.js';
 import { Images } from './images.js';
 import { labels } from './labels.js';
@@ -109,6 +110,39 @@ test('changes are heard of at once where the runtime tells events, and by compar
   while (heard.length < 4) await new Promise(setImmediate);
   assert.deepEqual(heard, ['c', 'b', 'd', 'a']);
 });
+
+for (const method of ['stopContainer', 'stopPodSandbox'] as const) {
+  test(`${method} is retried a few times when the shim's connection closes, and not on other errors`, async (t) => {
+    const { dir, socketPath, service, client } = await fakeRuntime(t);
+    let failures: string[] = [];
+    const respond = () => {
+      const failure = failures.shift();
+      if (failure !== undefined) throw new GrpcError('Unknown', failure);
+      return {};
+    };
+    service
+      .on(runtimeService.podSandboxStatus, () => ({}))
+      .on(runtimeService.stopContainer, respond)
+      .on(runtimeService.stopPodSandbox, respond);
+    await service.listen(socketPath);
+    const node = { nodeName: 'n', hostIp: '', rootDir: dir, cgroupRoot: '', sandboxImage: '' };
+    const runtime = new CriRuntime({ ...node, client, housekeeping, clock: systemClock, log: silentLogger }, version);
+    t.after(() => runtime.close());
+    const stop = () => runtime[method]('1', new StopDeadline(0));
+    const closed = 'failed to kill container "1": ttrpc: closed: unknown';
+
+    failures = [closed];
+    await stop();
+    assert.deepEqual(failures, []);
+
+    failures = ['permission denied'];
+    await assert.rejects(stop(), /permission denied/);
+
+    failures = Array(stopRetryDelaysMs.length + 2).fill(closed);
+    await assert.rejects(stop(), /ttrpc: closed/);
+    assert.deepEqual(failures, [closed]);
+  });
+}
 
 test('images that nobody uses go when the disk is full, the sandbox image and pinned ones stay', async (t) => {
   const { socketPath, service, client } = await fakeRuntime(t);

@@ -1,4 +1,5 @@
 import { mkdir } from 'node:fs/promises';
+import type { Clock } from '@flotilla/base';
 import type { Decoded } from '@flotilla/grpc';
 import { runtimeRequestTimeoutMs } from '../limits.js';
 import { type PodResources, type PodSandbox, type PodSandboxConfig, RuntimeError } from '../runtime.js';
@@ -7,11 +8,13 @@ import { labels } from './labels.js';
 import { cgroupParent, configureCgroup, releaseCgroup } from './pod-cgroups.js';
 import { runtimeService } from './protocol/runtime-service.js';
 import type { sandboxItem } from './protocol/sandbox-messages.js';
+import { retryStop } from './retry-stop.js';
 import type { RuntimeFacts } from './runtime-info.js';
 import { type CriSandboxConfig, criSandboxConfig, readSandboxConfig } from './sandbox-config.js';
 
 export interface SandboxesOptions {
   readonly client: CriClient;
+  readonly clock: Clock;
   readonly nodeName: string;
   /** The address of pods with the host's network. */
   readonly hostIp: string;
@@ -70,7 +73,8 @@ export class Sandboxes {
 
   async stop(id: string): Promise<void> {
     const { metadata, linux } = (await this.#know(id))?.config ?? {};
-    await this.#options.client.find(runtimeService.stopPodSandbox, { podSandboxId: id });
+    const { client, clock } = this.#options;
+    await retryStop(clock, () => client.find(runtimeService.stopPodSandbox, { podSandboxId: id }));
     if (metadata?.uid && linux?.cgroupParent) await this.#releaseCgroup(metadata.uid, linux.cgroupParent, id);
   }
 
