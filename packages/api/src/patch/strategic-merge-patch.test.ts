@@ -58,6 +58,24 @@ const examples: readonly [string, object, object, object][] = [
     { metadata: { finalizers: ['b'] } },
   ],
   [
+    'deletes from atomic lists, and leaves repeated items in their places',
+    containers({ name: 'a', args: ['-x', '1', '-y', '-z', '1'] }),
+    containers({ name: 'a', '$deleteFromPrimitiveList/args': ['-y'], '$deleteFromPrimitiveList/command': ['sh'] }),
+    containers({ name: 'a', args: ['-x', '1', '-z', '1'] }),
+  ],
+  [
+    'deletes from the replacement of an atomic list',
+    containers({ name: 'a', args: ['old'] }),
+    containers({ name: 'a', args: ['1', '-x', '-y', '1'], '$deleteFromPrimitiveList/args': ['-y'] }),
+    containers({ name: 'a', args: ['1', '-x', '1'] }),
+  ],
+  [
+    'orders atomic lists',
+    containers({ name: 'a', args: ['-x', '-z'] }),
+    containers({ name: 'a', '$setElementOrder/args': ['-z', '-x'] }),
+    containers({ name: 'a', args: ['-z', '-x'] }),
+  ],
+  [
     'orders lists of scalars',
     { metadata: { finalizers: ['a', 'b'] } },
     { metadata: { finalizers: ['c'], '$setElementOrder/finalizers': ['c', 'b', 'a'] } },
@@ -131,6 +149,11 @@ const refused: readonly [string, object, RegExp][] = [
   [
     'an order that leaves out what it sets',
     { spec: { containers: [{ name: 'a' }], '$setElementOrder/containers': [{ name: 'b' }] } },
+    /order in patch list/,
+  ],
+  [
+    'an order that contradicts an atomic list',
+    containers({ name: 'a', args: ['a', 'b'], '$setElementOrder/args': ['b', 'a'] }),
     /order in patch list/,
   ],
   ['a list of scalars where objects belong', { spec: { containers: ['a'] } }, /expected a list of objects/],

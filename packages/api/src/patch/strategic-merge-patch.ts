@@ -49,10 +49,17 @@ function mergeMember(
   const merges = rule?.patchStrategy?.startsWith('merge') === true;
   const order = patch[directives.setElementOrder(field)];
   const deletions = patch[directives.deleteFromPrimitiveList(field)];
-  if (merges && (Array.isArray(value) || order !== undefined || deletions !== undefined)) {
-    const items = memberSchema?.type === 'list' ? memberSchema.of : undefined;
+  const items = memberSchema?.type === 'list' ? memberSchema.of : undefined;
+  const hasDirectives = order !== undefined || deletions !== undefined;
+  if (merges && (Array.isArray(value) || hasDirectives)) {
     const result = mergeList({ before, value, order, deletions, mergeKey: rule?.patchMergeKey, field, items }, mergeMaps);
     return result.length === 0 && before === undefined && value === undefined ? undefined : result;
+  }
+  const list = value ?? before;
+  if (items !== undefined && hasDirectives && Array.isArray(list)) {
+    // An atomic list is replaced, and the directives apply to the result. The empty order leaves repeated items in their places.
+    const lists = { before: withoutDirectives(list), value: withoutDirectives(value), order: order ?? [], deletions };
+    return mergeList({ ...lists, mergeKey: undefined, field, items }, mergeMaps);
   }
   // Without a schema this is part of a replacement, whose lists Kubernetes takes as they are.
   if (schema !== undefined && Array.isArray(value) && !Array.isArray(before)) return withoutDirectives(value);
