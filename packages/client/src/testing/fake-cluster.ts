@@ -132,6 +132,7 @@ export class FakeCluster {
       if (fault === 'lose') return void request.socket.destroy();
       respond(response, 200, answer);
     } catch (error) {
+      if (error === request.errored) return; // the client aborted before its body was read
       if (!(error instanceof StatusError)) throw error;
       respond(response, error.code, error.status);
     }
