@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { kinds, StatusError } from '@flotilla/api';
 import { rangePageObjectsMax } from '../limits.js';
+import { breakableWatches } from '../testing/breakable-watches.js';
 import { configMap, failure, type Loose, pod, Registries } from '../testing/registries.js';
 import { continueToken } from './continue-token.js';
 
@@ -220,3 +221,29 @@ for (const [way, open] of Registries.ways)
       assert.match(await failure(registries.at(0).update(kinds.pods, old)), /^409 Conflict: .*UID in precondition/);
     });
   });
+
+test('while a cache lags, the store serves consistent reads, and reads of a given resourceVersion time out', async (t) => {
+  const watches = breakableWatches();
+  const registries = new Registries(1, undefined, watches.wrap);
+  t.after(() => registries.close());
+  const client = registries.at();
+  await client.namespace();
+  await client.create(kinds.configMaps, configMap('a'));
+  await client.list(kinds.configMaps);
+  watches.stall();
+  const { resourceVersion } = (await client.create(kinds.configMaps, configMap('b'))).metadata;
+  const [cached, all, page, one, missing, listAt, getAt] = await Promise.all([
+    client.list(kinds.configMaps, { resourceVersion: '0' }),
+    client.list(kinds.configMaps),
+    client.list(kinds.configMaps, { limit: 1 }),
+    client.get(kinds.configMaps, 'b'),
+    failure(client.get(kinds.configMaps, 'c')),
+    failure(client.list(kinds.configMaps, { resourceVersion, resourceVersionMatch: 'NotOlderThan' })),
+    failure(client.get(kinds.configMaps, 'b', { resourceVersion })),
+  ]);
+  assert.deepEqual([names(cached), names(all), names(page)], [['a'], ['a', 'b'], ['a']]);
+  assert.deepEqual([all.metadata.resourceVersion, one.metadata.resourceVersion], [resourceVersion, resourceVersion]);
+  assert.deepEqual(names(await client.list(kinds.configMaps, { continue: page.metadata.continue })), ['b']);
+  assert.match(missing, /^404 NotFound/);
+  for (const refusal of [listAt, getAt]) assert.match(refusal, /^504 Timeout: Timeout: Too large resource version/);
+});

@@ -8,6 +8,7 @@ interface Broken {
 /** A store whose watches can be made to fail, as a lost history or a driver at the end of its wits would. For tests. */
 export function breakableWatches() {
   const open = new Set<Broken>();
+  let stalled = false;
 
   function watch(store: KeyValueStore, request: WatchRequest): WatchStream {
     const stream = store.watch(request);
@@ -38,7 +39,7 @@ export function breakableWatches() {
           for (;;) {
             const next = await Promise.race([iterator.next(), failed]);
             if (next.done === true) return;
-            yield next.value;
+            if (!stalled) yield next.value;
           }
         } finally {
           open.delete(entry);
@@ -61,6 +62,10 @@ export function breakableWatches() {
           return typeof member === 'function' ? member.bind(target) : member;
         },
       }),
+    /** From now on, no watch delivers anything. */
+    stall(): void {
+      stalled = true;
+    },
     compactedAway: (resource: string) =>
       failAll(resource, new StoreError('compacted', 'etcdserver: mvcc: required revision has been compacted', 1)),
     disconnected: (resource: string) => failAll(resource, new StoreError('unavailable', 'etcdserver: no leader')),
