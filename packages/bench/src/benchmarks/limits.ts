@@ -14,7 +14,7 @@ const scenarios = [
 ];
 
 export const benchLimits: Command = new Command('limits')
-  .description('Run the fault scenarios one at a time; exit with 1 if a recovery time exceeds its limit')
+  .description('Run the fault scenarios one at a time; exit with 1 if a recovery time exceeds its limit or a file is skipped')
   .argument('[files...]', 'test files to run instead of all scenarios')
   .action(check);
 
@@ -22,17 +22,27 @@ function check(files: readonly string[]): void {
   const directory = mkdtempSync(join(tmpdir(), 'flotilla-limits-'));
   process.once('exit', () => rmSync(directory, { recursive: true }));
   const records = join(directory, 'durations');
-  writeFileSync(records, '');
   const env = { ...process.env, BENCH_DURATIONS_FILE: records };
-  for (const file of files.length > 0 ? files : scenarios) {
+  const verdicts = (files.length > 0 ? files : scenarios).flatMap((file) => {
+    writeFileSync(records, '');
     const { status } = spawnSync(join(checkout, 'scripts/test'), [file], { cwd: checkout, env, stdio: 'inherit' });
     if (status !== 0) process.exit(1);
-  }
-  for (const line of readFileSync(records, 'utf8').split('\n').slice(0, -1)) {
-    const { name, ms, limitMs } = JSON.parse(line) as RecordedDuration;
-    console.log(
-      `${ms < limitMs ? 'ok  ' : 'SLOW'} ${ms.toFixed(0).padStart(6)} ms, limit ${String(limitMs).padStart(5)} ms  ${name}`,
-    );
-    if (ms >= limitMs) process.exitCode = 1;
-  }
+    return judge(file, readFileSync(records, 'utf8'));
+  });
+  for (const { line } of verdicts) console.log(line);
+  if (!verdicts.every(({ passed }) => passed)) process.exitCode = 1;
+}
+
+/** @param records what `recordDuration` wrote while the test file ran */
+export function judge(file: string, records: string): { readonly passed: boolean; readonly line: string }[] {
+  if (records === '') return [{ passed: false, line: `NONE ${file} recorded no time; install what its skipped tests require` }];
+  return records
+    .trimEnd()
+    .split('\n')
+    .map((record) => {
+      const { name, ms, limitMs } = JSON.parse(record) as RecordedDuration;
+      const passed = ms < limitMs;
+      const times = `${ms.toFixed(0).padStart(6)} ms, limit ${String(limitMs).padStart(5)} ms`;
+      return { passed, line: `${passed ? 'ok  ' : 'SLOW'} ${times}  ${name}` };
+    });
 }
