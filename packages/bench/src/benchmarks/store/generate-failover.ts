@@ -6,7 +6,10 @@ export const failoverPrefix = '/bench-failover/';
 /** Somebody who was refused tries again after this. */
 const retryPauseMs = 10;
 
-export async function generateFailover(face: Face, spec: FailoverSpec): Promise<FailoverResult> {
+export async function generateFailover(
+  face: Pick<Face, 'put'>,
+  spec: Pick<FailoverSpec, 'clients' | 'durationMs'>,
+): Promise<FailoverResult> {
   const acknowledged: string[] = [];
   const endMs = performance.now() + spec.durationMs;
   const value = Buffer.alloc(256, 'v');
@@ -30,5 +33,5 @@ export async function generateFailover(face: Face, spec: FailoverSpec): Promise<
     }
   });
   await Promise.all(loops);
-  return { acknowledged, failures, longestGapMs };
+  return { acknowledged, failures, longestGapMs: Math.max(longestGapMs, endMs - lastMs) };
 }

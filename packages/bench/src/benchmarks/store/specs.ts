@@ -54,7 +54,7 @@ export interface FailoverResult {
   /** The keys, as text. */
   readonly acknowledged: readonly string[];
   readonly failures: number;
-  /** Between two acknowledgements, whoever got them. */
+  /** From one acknowledgement to the next, whichever client got them, or to the end of the run. */
   readonly longestGapMs: number;
 }
 
