@@ -1,8 +1,8 @@
 import { type Definition, statusErrors } from '@flotilla/api';
 import type { GetRequest, ObjectAnswer } from '../requests/registry.js';
+import { isTooLarge } from '../storage/fresh-waiters.js';
 import type { StoredObject } from '../storage/stored-object.js';
 import { shownAnswer } from './answers.js';
-import { snapshotForRead } from './list.js';
 import { type RegistryContext, resourceOf } from './registry-context.js';
 import { freshnessOfGet } from './resource-version.js';
 
@@ -20,8 +20,16 @@ export async function readObject(
   const { keys, caches, objects } = context;
   const key = keys.object(definition, request.namespace, request.name);
   const freshness = freshnessOfGet(request.resourceVersion);
-  // A resource that nobody lists or watches is not worth a cache.
-  if (caches.existing(definition) === undefined) return objects.get(key);
-  const snapshot = await snapshotForRead(context, definition, freshness, request.signal);
-  return (snapshot?.objects ?? objects).get(key);
+  const cache = caches.existing(definition);
+  // A resource of which nobody lists or watches anything is not worth a cache.
+  if (cache === undefined) return objects.get(key);
+  if (freshness.kind === 'any') return (await cache.snapshot()).objects.get(key);
+  const revision = freshness.kind === 'consistent' ? await caches.revision.read() : freshness.revision;
+  try {
+    return (await cache.snapshotAt(revision, request.signal)).objects.get(key);
+  } catch (error) {
+    // The cache lags. One key is cheap to read from the store; whole lists would add to the overload, so those fail with Retry-After.
+    if (freshness.kind === 'consistent' && isTooLarge(error)) return objects.get(key);
+    throw error;
+  }
 }

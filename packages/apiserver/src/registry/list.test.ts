@@ -222,7 +222,7 @@ for (const [way, open] of Registries.ways)
     });
   });
 
-test('while a cache lags, the store serves consistent reads, and reads of a given resourceVersion time out', async (t) => {
+test('while a cache lags, the store serves a consistent get, and other reads that need the present time out', async (t) => {
   const watches = breakableWatches();
   const registries = new Registries(1, undefined, watches.wrap);
   t.after(() => registries.close());
@@ -232,18 +232,14 @@ test('while a cache lags, the store serves consistent reads, and reads of a give
   await client.list(kinds.configMaps);
   watches.stall();
   const { resourceVersion } = (await client.create(kinds.configMaps, configMap('b'))).metadata;
-  const [cached, all, page, one, missing, listAt, getAt] = await Promise.all([
+  const [cached, one, missing, ...refusals] = await Promise.all([
     client.list(kinds.configMaps, { resourceVersion: '0' }),
-    client.list(kinds.configMaps),
-    client.list(kinds.configMaps, { limit: 1 }),
     client.get(kinds.configMaps, 'b'),
     failure(client.get(kinds.configMaps, 'c')),
-    failure(client.list(kinds.configMaps, { resourceVersion, resourceVersionMatch: 'NotOlderThan' })),
+    failure(client.list(kinds.configMaps)),
     failure(client.get(kinds.configMaps, 'b', { resourceVersion })),
   ]);
-  assert.deepEqual([names(cached), names(all), names(page)], [['a'], ['a', 'b'], ['a']]);
-  assert.deepEqual([all.metadata.resourceVersion, one.metadata.resourceVersion], [resourceVersion, resourceVersion]);
-  assert.deepEqual(names(await client.list(kinds.configMaps, { continue: page.metadata.continue })), ['b']);
+  assert.deepEqual([names(cached), one.metadata.resourceVersion], [['a'], resourceVersion]);
   assert.match(missing, /^404 NotFound/);
-  for (const refusal of [listAt, getAt]) assert.match(refusal, /^504 Timeout: Timeout: Too large resource version/);
+  for (const refusal of refusals) assert.match(refusal, /^504 Timeout: Timeout: Too large resource version/);
 });

@@ -1,7 +1,7 @@
 import { apiVersionOf, type Definition, hasReason, statusErrors } from '@flotilla/api';
 import { rangePageObjectsMax } from '../limits.js';
 import type { ListAnswer, ListRequest } from '../requests/registry.js';
-import { isTooLarge, tooLarge } from '../storage/fresh-waiters.js';
+import { tooLarge } from '../storage/fresh-waiters.js';
 import { type Selection, selectionOf } from '../storage/selection.js';
 import type { StoredObject } from '../storage/stored-object.js';
 import type { Snapshot } from '../storage/watch-cache.js';
@@ -60,23 +60,7 @@ async function readPage(
   if (!context.caches.isCached(definition)) return pageOfPresent(context, selection, freshness, request.limit);
   // Who takes whatever is in memory gets all of it: pages of it would be read from the store.
   const limit = freshness.kind === 'any' ? 0 : request.limit;
-  const snapshot = await snapshotForRead(context, definition, freshness, request.signal);
-  return snapshot === undefined ? pageOfPresent(context, selection, freshness, limit) : pageFromCache(snapshot, selection, limit);
-}
-
-/** @returns undefined for a consistent read whose cache lags: the client named no resourceVersion, so the store has to serve it */
-export async function snapshotForRead(
-  context: RegistryContext,
-  definition: Definition,
-  freshness: LatestFreshness,
-  signal: AbortSignal,
-): Promise<Snapshot | undefined> {
-  try {
-    return await freshSnapshot(context, definition, freshness, signal);
-  } catch (error) {
-    if (freshness.kind === 'consistent' && isTooLarge(error)) return undefined;
-    throw error;
-  }
+  return pageFromCache(await freshSnapshot(context, definition, freshness, request.signal), selection, limit);
 }
 
 /** The cache, once it is as fresh as wanted. */

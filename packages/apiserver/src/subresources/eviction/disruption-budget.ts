@@ -10,10 +10,9 @@ import {
   statusErrors,
   timeText,
 } from '@flotilla/api';
-import { listObjects } from '../../registry/list.js';
 import type { RegistryContext } from '../../registry/registry-context.js';
 import { writeLoop } from '../../registry/write-loop.js';
-import { type Target, wholeResource } from '../../requests/registry.js';
+import type { Target } from '../../requests/registry.js';
 
 const budgets = kinds.podDisruptionBudgets as unknown as Definition; // declared with its own object type
 /** Evictions that the disruption controller has not confirmed yet; more would make the budget's object too big. */
@@ -47,15 +46,16 @@ function needsNoBudget({ metadata, status }: Pod): boolean {
   return metadata.deletionTimestamp !== undefined || ['Succeeded', 'Failed', 'Pending'].includes(status?.phase ?? '');
 }
 
-async function budgetsOf(
-  context: RegistryContext,
-  pod: Pod,
-  { namespace, user, signal }: Target,
-): Promise<PodDisruptionBudget[]> {
-  const { items } = await listObjects(context, budgets, { ...wholeResource, namespace, user, signal });
-  return items
-    .map(({ object }) => object as PodDisruptionBudget) // the definition says so
-    .filter(({ spec: { selector } }) => selector !== undefined && matchesLabelSelector(selector, pod.metadata.labels ?? {}));
+async function budgetsOf(context: RegistryContext, pod: Pod, { namespace, signal }: Target): Promise<PodDisruptionBudget[]> {
+  const { caches, keys } = context;
+  const { objects } = await caches.of(budgets).snapshotAt(await caches.revision.read(), signal);
+  const found: PodDisruptionBudget[] = [];
+  for (const stored of objects.withPrefix(keys.collection(budgets, namespace))) {
+    const budget = stored.object as PodDisruptionBudget; // lies under the budgets' prefix
+    const { selector } = budget.spec;
+    if (selector !== undefined && matchesLabelSelector(selector, pod.metadata.labels ?? {})) found.push(budget);
+  }
+  return found;
 }
 
 function isReady({ status }: Pod): boolean {
