@@ -299,25 +299,20 @@ describe('the dashboard in a real browser', () => {
   });
 
   test('an election is seen as it happens', async () => {
-    const leader = await cluster.leader('store');
+    const logged = (line: RegExp) => page.getByRole('log').getByText(line).first().waitFor();
+    const twoFollowers = () => page.locator('article.follower').nth(1).waitFor();
     await page.getByRole('link', { name: 'Raft', exact: true }).click();
-    await page.locator('article.leader').waitFor();
+    await twoFollowers();
     await assertAccessible(page);
-    assert.equal(await page.locator('article.follower').count(), 2);
+    const address = (await page.locator('article.leader h2').textContent())?.split(' ')[0];
+    const leader = await cluster.leader('store');
     await cluster.flotilla('stop', leader.name);
-    await page
-      .getByRole('log')
-      .getByText(/is unreachable/)
-      .waitFor();
-    await page
-      .getByRole('log')
-      .getByText(/is leader in term/)
-      .waitFor();
+    await logged(new RegExp(` ${address} is unreachable`));
+    await logged(/ is leader in term/);
     await cluster.flotilla('start', leader.name);
-    await page
-      .getByRole('log')
-      .getByText(/is back as follower/)
-      .waitFor();
+    // It returns as a pre-candidate if its election timeout expires before the new leader reconnects to it.
+    await logged(new RegExp(` ${address} is back as (follower|pre-candidate) `));
+    await twoFollowers();
   });
 
   test('the map shows the Raft leader move when it is killed', async () => {
