@@ -56,6 +56,7 @@ export {
 } from './errors/field-error.js';
 export {
   asStatusError,
+  hasCause,
   hasReason,
   StatusError,
   type StatusReason,

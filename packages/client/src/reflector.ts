@@ -1,4 +1,4 @@
-import { hasReason, type KubernetesObject, type Persisted, StatusError } from '@flotilla/api';
+import { hasCause, hasReason, type KubernetesObject, type Persisted, StatusError } from '@flotilla/api';
 import { backoffMs, randomInt, sleep } from '@flotilla/base';
 import { ConnectionError } from './connection-error.js';
 import type { InformerOptions } from './informer.js';
@@ -106,8 +106,5 @@ function isServersFault(error: unknown): error is Error {
 
 /** The version we have is too old to go on from, or from the future of a store that was restored or replaced. */
 function mustRelist(error: unknown): boolean {
-  if (hasReason(error, 'Expired', 'Gone', 'BadRequest')) return true;
-  return (
-    error instanceof StatusError && error.details?.causes?.some((cause) => cause.reason === 'ResourceVersionTooLarge') === true
-  );
+  return hasReason(error, 'Expired', 'Gone', 'BadRequest') || hasCause(error, 'ResourceVersionTooLarge');
 }

@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events';
-import { hasReason, StatusError } from '@flotilla/api';
+import { hasCause, hasReason } from '@flotilla/api';
 import { AssertionError, type Logger } from '@flotilla/base';
 import type { WorkQueue } from './work-queue.js';
 
@@ -69,5 +69,5 @@ function report({ name, log, queue }: ControllerOptions, key: string, error: unk
 
 /** The server refuses to create anything in a namespace that is being deleted: no use in trying again. */
 export function isNamespaceTerminating(error: unknown): boolean {
-  return error instanceof StatusError && error.details?.causes?.some((cause) => cause.reason === 'NamespaceTerminating') === true;
+  return hasCause(error, 'NamespaceTerminating');
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { duplicate, forbidden, invalid, notFound, notSupported, required, tooLong, tooMany } from './field-error.js';
-import { hasReason, type StatusError, statusErrorFrom, statusErrors } from './status-error.js';
+import { hasCause, hasReason, StatusError, statusErrorFrom, statusErrors } from './status-error.js';
 
 const pods = { group: '', resource: 'pods' };
 const deployments = { group: 'apps', resource: 'deployments' };
@@ -108,4 +108,13 @@ test('reasons are told apart', () => {
   assert.equal(hasReason(error, 'NotFound'), true);
   assert.equal(hasReason(error, 'Conflict', 'AlreadyExists'), false);
   assert.equal(hasReason(new Error('x'), 'NotFound'), false);
+});
+
+test('a cause is found at any position', () => {
+  const causes = [{ reason: 'FieldValueInvalid' }, { reason: 'NamespaceTerminating' }];
+  const error = new StatusError(403, 'Forbidden', 'denied', { causes });
+  assert.equal(hasCause(error, 'NamespaceTerminating'), true);
+  assert.equal(hasCause(error, 'ResourceVersionTooLarge'), false);
+  assert.equal(hasCause(statusErrors.notFound(pods, 'x'), 'NamespaceTerminating'), false);
+  assert.equal(hasCause(new Error('x'), 'NamespaceTerminating'), false);
 });

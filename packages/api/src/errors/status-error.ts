@@ -73,6 +73,11 @@ export function hasReason(error: unknown, ...reasons: readonly StatusReason[]): 
   return error instanceof StatusError && reasons.some((reason) => reason === error.reason);
 }
 
+/** Whether `error` is a StatusError that lists a cause with this reason, such as `NamespaceTerminating`. */
+export function hasCause(error: unknown, reason: string): boolean {
+  return error instanceof StatusError && error.details?.causes?.some((cause) => cause.reason === reason) === true;
+}
+
 const staleObject = 'the object has been modified; please apply your changes to the latest version and try again';
 
 /** The failures by reason; what they say is what k8s.io/apimachinery's errors package says. */

@@ -1,6 +1,5 @@
-import { type Definition, statusErrors } from '@flotilla/api';
+import { type Definition, hasCause, statusErrors } from '@flotilla/api';
 import type { GetRequest, ObjectAnswer } from '../requests/registry.js';
-import { isTooLarge } from '../storage/fresh-waiters.js';
 import type { StoredObject } from '../storage/stored-object.js';
 import { shownAnswer } from './answers.js';
 import { type RegistryContext, resourceOf } from './registry-context.js';
@@ -29,7 +28,7 @@ export async function readObject(
     return (await cache.snapshotAt(revision, request.signal)).objects.get(key);
   } catch (error) {
     // The cache lags. One key is cheap to read from the store; whole lists would add to the overload, so those fail with Retry-After.
-    if (freshness.kind === 'consistent' && isTooLarge(error)) return objects.get(key);
+    if (freshness.kind === 'consistent' && hasCause(error, 'ResourceVersionTooLarge')) return objects.get(key);
     throw error;
   }
 }

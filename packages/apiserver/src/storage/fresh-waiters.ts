@@ -63,7 +63,3 @@ export function tooLarge(revision: number, current: number): StatusError {
     retryAfterSeconds: 1,
   });
 }
-
-export function isTooLarge(error: unknown): boolean {
-  return error instanceof StatusError && error.details?.causes?.[0]?.reason === 'ResourceVersionTooLarge';
-}
