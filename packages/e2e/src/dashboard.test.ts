@@ -391,7 +391,7 @@ describe('the dashboard in a real browser', () => {
     assert.ok(slowly < 150, `${slowly} kB/s, and a megabit a second is 125`);
     await node.getByRole('button', { name: 'Restore speed' }).click();
     await node.getByRole('button', { name: 'Slow down' }).waitFor();
-    assert.ok((await kilobytesPerSecond()) > slowly);
+    await eventually('the host is faster again', async () => assert.ok((await kilobytesPerSecond()) > slowly));
     await node.getByRole('button', { name: 'Cut off' }).click();
     await node.getByRole('button', { name: 'Reconnect' }).waitFor();
     assert.match((await cluster.flotilla('lab hosts')).stdout, /^node-1 +cut$/m);

@@ -20,7 +20,7 @@ const componentArgs = [
     `${component}:--leader-elect-renew-deadline=4s`,
     `${component}:--leader-elect-retry-period=1s`,
   ]),
-  'controller-manager:--node-monitor-grace-period=16s',
+  'controller-manager:--node-monitor-grace-period=30s', // a heartbeat interval of 10 s, and time for a kubelet to restart
   'controller-manager:--node-monitor-period=1s',
   'apiserver:--default-not-ready-toleration-seconds=2',
   'apiserver:--default-unreachable-toleration-seconds=2',
@@ -357,7 +357,7 @@ describe('what must survive, while a client writes without pause', () => {
     await eventually(
       'the node is not ready',
       async () => assert.match(await cluster.kubectl(['get', 'node', node, '--no-headers']), / NotReady/),
-      40_000,
+      60_000,
     );
     await eventually(
       'three ready pods on the other nodes',

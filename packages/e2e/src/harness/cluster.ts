@@ -127,10 +127,14 @@ export class TestCluster {
   }
 
   allHealthy(): Promise<void> {
-    return eventually('every process is healthy', async () => {
-      const sick = (await this.processes()).filter(({ healthy }) => !healthy);
-      if (sick.length > 0) throw new Error(sick.map(({ name }) => name).join(', '));
-    });
+    return eventually(
+      'every process is healthy',
+      async () => {
+        const sick = (await this.processes()).filter(({ healthy }) => !healthy);
+        if (sick.length > 0) throw new Error(sick.map(({ name }) => name).join(', '));
+      },
+      90_000,
+    ); // a process that lost its lease exits, and restarts after a backoff
   }
 
   /** A process of the given program version that must succeed. @returns standard output */
