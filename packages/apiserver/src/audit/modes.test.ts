@@ -86,7 +86,7 @@ test('in mode batch a log is written later, and when the server stops', async ()
 
 describe('a webhook that is waited for', () => {
   const webhookFlags = (mode: string) => [
-    `--audit-webhook-config-file=${testFile('modes.kubeconfig', kubeconfigText())}`,
+    `--audit-webhook-config-file=${testFile('modes.kubeconfig', hook.kubeconfig('/audit'))}`,
     `--audit-webhook-mode=${mode}`,
     '--audit-webhook-initial-backoff=1ms',
   ];
@@ -193,14 +193,4 @@ function parsed(...flags: readonly string[]): AuditFlags {
   addAuditFlags(command);
   command.parse([...flags, '--audit-webhook-config-file=x'], { from: 'user' });
   return command.opts<AuditFlags>();
-}
-
-function kubeconfigText(): string {
-  const { url, caBundle } = hook.client('/audit') as { readonly url: string; readonly caBundle: string };
-  return JSON.stringify({
-    ...{ apiVersion: 'v1', kind: 'Config', 'current-context': 'x' },
-    clusters: [{ name: 'c', cluster: { server: url, 'certificate-authority-data': caBundle } }],
-    users: [{ name: 'u', user: {} }],
-    contexts: [{ name: 'x', context: { cluster: 'c', user: 'u' } }],
-  });
 }

@@ -23,7 +23,7 @@ before(async () => {
   hook.reset(() => '200 {}');
   server = await TestServer.start(
     `--audit-policy-file=${testFile('sent.yaml', policy)}`,
-    `--audit-webhook-config-file=${testFile('audit.kubeconfig', kubeconfigText({ token: 'secret' }))}`,
+    `--audit-webhook-config-file=${testFile('audit.kubeconfig', hook.kubeconfig('/audit', { token: 'secret' }))}`,
     '--audit-webhook-batch-max-wait=20ms',
     '--audit-webhook-initial-backoff=10ms',
   );
@@ -68,7 +68,7 @@ test('a failure is tried again; who keeps failing loses events, and that is coun
 test('what waits when the server stops is sent', async () => {
   const another = await TestServer.start(
     `--audit-policy-file=${testFile('stopped.yaml', policy)}`,
-    `--audit-webhook-config-file=${testFile('stopped.kubeconfig', kubeconfigText())}`,
+    `--audit-webhook-config-file=${testFile('stopped.kubeconfig', hook.kubeconfig('/audit'))}`,
   );
   hook.reset(() => '200 {}');
   await another.call(configMaps, { method: 'POST', body: configMap('last', {}) });
@@ -81,7 +81,7 @@ test('a log and a webhook are told the same; what does not fit in the buffer is 
   const log = testFile('both.log', '');
   const both = await TestServer.start(
     `--audit-policy-file=${testFile('both.yaml', policy)}`,
-    `--audit-webhook-config-file=${testFile('both.kubeconfig', kubeconfigText())}`,
+    `--audit-webhook-config-file=${testFile('both.kubeconfig', hook.kubeconfig('/audit'))}`,
     `--audit-log-path=${log}`,
     '--audit-webhook-batch-buffer-size=2',
   );
@@ -106,24 +106,13 @@ test('a log and a webhook are told the same; what does not fit in the buffer is 
   );
 });
 
-function kubeconfigText(user: object = {}): string {
-  const { url, caBundle } = hook.client('/audit') as { readonly url: string; readonly caBundle: string };
-  const cluster = { server: url, 'certificate-authority-data': caBundle };
-  return JSON.stringify({
-    ...{ apiVersion: 'v1', kind: 'Config', 'current-context': 'x' },
-    clusters: [{ name: 'c', cluster }],
-    users: [{ name: 'u', user }],
-    contexts: [{ name: 'x', context: { cluster: 'c', user: 'u' } }],
-  });
-}
-
 test('a kubeconfig leads to a server', () => {
-  const path = testFile('remote.kubeconfig', kubeconfigText());
+  const path = testFile('remote.kubeconfig', hook.kubeconfig('/audit'));
   const { url, tls, authorization } = readRemoteServer(path);
   assert.match(url, /^https:.*\/audit$/);
   assert.match(tls.ca ?? '', /BEGIN CERTIFICATE/);
   assert.equal(authorization, undefined);
-  const withUser = (user: object) => readRemoteServer(testFile('user.kubeconfig', kubeconfigText(user)));
+  const withUser = (user: object) => readRemoteServer(testFile('user.kubeconfig', hook.kubeconfig('/audit', user)));
   assert.equal(withUser({ token: 'secret' }).authorization, 'Bearer secret');
   assert.equal(withUser({ username: 'a', password: 'b' }).authorization, 'Basic YTpi');
   assert.equal(withUser({ 'client-key-data': 'a2V5' }).tls.key, 'key');

@@ -73,6 +73,21 @@ export class WebhookServer {
     return { url: `https://${address}:${this.port}${path}`, caBundle: webhookCaBundle };
   }
 
+  /** The text of a kubeconfig that points to this webhook. */
+  kubeconfig(path: string, user: object = {}): string {
+    return jsonText({
+      ...{ apiVersion: 'v1', kind: 'Config', 'current-context': 'x' },
+      clusters: [
+        {
+          name: 'c',
+          cluster: { server: `https://${address}:${this.port}${path}`, 'certificate-authority-data': webhookCaBundle },
+        },
+      ],
+      users: [{ name: 'u', user }],
+      contexts: [{ name: 'x', context: { cluster: 'c', user: 'u' } }],
+    });
+  }
+
   async close(): Promise<void> {
     this.#server.closeAllConnections();
     await new Promise((resolve) => this.#server.close(resolve));
