@@ -119,6 +119,7 @@ async function readBody(exchange: Exchange): Promise<Buffer> {
   if (encoding !== undefined && encoding !== 'identity') {
     throw statusErrors.badRequest(`request content encoding ${JSON.stringify(encoding)} is not supported`);
   }
+  exchange.throwIfClientGone(); // a request that has already closed emits none of the events below
   const chunks: Buffer[] = [];
   let length = 0;
   await new Promise<void>((resolve, reject) => {

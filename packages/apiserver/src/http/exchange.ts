@@ -89,7 +89,7 @@ export class Exchange {
     if (this.#abort === undefined) {
       const abort = new AbortController();
       this.#abort = abort;
-      if (this.response.destroyed || this.request.socket.destroyed) abort.abort(clientGone());
+      if (this.#isClientGone()) abort.abort(clientGone());
       else {
         const closed = () => {
           if (!this.response.writableFinished) abort.abort(clientGone());
@@ -99,6 +99,11 @@ export class Exchange {
       }
     }
     return this.#abort.signal;
+  }
+
+  /** @throws ClientGoneError. Unlike `signal`, this allocates nothing. */
+  throwIfClientGone(): void {
+    if (this.#isClientGone()) throw clientGone();
   }
 
   /** Waits for others, whose time this is. */
@@ -139,6 +144,10 @@ export class Exchange {
   header(name: string): string | undefined {
     const value = this.request.headers[name];
     return Array.isArray(value) ? value.join(', ') : value;
+  }
+
+  #isClientGone(): boolean {
+    return this.response.destroyed || this.request.socket.destroyed;
   }
 }
 

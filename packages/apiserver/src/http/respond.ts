@@ -212,6 +212,7 @@ async function sendPieces(exchange: Exchange, code: number, contentType: string,
     response.writeHead(code).end();
     return;
   }
+  exchange.throwIfClientGone(); // a closed response would never drain
   const all = measured(exchange, inOrder([first.value, second.value], pieces));
   if (acceptsGzip(exchange)) {
     response.setHeader('content-encoding', 'gzip');

@@ -94,7 +94,7 @@ export class WatchStreams {
 
   #accept({ upgrade }: Exchange, answer: WatchAnswer): Promise<Sink> {
     return new Promise((resolve, reject) => {
-      if (upgrade === undefined) return reject(new ClientGoneError('the watch client disconnected'));
+      if (upgrade === undefined || upgrade.socket.destroyed) return reject(new ClientGoneError('the watch client disconnected'));
       // A handshake that fails is answered on the socket, which then closes.
       upgrade.socket.once('close', () => {
         answer.close();

@@ -10,6 +10,7 @@ import type { Attributes, Authorizer } from '../auth/authorizers/authorizer.js';
 import { forbiddenError } from '../auth/forbidden.js';
 import { impersonate } from '../auth/impersonation.js';
 import type { FlowControl } from '../flow-control/flow-control.js';
+import { AcceptQueue } from '../http/accept-queue.js';
 import { ClientGoneError, type Exchange } from '../http/exchange.js';
 import { goaway } from '../http/http2.js';
 import { type InFlight, isLongRunning } from '../http/in-flight.js';
@@ -56,10 +57,12 @@ const alwaysAllowed = /^\/(healthz|livez|readyz)(\/|$)/;
  */
 export function usePipeline(app: FastifyInstance, options: PipelineOptions): void {
   const { aggregation, tracer, log } = options;
+  const accepts = new AcceptQueue(app.server, options.clock);
   app.addHook('onRequest', async ({ exchange }) => {
     await identify(exchange, options);
     if (tracer !== undefined) exchange.trace = RequestTrace.begin(tracer, exchange);
     await authorize(exchange, options);
+    if (accepts.draining !== undefined) await accepts.draining;
     await acquireCapacity(exchange, options);
   });
   app.setErrorHandler((error, { exchange }, reply) => {

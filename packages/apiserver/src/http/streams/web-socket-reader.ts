@@ -35,7 +35,7 @@ export class WebSocketReader {
 
   #accept({ upgrade }: Exchange): Promise<WebSocket> {
     return new Promise((resolve, reject) => {
-      if (upgrade === undefined) return reject(new ClientGoneError('the client disconnected'));
+      if (upgrade === undefined || upgrade.socket.destroyed) return reject(new ClientGoneError('the client disconnected'));
       // A handshake that fails is answered on the socket, which then closes.
       upgrade.socket.once('close', () => reject(new ClientGoneError('the client disconnected')));
       upgrade.detach();

@@ -1,0 +1,126 @@
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { connect as connectHttp2 } from 'node:http2';
+import { request as httpsRequest } from 'node:https';
+import { connect } from 'node:net';
+import { after, before, describe, test } from 'node:test';
+import { WebSocket } from 'ws';
+import { configMap, TestServer, tlsOf } from '../testing/api-servers.js';
+import { adminPair } from '../testing/certificates.js';
+import { until } from '../testing/custom-resources.js';
+import { testFile } from '../testing/files.js';
+import { WebhookServer } from '../testing/webhook-server.js';
+
+const configMaps = '/api/v1/namespaces/default/configmaps';
+
+test('queued connections are accepted before further requests are served', async (context) => {
+  const server = await TestServer.start();
+  const session = connectHttp2(server.url, tlsOf(adminPair));
+  context.after(() => {
+    session.destroy();
+    return server.close();
+  });
+  const get = () => once(session.request({ ':path': '/version' }).resume(), 'close');
+  await get();
+  const { hostname, port } = new URL(server.url);
+  const connections = 400;
+  let queued = connections;
+  // The server closes each of them once it has accepted it and read the end of the stream.
+  for (let i = 0; i < connections; i++)
+    connect(Number(port), hostname)
+      .on('close', () => queued--)
+      .resume()
+      .end();
+  let served = 0;
+  for (; queued > 0; served++) await get();
+  assert.ok(served < connections / 10, `${served} requests were served while ${connections} connections waited`);
+});
+
+describe('a request whose client disconnects before the handler runs completes', () => {
+  const policy = `
+apiVersion: audit.k8s.io/v1
+kind: Policy
+rules: [{ level: Metadata, resources: [{ resources: [configmaps] }] }]
+`;
+  const list = { path: `${configMaps}?resourceVersion=0`, method: 'GET', headers: {}, body: undefined };
+  const requests = {
+    create: {
+      ...{ path: configMaps, method: 'POST', headers: { 'content-type': 'application/json' } },
+      body: JSON.stringify(configMap('abandoned')),
+    },
+    'large list': list,
+    'compressed list': { ...list, headers: { 'accept-encoding': 'gzip' } },
+    watch: { ...list, path: `${list.path}&watch=1` },
+  };
+  let hook: WebhookServer;
+  let server: TestServer;
+
+  before(async () => {
+    hook = await WebhookServer.start();
+    hook.reset(() => '200 {}');
+    // A blocking audit webhook holds a request for as long as the test needs.
+    server = await TestServer.start(
+      `--audit-policy-file=${testFile('overload.yaml', policy)}`,
+      `--audit-webhook-config-file=${testFile('overload.kubeconfig', hook.kubeconfig('/audit'))}`,
+      '--audit-webhook-mode=blocking',
+    );
+    for (const name of ['a', 'b', 'c'])
+      await server.call(configMaps, { method: 'POST', body: configMap(name, { text: 'x'.repeat(500_000) }) });
+    await server.call(list.path);
+  });
+  after(async () => {
+    await server.close();
+    await hook.close();
+  });
+
+  async function abandon(send: (auditId: string) => { destroy(): unknown }): Promise<void> {
+    const auditId = randomUUID();
+    hook.reset(async ({ items: [event] }) => {
+      if (event.auditID === auditId && event.stage === 'RequestReceived') {
+        client.destroy();
+        await server.call('/version'); // by now, the server has seen the disconnect
+      }
+      return '200 {}';
+    });
+    const client = send(auditId);
+    await until(async () =>
+      hook.reviews.some(({ items: [event] }) => event.auditID === auditId && event.stage === 'ResponseComplete'),
+    );
+    assert.match((await server.call('/metrics')).text, /^apiserver_current_inflight_requests\{request_kind="mutating"\} 0$/m);
+  }
+
+  test('watch over a WebSocket', () =>
+    abandon((auditId) => {
+      const { hostname, port } = new URL(server.url);
+      const socket = connect(Number(port), hostname);
+      const options = { ...tlsOf(adminPair), socket, headers: { 'audit-id': auditId } };
+      new WebSocket(`${server.url}${requests.watch.path}`, options).on('error', () => {});
+      return { destroy: () => socket.resetAndDestroy() };
+    }));
+
+  for (const [name, { path, method, headers, body }] of Object.entries(requests)) {
+    test(`${name} over HTTP/1.1`, () =>
+      abandon((auditId) =>
+        httpsRequest(`${server.url}${path}`, {
+          ...tlsOf(adminPair),
+          agent: false,
+          method,
+          headers: { ...headers, 'audit-id': auditId },
+        })
+          .on('error', () => {})
+          .end(body),
+      ));
+
+    test(`${name} over HTTP/2`, () =>
+      abandon((auditId) => {
+        const session = connectHttp2(server.url, tlsOf(adminPair));
+        const stream = session.request(
+          { ...headers, 'audit-id': auditId, ':method': method, ':path': path },
+          { endStream: false },
+        );
+        stream.on('error', () => {}).end(body ?? '');
+        return session;
+      }));
+  }
+});
