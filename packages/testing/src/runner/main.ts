@@ -17,7 +17,8 @@ import { condaTools, expectedSkips, newerNodeVersion, portableTools, systemTools
 const checkout = fileURLToPath(new URL('../../../..', import.meta.url));
 const debianRoot = join(checkout, '.tools/test/debian');
 const condaPrefix = join(checkout, '.tools/test/conda');
-const fileTimeoutMs = 30 * 60_000;
+/** The longest file builds a root file system and emulates a VM, which takes over 30 minutes on a slow machine. */
+const fileTimeoutMs = 45 * 60_000;
 /** A file may run a cluster, which takes about 1 GiB. */
 const clustersMax = 4;
 
