@@ -8,8 +8,8 @@ const retry = { baseMs: 100, maxMs: 2_000 };
 const attemptMs = 10_000;
 
 /**
- * Creates an object that has a name of its own and a controller. When no answer comes, asks again under the same name until
- * there is one: "already exists" with our controller's uid then means that the first attempt went through.
+ * Creates an object that has a name and a controller. While the outcome is unknown, retries under the same name: AlreadyExists with
+ * our controller's UID then means that an earlier attempt succeeded.
  *
  * The signal ends the attempts, but none that is under way: a leader that stops must know what it has made before the next one
  * looks, or there would be one too many.
@@ -26,16 +26,27 @@ export async function createOnce<T extends KubernetesObject>(
   const { clock, random } = resource.client;
   for (let failures = 0; ; ) {
     signal.throwIfAborted();
+    const isRetry = failures > 0;
     try {
-      return await withDeadline(clock, attemptMs, undefined, (limited) => resource.create(object, { signal: limited }));
+      return await withDeadline(clock, attemptMs, undefined, (limited) =>
+        resource.create(object, { signal: limited }).catch((error: unknown) => {
+          if (isRetry && hasReason(error, 'AlreadyExists')) return ours(resource, object, error, limited);
+          throw error;
+        }),
+      );
     } catch (error) {
-      if (failures > 0 && hasReason(error, 'AlreadyExists')) return ours(resource, object, error, signal);
-      if (!(error instanceof ConnectionError || error instanceof DeadlineError)) throw error;
+      // A server that turns a retry away says nothing about the earlier attempt.
+      if (!isOutcomeUnknown(error) && !(isRetry && hasReason(error, 'ServiceUnavailable', 'TooManyRequests'))) throw error;
       failures++;
       await sleep(clock, backoffMs(failures, retry, random), signal);
       if (seen()) return undefined;
     }
   }
+}
+
+/** The API server responds with Timeout when the store may still commit a write, such as during an election. */
+function isOutcomeUnknown(error: unknown): boolean {
+  return error instanceof ConnectionError || error instanceof DeadlineError || hasReason(error, 'Timeout');
 }
 
 async function ours<T extends KubernetesObject>(
