@@ -275,6 +275,7 @@ describe('what must survive, while a client writes without pause', () => {
         signal,
         resourceVersion: metadata.resourceVersion ?? '',
       })) {
+        if (type === 'BOOKMARK') continue;
         if (type === 'DELETED' || object.metadata.deletionTimestamp !== undefined) live.delete(object.metadata.uid);
         else live.add(object.metadata.uid);
         report(live.size);
