@@ -37,7 +37,8 @@ interface SentBody {
 /** As much of a request as a decoder looks at. */
 function sent({ type, body }: SentBody): Exchange {
   const request = Object.assign(Readable.from([Buffer.from(body)]), { headers: { 'content-type': type }, complete: true });
-  return { request, header: (name: string) => (name === 'content-type' ? type : undefined) } as unknown as Exchange;
+  const header = (name: string) => (name === 'content-type' ? type : undefined);
+  return { request, header, throwIfClientGone() {} } as unknown as Exchange;
 }
 
 const yamlPieces = [
