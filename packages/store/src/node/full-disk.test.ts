@@ -78,7 +78,8 @@ test('a member of three with a full disk is done without, and comes back when th
 test('on a small disk the log leaves room for data, and what is done against NOSPACE makes some', {
   timeout: 120_000,
 }, async (t) => {
-  const { members, disk } = startOnSmallDisk(t, 128, '127.21.38', 1);
+  // The alarm leaves a quarter free. On 128 MiB, LevelDB's own compactions can use all of that.
+  const { members, disk } = startOnSmallDisk(t, 192, '127.21.38', 1);
   const [alone] = members;
   assert(alone !== undefined);
   await findLeader([alone]);
@@ -87,11 +88,11 @@ test('on a small disk the log leaves room for data, and what is done against NOS
   await assert.rejects(async () => {
     for (; puts < 1_000; puts++) await alone.put(`k${puts % 10}`, value, 60_000);
   }, /database space exceeded/);
-  assert.ok(puts > 40, `${puts} puts of 800 kB found room on 128 MiB`);
+  assert.ok(puts > 60, `${puts} puts of 800 kB found room on 192 MiB`);
   const { header } = await alone.call('/v3/kv/range', { key: 'YQ==' });
   await alone.call('/v3/kv/compaction', { revision: (header as { revision: string }).revision, physical: true });
   await alone.call('/v3/maintenance/defragment', {}, 60_000);
-  assert.ok(freeBytes(disk) > 64 * 1_048_576, `${freeBytes(disk)} bytes are free`);
+  assert.ok(freeBytes(disk) > 96 * 1_048_576, `${freeBytes(disk)} bytes are free`);
   await disarm(alone);
   await alone.put('after', 'all');
   assert.equal(await alone.get('k7'), value);
