@@ -8,7 +8,12 @@ import { connectTimeoutMs, streamWindowBytes } from './limits.js';
  * @returns a connection whose server has said how much it allows; undefined if it speaks HTTP/1.1 alone
  * @throws when it cannot be reached, is not the one that it should be, or takes too long
  */
-export function dialHttp2(server: string, tls: ConnectionOptions, clock: Clock): Promise<ClientHttp2Session | undefined> {
+export function dialHttp2(
+  server: string,
+  tls: ConnectionOptions,
+  clock: Clock,
+  timeoutMs = connectTimeoutMs,
+): Promise<ClientHttp2Session | undefined> {
   const { hostname, port } = new URL(server);
   const host = hostname.replace(/^\[|\]$/g, '');
   const socket = connectTls({
@@ -19,9 +24,7 @@ export function dialHttp2(server: string, tls: ConnectionOptions, clock: Clock):
     ALPNProtocols: ['h2', 'http/1.1'],
   });
   return new Promise((resolve, reject) => {
-    const cancel = clock.after(connectTimeoutMs, () =>
-      socket.destroy(new Error(`connection timed out after ${connectTimeoutMs} ms`)),
-    );
+    const cancel = clock.after(timeoutMs, () => socket.destroy(new Error(`connection timed out after ${timeoutMs} ms`)));
     const settle = (outcome: () => void) => {
       cancel();
       outcome();

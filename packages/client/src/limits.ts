@@ -6,8 +6,12 @@ export const responseTimeoutMs = 65_000;
 export const keepAliveMs = 90_000;
 /** Connections of one client at once: a start that asks for many lists shakes no more hands than this. Streams do not count. */
 export const connectionsMax = 16;
-/** A connection of watches is asked (ping) this often whether it lives; one that has not answered by the next time is dead. */
-export const watchPingMs = 30_000;
+/** The pause between pings on an HTTP/2 connection that carries watches. */
+export const pingIntervalMs = 3_000;
+/** When a ping is this late, the client tries whether a new connection does better. */
+export const pingSuspectMs = 2_000;
+/** A connection whose ping is this late is closed in any case. Also the interval of WebSocket pings. */
+export const pingTimeoutMs = 30_000;
 /** What one watch may be sent before some of it is read. */
 export const streamWindowBytes = 256 * 1024;
 /** Events of one watch that wait for their reader; beyond it the socket is paused. */
@@ -16,7 +20,12 @@ export const watchBufferEventsMax = 1_000;
 export const watchTimeoutSecondsMin = 300;
 export const watchTimeoutSecondsMax = 600;
 /** Reconnect delays of an informer: quick at first, since a server or balancer is usually back within a second. */
-export const informerBackoff = { baseMs: 200, maxMs: 5_000 };
+export const reconnectBackoff = { baseMs: 200, maxMs: 5_000 };
+/** An informer's delays while the server seems overloaded. The maximum and the reset time are client-go's. */
+export const overloadBackoff = { baseMs: 200, maxMs: 30_000 };
+export const overloadResetMs = 120_000;
+/** A list that takes this long to fail has probably cost the server work. */
+export const slowFailureMs = 1_000;
 /** How often a request refused with Retry-After (429, or 503 for reads) is tried again. */
 export const retryAfterAttemptsMax = 5;
 /** Objects per page of an informer's list: bounds the size of one answer. */

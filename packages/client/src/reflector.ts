@@ -1,8 +1,9 @@
 import { hasCause, hasReason, type KubernetesObject, type Persisted, StatusError } from '@flotilla/api';
-import { backoffMs, randomInt, sleep } from '@flotilla/base';
+import { randomInt, sleep } from '@flotilla/base';
 import { ConnectionError } from './connection-error.js';
 import type { InformerOptions } from './informer.js';
-import { informerBackoff, listPageSize, watchTimeoutSecondsMax, watchTimeoutSecondsMin } from './limits.js';
+import { InformerBackoff } from './informer-backoff.js';
+import { listPageSize, watchTimeoutSecondsMax, watchTimeoutSecondsMin } from './limits.js';
 import type { ResourceClient } from './resource-client.js';
 
 /** Where a reflector puts what it learns. */
@@ -17,6 +18,8 @@ export interface ReflectorTarget<T extends KubernetesObject> {
 
 /** A watch that ends sooner than this counts as a failure: it must not be opened again without a pause. */
 const shortWatchMs = 1_000;
+/** A watch that lasted this long has worked, even if it had no events and ended with an error. */
+const longWatchMs = 30_000;
 
 /** Mirrors a resource into `target` until the signal aborts, as documented at `Informer.run`. */
 export async function reflect<T extends KubernetesObject>(
@@ -29,30 +32,39 @@ export async function reflect<T extends KubernetesObject>(
   // Where the next watch starts; undefined: list first, at least as fresh as `listFrom`.
   let resourceVersion: string | undefined;
   let listFrom: string = options.initialResourceVersion ?? '0';
-  let failures = 0;
+  const backoff = new InformerBackoff(clock, random);
   while (!signal.aborted) {
-    const startedMs = clock.monotonicMs();
+    let startedMs = clock.monotonicMs();
+    let delayMs: number;
     try {
       if (resourceVersion === undefined) {
         const list = await listAll(resource, options, listFrom, signal);
         target.replace(list.items);
         resourceVersion = list.resourceVersion;
         target.reached(resourceVersion);
+        startedMs = clock.monotonicMs();
       }
       for await (const { type, object } of watchFrom(resource, options, resourceVersion, signal)) {
         if (type === 'DELETED') target.delete(object);
         else if (type !== 'BOOKMARK') target.set(object);
         resourceVersion = object.metadata.resourceVersion;
         target.reached(resourceVersion);
-        failures = 0;
+        backoff.watchWorked();
       }
-      if (clock.monotonicMs() - startedMs >= shortWatchMs) continue;
-      failures++;
+      const durationMs = clock.monotonicMs() - startedMs;
+      if (durationMs >= shortWatchMs) {
+        backoff.watchWorked();
+        continue;
+      }
+      delayMs = backoff.failed({ verb: 'watch', error: undefined, durationMs });
     } catch (error) {
       if (signal.aborted) return;
       if (!isServersFault(error)) throw error;
-      if (clock.monotonicMs() - startedMs >= shortWatchMs) failures = 0;
-      failures++;
+      const verb = resourceVersion === undefined ? 'list' : 'watch';
+      const durationMs = clock.monotonicMs() - startedMs;
+      if (verb === 'watch' && durationMs >= longWatchMs) backoff.watchWorked();
+      delayMs = backoff.failed({ verb, error, durationMs });
+      const { failures } = backoff;
       if (mustRelist(error)) {
         resourceVersion = undefined;
         listFrom = '';
@@ -62,7 +74,7 @@ export async function reflect<T extends KubernetesObject>(
         hasReason(error, 'Forbidden', 'Unauthorized') || (hasReason(error, 'NotFound') && failures === 5) ? 'warn' : 'debug';
       log[level]({ resource: resource.type.plural, error: error.message, failures }, 'list or watch failed; retrying');
     }
-    await sleep(clock, backoffMs(failures, informerBackoff, random), signal).catch(() => undefined);
+    await sleep(clock, delayMs, signal).catch(() => undefined);
   }
 }
 

@@ -1,19 +1,30 @@
 import type { ClientHttp2Session, ClientHttp2Stream } from 'node:http2';
 import type { Cancel, Clock } from '@flotilla/base';
-import { connectTimeoutMs, keepAliveMs, watchPingMs, watchTimeoutSecondsMax } from './limits.js';
+import { connectTimeoutMs, keepAliveMs, watchTimeoutSecondsMax } from './limits.js';
+import { monitorWithPings } from './ping-monitor.js';
+
+/** How a connection whose server has stopped responding is replaced. */
+export interface Failover {
+  /** Whether a new connection, in place of one to `server`, succeeds within the time. Never rejects. */
+  canReconnect(server: string, withinMs: number): Promise<boolean>;
+  /** Called before the connection's streams fail. */
+  onDead(server: string, error: Error): void;
+}
 
 /** One HTTP/2 connection with any number of answers without an end. It is closed when it has not had one for a while, and keeps no process alive until then. */
 export class SharedConnection {
   readonly server: string;
   readonly #session: ClientHttp2Session;
   readonly #clock: Clock;
+  readonly #failover: Failover;
   /** After it, new answers come over a new connection, so that load spreads again after a server came back. */
   readonly #freshUntilMs: number;
   #streams = 0;
   #retired = false;
   #cancelPing: Cancel = () => {};
 
-  constructor(server: string, session: ClientHttp2Session, clock: Clock) {
+  constructor(server: string, session: ClientHttp2Session, clock: Clock, failover: Failover) {
+    this.#failover = failover;
     this.server = server;
     this.#session = session;
     this.#clock = clock;
@@ -60,7 +71,7 @@ export class SharedConnection {
   #wake(): void {
     this.#session.setTimeout(0);
     this.#session.ref();
-    this.#ping();
+    this.#cancelPing = this.#monitor();
   }
 
   #rest(): void {
@@ -71,16 +82,23 @@ export class SharedConnection {
     if (this.#retired) this.#session.close();
   }
 
-  /** A server that vanished without a word (power, network) is found out by its silence. */
-  #ping(): void {
-    let answered = false;
-    // After the server's GOAWAY, Node.js cancels every ping. That is no response, so the streams move to a connection that can be checked.
-    this.#session.ping((error) => {
-      answered = error === null;
-    });
-    this.#cancelPing = this.#clock.after(watchPingMs, () => {
-      if (answered) this.#ping();
-      else this.#session.destroy(new Error(`the server did not respond to a ping within ${watchPingMs} ms`));
-    });
+  #monitor(): Cancel {
+    const session = this.#session;
+    const ping = (onResponse: () => void) => {
+      if (session.destroyed) return;
+      // After the server's GOAWAY, Node.js cancels every ping. That is no response, so the streams
+      // move to a connection that can be checked.
+      session.ping((error) => {
+        if (error === null) onResponse();
+      });
+    };
+    const onDead = (reason: string) => {
+      const error = new Error(reason);
+      // A server that sent GOAWAY is draining, and still finishes its requests.
+      if (!session.closed) this.#failover.onDead(this.server, error);
+      session.destroy(error);
+    };
+    const canReconnect = (withinMs: number) => this.#failover.canReconnect(this.server, withinMs);
+    return monitorWithPings({ ping, canReconnect, onDead }, this.#clock);
   }
 }

@@ -11,7 +11,7 @@ import { ManualClock, silentLogger } from '@flotilla/base';
 import { TestAuthority } from '@flotilla/process/testing';
 import { WebSocketServer } from 'ws';
 import { ApiClient, ConnectionError, type WatchEvent } from './index.js';
-import { connectTimeoutMs, watchPingMs, watchTimeoutSecondsMax } from './limits.js';
+import { connectTimeoutMs, pingIntervalMs, pingSuspectMs, watchTimeoutSecondsMax } from './limits.js';
 import { eventually, testRandom } from './testing/index.js';
 
 const authority = new TestAuthority();
@@ -45,8 +45,15 @@ describe('watches over HTTP/2', () => {
   let client: ApiClient;
   const watch = (namespace = 'default') => client.resource(kinds.configMaps).watch({ namespace });
 
+  /** Advances the clock across the first ping, and lets its response arrive in time. */
+  async function passWithPing(ms: number): Promise<void> {
+    clock.advance(pingIntervalMs);
+    for (let roundTrips = 0; roundTrips < 2; roundTrips++) await new Promise((resolve) => sessions[0]?.ping(resolve));
+    clock.advance(ms - pingIntervalMs);
+  }
+
   beforeEach(async () => {
-    server = createSecureServer({ ...pair, settings: { maxConcurrentStreams: 3 } });
+    server = createSecureServer({ ...pair, allowHTTP1: true, settings: { maxConcurrentStreams: 3 } });
     sessions = [];
     sockets = [];
     seen = 0;
@@ -88,7 +95,7 @@ describe('watches over HTTP/2', () => {
   test('get a new connection after a while, so that a server that came back gets its share', async () => {
     const before = watch('a');
     await nextName(before);
-    clock.advance(watchPingMs - 1);
+    clock.advance(pingIntervalMs - 1);
     const soon = watch('b');
     await nextName(soon);
     assert.equal(sessions.length, 1);
@@ -164,7 +171,7 @@ describe('watches over HTTP/2', () => {
     answer = () => {};
     const ignored = watch('b').next();
     await eventually('it is asked', () => sessions.length === 1 && seen === 2);
-    clock.advance(connectTimeoutMs);
+    await passWithPing(connectTimeoutMs);
     await assert.rejects(ignored, /no response within 5000 ms/);
     answer = answering;
     const next = watch('c');
@@ -179,12 +186,14 @@ describe('watches over HTTP/2', () => {
     answer = () => {};
     const ignored = watch('b').next();
     await eventually('the server has the request', () => seen === 2);
-    clock.advance(connectTimeoutMs);
+    await passWithPing(connectTimeoutMs);
     await assert.rejects(ignored, /no response/);
     let pings = 0;
     sessions[0]?.on('ping', () => pings++);
-    clock.advance(watchPingMs);
-    await eventually('the server gets a ping', () => pings === 1);
+    await eventually('the server gets another ping', () => {
+      clock.advance(100);
+      return pings >= 2;
+    });
     await first.return();
     await eventually('the connection is closed', () => sessions[0]?.destroyed === true);
   });
@@ -195,7 +204,7 @@ describe('watches over HTTP/2', () => {
     const ended = assert.rejects(stranded.next(), ConnectionError);
     sessions[0]?.goaway();
     await eventually('the watch fails', () => {
-      clock.advance(watchPingMs / 20); // slowly enough for every real ping to be answered
+      clock.advance(100); // slowly enough for every real ping to be answered
       return sessions[0]?.destroyed === true;
     });
     await ended;
@@ -217,7 +226,7 @@ describe('watches over HTTP/2', () => {
     assert.equal(sessions[0]?.destroyed, false);
   });
 
-  test('find a server dead that says nothing at all any more', async () => {
+  test('move to a new connection, with pending reads, when a server behind a load balancer is paused', async () => {
     const pipes: Socket[] = [];
     const between = createServer((socket) => {
       const onward = connect(portOf(server), '127.0.0.1');
@@ -229,13 +238,20 @@ describe('watches over HTTP/2', () => {
     const through = clientOf(portOf(between), clock);
     const silent = through.resource(kinds.configMaps).watch();
     await nextName(silent);
-    await new Promise((resolve) => setTimeout(resolve, 50)); // the first ping is answered
-    clock.advance(watchPingMs);
-    await new Promise((resolve) => setTimeout(resolve, 50));
-    for (const pipe of pipes) pipe.pause().unpipe();
-    clock.advance(watchPingMs); // answered before; asks again
-    clock.advance(watchPingMs);
+    let reads = 0;
+    server.on('request', (request, response) => {
+      if (request.httpVersionMajor === 1 && ++reads > 1) response.end('ok');
+    });
+    const read = through.requestText({ method: 'GET', path: '/readyz' });
+    await eventually('the server has the read', () => reads === 1);
+    for (const pipe of pipes) pipe.unpipe().pause();
+    clock.advance(pingIntervalMs + pingSuspectMs);
     await assert.rejects(silent.next(), /did not respond to a ping/);
+    assert.equal(await read, 'ok');
+    const resumed = through.resource(kinds.configMaps).watch();
+    await nextName(resumed);
+    assert.equal(sessions.length, 2, 'the watch uses the connection of the probe');
+    await resumed.return();
     await through.close();
     for (const pipe of pipes) pipe.destroy();
     between.close();

@@ -2,7 +2,14 @@ import type { ClientHttp2Stream } from 'node:http2';
 import type { ConnectionOptions } from 'node:tls';
 import type { Clock } from '@flotilla/base';
 import { dialHttp2 } from './dial-http2.js';
-import { SharedConnection } from './shared-connection.js';
+import { type Failover, SharedConnection } from './shared-connection.js';
+
+/** The transport's side of a failover. */
+interface Servers {
+  /** The server to try in place of this one: the same address, if it is the only one. */
+  alternativeTo(server: string): string;
+  onDead: Failover['onDead'];
+}
 
 /**
  * HTTP/2 for answers without an end: one connection to a server carries them all, and further ones only what the server does not allow on it.
@@ -11,13 +18,15 @@ import { SharedConnection } from './shared-connection.js';
 export class SharedConnections {
   readonly #clock: Clock;
   readonly #tls: ConnectionOptions;
+  readonly #servers: Servers;
   readonly #open = new Set<SharedConnection>();
   readonly #dialing = new Map<string, Promise<void>>();
   /** Servers, or proxies before them, that speak HTTP/1.1 alone. */
   readonly #others = new Set<string>();
   #closed = false;
 
-  constructor(clock: Clock, tls: ConnectionOptions) {
+  constructor(clock: Clock, tls: ConnectionOptions, servers: Servers) {
+    this.#servers = servers;
     this.#clock = clock;
     this.#tls = tls;
   }
@@ -53,14 +62,25 @@ export class SharedConnections {
     return dialing;
   }
 
-  async #dial(server: string): Promise<void> {
+  /** The new connection is kept, so that the watches resume on a server that is known to respond. */
+  #canReconnect(server: string, withinMs: number): Promise<boolean> {
+    return this.#dial(this.#servers.alternativeTo(server), withinMs).then(
+      () => true,
+      () => false,
+    );
+  }
+
+  async #dial(server: string, timeoutMs?: number): Promise<void> {
     if (this.#closed) throw new Error('the client is closed');
-    const session = await dialHttp2(server, this.#tls, this.#clock);
+    const session = await dialHttp2(server, this.#tls, this.#clock, timeoutMs);
     if (session === undefined) {
       this.#others.add(server);
       return;
     }
-    const connection = new SharedConnection(server, session, this.#clock);
+    const connection = new SharedConnection(server, session, this.#clock, {
+      canReconnect: (suspect, withinMs) => this.#canReconnect(suspect, withinMs),
+      onDead: this.#servers.onDead,
+    });
     this.#open.add(connection);
     session.once('close', () => this.#open.delete(connection));
     if (this.#closed) connection.destroy();

@@ -12,6 +12,7 @@ import {
   connectTimeoutMs,
   keepAliveMs,
   kubeconfigAgeMsMax,
+  pingSuspectMs,
   responseTimeoutMs,
   retryAfterAttemptsMax,
 } from './limits.js';
@@ -101,8 +102,9 @@ export class Transport {
     this.reachability = new Reachability(options.clock, options.log);
     this.#connection = options.connection;
     this.#readAtMs = options.clock.monotonicMs();
-    [this.#agent, this.#streams] = this.#openAgents();
-    this.#watches = new SharedConnections(options.clock, this.tls());
+    this.#agent = this.#openAgent(connectionsMax);
+    this.#streams = this.#openAgent(null);
+    this.#watches = this.#openWatches();
     this.#current = randomInt(options.random, 0, options.connection.servers.length);
   }
 
@@ -121,23 +123,50 @@ export class Transport {
       return;
     }
     const before = [this.#agent, this.#streams];
-    [this.#agent, this.#streams] = this.#openAgents();
+    this.#agent = this.#openAgent(connectionsMax);
+    this.#streams = this.#openAgent(null);
     for (const agent of before) void agent.close(); // once what is under way has ended
     this.#watches.retire();
-    this.#watches = new SharedConnections(clock, this.tls());
+    this.#watches = this.#openWatches();
     log.info({ path: source.path }, 'kubeconfig reloaded');
   }
 
-  #openAgents(): [Agent, Agent] {
-    const settings = {
+  #openWatches(): SharedConnections {
+    return new SharedConnections(this.#options.clock, this.tls(), {
+      alternativeTo: (server) => this.#alternativeTo(server),
+      onDead: (server, error) => this.#abandon(server, error),
+    });
+  }
+
+  #alternativeTo(server: string): string {
+    const { servers } = this.#connection;
+    return server === this.server ? (servers[(this.#current + 1) % servers.length] ?? server) : this.server;
+  }
+
+  /**
+   * Closes the request connections too. HTTP/1.1 has no ping, and behind a load balancer any of them
+   * may lead to the dead server. Pending reads are retried; pending writes fail.
+   */
+  #abandon(server: string, error: Error): void {
+    if (server !== this.server) return;
+    this.#options.log.warn({ server, error: error.message }, 'lost the connection to the API server; reconnecting');
+    this.failed(server);
+    const agent = this.#agent;
+    this.#agent = this.#openAgent(connectionsMax);
+    void agent.destroy(error);
+  }
+
+  /** @param connections per server; null for no limit */
+  #openAgent(connections: number | null): Agent {
+    return new Agent({
+      connections,
       connect: { ...this.tls(), timeout: connectTimeoutMs },
       keepAliveTimeout: keepAliveMs,
       keepAliveMaxTimeout: 2 * keepAliveMs,
       headersTimeout: responseTimeoutMs,
       bodyTimeout: responseTimeoutMs,
       pipelining: 1,
-    };
-    return [new Agent({ ...settings, connections: connectionsMax }), new Agent(settings)];
+    });
   }
 
   /** What a TLS client socket needs to trust the servers and to be known to them. */
@@ -206,12 +235,17 @@ export class Transport {
     let attemptsLeft = this.#connection.servers.length + 1;
     for (;;) {
       const { server } = this;
+      const startMs = this.#options.clock.monotonicMs();
       try {
         const response = await this.#timed(server, request);
         this.reachability.succeeded(server);
         return response;
       } catch (error) {
-        if (request.signal?.aborted) throw request.signal.reason;
+        if (request.signal?.aborted) {
+          // A caller with a short deadline must not keep trying a server that hangs.
+          if (this.#options.clock.monotonicMs() - startMs >= pingSuspectMs) this.failed(server);
+          throw request.signal.reason;
+        }
         const failure = new ConnectionError(server, mayHaveBeenSent(error), error);
         this.failed(server);
         this.reachability.failed(server, failure);

@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Clock } from '@flotilla/base';
 import { WebSocket } from 'ws';
 import type { EventStream } from './event-stream.js';
-import { connectTimeoutMs, watchPingMs } from './limits.js';
+import { connectTimeoutMs, pingTimeoutMs } from './limits.js';
 import { onLines } from './lines.js';
 import type { Transport } from './transport.js';
 import { refusalOf } from './upgrade-error.js';
@@ -38,7 +38,7 @@ export class WatchSocket implements WatchFeed {
       skipUTF8Validation: true,
     });
     this.#listen();
-    this.#cancelPing = clock.after(watchPingMs, () => this.#ping());
+    this.#cancelPing = clock.after(pingTimeoutMs, () => this.#ping());
   }
 
   pause(): void {
@@ -90,12 +90,12 @@ export class WatchSocket implements WatchFeed {
   #ping(): void {
     if (this.#socket.readyState === WebSocket.OPEN) {
       if (!this.#heard) {
-        this.#fail(new Error(`the server did not respond to a ping within ${watchPingMs} ms`));
+        this.#fail(new Error(`the server did not respond to a ping within ${pingTimeoutMs} ms`));
         return;
       }
       this.#heard = false;
       this.#socket.ping();
     }
-    this.#cancelPing = this.#clock.after(watchPingMs, () => this.#ping());
+    this.#cancelPing = this.#clock.after(pingTimeoutMs, () => this.#ping());
   }
 }

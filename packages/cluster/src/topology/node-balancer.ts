@@ -26,8 +26,9 @@ export function nodeBalancer({ paths }: Plan, host: Host): ProcessSpec {
       `--port=${port}`,
       `--backend-file=${apiServersFile(paths)}`,
       `--health-check-ca=${cert(paths, certificateNames.ca)}`,
-      // Long enough for a TLS handshake on a busy node, and still well within the node lease.
-      '--health-check-timeout=5s',
+      // Long enough for a TLS handshake on a busy node, and short enough to reset
+      // the connections to a lost control plane within 10 s.
+      '--health-check-timeout=3s',
       '--health-check-fall=2',
       `--stats-address=${statsAddress}`,
     ],
