@@ -50,10 +50,13 @@ export async function runElectedDaemon(
   const access = await openPageAccess(flags, client);
   const health = await serveHealth({ ...servingOptions(flags), access, checks: {}, metrics, log });
   const election = { ...electionOf(flags), leases: leases.resource(resourceTypes.leases), leaseName: component };
+  const close = () => Promise.all([health.close(), client.close(), leases.close()]);
   try {
     await runElected({ ...election, clock, random, log, onLeading }, (leading) => lead(client, leading, options), signal);
-  } finally {
-    await health.close();
-    await Promise.all([client.close(), leases.close()]);
+  } catch (error) {
+    // Not awaited: a process that has stopped leading must exit, whatever its peers do.
+    close().catch((err: unknown) => log.warn({ err }, 'failed to close the connections'));
+    throw error;
   }
+  await close();
 }

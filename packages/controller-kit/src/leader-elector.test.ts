@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { test } from 'node:test';
 import { type Lease, type Persisted, statusErrors } from '@flotilla/api';
-import { ManualClock, seededRandom, silentLogger } from '@flotilla/base';
+import { ManualClock, seededRandom, silentLogger, sleep } from '@flotilla/base';
 import { LeaderElector, LeadershipLostError, type LeaseLock } from './index.js';
 
 type Spec = NonNullable<Lease['spec']>;
@@ -13,6 +13,8 @@ class FakeLease {
   readonly cut = new Set<string>();
   /** Their writes arrive; the answers get lost. */
   readonly unanswered = new Set<string>();
+  /** Replaces updates. */
+  fault: (() => Promise<never>) | undefined;
   watched = true;
   readonly #listeners = new Set<(lease: Persisted<Lease>) => void>();
   #version = 0;
@@ -39,6 +41,7 @@ class FakeLease {
       },
       update: async (last, spec, signal) => {
         reach();
+        await this.fault?.();
         if (last.metadata.resourceVersion !== this.current?.metadata.resourceVersion) {
           throw statusErrors.conflict({ group: '', resource: 'leases' }, 'test');
         }
@@ -168,4 +171,33 @@ test('who took the lease without hearing so leads at the next attempt, not when 
   a.stop.abort();
   await settled();
   assert.equal(clock.pending, 0);
+});
+
+test('stops leading at the renew deadline while a request hangs', async () => {
+  const clock = new ManualClock();
+  const lease = new FakeLease();
+  const leader = new Candidate('a', lease, clock);
+  await settled();
+  let attempts = 0;
+  lease.fault = async () => {
+    await sleep(clock, ++attempts <= 1 ? 3_000 : 600_000);
+    throw new Error('overloaded');
+  };
+  await pass(clock, 11_750);
+  assert.equal(leader.leading, true);
+  await pass(clock, 250);
+  assert.equal(leader.leading, false);
+  assert.ok(leader.ended instanceof LeadershipLostError);
+});
+
+test("reports lost leadership even if the leader's work does not stop", async () => {
+  const clock = new ManualClock();
+  const lease = new FakeLease();
+  const options = { lock: lease.lockFor('a'), identity: 'a', clock, random: seededRandom(1), log: silentLogger };
+  const running = new LeaderElector(options).run(() => new Promise(() => {}), new AbortController().signal);
+  const lost = assert.rejects(running, LeadershipLostError);
+  await settled();
+  lease.cut.add('a');
+  await pass(clock, 12_500);
+  await lost;
 });

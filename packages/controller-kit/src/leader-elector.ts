@@ -10,7 +10,7 @@ export interface LeaderElectorOptions {
   readonly identity: string;
   /** How long a leader that went silent keeps the lease. */
   readonly leaseDurationMs?: number;
-  /** A leader that could not renew for this long gives up, before another one may take over. */
+  /** How long a leader tries to renew, from when a renewal is due, before it stops leading. */
   readonly renewDeadlineMs?: number;
   /** Between two attempts to acquire or renew. */
   readonly retryPeriodMs?: number;
@@ -25,6 +25,8 @@ export class LeadershipLostError extends Error {
   override readonly name = 'LeadershipLostError';
 }
 
+/** After lost leadership, how long `lead` may take to release local resources such as addresses. */
+const cleanupMs = 500;
 const jitterFactor = 1.2;
 /** An attempt that hangs is cut short, so that there is time for another one, over another connection. */
 const attemptsPerDeadline = 3;
@@ -40,6 +42,8 @@ export class LeaderElector {
   readonly #retryPeriodMs: number;
   #observed: Persisted<Lease> | undefined;
   #observedMs = 0;
+  /** When the last successful write of the lease was sent. No candidate can have seen it earlier. */
+  #writeSentMs = 0;
   #wake: (() => void) | undefined;
 
   constructor(options: LeaderElectorOptions) {
@@ -69,9 +73,13 @@ export class LeaderElector {
     try {
       const renewing = this.#renew(stop.signal);
       const leading = lead(stop.signal);
-      leading.catch(() => undefined); // after lost leadership nobody waits for it any more
       // Whichever ends first, in whichever way, ends the other.
-      await Promise.race([leading, renewing]).finally(() => stop.abort(signal.reason));
+      await Promise.race([leading, renewing])
+        .finally(() => stop.abort(signal.reason))
+        .catch(async (error: unknown) => {
+          await this.#waitForCleanup(leading);
+          throw error;
+        });
       await leading;
       await renewing;
       await this.#release();
@@ -79,6 +87,16 @@ export class LeaderElector {
       signal.removeEventListener('abort', onAbort);
       this.#options.onLeading?.(false);
     }
+  }
+
+  #waitForCleanup(leading: Promise<void>): Promise<void> {
+    return new Promise((resolve) => {
+      const cancel = this.#options.clock.after(cleanupMs, resolve);
+      void Promise.allSettled([leading]).then(() => {
+        cancel();
+        resolve();
+      });
+    });
   }
 
   /** @returns false when the signal aborted */
@@ -132,27 +150,46 @@ export class LeaderElector {
     const lease = await lock.get(signal);
     this.#observe(lease);
     if (lease === undefined) {
-      this.#observe(await lock.create(this.#spec(undefined), signal));
+      await this.#write(() => lock.create(this.#spec(undefined), signal));
       return true;
     }
     if (!this.#canTake(lease)) return false;
-    this.#observe(await lock.update(lease, this.#spec(lease), signal));
+    await this.#write(() => lock.update(lease, this.#spec(lease), signal));
     return true;
   }
 
+  async #write(send: () => Promise<Persisted<Lease>>): Promise<void> {
+    const sentMs = this.#options.clock.monotonicMs();
+    this.#observe(await send());
+    this.#writeSentMs = sentMs;
+  }
+
+  /** Renews until the signal aborts. @throws LeadershipLostError */
   async #renew(signal: AbortSignal): Promise<void> {
     const { clock, lock, log } = this.#options;
-    let renewedMs = clock.monotonicMs();
-    for (;;) {
-      await sleep(clock, this.#retryPeriodMs, signal).catch(() => undefined);
-      if (signal.aborted) return;
-      if (await this.#renewOnce(signal)) renewedMs = clock.monotonicMs();
-      else if (signal.aborted) return;
-      else if (clock.monotonicMs() - renewedMs >= this.#renewDeadlineMs || !this.#isOurs(this.#observed)) {
-        log.error({ lease: lock.name }, 'lost leadership');
-        throw new LeadershipLostError(`could not renew the lease ${lock.name} in ${this.#renewDeadlineMs} ms`);
-      }
+    while (!signal.aborted) {
+      const untilExpiryMs = this.#writeSentMs + this.#leaseDurationMs - clock.monotonicMs();
+      const limitMs = Math.min(this.#retryPeriodMs + this.#renewDeadlineMs, untilExpiryMs);
+      const renewed = await withDeadline(clock, limitMs, signal, (limited) => this.#renewUntil(limited));
+      if (renewed || signal.aborted) continue;
+      log.error({ lease: lock.name }, 'lost leadership');
+      throw new LeadershipLostError(
+        this.#isOurs(this.#observed)
+          ? `could not renew the lease ${lock.name} in ${this.#renewDeadlineMs} ms`
+          : `the lease ${lock.name} is no longer held by this process`,
+      );
     }
+  }
+
+  /** @returns true after one renewal; false as soon as the signal aborts, even during a request, or the lease is lost */
+  async #renewUntil(signal: AbortSignal): Promise<boolean> {
+    const aborted = new Promise<false>((resolve) => signal.addEventListener('abort', () => resolve(false), { once: true }));
+    do {
+      await sleep(this.#options.clock, this.#retryPeriodMs, signal).catch(() => undefined);
+      if (signal.aborted) return false;
+      if (await Promise.race([this.#renewOnce(signal), aborted])) return true;
+    } while (this.#isOurs(this.#observed));
+    return false;
   }
 
   /** The common case takes one request: nobody else writes our lease. */
@@ -162,7 +199,7 @@ export class LeaderElector {
     if (last === undefined || !this.#isOurs(last)) return this.#attempt(signal);
     try {
       const update = (limited: AbortSignal) => lock.update(last, this.#spec(last), limited);
-      this.#observe(await withDeadline(clock, this.#renewDeadlineMs / attemptsPerDeadline, signal, update));
+      await this.#write(() => withDeadline(clock, this.#renewDeadlineMs / attemptsPerDeadline, signal, update));
       return true;
     } catch (error) {
       return hasReason(error, 'Conflict', 'NotFound') ? this.#attempt(signal) : false;

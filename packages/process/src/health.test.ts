@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { get } from 'node:https';
+import { connect } from 'node:net';
 import { test } from 'node:test';
 import type { TLSSocket } from 'node:tls';
 import { silentLogger } from '@flotilla/base';
@@ -28,4 +29,17 @@ test('/metrics rejects a client without a certificate in a resumed TLS session t
     assert.deepEqual([(response.socket as TLSSocket).isSessionReused(), response.statusCode], [resumed, 401]);
     await response.toArray();
   }
+});
+
+test('close disconnects a client that has not finished its TLS handshake', async () => {
+  const host = '127.0.0.1';
+  const { port, close } = await serveHealth({ address: host, port: 0, tls: {}, checks: {}, log: silentLogger });
+  const slow = connect(port, host);
+  await once(slow, 'connect');
+  // A response on a later connection shows that the server has accepted the first one.
+  await once(
+    get({ host, port, path: '/healthz', rejectUnauthorized: false }).on('error', () => {}),
+    'response',
+  );
+  await Promise.all([close(), once(slow.resume(), 'close')]);
 });

@@ -1,6 +1,6 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { errorMessage, type Logger, verifiedSubject } from '@flotilla/base';
 import { listen } from './listen.js';
@@ -73,6 +73,12 @@ export async function serveHealth(options: HealthOptions): Promise<HealthServer>
         );
   if (material !== undefined && 'setSecureContext' in server)
     material.onChange((next) => server.setSecureContext({ ...next, ...options.tlsPolicy }));
+  // `closeAllConnections` misses connections that are still in their TLS handshake.
+  const sockets = new Set<Socket>();
+  server.on('connection', (socket: Socket) => {
+    sockets.add(socket);
+    socket.once('close', () => sockets.delete(socket));
+  });
   await listen(server, options.port, options.address);
   const bound = server.address() as AddressInfo; // a TCP server has no other kind
   return {
@@ -80,7 +86,7 @@ export async function serveHealth(options: HealthOptions): Promise<HealthServer>
     port: bound.port,
     close() {
       material?.close();
-      server.closeAllConnections();
+      for (const socket of sockets) socket.destroy();
       return new Promise((resolve) => server.close(() => resolve()));
     },
   };

@@ -57,13 +57,11 @@ export const daemon = defineDaemon<Flags>({
     checkProfiles(config);
     const tracer = await tracerOf(flags, context);
     const metrics = new SchedulerMetrics(context.metrics);
-    try {
-      await runElectedDaemon({ component, flags, context, moreHeaders: tracer && (() => tracer.headers()) }, (client, signal) =>
-        schedule(client, config, metrics, { ...context, tracer }, signal),
-      );
-    } finally {
-      await tracer?.close();
-    }
+    await runElectedDaemon({ component, flags, context, moreHeaders: tracer && (() => tracer.headers()) }, (client, signal) =>
+      schedule(client, config, metrics, { ...context, tracer }, signal),
+    );
+    // Only on a clean stop: after lost leadership, a slow collector must not delay the exit.
+    await tracer?.close();
   },
 });
 
