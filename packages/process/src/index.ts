@@ -30,7 +30,14 @@ export { createLogger, type LogOptions } from './logging.js';
 export { machineCode } from './machine-code.js';
 export { createMetrics, leaderGauge, type Metrics } from './metrics.js';
 export { metricsText } from './metrics-text.js';
-export { addAddress, announceAddress, findInterface, type NetworkInterface, removeAddress } from './network-interface.js';
+export {
+  addAddress,
+  announceAddress,
+  findInterface,
+  isAddressMissing,
+  type NetworkInterface,
+  removeAddress,
+} from './network-interface.js';
 export { notifyReady } from './notify-ready.js';
 export { type NetworkFacts, ownAddress, readNetworkFacts } from './own-address.js';
 export { type DoorAnswer, type DoorProtocol, type DoorRequest, doorKey } from './port-publishing-protocol.js';

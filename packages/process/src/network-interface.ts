@@ -1,9 +1,11 @@
 import { execFile } from 'node:child_process';
-import { existsSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { promisify } from 'node:util';
 
 const run = promisify(execFile);
+/** Two announcements take about a second. */
+const arpingTimeoutMs = 5_000;
 
 /** An interface that can carry a virtual IP. */
 export interface NetworkInterface {
@@ -39,13 +41,38 @@ export async function removeAddress({ name }: NetworkInterface, cidr: string): P
   await run('ip', ['address', 'del', cidr, 'dev', name]).catch(() => undefined);
 }
 
-/** Sends gratuitous ARP: with `arping` if it is installed, or else through the kernel, which sends it whenever a MAC address is set. */
+/**
+ * Whether the interface is in service but lacks the address, as after `netplan apply`. Node.js lists
+ * only interfaces that have a carrier and an address, so this is false for any other.
+ */
+export function isAddressMissing({ name }: NetworkInterface, address: string): boolean {
+  const interfaces = networkInterfaces();
+  if (interfaces[name] === undefined) return false;
+  // An address with a label is listed under that label.
+  const entries = Object.entries(interfaces).flatMap(([label, list = []]) => (label === 'lo' && name !== 'lo' ? [] : list));
+  return !entries.some((entry) => entry.address === address);
+}
+
+/**
+ * Sends gratuitous ARP with `arping`. If that is missing or fails, sets the interface's MAC address
+ * to its current value, which makes the kernel send it.
+ */
 export async function announceAddress({ name, mac }: NetworkInterface, address: string): Promise<void> {
-  const arping = (process.env['PATH'] ?? '').split(':').some((directory) => existsSync(`${directory}/arping`));
-  if (arping) {
-    await run('arping', ['-U', '-c', '2', '-I', name, address]);
-    return;
-  }
+  if (await announceWithArping(name, address)) return;
   writeFileSync(`/proc/sys/net/ipv4/conf/${name}/arp_notify`, '1');
-  await run('ip', ['link', 'set', 'dev', name, 'address', mac]);
+  await run('ip', ['link', 'set', 'dev', name, 'address', networkInterfaces()[name]?.[0]?.mac ?? mac]);
+}
+
+/** Two programs are called `arping`: that of iputils, which BusyBox imitates, and Thomas Habets'. */
+async function announceWithArping(name: string, address: string): Promise<boolean> {
+  if (!(await arping(['-h'])).stdout.startsWith('ARPing ')) return (await arping(['-U', '-c', '2', '-I', name, address])).ok;
+  // Habets' needs the sender address, and exits with 1 when there is no reply, as is normal here.
+  const { stdout } = await arping(['-U', '-c', '2', '-W', '0.5', '-i', name, '-S', address, address]);
+  return /^[1-9]\d* packets transmitted/m.test(stdout);
+}
+
+function arping(args: readonly string[]): Promise<{ ok: boolean; stdout: string }> {
+  return new Promise((resolve) => {
+    execFile('arping', args, { timeout: arpingTimeoutMs }, (error, stdout) => resolve({ ok: error === null, stdout }));
+  });
 }

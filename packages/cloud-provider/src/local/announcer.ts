@@ -1,5 +1,13 @@
 import { type Clock, errorMessage, type Logger, sleep } from '@flotilla/base';
-import { addAddress, announceAddress, ConfigError, findInterface, type NetworkInterface, removeAddress } from '@flotilla/process';
+import {
+  addAddress,
+  announceAddress,
+  ConfigError,
+  findInterface,
+  isAddressMissing,
+  type NetworkInterface,
+  removeAddress,
+} from '@flotilla/process';
 
 export interface AnnouncerOptions {
   readonly pool: readonly string[];
@@ -16,6 +24,7 @@ export class Announcer {
   readonly #options: AnnouncerOptions;
   readonly #interfaces = new Map<string, NetworkInterface>();
   readonly #held = new Set<string>();
+  readonly #announced = new Set<string>();
   #wanted: readonly string[] = [];
   #stopped = false;
   #work: Promise<void> = Promise.resolve();
@@ -59,6 +68,7 @@ export class Announcer {
       await Promise.all(
         [...this.#interfaces].map(async ([address, device]) => {
           if (!wanted.includes(address)) {
+            this.#announced.delete(address);
             if (this.#held.delete(address)) await removeAddress(device, `${address}/32`);
           } else if (refresh || !this.#held.has(address)) await this.#hold(address, device);
         }),
@@ -71,10 +81,13 @@ export class Announcer {
     const { lifetimeMs, log } = this.#options;
     const seconds = String(Math.ceil(lifetimeMs / 1_000));
     try {
+      if (isAddressMissing(device, address) && this.#announced.delete(address))
+        log.warn({ address, interface: device.name }, 'a load balancer address was removed; restoring it');
       await addAddress(device, `${address}/32`, ['valid_lft', seconds, 'preferred_lft', seconds]);
-      if (this.#held.has(address)) return;
       this.#held.add(address);
+      if (this.#announced.has(address)) return;
       await announceAddress(device, address);
+      this.#announced.add(address);
       log.info({ address, interface: device.name }, 'announcing a load balancer address');
     } catch (error) {
       log.error({ address, reason: errorMessage(error) }, 'failed to announce a load balancer address; this needs root');

@@ -1,11 +1,12 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
-import type { Cancel, Clock, Logger } from '@flotilla/base';
+import { type Cancel, type Clock, errorMessage, type Logger } from '@flotilla/base';
 import {
   addAddress,
   announceAddress,
   ConfigError,
   findInterface,
+  isAddressMissing,
   listenError,
   type NetworkInterface,
   removeAddress,
@@ -29,6 +30,10 @@ const port = 8_682;
 /** Between two questions whether this host is fit. */
 const fitnessMs = 200;
 const warningIntervalMs = 60_000;
+/** Between checks that the holder still has its addresses. */
+const verifyIntervalMs = 1_000;
+/** A host that failed to add an address leaves it to the others for this long. */
+const standDownMs = 10_000;
 
 /** Holds an address while this host should have it, and lets go when another one does. */
 export class VirtualIp {
@@ -37,6 +42,11 @@ export class VirtualIp {
   readonly #socket: Socket;
   readonly #scripts: readonly TrackedScript[];
   #warnedMs = Number.NEGATIVE_INFINITY;
+  #verifyAtMs = 0;
+  #standDownUntilMs = 0;
+  #hasSendFailed = false;
+  /** Changes that are queued or running. */
+  #pendingChanges = 0;
   #cancel: Cancel = () => {};
   /** The system does one thing after the other. */
   #work: Promise<void> = Promise.resolve();
@@ -108,8 +118,36 @@ export class VirtualIp {
     const { clock, isFit } = this.#options;
     const priority = effectivePriority(this.#options.priority, this.#scripts);
     if (priority !== undefined) this.#election.router.priority = priority;
-    this.#election.tick(priority !== undefined && isFit(), this.#nowMs);
+    this.#election.tick(priority !== undefined && this.#nowMs >= this.#standDownUntilMs && isFit(), this.#nowMs);
+    if (this.#nowMs >= this.#verifyAtMs) this.#verify();
     this.#cancel = clock.after(Math.max(1, Math.min(fitnessMs, this.#election.router.dueMs - this.#nowMs)), () => this.#look());
+  }
+
+  /** Repairs what a reconfiguration of the network removed. */
+  #verify(): void {
+    const { networkInterface, addresses, log } = this.#options;
+    this.#verifyAtMs = this.#nowMs + verifyIntervalMs;
+    if (this.#hasSendFailed) this.#rejoinGroup();
+    if (this.#election.router.role !== 'master' || this.#pendingChanges > 0) return;
+    const missing = addresses.find(({ address }) => isAddressMissing(networkInterface, address));
+    if (missing === undefined) return;
+    log.warn({ address: missing.address, interface: networkInterface.name }, 'the virtual IP was removed; restoring it');
+    this.#enqueue('take');
+    this.#enqueue('announce');
+  }
+
+  /** The socket's multicast settings refer to an interface index, which changes when the interface is recreated. */
+  #rejoinGroup(): void {
+    const { peers, address, log } = this.#options;
+    this.#hasSendFailed = false;
+    if (peers.length > 0) return;
+    try {
+      this.#socket.setMulticastInterface(address);
+      this.#socket.addMembership(group, address);
+    } catch (error) {
+      // The address is not back yet, or the socket is still a member.
+      log.debug({ reason: errorMessage(error) }, 'did not rejoin the multicast group');
+    }
   }
 
   #warnOf(sender: string): void {
@@ -122,14 +160,20 @@ export class VirtualIp {
     // An announcement can take a second. Repeats must not pile up in front of a later 'leave'.
     if (action === 'announce' && this.#waiting.at(-1) === action) return;
     this.#waiting.push(action);
-    this.#work = this.#work.then(() => this.#change(this.#waiting.shift() ?? action));
+    this.#pendingChanges++;
+    this.#work = this.#work.then(async () => {
+      await this.#change(this.#waiting.shift() ?? action);
+      this.#pendingChanges--;
+    });
   }
 
   #send(packet: Buffer): void {
     const { peers, log } = this.#options;
     for (const destination of peers.length === 0 ? [group] : peers)
       this.#socket.send(packet, port, destination, (error) => {
-        if (error !== null) log.warn({ err: error, destination }, 'failed to send a virtual IP advertisement');
+        if (error === null) return;
+        this.#hasSendFailed = true;
+        log.warn({ err: error, destination }, 'failed to send a virtual IP advertisement');
       });
   }
 
@@ -146,6 +190,7 @@ export class VirtualIp {
         }
       } catch (error) {
         log.error({ err: error, ...where }, `failed to ${action === 'leave' ? 'release' : action} the virtual IP`);
+        if (action === 'take') this.#standDownUntilMs = this.#nowMs + standDownMs;
       }
     }
   }
