@@ -15,7 +15,13 @@ const namespaces: Loose = {
   annotated: { annotations: { 'scheduler.alpha.kubernetes.io/node-selector': 'pool=b' } },
   open: { labels: { 'pod-security.kubernetes.io/enforce': 'privileged' } },
 };
-const reads: Loose = { cached: () => ({ get: (_: string, name: string) => ({ metadata: { name, ...namespaces[name] } }) }) };
+let nodeRuntimes: readonly string[] = [];
+const reads: Loose = {
+  cached: () => ({
+    get: (_: string, name: string) => ({ metadata: { name, ...namespaces[name] } }),
+    list: () => nodeRuntimes.map((containerRuntimeVersion) => ({ status: { nodeInfo: { containerRuntimeVersion } } })),
+  }),
+};
 
 /** @returns the spec after admission, and the warnings */
 async function admit(plugin: AdmissionPlugin, namespace: string, spec: object, more: object = {}): Promise<Loose> {
@@ -100,4 +106,18 @@ test('dynamic resource allocation, device plugins and dual-stack warn the client
     await warnings({ ipFamilyPolicy: 'PreferDualStack' }, { definition: kinds.services }),
     /dual-stack is not supported/,
   );
+});
+
+test('a network add-on warns the client if a node has the built-in runtime', async () => {
+  const warnings = async (spec: object) => (await admit(unsupportedFeatures(), 'default', spec)).warnings.join();
+  const mounting = (path: string) => ({ volumes: [{ hostPath: { path } }] });
+  const addOns = [
+    ...['/etc/cni/net.d', '/opt/cni/bin/', '/var/lib/rancher/k3s/agent/etc/cni/net.d'].map(mounting),
+    ...['weaveworks/weave-kube:2.8.1', 'registry.example/tigera/operator:v1'].map((image) => ({ containers: [{ image }] })),
+  ];
+  nodeRuntimes = ['containerd://2.0.0', 'builtin://0.1.0'];
+  for (const spec of addOns) assert.match(await warnings(spec), /^spec\.\S+: .* ignore CNI plugins.* delete this network add-on/);
+  assert.equal(await warnings(mounting('/var/log/cni')), '');
+  nodeRuntimes = ['containerd://2.0.0'];
+  for (const spec of addOns) assert.equal(await warnings(spec), '');
 });

@@ -1,6 +1,7 @@
 import type { Draft, Service } from '@flotilla/api';
 import type { AdmissionPlugin, AdmissionRequest } from '../../admission.js';
 import { podPartsOf, podSpecPath, templateHolders } from '../pod-templates.js';
+import { networkAddOnWarnings } from './network-add-on.js';
 
 const noAllocation = 'dynamic resource allocation is not supported by Flotilla';
 
@@ -16,8 +17,12 @@ export function unsupportedFeatures(): AdmissionPlugin {
         storagePath === 'pods' ||
         templateHolders.has(storagePath)),
 
-    validate(request) {
-      for (const warning of warningsOf(request)) request.notes?.warn(warning);
+    async validate(request, reads) {
+      const { storagePath } = request.definition;
+      const hasPods = storagePath === 'pods' || templateHolders.has(storagePath);
+      const spec = hasPods ? podPartsOf(storagePath, request.object)?.spec : undefined;
+      const addOn = spec === undefined ? [] : await networkAddOnWarnings(spec, podSpecPath(storagePath), reads);
+      for (const warning of [...warningsOf(request), ...addOn]) request.notes?.warn(warning);
     },
   };
 }

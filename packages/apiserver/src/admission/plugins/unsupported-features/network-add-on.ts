@@ -1,0 +1,26 @@
+import { type Draft, type Node, type PodSpec, resourceTypes } from '@flotilla/api';
+import type { AdmissionReads } from '../../admission.js';
+
+/** Where add-ons install CNI plugins and their configuration, also below a distribution's own prefix. */
+const cniPath = /\/cni\/(net\.d|bin)(\/|$)|^\/(etc|opt)\/cni\/?$/;
+/** Add-ons without such a volume: Weave mounts all of /etc, and Calico's operator creates its DaemonSet later. */
+const addOnImage = /(^|\/)(weave-kube|tigera\/operator)([:@]|$)/;
+/** As in `nodeInfo.containerRuntimeVersion`. */
+const runtimeWithoutCni = /^(builtin|process):/;
+
+/**
+ * Returns a warning if the pod installs a CNI plugin and a node's runtime will not use it.
+ * @param path the field path of the pod spec
+ */
+export async function networkAddOnWarnings(spec: Draft<PodSpec>, path: string, reads: AdmissionReads): Promise<string[]> {
+  const volume = (spec.volumes ?? []).findIndex(({ hostPath }) => cniPath.test(hostPath?.path ?? ''));
+  const container = (spec.containers ?? []).findIndex(({ image }) => addOnImage.test(image ?? ''));
+  if (volume < 0 && container < 0) return [];
+  const nodes = [...(await reads.cached(resourceTypes.nodes)).list()] as Node[]; // listed under this type
+  if (!nodes.some(({ status }) => runtimeWithoutCni.test(status?.nodeInfo?.containerRuntimeVersion ?? ''))) return [];
+  const field = volume >= 0 ? `volumes[${volume}].hostPath` : `containers[${container}].image`;
+  return [
+    `${path}.${field}: nodes with the built-in runtime ignore CNI plugins, and have a pod network and NetworkPolicy already; ` +
+      'delete this network add-on, or set up the nodes with containerd (--cri-socket)',
+  ];
+}
