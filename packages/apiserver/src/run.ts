@@ -20,6 +20,7 @@ import { keepAuthenticationInfo } from './bootstrap/authentication-info.js';
 import { compactPeriodically } from './bootstrap/compaction.js';
 import { ensureDefaults } from './bootstrap/ensure.js';
 import { keepKubernetesService, leaveKubernetesService } from './bootstrap/kubernetes-service.js';
+import { markLegacyBehaviors } from './bootstrap/mark-legacy-behaviors.js';
 import { livingServers, MasterLeases } from './bootstrap/master-leases.js';
 import { type Catalogue, LiveCatalogue } from './catalogue/catalogue.js';
 import { componentStatuses } from './component-statuses/component-statuses.js';
@@ -135,6 +136,7 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
     async function serveUntilStopped(): Promise<void> {
       await waitForStore(store, flags.etcdServers, context);
       await refuseForeignData(connection.store, flags.etcdPrefix);
+      await markLegacyBehaviors(store, flags.etcdPrefix, log);
       await ensureDefaults(registry, signal);
       await keepAuthenticationInfo({ ...background, authentication, tls, signal });
       await ensureFlowConfig(registry, signal);

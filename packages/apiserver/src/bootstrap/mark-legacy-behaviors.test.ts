@@ -1,0 +1,68 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { type Definition, kinds } from '@flotilla/api';
+import { silentLogger } from '@flotilla/base';
+import { execWithGet, type LegacyBehavior, legacyAnnotation } from '../requests/legacy-behaviors.js';
+import { apiServerUser } from '../requests/user-info.js';
+import { Registries } from '../testing/registries.js';
+import { ensureDefaults } from './ensure.js';
+import { markLegacyBehaviors } from './mark-legacy-behaviors.js';
+
+const namespaces = kinds.namespaces as unknown as Definition; // declared with its own object type
+const later: LegacyBehavior = { name: 'later', effect: 'a later release is stricter' };
+
+function emptyCluster(t: TestContext) {
+  const registries = new Registries();
+  t.after(() => registries.close());
+  const { registry, signal } = registries.at();
+  const target = { user: apiServerUser, signal, name: 'kube-system' };
+  const warnings: string[] = [];
+  const log = { ...silentLogger, warn: (_fields: object, message: string) => void warnings.push(message) };
+  return {
+    warnings,
+    /** Starts an API server of a release that knows these behaviors. */
+    async start(...behaviors: LegacyBehavior[]) {
+      await markLegacyBehaviors(registries.store, '/registry', log, behaviors);
+      await ensureDefaults(registry, signal);
+    },
+    async kept() {
+      const { object } = await registry.get(namespaces, { ...target, resourceVersion: '' });
+      return Object.keys(object.metadata.annotations ?? {});
+    },
+    optIn: () =>
+      registry.patch(namespaces, {
+        ...target,
+        contentType: 'application/merge-patch+json',
+        body: { metadata: { annotations: { [legacyAnnotation(execWithGet)]: null } } },
+        options: { dryRun: false, fieldValidation: 'Strict', fieldManager: 'kubectl' },
+      }),
+  };
+}
+
+test('a new cluster is strict, after concurrent starts and restarts too', async (t) => {
+  const cluster = emptyCluster(t);
+  await Promise.all([cluster.start(execWithGet), cluster.start(execWithGet)]);
+  await cluster.start(execWithGet);
+  assert.deepEqual(await cluster.kept(), []);
+  assert.deepEqual(cluster.warnings, []);
+});
+
+test('an upgraded cluster keeps the behavior, with a warning, until the annotation is removed', async (t) => {
+  const cluster = emptyCluster(t);
+  await cluster.start();
+  await Promise.all([cluster.start(execWithGet), cluster.start(execWithGet)]);
+  assert.deepEqual(await cluster.kept(), ['legacy.flotilla.local/exec-with-get']);
+  assert.equal(cluster.warnings.length, 2);
+  assert.match(cluster.warnings[0] ?? '', /kubectl annotate namespace kube-system legacy.flotilla.local\/exec-with-get-$/);
+  await cluster.optIn();
+  await cluster.start(execWithGet);
+  assert.deepEqual(await cluster.kept(), []);
+  assert.equal(cluster.warnings.length, 2);
+});
+
+test('a cluster keeps only the behaviors that became strict after its creation', async (t) => {
+  const cluster = emptyCluster(t);
+  await cluster.start(execWithGet);
+  await cluster.start(execWithGet, later);
+  assert.deepEqual(await cluster.kept(), ['legacy.flotilla.local/later']);
+});

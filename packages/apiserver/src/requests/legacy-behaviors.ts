@@ -1,0 +1,39 @@
+import { type Definition, kinds } from '@flotilla/api';
+import type { Registry } from './registry.js';
+
+/**
+ * A lenient behavior of an earlier release. A cluster that an earlier release created keeps it
+ * until its owner opts in to the strict one; a new cluster never has it.
+ */
+export interface LegacyBehavior {
+  /** Part of an annotation and of a store key, so it never changes. */
+  readonly name: string;
+  /** What stays allowed, for warnings. */
+  readonly effect: string;
+}
+
+export const execWithGet: LegacyBehavior = {
+  name: 'exec-with-get',
+  effect: 'the verb "get" on pods/exec, pods/attach or pods/portforward opens a session, which otherwise needs "create"',
+};
+
+/** To make a behavior stricter, list it here and in "Stricter defaults" of docs/backup.md. */
+export const legacyBehaviors: readonly LegacyBehavior[] = [execWithGet];
+
+/** The Namespace whose annotations list the behaviors that a cluster keeps. It cannot be deleted. */
+export const legacyNamespace = 'kube-system';
+
+export function legacyAnnotation({ name }: LegacyBehavior): string {
+  return `legacy.flotilla.local/${name}`;
+}
+
+/** Whether the cluster keeps the behavior now. Only the annotation value `true` keeps it. */
+export async function keepsLegacy(registry: Pick<Registry, 'cached'>, behavior: LegacyBehavior): Promise<boolean> {
+  const namespaces = await registry.cached(kinds.namespaces as unknown as Definition); // declared with its own object type
+  return namespaces.get('', legacyNamespace)?.metadata.annotations?.[legacyAnnotation(behavior)] === 'true';
+}
+
+export function legacyWarning(behavior: LegacyBehavior): string {
+  const command = `kubectl annotate namespace ${legacyNamespace} ${legacyAnnotation(behavior)}-`;
+  return `this cluster keeps a behavior of an earlier release: ${behavior.effect}. To disable it, run: ${command}`;
+}
