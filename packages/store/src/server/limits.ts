@@ -13,6 +13,9 @@ export const bodySlackFactor = 2;
 /** How long a connection may take to say whether it speaks HTTP/1.1 or HTTP/2. */
 export const sniffTimeoutMs = 10_000;
 
+/** How long a client may take to send an HTTP request, or the message of a unary gRPC call. */
+export const requestReadTimeoutMs = 60_000;
+
 /** Quiet connections are probed after this long. */
 export const keepAliveMs = 30_000;
 

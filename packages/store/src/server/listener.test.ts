@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { connect as connectTcp } from 'node:net';
+import { text } from 'node:stream/consumers';
 import test from 'node:test';
 import { connect } from 'node:tls';
 import { silentLogger } from '@flotilla/base';
@@ -42,4 +43,12 @@ test('a connection that says nothing does not keep the listener from closing', a
   socket.resume();
   await listener.close();
   await closed;
+});
+
+test('an HTTP request whose body stalls gets 408', { timeout: 20_000 }, async (t) => {
+  const listener = await listen(new URL('http://127.0.0.1:0'), undefined, ignore, silentLogger, 100);
+  t.after(() => listener.close());
+  const socket = connectTcp(listener.address.port, '127.0.0.1');
+  socket.write('POST /v3/kv/put HTTP/1.1\r\nHost: store\r\nContent-Length: 2\r\n\r\n{');
+  assert.match(await text(socket), /^HTTP\/1.1 408 /);
 });

@@ -10,7 +10,7 @@ import { createServer as createTlsServer, type TLSSocket, type Server as TlsServ
 import type { Logger } from '@flotilla/base';
 import { ConfigError, listenError, type TlsMaterial } from '@flotilla/process';
 import { serverTls } from '../server-tls.js';
-import { keepAliveMs, sniffTimeoutMs } from './limits.js';
+import { keepAliveMs, requestReadTimeoutMs, sniffTimeoutMs } from './limits.js';
 
 /** What one port serves: HTTP/1.1, WebSocket upgrades on it, and connections that speak HTTP/2, which is gRPC. */
 export interface ProtocolHandlers {
@@ -33,9 +33,16 @@ const http2Preface = 'PRI * HTTP/2';
  * Listens on one client URL. Where `tls` names a `ca`, clients must present a certificate that it signed.
  * @throws ConfigError when the address is taken or not ours
  */
-export async function listen(url: URL, tls: TlsMaterial | undefined, faces: ProtocolHandlers, log: Logger): Promise<Listener> {
+export async function listen(
+  url: URL,
+  tls: TlsMaterial | undefined,
+  faces: ProtocolHandlers,
+  log: Logger,
+  readTimeoutMs = requestReadTimeoutMs,
+): Promise<Listener> {
   const sockets = new Set<Socket>();
-  const http = createHttpServer({ keepAliveTimeout: 60_000 }, (request, response) => faces.request(request, response));
+  const timeouts = { keepAliveTimeout: 60_000, requestTimeout: readTimeoutMs, connectionsCheckingInterval: readTimeoutMs / 2 };
+  const http = createHttpServer(timeouts, (request, response) => faces.request(request, response));
   http.on('upgrade', (request, socket, head) => faces.upgrade(request, socket, head));
   const server = tls === undefined ? plainServer(http, faces) : secureServer(tls, http, faces, log);
   server.on('connection', (socket: Socket) => {
@@ -46,6 +53,8 @@ export async function listen(url: URL, tls: TlsMaterial | undefined, faces: Prot
     socket.on('error', (error) => log.debug({ err: error }, 'client connection failed'));
   });
   const address = await bind(server, url);
+  // `http` is handed its connections, and Node.js enforces timeouts only after this event.
+  http.emit('listening');
   return {
     address,
     setTls(next) {
@@ -54,7 +63,7 @@ export async function listen(url: URL, tls: TlsMaterial | undefined, faces: Prot
     close: () =>
       new Promise((resolve) => {
         server.close(() => resolve());
-        http.closeAllConnections();
+        http.close();
         for (const socket of sockets) socket.destroySoon();
       }),
   };

@@ -1,4 +1,4 @@
-import { type Logger, silentLogger } from '@flotilla/base';
+import { type Clock, type Logger, silentLogger } from '@flotilla/base';
 import { createMetrics, systemClock, systemRandom } from '@flotilla/process';
 import { TestAuthority } from '@flotilla/process/testing';
 import type { Tracer } from '@flotilla/tracing';
@@ -48,6 +48,7 @@ export async function serveForTest(
     log?: Logger;
     electionMs?: number;
     tracer?: Tracer;
+    clock?: Clock;
   } = {},
 ) {
   const member = options.member ?? new LoneMember();
@@ -63,7 +64,7 @@ export async function serveForTest(
     watchProgressMs: options.watchProgressMs ?? 600_000,
     electionMs: options.electionMs ?? 1_000,
     auth: { tokenTtlMs: 300_000, passwordCost: 4 },
-    clock: systemClock,
+    clock: options.clock ?? systemClock,
     random: systemRandom,
     log: options.log ?? silentLogger,
     metrics: createMetrics(),

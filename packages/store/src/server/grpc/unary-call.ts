@@ -1,6 +1,8 @@
+import type { Cancel } from '@flotilla/base';
 import type { Operation } from '../etcd/call.js';
 import { grpcCodes } from '../etcd/errors.js';
 import type { Wire } from '../etcd/wire.js';
+import { requestReadTimeoutMs } from '../limits.js';
 import type { GrpcRequest } from './grpc-request.js';
 import type { Stream } from './http2/stream.js';
 import { type CallContext, IncomingCall } from './incoming-call.js';
@@ -11,16 +13,21 @@ import { GrpcError, okTrailers, responseHeaders } from './status.js';
 /** A call of one message and one answer. */
 export class UnaryCall extends IncomingCall {
   readonly #operation: Operation;
+  readonly #cancelReadTimeout: Cancel;
   #begun = false;
 
   constructor(context: CallContext, stream: Stream, request: GrpcRequest, method: UnaryMethod) {
     super(context, stream, request, method);
     this.#operation = method.unary;
+    this.#cancelReadTimeout = context.clock.after(requestReadTimeoutMs, () => {
+      this.fail(new GrpcError(grpcCodes.deadlineExceeded, 'the request message did not arrive in time'));
+    });
   }
 
   protected onMessage(message: Wire): void {
     if (this.#begun) return; // Go's server overlooks further messages too
     this.#begun = true;
+    this.#cancelReadTimeout();
     this.#run(message);
   }
 
@@ -40,7 +47,9 @@ export class UnaryCall extends IncomingCall {
     if (!this.#begun) throw new GrpcError(grpcCodes.unknown, 'unexpected EOF');
   }
 
-  protected onClosed(): void {}
+  protected onClosed(): void {
+    this.#cancelReadTimeout();
+  }
 
   drained(): void {}
 }
