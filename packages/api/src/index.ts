@@ -165,6 +165,7 @@ export {
   dns1123SubdomainProblems,
   labelValueProblems,
   maskTrailingDash,
+  pathSegmentProblems,
   qualifiedNameProblems,
 } from './validation/names.js';
 export { validateAnnotations, validateLabels } from './validation/object-meta.js';

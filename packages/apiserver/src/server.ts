@@ -20,7 +20,7 @@ import type { Catalogue } from './catalogue/catalogue.js';
 import type { Discoverable } from './catalogue/discoverable.js';
 import type { FlowControl } from './flow-control/flow-control.js';
 import { flowControlMetrics } from './flow-control/metrics.js';
-import type { SubresourceHandler } from './http/exchange.js';
+import type { Exchange, SubresourceHandler } from './http/exchange.js';
 import { storeCheck } from './http/health.js';
 import { InFlight } from './http/in-flight.js';
 import { requestMetrics } from './http/metrics.js';
@@ -115,6 +115,8 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
     catalogue,
     reviews: servedReviews,
     watchList: options.runtimeConfig.watchList,
+    sessionsNeedCreate: options.runtimeConfig.sessionsNeedCreate,
+    log,
     registry,
     authorizer,
     authenticateToken: (token, audiences) => authenticateToken(tokens, token, audiences),
@@ -136,6 +138,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
     clock,
     log,
     aggregation,
+    serveResource: (exchange: Exchange) => router.route(exchange),
   };
   const { address, port, tls, frontProxy } = options;
   const http: HttpServer = await startHttpServer({
@@ -145,6 +148,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
     moreAuthorities: frontProxy === undefined ? [] : [frontProxy.authority],
     tlsPolicy: options.tlsPolicy,
     http2: options.http2,
+    requestTimeoutMs: options.requestTimeoutMs,
     clock,
     random,
     log,
@@ -154,7 +158,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
       app.register(serverInfoRoutes, { metrics, issuerDocuments: options.issuerDocuments });
       app.register(discoveryRoutes, { discovery, checks });
       app.register(openApiRoutes, { openApi: new OpenApi(catalogue, asked, aggregation) });
-      app.register(resourceRoutes, { router, discovery });
+      app.register(resourceRoutes, { discovery });
     },
   });
   return {

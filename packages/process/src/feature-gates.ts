@@ -29,7 +29,7 @@ export function isFeatureGate(name: string): boolean {
  */
 export function checkFeatureGates(gates: FeatureGates, switchable: readonly string[] = []): readonly IgnoredSetting[] {
   return [...gates].flatMap(([name, wanted]) => {
-    if (!isFeatureGate(name))
+    if (!isFeatureGate(name) && !switchable.includes(name))
       throw new ConfigError(`unrecognized feature gate: ${name}; Kubernetes 1.34 does not have it, so remove it`);
     const actual = gatesOnByDefault.has(name) && !missingFeatures.has(name);
     if (wanted === actual || switchable.includes(name)) return [];

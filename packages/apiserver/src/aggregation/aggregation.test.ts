@@ -197,6 +197,21 @@ test('requests are passed on with who sends them, and nothing by which they prov
   assert.equal((await server.call(path, { as: alicePair })).code, 403);
 });
 
+test('a path that the extension could read as another target is not forwarded', async () => {
+  const own = `${flunders}/namespaces/default/flunders`;
+  for (const [method, target] of [
+    ['GET', `${own}/a/../../../other/flunders`],
+    ['GET', `${own}/a/%2E%2E/b`],
+    ['GET', `${flunders}//flunders`],
+    ['DELETE', `${flunders}/watch/namespaces/default/flunders/a`],
+    ['GET', `/openapi/v3${flunders}/namespaces/default/flunders`],
+    ['GET', '/apis/example.com/v1alpha1.wardle/flunders'],
+  ] as const) {
+    assert.equal((await server.call('', { method, target })).code, 404, target);
+  }
+  assert.equal((await server.call(`${own}/a/custom/path`)).code, 200);
+});
+
 test('a redirect of the extension does not reach the client', async () => {
   const { code, headers } = await server.call(`${flunders}/namespaces/default/flunders/moved`);
   assert.deepEqual([code, headers['location']], [502, undefined]);

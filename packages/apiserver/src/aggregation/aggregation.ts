@@ -97,8 +97,11 @@ export class Aggregation {
 
   #extensionFor(path: string): Extension | undefined {
     if (this.#extensions.size === 0) return undefined;
-    const match = /^(?:\/openapi\/v3)?\/apis\/([^/]+)\/([^/]+)(?:\/|$)/.exec(path);
-    return match === null ? undefined : this.#extensions.get(`${match[2]}.${match[1]}`);
+    const [, group, version] =
+      /^\/apis\/([^/]+)\/([^/]+)/.exec(path) ?? /^\/openapi\/v3\/apis\/([^/]+)\/([^/]+)\/?$/.exec(path) ?? [];
+    const extension = this.#extensions.get(`${version}.${group}`);
+    // `/apis/k8s.io/v1.metrics` has the same APIService name as `/apis/metrics.k8s.io/v1`.
+    return extension?.service.spec.group === group ? extension : undefined;
   }
 
   #learn(service: APIService): void {

@@ -1,11 +1,12 @@
 import { isRecord, jsonTypeName, parseJson, StatusError, statusErrors } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
-import { bodyBytesMax, bodyDepthMax, bodyObjectsMax } from '../limits.js';
+import { bodyDepthMax, bodyObjectsMax } from '../limits.js';
 import type { BodyField } from '../requests/registry.js';
 import type { Exchange } from './exchange.js';
 import { duplicateFields, fieldsOf, scanJson } from './json-scan.js';
 import { jsonType, protobufType, yamlType } from './negotiation.js';
 import { parseYaml } from './parse-yaml.js';
+import { readBody } from './read-body.js';
 
 /** A decoded body and what its parser noticed, such as duplicate fields. */
 export interface Body {
@@ -108,39 +109,6 @@ function mediaTypeOf(exchange: Exchange): string {
   const end = header.indexOf(';');
   // A header without a type in it is a wrong type, not a missing one.
   return (end < 0 ? header : header.slice(0, end)).trim().toLowerCase() || header;
-}
-
-/** @throws StatusError RequestEntityTooLarge as soon as the limit is passed, or the length announced passes it */
-async function readBody(exchange: Exchange): Promise<Buffer> {
-  const { request } = exchange;
-  const tooLarge = () => statusErrors.requestEntityTooLarge(`limit is ${bodyBytesMax}`);
-  if (Number(request.headers['content-length'] ?? 0) > bodyBytesMax) throw tooLarge();
-  const encoding = request.headers['content-encoding'];
-  if (encoding !== undefined && encoding !== 'identity') {
-    throw statusErrors.badRequest(`request content encoding ${JSON.stringify(encoding)} is not supported`);
-  }
-  exchange.throwIfClientGone(); // a request that has already closed emits none of the events below
-  const chunks: Buffer[] = [];
-  let length = 0;
-  await new Promise<void>((resolve, reject) => {
-    request.on('data', (chunk: Buffer) => {
-      length += chunk.length;
-      if (length > bodyBytesMax) {
-        request.removeAllListeners('data');
-        request.pause();
-        reject(tooLarge());
-        return;
-      }
-      chunks.push(chunk);
-    });
-    request.once('end', resolve);
-    const onEnd = () => {
-      if (!request.complete) reject(statusErrors.badRequest('unexpected EOF'));
-    };
-    request.once('error', onEnd);
-    request.once('close', onEnd);
-  });
-  return chunks.length === 1 ? (chunks[0] ?? Buffer.alloc(0)) : Buffer.concat(chunks, length);
 }
 
 const utf8 = new TextDecoder('utf-8', { fatal: true });

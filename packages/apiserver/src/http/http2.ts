@@ -22,6 +22,8 @@ export interface Http2Options {
   readonly goawayChance: number;
   /** Connections without requests are closed after this time. */
   readonly idleMs: number;
+  /** A stream is reset if its request body makes no progress for this long before the response. */
+  readonly bodyStallMs: number;
   readonly random: Random;
   answer(request: Request, response: Response): void;
 }
@@ -37,7 +39,7 @@ export interface Http2Server {
 /** What a session shows of its socket is gone when the connection is; this is not. */
 const sockets = new WeakMap<Http2Session, TLSSocket>();
 
-export function createHttp2Server({ maxStreams, goawayChance, idleMs, random, answer }: Http2Options): Http2Server {
+export function createHttp2Server({ maxStreams, goawayChance, idleMs, bodyStallMs, random, answer }: Http2Options): Http2Server {
   const sessions = new Set<ServerHttp2Session>();
   const server = createServer({
     Http2ServerRequest: MultiplexedRequest,
@@ -71,6 +73,11 @@ export function createHttp2Server({ maxStreams, goawayChance, idleMs, random, an
   server.on('request', (request: MultiplexedRequest, response: MultiplexedResponse) => {
     const { stream } = request;
     stream.once('finish', () => throwAway(request));
+    if (!request.complete) {
+      stream.setTimeout(bodyStallMs, () => {
+        if (stream.state.remoteClose !== 1 && !response.headersSent) response.destroy();
+      });
+    }
     if (goawayChance > 0 && random.next() < goawayChance) stream.session?.close();
     answer(request, response as unknown as Response); // more of a Writable than its class says
   });

@@ -1,50 +1,69 @@
+import { parseFieldSelector, pathSegmentProblems, requiredFieldValue, SelectorError } from '@flotilla/api';
 import { booleanParameter } from './query-parameters.js';
 
 /**
- * What a request asks for, read from its method, path and query alone (no lookup of kinds): the input of
- * authorization, routing, metrics and audit.
+ * The legal forms of a path below a group version. `[watch/][namespaces/NAMESPACE/]` precedes:
+ *
+ * | Shape              | Path                             |
+ * | ------------------ | -------------------------------- |
+ * | `collection`       | `RESOURCE`                       |
+ * | `object`           | `RESOURCE/NAME`                  |
+ * | `subresource`      | `RESOURCE/NAME/SUBRESOURCE`      |
+ * | `subpath`          | `RESOURCE/NAME/SUBRESOURCE/PATH` |
+ * | `watch-collection` | `RESOURCE`, after `watch/`       |
+ * | `watch-object`     | `RESOURCE/NAME`, after `watch/`  |
+ */
+export type PathShape = 'collection' | 'object' | 'subresource' | 'subpath' | 'watch-collection' | 'watch-object';
+
+/**
+ * The target of a request, resolved once from its method, path and query. Authorization, audit,
+ * flow control, routing and the handlers all read this, and none of them parses the path again.
  *
  * `GET /apis/apps/v1/namespaces/default/deployments/web/status` →
  * `{ verb: 'get', apiPrefix: 'apis', apiGroup: 'apps', apiVersion: 'v1', namespace: 'default',
- *    resource: 'deployments', name: 'web', subresource: 'status' }`
+ *    resource: 'deployments', name: 'web', subresource: 'status', shape: 'subresource' }`
  *
  * Source: "Determine the Request Verb" of the Kubernetes authorization reference.
  */
 export interface RequestInfo {
-  /** False for `/healthz`, `/version`, discovery and the like: then only `path` and `verb` mean anything. */
+  /** False for `/healthz`, `/version`, discovery and the like, which have only `path` and `verb`. */
   readonly isResourceRequest: boolean;
-  /** The path as sent, without query, percent-encoding undone. */
+  /** The percent-decoded path, without the query. */
   readonly path: string;
-  /** get list watch create update patch delete deletecollection; for non-resource requests the method in lower case. */
+  /** Such as `list` or `deletecollection`; for non-resource requests, the method in lower case. */
   readonly verb: string;
   /** `api` (the core group) or `apis`. */
   readonly apiPrefix: string;
-  /** Empty: the core group. */
+  /** Empty for the core group. */
   readonly apiGroup: string;
   readonly apiVersion: string;
-  /** Empty: cluster-scoped, or across all namespaces. */
+  /** Empty for cluster scope and all namespaces. A Namespace counts as being in itself. */
   readonly namespace: string;
   /** Plural, lower case: `pods`. */
   readonly resource: string;
   readonly subresource: string;
-  /** Empty: the request is about the collection. On list and watch: the one name that is wanted. */
+  /** Empty for a collection. A list or watch with a name returns no other object. */
   readonly name: string;
-  /** The query parameter, where it narrows a list or watch; empty otherwise. */
+  /** The query parameter, where it narrows a list, watch or deletecollection; empty otherwise. */
   readonly fieldSelector: string;
-  /** What follows the subresource, for `proxy`: `/api/v1/nodes/n/proxy/metrics/cadvisor` → `metrics/cadvisor`. */
+  /** What follows the subresource: `metrics/cadvisor` in `nodes/n/proxy/metrics/cadvisor`. */
   readonly subpath: string;
+  /** Undefined for an illegal path. As in Kubernetes, it is authorized first and then gets 404. */
+  readonly shape: PathShape | undefined;
+  /** Whether the resource follows `namespaces/NAMESPACE/`, as only a namespaced one may. */
+  readonly isBelowNamespace: boolean;
 }
 
-const verbOfMethod: Readonly<Record<string, string>> = {
-  POST: 'create',
-  GET: 'get',
-  HEAD: 'get',
-  PUT: 'update',
-  PATCH: 'patch',
-  DELETE: 'delete',
-};
+const verbOfMethod: ReadonlyMap<string, string> = new Map([
+  ['POST', 'create'],
+  ['GET', 'get'],
+  ['HEAD', 'get'],
+  ['PUT', 'update'],
+  ['PATCH', 'patch'],
+  ['DELETE', 'delete'],
+]);
 
-/** What a request says of a resource that is about none. */
+/** The resource attributes of a non-resource request. */
 export const noResource = {
   apiGroup: '',
   apiVersion: '',
@@ -55,78 +74,95 @@ export const noResource = {
   fieldSelector: '',
 } as const;
 
-/** Subresources of a Namespace: `/api/v1/namespaces/x/status` is not a resource called `status` in x. */
+/** `/api/v1/namespaces/x/status` is a subresource of x, not a resource called `status` in x. */
 const namespaceSubresources: ReadonlySet<string> = new Set(['status', 'finalize']);
+
+/** By the path's prefix, then by the number of segments after the resource. */
+const shapes: ReadonlyMap<string, readonly (PathShape | undefined)[]> = new Map([
+  ['', ['collection', 'object', 'subresource', 'subpath']],
+  ['watch', ['watch-collection', 'watch-object']],
+  // Kubernetes still authorizes `/api/v1/proxy/…` with the verb `proxy`, and no longer serves it.
+  ['proxy', []],
+]);
 
 /**
  * @param method HTTP method, upper case
  * @param path percent-decoded path, without query
- * @param query for `watch=true` and a `metadata.name=` field selector on lists
+ * @param query for `watch=true` and the field selector
  */
 export function parseRequestInfo(method: string, path: string, query: URLSearchParams): RequestInfo {
-  const parts = path.split('/');
-  const prefix = parts[1];
-  if (prefix === 'api' && parts.length > 3 && parts[3] !== '') return resourceRequest(method, path, query, '', 2, parts);
-  if (prefix === 'apis' && parts.length > 4 && parts[4] !== '') {
-    return resourceRequest(method, path, query, parts[2] ?? '', 3, parts);
-  }
-  return { isResourceRequest: false, path, verb: method.toLowerCase(), apiPrefix: '', ...noResource, subpath: '' };
-}
+  const segments = path.split('/');
+  const start = segments.findIndex((segment) => segment !== '');
+  const end = segments.findLastIndex((segment) => segment !== '') + 1;
+  const apiPrefix = segments[start] ?? '';
+  const versionAt = start + (apiPrefix === 'api' ? 1 : 2);
+  if ((apiPrefix !== 'api' && apiPrefix !== 'apis') || end <= versionAt + 1) return nonResourceRequest(method, path);
 
-function resourceRequest(
-  method: string,
-  path: string,
-  query: URLSearchParams,
-  apiGroup: string,
-  versionAt: number,
-  parts: readonly string[],
-): RequestInfo {
   let at = versionAt + 1;
-  let verb = verbOfMethod[method] ?? '';
-  // `/api/v1/watch/…` and `/api/v1/proxy/…`: the forms from before subresources and `?watch=1`.
-  const legacyVerb = parts[at];
-  if ((legacyVerb === 'watch' || legacyVerb === 'proxy') && parts.length > at + 1) {
-    verb = legacyVerb;
-    at += 1;
-  }
-  let namespace = '';
-  let resource = parts[at] ?? '';
-  if (resource === 'namespaces') {
-    namespace = parts[at + 1] ?? '';
-    const below = parts[at + 2] ?? '';
-    if (below !== '' && !namespaceSubresources.has(below)) {
-      resource = below;
-      at += 2;
-    }
-  }
-  const name = parts[at + 1] ?? '';
-  const subresource = parts[at + 2] ?? '';
+  const first = segments[at] ?? '';
+  const prefix = shapes.has(first) && first !== '' && end > at + 1 ? first : '';
+  if (prefix !== '') at += 1;
+  const namespace = segments[at] === 'namespaces' ? (segments[at + 1] ?? '') : '';
+  const isBelowNamespace = segments[at] === 'namespaces' && end > at + 2 && !namespaceSubresources.has(segments[at + 2] ?? '');
+  if (isBelowNamespace) at += 2;
+  const target = segments.slice(at, Math.min(end, at + 3));
+  const [resource = '', name = '', subresource = ''] = target;
+  const apiGroup = apiPrefix === 'apis' ? (segments[start + 1] ?? '') : '';
+  const apiVersion = segments[versionAt] ?? '';
+  const isWellFormed = start === 1 && apiVersion !== '' && (apiPrefix === 'api' || apiGroup !== '') && !target.includes('');
+
+  const verb = prefix === '' ? verbOf(method, name, query) : prefix;
+  const isListing = prefix === '' && (verb === 'list' || verb === 'watch');
+  const fieldSelector = isListing || verb === 'deletecollection' ? (query.get('fieldSelector') ?? '') : '';
   return {
     isResourceRequest: true,
     path,
-    verb: verbOnCollection(verb, name, query),
-    apiPrefix: parts[1] ?? '',
+    verb,
+    apiPrefix,
     apiGroup,
-    apiVersion: parts[versionAt] ?? '',
+    apiVersion,
     namespace,
     resource,
-    subresource,
-    name: name === '' && verb === 'get' ? nameInFieldSelector(query) : name,
-    fieldSelector: name === '' && (verb === 'get' || verb === 'watch') ? (query.get('fieldSelector') ?? '') : '',
-    subpath: parts.slice(at + 3).join('/'),
+    subresource: prefix === 'proxy' ? '' : subresource,
+    name: isListing ? selectedName(fieldSelector) : name,
+    fieldSelector,
+    subpath: segments.slice(at + 3).join('/'),
+    shape: isWellFormed ? shapes.get(prefix)?.[Math.min(end - at - 1, 3)] : undefined,
+    isBelowNamespace,
   };
 }
 
-function verbOnCollection(verb: string, name: string, query: URLSearchParams): string {
+function nonResourceRequest(method: string, path: string): RequestInfo {
+  return {
+    isResourceRequest: false,
+    path,
+    verb: method.toLowerCase(),
+    apiPrefix: '',
+    ...noResource,
+    subpath: '',
+    shape: undefined,
+    isBelowNamespace: false,
+  };
+}
+
+function verbOf(method: string, name: string, query: URLSearchParams): string {
+  const verb = verbOfMethod.get(method) ?? '';
   if (name !== '') return verb;
   if (verb === 'get') return booleanParameter(query, 'watch') === true ? 'watch' : 'list';
   return verb === 'delete' ? 'deletecollection' : verb;
 }
 
-/** A list of one name is authorized as a request for that name, so that RBAC `resourceNames` can allow it. */
-function nameInFieldSelector(query: URLSearchParams): string {
-  const selector = query.get('fieldSelector');
-  if (selector === null) return '';
-  const match = /(?:^|,)metadata\.name={1,2}([^,=]+)(?:,|$)/.exec(selector);
-  return match?.[1] ?? '';
+/**
+ * The name that a field selector requires, or an empty string. A list of one name is authorized for
+ * that name, so that RBAC's `resourceNames` can allow it. The storage uses the same parser.
+ */
+export function selectedName(fieldSelector: string): string {
+  if (!fieldSelector.includes('metadata.name')) return '';
+  try {
+    const name = requiredFieldValue(parseFieldSelector(fieldSelector), 'metadata.name') ?? '';
+    return pathSegmentProblems(name).length === 0 ? name : '';
+  } catch (error) {
+    if (error instanceof SelectorError) return ''; // the handler reports it, after authorization
+    throw error;
+  }
 }

@@ -15,6 +15,7 @@ import {
   headersTimeoutMs,
   idleSessionMs,
   keepAliveTimeoutMs,
+  lingerMs,
   requestBodyTimeoutMs,
   shutdownDrainMs,
   urlBytesMax,
@@ -41,6 +42,8 @@ export interface HttpServerOptions {
   readonly moreAuthorities: readonly Pick<ReloadingFile, 'current' | 'onChange'>[];
   readonly tlsPolicy: TlsPolicy;
   readonly http2: Pick<Http2Options, 'maxStreams' | 'goawayChance'>;
+  /** `--request-timeout` */
+  readonly requestTimeoutMs: number;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
@@ -60,6 +63,8 @@ export interface HttpServer {
  * @throws ConfigError when the port cannot be bound
  */
 export async function startHttpServer(options: HttpServerOptions): Promise<HttpServer> {
+  // Bounds proxied requests, which have no deadline. Others get their 504 first.
+  const bodyStallMs = options.requestTimeoutMs + lingerMs;
   const app = fastify({
     https: {
       ...secureContext(options),
@@ -70,7 +75,7 @@ export async function startHttpServer(options: HttpServerOptions): Promise<HttpS
       maxHeaderSize: headerBytesMax,
       headersTimeout: headersTimeoutMs,
     },
-    requestTimeout: requestBodyTimeoutMs,
+    requestTimeout: Math.ceil(Math.max(requestBodyTimeoutMs, bodyStallMs)),
     keepAliveTimeout: keepAliveTimeoutMs,
     forceCloseConnections: 'idle',
     clientErrorHandler: (error, socket) => rejectMalformed(error, socket),
@@ -97,7 +102,8 @@ export async function startHttpServer(options: HttpServerOptions): Promise<HttpS
     if (!METHODS.includes(request.method ?? '')) sendStatus(response, statusErrors.methodNotAllowed());
     else app.routing(request as IncomingMessage, response as ServerResponse); // Node.js's HTTP/2 compatibility API
   };
-  return listen(app, options, createHttp2Server({ ...options.http2, idleMs: idleSessionMs, random: options.random, answer }));
+  const http2 = createHttp2Server({ ...options.http2, idleMs: idleSessionMs, bodyStallMs, random: options.random, answer });
+  return listen(app, options, http2);
 }
 
 async function listen(app: FastifyInstance, options: HttpServerOptions, http2: Http2Server): Promise<HttpServer> {

@@ -57,6 +57,8 @@ export async function createObject(
     },
   );
   await mutateObject(context, definition, draft, admitted);
+  // A PUT or apply was authorized for the name in its path, which no webhook may change.
+  if (request.name !== undefined) fitToTarget(draft, definition, request);
   applyDefaults(definition, draft);
   const uid = request.notes?.uidFor?.(draft) ?? newUid(context.random);
   draft.metadata = { ...draft.metadata, uid, creationTimestamp: timeText(context.clock.wallMs()) };

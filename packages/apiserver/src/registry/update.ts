@@ -40,6 +40,7 @@ export async function updateObject(
   } catch (error) {
     const creates = definition.allowCreateOnUpdate && subresource === undefined && hasReason(error, 'NotFound');
     if (!creates) throw error;
+    await request.mayCreate?.();
     const { resourceVersion: _, ...metadata } = sent.metadata ?? {}; // of an object that is gone
     return createObject(context, definition, { ...request, body: { ...sent, metadata } });
   }

@@ -9,6 +9,8 @@ export interface RequestContext {
   readonly signal: AbortSignal;
   /** What others have to say of the request; absent: nobody reads it. */
   readonly notes?: RequestNotes | undefined;
+  /** Called before an update or apply creates its object; throws if the user may not create it. */
+  readonly mayCreate?: (() => Promise<void>) | undefined;
 }
 
 /** Collects what is said of a request beside its answer. */
@@ -117,8 +119,6 @@ export interface UpdateRequest extends NamedTarget {
 export interface PatchRequest extends NamedTarget {
   /** Of an apply: takes fields from whoever owns them. */
   readonly force?: boolean | undefined;
-  /** Throws when the user may not create the object, which an apply does where there is none. */
-  readonly mayCreate?: (() => Promise<void>) | undefined;
   /** The media type without parameters: `application/merge-patch+json`, … */
   readonly contentType: string;
   readonly body: unknown;

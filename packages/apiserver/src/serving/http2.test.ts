@@ -33,7 +33,7 @@ interface Wanted {
 }
 
 const maps = '/api/v1/namespaces/default/configmaps';
-const bounds = { maxStreams: 10, goawayChance: 0, random: seededRandom(1) };
+const bounds = { maxStreams: 10, goawayChance: 0, bodyStallMs: 60_000, random: seededRandom(1) };
 let server: TestServer;
 before(async () => {
   server = await TestServer.start();

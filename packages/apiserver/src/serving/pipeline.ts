@@ -15,9 +15,11 @@ import { ClientGoneError, type Exchange } from '../http/exchange.js';
 import { goaway } from '../http/http2.js';
 import { type InFlight, isLongRunning } from '../http/in-flight.js';
 import type { RequestMetrics } from '../http/metrics.js';
+import { startDeadline } from '../http/request-deadline.js';
 import { respondError, respondText } from '../http/respond.js';
 import { anonymousUser, type UserInfo } from '../requests/user-info.js';
 import { RequestTrace } from '../tracing/request-trace.js';
+import { isForwardable } from './route-table.js';
 
 declare module 'fastify' {
   interface FastifyInstance {
@@ -43,6 +45,8 @@ export interface PipelineOptions {
   readonly log: Logger;
   /** Extension API servers take precedence over every route for the paths of their group versions. */
   readonly aggregation: Pick<Aggregation, 'serves' | 'forward'>;
+  /** Serves every resource request, whichever of fastify's routes matched its undecoded path. */
+  serveResource(exchange: Exchange): Promise<void>;
 }
 
 /** The audited user of a request whose credential was rejected. */
@@ -56,9 +60,10 @@ const alwaysAllowed = /^\/(healthz|livez|readyz)(\/|$)/;
  * to every route and to unknown paths. An error in any step becomes a Status.
  */
 export function usePipeline(app: FastifyInstance, options: PipelineOptions): void {
-  const { aggregation, tracer, log } = options;
+  const { tracer, log } = options;
   const accepts = new AcceptQueue(app.server, options.clock);
   app.addHook('onRequest', async ({ exchange }) => {
+    startDeadline(exchange, options.requestTimeoutMs);
     await identify(exchange, options);
     if (tracer !== undefined) exchange.trace = RequestTrace.begin(tracer, exchange);
     await authorize(exchange, options);
@@ -73,11 +78,19 @@ export function usePipeline(app: FastifyInstance, options: PipelineOptions): voi
   app.decorate('handler', <Params>(serve: (exchange: Exchange, params: Params) => Promise<void>) => {
     return ({ exchange, params }: FastifyRequest, reply: FastifyReply) => {
       reply.hijack(); // watches, proxies and upgrades stream, so every handler writes to the raw response
-      const forwarded = aggregation.serves(exchange.info.path);
-      if (forwarded) exchange.known = exchange.info.isResourceRequest;
-      void run(exchange, () => (forwarded ? aggregation.forward(exchange) : serve(exchange, params as Params)), options); // typed by the route's path
+      const serveOther = () => serve(exchange, params as Params); // typed by the route's path
+      void run(exchange, () => dispatch(exchange, serveOther, options), options);
     };
   });
+}
+
+/** Selects the handler from the `RequestInfo` that was authorized. */
+async function dispatch(exchange: Exchange, serveOther: () => Promise<void>, options: PipelineOptions): Promise<void> {
+  const { info, method } = exchange;
+  if (!options.aggregation.serves(info.path)) return info.isResourceRequest ? options.serveResource(exchange) : serveOther();
+  if (!isForwardable(method, info)) throw statusErrors.notFoundPath();
+  exchange.known = info.isResourceRequest;
+  return options.aggregation.forward(exchange);
 }
 
 async function run(exchange: Exchange, serve: () => Promise<void>, options: PipelineOptions): Promise<void> {
@@ -90,12 +103,14 @@ async function run(exchange: Exchange, serve: () => Promise<void>, options: Pipe
   }
 }
 
-/** Starts the request's timeout and takes its seat. @throws StatusError 429 if there is no room */
+/**
+ * Takes the request's seat.
+ * @throws StatusError 429 if there is no room
+ */
 async function acquireCapacity(exchange: Exchange, options: PipelineOptions): Promise<void> {
-  const { clock, inFlight, flowControl } = options;
+  const { inFlight, flowControl } = options;
   const { info, cleanups } = exchange;
   if (!isLongRunning(info)) {
-    cleanups.push(clock.after(options.requestTimeoutMs, () => exchange.abort(timedOut())));
     inFlight.enter(info);
     cleanups.push(() => inFlight.leave(info));
   } else if (info.verb !== 'watch') return;
@@ -158,10 +173,6 @@ async function record(exchange: Exchange, audit: Audit): Promise<void> {
 /** Sent as plain text instead of a Status, as in Kubernetes. */
 class UnrecordedError extends Error {
   override readonly name = 'UnrecordedError';
-}
-
-function timedOut(): Error {
-  return statusErrors.timeout('request did not complete within the allotted timeout');
 }
 
 async function authorize(exchange: Exchange, options: PipelineOptions): Promise<void> {

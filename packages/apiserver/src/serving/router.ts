@@ -1,6 +1,5 @@
-import { type Definition, forbidden, statusErrors, type Verb } from '@flotilla/api';
-import type { Authorizer } from '../auth/authorizers/authorizer.js';
-import { createReview, type Review, type ReviewContext } from '../auth/reviews/review.js';
+import { type Definition, forbidden, statusErrors } from '@flotilla/api';
+import { createReview, type Review, type ReviewContext, reviewVerbs } from '../auth/reviews/review.js';
 import type { Catalogue } from '../catalogue/catalogue.js';
 import { admitConnection } from '../http/connect-options.js';
 import { decodeBody } from '../http/decode.js';
@@ -12,14 +11,13 @@ import { respondValue } from '../http/respond.js';
 import type { WatchStreams } from '../http/watch-stream.js';
 import { writeOptions } from '../http/write-options.js';
 import { decodeBody as decodeReview, fitToTarget } from '../requests/decode-body.js';
-import type { Registry } from '../requests/registry.js';
+import { authorizeSession, type SessionOptions } from './additional-authorization.js';
+import { checkRoute } from './route-table.js';
 import { runVerb } from './verbs.js';
 
-export interface RouterOptions {
+export interface RouterOptions extends SessionOptions {
   readonly catalogue: Catalogue;
   readonly reviews: readonly Review[];
-  readonly registry: Registry;
-  readonly authorizer: Authorizer;
   readonly authenticateToken: ReviewContext['authenticateToken'];
   /** By `resource/subresource` of the core group. */
   readonly handlers: ReadonlyMap<string, SubresourceHandler>;
@@ -44,6 +42,7 @@ export class Router {
 
   async route(exchange: Exchange): Promise<void> {
     const { info } = exchange;
+    if (info.shape === undefined) return this.#options.notFound(exchange);
     const definition = this.#definitionFor(info);
     if (definition !== undefined) return this.#routeKind(exchange, definition);
     const review = this.#reviews.get(`${info.apiGroup}/${info.apiVersion}/${info.resource}`);
@@ -61,16 +60,15 @@ export class Router {
 
   async #routeKind(exchange: Exchange, definition: Definition): Promise<void> {
     const { info } = exchange;
-    checkScope(info, definition);
+    checkRoute(exchange.method, info, definition);
     exchange.known = true;
     this.#options.metrics.started(info);
     const handler = info.apiGroup === '' ? this.#options.handlers.get(`${info.resource}/${info.subresource}`) : undefined;
-    if (handler !== undefined && info.name !== '') {
+    if (handler !== undefined) {
+      await authorizeSession(exchange, this.#options);
       await admitConnection(exchange, definition, this.#options.registry);
       return handler(exchange);
     }
-    if (exchange.method === 'HEAD') throw statusErrors.methodNotAllowed();
-    checkVerb(info, definition);
     if (!this.#options.watchList && info.verb === 'watch' && exchange.query.has('sendInitialEvents')) throw watchListDisabled();
     if (definition.deprecation !== undefined) exchange.warn(definition.deprecation);
     refuseUpgrade(exchange);
@@ -79,11 +77,10 @@ export class Router {
 
   async #routeReview(exchange: Exchange, review: Review): Promise<void> {
     const { info } = exchange;
-    if (info.subresource !== '' || info.name !== '' || review.namespaced !== (info.namespace !== ''))
-      throw statusErrors.notFoundPath();
+    if (info.shape !== 'collection' || review.namespaced !== (info.namespace !== '')) throw statusErrors.notFoundPath();
+    checkRoute(exchange.method, info, { ...review, verbs: reviewVerbs, subresources: [] });
     exchange.known = true;
     refuseUpgrade(exchange);
-    if (info.verb !== 'create') throw statusErrors.methodNotAllowed();
     const rendering = negotiateObject(exchange.header('accept'));
     const { fieldValidation } = writeOptions(exchange);
     const body = await decodeBody(exchange, review.kind);
@@ -103,40 +100,6 @@ export class Router {
 function refuseUpgrade({ upgrade, info }: Exchange): void {
   if (upgrade === undefined || info.verb === 'watch') return;
   throw statusErrors.badRequest('you must specify watch=true to read this resource over a WebSocket');
-}
-
-/** A namespaced object has its namespace in the path, a cluster-scoped one never has. */
-function checkScope(info: RequestInfo, definition: Definition): void {
-  const inNamespace = info.namespace !== '' && definition.plural !== 'namespaces';
-  if (inNamespace && !definition.namespaced) throw statusErrors.notFoundPath();
-  if (!inNamespace && definition.namespaced) {
-    if (info.subresource !== '') throw statusErrors.notFoundPath();
-    if (info.verb === 'list' || info.verb === 'watch') return;
-    // The path of all namespaces' objects is there, but only to read.
-    throw info.name === '' ? statusErrors.methodNotAllowed() : statusErrors.notFoundPath();
-  }
-}
-
-/** @throws StatusError NotFound for an unknown subresource, MethodNotAllowed for a verb that the resource does not have */
-function checkVerb(info: RequestInfo, definition: Definition): void {
-  const { subresource, verb, name } = info;
-  let verbs: readonly Verb[] = definition.verbs;
-  if (subresource !== '') {
-    const found = definition.subresources.find((candidate) => candidate.name === subresource);
-    if (found === undefined) throw noSubresource(info, definition);
-    verbs = found.verbs;
-  } else if (verb === 'create' && name !== '') {
-    throw statusErrors.methodNotAllowed();
-  } else if ((verb === 'update' || verb === 'patch') && name === '') {
-    throw statusErrors.methodNotAllowed();
-  }
-  if (info.subpath !== '') throw statusErrors.notFoundPath();
-  if (!verbs.some((allowed) => allowed === verb)) throw statusErrors.methodNotAllowed();
-}
-
-/** Kinds that were defined at run time have no routes of their own: their object is said not to be there. */
-function noSubresource({ name }: RequestInfo, { group, plural, schema }: Definition): Error {
-  return schema === undefined ? statusErrors.notFoundPath() : statusErrors.notFound({ group, resource: plural }, name);
 }
 
 function watchListDisabled(): Error {

@@ -12,12 +12,15 @@ const extensionGroups = ['apiextensions.k8s.io', 'apiregistration.k8s.io'];
 export class RuntimeConfig {
   /** Whether a watch may begin with the current objects (`sendInitialEvents`). */
   readonly watchList: boolean;
+  /** Whether exec, attach and port-forward need `create`. Undefined: unless the cluster is older. */
+  readonly sessionsNeedCreate: boolean | undefined;
   readonly #resize: boolean;
   readonly #settings = new Map<string, boolean>();
 
   /** @param entries `batch/v1=false`, `apps/v1/daemonsets=false`, `api/all=true` @throws ConfigError */
   constructor(entries: readonly string[] = [], gates: FeatureGates = new Map()) {
     this.watchList = gates.get('WatchList') ?? true;
+    this.sessionsNeedCreate = gates.get('AuthorizePodWebsocketUpgradeCreatePermission');
     this.#resize = gates.get('InPlacePodVerticalScaling') ?? true;
     for (const entry of entries) {
       const [, key, value] = /^([a-z0-9./-]+)(?:=(true|false)?)?$/.exec(entry.trim()) ?? [];

@@ -1,2 +1,6 @@
 /** The feature gates that the API server can disable. See `RuntimeConfig`. */
-export const switchableGates: readonly string[] = ['InPlacePodVerticalScaling', 'WatchList'];
+export const switchableGates: readonly string[] = [
+  'AuthorizePodWebsocketUpgradeCreatePermission',
+  'InPlacePodVerticalScaling',
+  'WatchList',
+];

@@ -1,6 +1,5 @@
 import { type Definition, statusErrors } from '@flotilla/api';
 import type { Authorizer } from '../auth/authorizers/authorizer.js';
-import { forbiddenError } from '../auth/forbidden.js';
 import { decodeBody, decodeDeleteOptions, decodePatch } from '../http/decode.js';
 import { deleteOptions } from '../http/delete-options.js';
 import type { Exchange } from '../http/exchange.js';
@@ -11,6 +10,7 @@ import { respondList, respondObject } from '../http/respond.js';
 import type { WatchStreams } from '../http/watch-stream.js';
 import { writeOptions } from '../http/write-options.js';
 import type { ObjectAnswer, Registry, RequestContext, Target } from '../requests/registry.js';
+import { authorizeCreate } from './additional-authorization.js';
 
 export interface VerbOptions {
   readonly registry: Registry;
@@ -27,7 +27,8 @@ export async function runVerb(
   const { info } = exchange;
   // What could not be answered is not done either.
   (info.subresource === 'binding' || info.subresource === 'eviction' ? negotiateObject : negotiate)(exchange.header('accept'));
-  const context: RequestContext = { user: exchange.user, signal: exchange.signal, notes: exchange };
+  const mayCreate = () => authorizeCreate(exchange, authorizer);
+  const context: RequestContext = { user: exchange.user, signal: exchange.signal, notes: exchange, mayCreate };
   const namespace = definition.namespaced && info.namespace !== '' ? info.namespace : undefined;
   switch (info.verb) {
     case 'get':
@@ -44,7 +45,7 @@ export async function runVerb(
     case 'update':
       return respondObject(exchange, definition, await runWrite(exchange, definition, registry, { ...context, namespace }));
     case 'patch': {
-      const answer = await runPatch(exchange, definition, registry, authorizer, { ...context, namespace });
+      const answer = await runPatch(exchange, definition, registry, { ...context, namespace });
       return respondObject(exchange, definition, answer);
     }
     case 'delete':
@@ -76,7 +77,6 @@ function runWatch(
   const request = {
     ...target,
     ...listParameters(exchange),
-    namespace: target.namespace,
     allowWatchBookmarks: booleanParameter(query, 'allowWatchBookmarks') ?? false,
   };
   return watches.serve(exchange, definition, () => registry.watch(definition, request));
@@ -95,13 +95,7 @@ async function runWrite(exchange: Exchange, definition: Definition, registry: Re
     : registry.update(definition, { ...request, name });
 }
 
-async function runPatch(
-  exchange: Exchange,
-  definition: Definition,
-  registry: Registry,
-  authorizer: Authorizer,
-  target: Target,
-): Promise<ObjectAnswer> {
+async function runPatch(exchange: Exchange, definition: Definition, registry: Registry, target: Target): Promise<ObjectAnswer> {
   const { name } = exchange.info;
   const subresource = exchange.info.subresource || undefined;
   const { value, problems, contentType } = await decodePatch(exchange, kindOf(definition, subresource));
@@ -115,15 +109,7 @@ async function runPatch(
     body: value,
     bodyProblems: problems,
     options,
-    mayCreate: () => checkCreate(exchange, authorizer),
   });
-}
-
-/** An apply may create what it does not find: that takes more than the right to patch. */
-async function checkCreate({ info, user }: Exchange, authorizer: Authorizer): Promise<void> {
-  const attributes = { ...info, user, verb: 'create' };
-  const { verdict, reason } = await authorizer.authorize(attributes);
-  if (verdict !== 'allow') throw forbiddenError(attributes, reason);
 }
 
 function kindOf(definition: Definition, subresource: string | undefined): string {

@@ -1,10 +1,14 @@
-import { request as httpsRequest } from 'node:https';
+import { type Agent, request as httpsRequest } from 'node:https';
 import { gunzipSync } from 'node:zlib';
 import { jsonText, parseJson } from '@flotilla/api';
 import type { Loose } from './registries.js';
 
 export interface HttpsRequest {
   readonly method?: string;
+  /** Path and query, sent verbatim in place of the URL's, whose dot segments would be resolved. */
+  readonly target?: string;
+  /** Reuses connections. */
+  readonly agent?: Agent;
   readonly body?: unknown;
   readonly headers?: Readonly<Record<string, string | readonly string[]>>;
   /** What TLS is told: authorities, a client's certificate and key. */
@@ -23,7 +27,8 @@ export interface Reply {
 }
 
 /** One request on a connection of its own; a body that is not text is sent as JSON. For tests. */
-export function httpsCall(url: string, { method = 'GET', body, headers = {}, tls }: HttpsRequest): Promise<Reply> {
+export function httpsCall(url: string, options: HttpsRequest): Promise<Reply> {
+  const { method = 'GET', body, headers = {}, tls, target, agent = false } = options;
   const payload = body === undefined || typeof body === 'string' || Buffer.isBuffer(body) ? body : jsonText(body);
   const implied = {
     ...(typeof body === 'object' && !Buffer.isBuffer(body) ? { 'content-type': 'application/json' } : {}),
@@ -35,7 +40,13 @@ export function httpsCall(url: string, { method = 'GET', body, headers = {}, tls
   return new Promise((resolve, reject) => {
     const request = httpsRequest(
       url,
-      { agent: false, ...tls, method, headers: { ...implied, ...headers } as Record<string, string | string[]> },
+      {
+        agent,
+        ...(target !== undefined && { path: target }),
+        ...tls,
+        method,
+        headers: { ...implied, ...headers } as Record<string, string | string[]>,
+      },
       (response) => {
         const chunks: Buffer[] = [];
         response.on('data', (chunk: Buffer) => chunks.push(chunk));

@@ -25,7 +25,7 @@ export async function endedLogs(exchange: Exchange, registry: Registry, kubelets
     [...nodes.list()].map(async (node) => {
       const { name = '' } = (node as Node).metadata; // the definition's own kind
       try {
-        const url = `${await kubeletUrl(registry, kubelets, name, { user, signal })}/endedLogs/${info.namespace}?${asked}`;
+        const url = `${await kubeletUrl(registry, kubelets, name, { user, signal })}/endedLogs/${encodeURIComponent(info.namespace)}?${asked}`;
         const answer = await kubelets.of(name).request(url, { method: 'GET', headers: {}, body: undefined, signal });
         return { code: answer.statusCode, text: await answer.body.text() };
       } catch (error) {

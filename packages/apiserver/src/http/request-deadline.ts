@@ -1,0 +1,27 @@
+import { statusErrors } from '@flotilla/api';
+import { errorMessage, parseGoDuration } from '@flotilla/base';
+import type { Exchange } from './exchange.js';
+import { isLongRunning } from './in-flight.js';
+
+/**
+ * Aborts the request with 504 after `maxMs`, or after a shorter `?timeout=`. The time includes
+ * authentication, queueing and reading the body. Watches and streams have no deadline.
+ * @throws StatusError BadRequest if the parameter is not a duration
+ */
+export function startDeadline(exchange: Exchange, maxMs: number): void {
+  if (isLongRunning(exchange.info)) return;
+  const wantedMs = requestedTimeoutMs(exchange.query);
+  const timeoutMs = wantedMs > 0 ? Math.min(wantedMs, maxMs) : maxMs;
+  const expire = () => exchange.abort(statusErrors.timeout('request did not complete within the allotted timeout'));
+  exchange.cleanups.push(exchange.clock.after(timeoutMs, expire));
+}
+
+function requestedTimeoutMs(query: URLSearchParams): number {
+  const text = query.get('timeout') ?? '';
+  if (text === '') return 0;
+  try {
+    return parseGoDuration(text);
+  } catch (error) {
+    throw statusErrors.badRequest(`invalid timeout specified in the request URL - ${errorMessage(error)}`);
+  }
+}

@@ -1,0 +1,52 @@
+import type { Logger } from '@flotilla/base';
+import type { Attributes, Authorizer } from '../auth/authorizers/authorizer.js';
+import { forbiddenError } from '../auth/forbidden.js';
+import type { Exchange } from '../http/exchange.js';
+import { execWithGet, keepsLegacy, legacyAnnotation, legacyWarning } from '../requests/legacy-behaviors.js';
+import type { Registry } from '../requests/registry.js';
+
+export interface SessionOptions {
+  readonly authorizer: Authorizer;
+  readonly registry: Registry;
+  /** The feature gate AuthorizePodWebsocketUpgradeCreatePermission; if unset, the cluster decides. */
+  readonly sessionsNeedCreate: boolean | undefined;
+  readonly log: Logger;
+}
+
+const sessionSubresources: ReadonlySet<string> = new Set(['exec', 'attach', 'portforward']);
+
+function asCreate({ info, user }: Exchange): Attributes {
+  return { ...info, user, verb: 'create' };
+}
+
+/**
+ * Authorizes a PUT or an apply that is about to create its object.
+ * @throws StatusError Forbidden
+ */
+export async function authorizeCreate(exchange: Exchange, authorizer: Authorizer): Promise<void> {
+  const attributes = asCreate(exchange);
+  const { verdict, reason } = await authorizer.authorize(attributes);
+  if (verdict !== 'allow') throw forbiddenError(attributes, reason);
+}
+
+/**
+ * A WebSocket handshake is a GET, so the pipeline authorized it as `get`. Exec, attach and
+ * port-forward also need `create`, as since Kubernetes 1.35. Does nothing for other requests.
+ * @throws StatusError Forbidden
+ */
+export async function authorizeSession(exchange: Exchange, options: SessionOptions): Promise<void> {
+  const { info, user } = exchange;
+  if (info.verb === 'create' || !sessionSubresources.has(info.subresource) || options.sessionsNeedCreate === false) return;
+  const attributes = asCreate(exchange);
+  const decision = await options.authorizer.authorize(attributes);
+  if (decision.verdict === 'allow') return;
+  if (options.sessionsNeedCreate === true || !(await keepsLegacy(options.registry, execWithGet))) {
+    exchange.audit?.decided(decision);
+    throw forbiddenError(attributes, decision.reason);
+  }
+  // Few WebSocket clients show warnings, so the log and the audit log name the user too.
+  const warning = legacyWarning(execWithGet);
+  exchange.warn(warning);
+  exchange.annotate(legacyAnnotation(execWithGet), 'true');
+  options.log.warn({ user: user.username, path: info.path }, warning);
+}

@@ -1,0 +1,72 @@
+import { type Definition, pathSegmentProblems, statusErrors, type Verb } from '@flotilla/api';
+import type { PathShape, RequestInfo } from '../http/request-info.js';
+
+/** The part of a kind or review that determines its routes. */
+export type Routable = Pick<Definition, 'group' | 'plural' | 'namespaced' | 'verbs' | 'subresources' | 'schema'>;
+
+const methodsOfShape: Readonly<Record<PathShape, readonly string[]>> = {
+  collection: ['GET', 'POST', 'DELETE'],
+  object: ['GET', 'PUT', 'PATCH', 'DELETE'],
+  subresource: ['GET', 'POST', 'PUT', 'PATCH', 'DELETE'],
+  subpath: [],
+  'watch-collection': ['GET'],
+  'watch-object': ['GET'],
+};
+
+/** Only the `proxy` subresources take these methods, and a path below them. */
+const proxyMethods: readonly string[] = ['GET', 'HEAD', 'OPTIONS', 'POST', 'PUT', 'PATCH', 'DELETE'];
+
+/**
+ * Checks that the method and path are a route of the resource. After it, the verb, namespace, name
+ * and subresource that were authorized describe everything that the handler does.
+ * @throws StatusError 404 for a path that the resource does not have, 405 for such a method, and
+ * 400 for a name that cannot be part of a storage key
+ */
+export function checkRoute(method: string, info: RequestInfo, resource: Routable): void {
+  const { shape, verb } = info;
+  if (shape === undefined || !fitsScope(info, resource)) throw statusErrors.notFoundPath();
+  const verbs = verbsOf(info, resource);
+  if (info.subresource === 'proxy') {
+    if (!proxyMethods.includes(method)) throw statusErrors.methodNotAllowed();
+  } else {
+    if (shape === 'subpath') throw statusErrors.notFoundPath();
+    const writesAllNamespaces = resource.namespaced && info.namespace === '' && method !== 'GET';
+    const isServed = methodsOfShape[shape].includes(method) && verbs.some((served) => served === verb);
+    if (!isServed || writesAllNamespaces) throw statusErrors.methodNotAllowed();
+  }
+  checkKeySegment('Name', info.name);
+  checkKeySegment('Namespace', info.namespace);
+}
+
+function fitsScope({ shape, namespace, isBelowNamespace }: RequestInfo, { group, plural, namespaced }: Routable): boolean {
+  // Without a namespace, or with an empty one as in `namespaces//pods`, there is only the collection.
+  if (namespaced) return namespace === '' ? shape === 'collection' || shape === 'watch-collection' : isBelowNamespace;
+  // A RoleBinding must reach no cluster-scoped object but its own Namespace.
+  return !isBelowNamespace && (namespace === '' || (group === '' && plural === 'namespaces'));
+}
+
+/** @throws StatusError NotFound for an unknown subresource */
+function verbsOf({ subresource, name }: RequestInfo, resource: Routable): readonly Verb[] {
+  if (subresource === '') return resource.verbs;
+  const found = resource.subresources.find((candidate) => candidate.name === subresource);
+  if (found !== undefined) return found.verbs;
+  // For a custom resource, Kubernetes reports the object as missing.
+  if (resource.schema !== undefined) throw statusErrors.notFound({ group: resource.group, resource: resource.plural }, name);
+  throw statusErrors.notFoundPath();
+}
+
+function checkKeySegment(parameter: string, value: string): void {
+  const problems = pathSegmentProblems(value);
+  if (problems.length === 0) return;
+  throw statusErrors.badRequest(`${parameter} parameter invalid: ${JSON.stringify(value)}: ${problems.join(';')}`);
+}
+
+/**
+ * Whether a request may go to an extension API server, which defines its own resources and methods.
+ * It must not be able to read the path as another target than the one that was authorized.
+ */
+export function isForwardable(method: string, info: RequestInfo): boolean {
+  if (/\/\.\.?(\/|$)/.test(info.path)) return false;
+  if (!info.isResourceRequest) return true;
+  return info.shape !== undefined && (method === 'GET' || !info.shape.startsWith('watch-'));
+}
