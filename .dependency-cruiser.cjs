@@ -115,7 +115,7 @@ const directoryLayers = {
 
   'controller-manager': [['accounts', 'shared'], ['controllers']],
 
-  dns: [['wire'], ['cluster', 'forward', 'server']],
+  dns: [['wire'], ['cluster', 'forward', 'server'], ['custom']],
 
   e2e: [['harness'], ['soak', 'systemd']],
 

@@ -24,5 +24,11 @@ export const cachedAnswersMax = 10_000;
 export const cacheTtlMinSeconds = 5;
 /** Aliases that lead to aliases. */
 export const aliasesMax = 8;
+/** Of a snippet in `coredns-custom`: nested blocks, directives, and the servers of one `forward` (as in CoreDNS). */
+export const blockDepthMax = 4;
+export const snippetDirectivesMax = 1_000;
+export const forwardServersMax = 15;
+/** How long readiness waits for `coredns-custom`. A server that may not read it must still become ready. */
+export const customConfigWaitMs = 10_000;
 
 assert(upstreamAnswerMs < upstreamTotalMs, 'the query timeout must leave time for a second upstream server');

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
-import { apiVersionOf, definitions, type EndpointSlice, type KubernetesObject, kinds } from '@flotilla/api';
+import { apiVersionOf, definitions, type EndpointSlice, type Event, type KubernetesObject, kinds } from '@flotilla/api';
 import { silentLogger } from '@flotilla/base';
 import { eventually, FakeCluster, testClock, testRandom } from '@flotilla/client/testing';
 import { createMetrics, type DaemonContext } from '@flotilla/process';
@@ -96,6 +96,41 @@ test('a pod has a name for as long as it exists', async (context) => {
   await eventually('it is found', async () => (await lookUp()) === '10.244.1.2');
   storage.delete(kinds.pods, 'default', 'p', {});
   await eventually('it is gone', async () => (await lookUp()) === 'ENOTFOUND');
+});
+
+test('coredns-custom applies without a restart, and a bad key gets an event', async (context) => {
+  const { address, storage } = await setUp(context);
+  const startStub = async (data: string) => {
+    const stub = await FakeUpstream.start(({ name }) => [{ answers: [{ name, type: 'A', ttl: 60, data }] }]);
+    context.after(() => stub.stop());
+    return `${stub.address.host}:${stub.address.port}`;
+  };
+  const servers = `${await startStub('192.0.2.2')} ${await startStub('192.0.2.3')}`;
+  const lookUp = async (name: string) => {
+    const resolver = new Resolver(); // a new one has no cache
+    resolver.setServers([`${address}:${port}`]);
+    return String(await resolver.resolve4(name));
+  };
+  const lookUpSeveral = (prefix: string) => Promise.all([1, 2, 3, 4, 5, 6].map((n) => lookUp(`${prefix}${n}.corp.example`)));
+  const configMap = (policy: string) => ({
+    metadata: { name: 'coredns-custom' },
+    data: { 'corp.server': `corp.example:53 {\n forward . ${servers} {\n policy ${policy}\n }\n}`, 'bad.override': policy },
+  });
+  const isReported = (message: RegExp) => () =>
+    (storage.list(kinds.events, 'kube-system') as Event[]).some((event) => message.test(`${event.reason} ${event.message}`));
+  assert.equal(await lookUp('db.corp.example'), '192.0.2.1');
+
+  const created = storage.create(kinds.configMaps, 'kube-system', configMap('sequential'));
+  await eventually('the key is reported', isReported(/^SnippetRejected bad\.override: line 1: the plugin "sequential"/));
+  assert.equal(await lookUp('db.corp.example'), '192.0.2.2');
+  assert.deepEqual(await lookUpSeveral('a'), Array(6).fill('192.0.2.2'));
+
+  storage.update(kinds.configMaps, 'kube-system', 'coredns-custom', { ...created, data: configMap('round_robin').data }, false);
+  await eventually('the update is applied', isReported(/"round_robin"/));
+  assert.equal((await lookUpSeveral('b')).filter((found) => found === '192.0.2.3').length, 3);
+
+  storage.delete(kinds.configMaps, 'kube-system', 'coredns-custom', {});
+  await eventually('the default server is back', async () => (await lookUp('db.corp.example')) === '192.0.2.1');
 });
 
 test('an API server takes the manifest', async (context) => {

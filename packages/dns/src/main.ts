@@ -15,12 +15,16 @@ import { addressOf, isUnspecified } from './cluster/addresses.js';
 import { ClusterZone } from './cluster/cluster-zone.js';
 import { watchCluster } from './cluster/watch-cluster.js';
 import { type Options, readConfig } from './config.js';
+import { CustomResolver } from './custom/custom-resolver.js';
+import type { Forward } from './custom/forward.js';
+import { watchCustomConfig } from './custom/watch-custom-config.js';
 import { AnswerCache } from './forward/cache.js';
 import { CachingForwarder } from './forward/caching-forwarder.js';
 import { Forwarder } from './forward/forwarder.js';
+import { serverAddressText } from './forward/server-address.js';
 import { keepUpstreams } from './forward/upstreams.js';
+import { customConfigWaitMs } from './limits.js';
 import { type Listener, servedMetrics } from './served-metrics.js';
-import { Resolver } from './server/resolver.js';
 import { Responder } from './server/responder.js';
 import { serveTcp } from './server/tcp-server.js';
 import { serveUdp } from './server/udp-server.js';
@@ -58,7 +62,7 @@ async function run(options: Options, context: DaemonContext): Promise<void> {
   const { domain, podMode } = config;
   const cluster = watchCluster(factory, { domain, endpointPodNames: options.endpointPodNames }, podMode, clock);
   const serverLabel = `dns://:${options.port}`;
-  const { upstream, forwarder } = upstreamOf(options, serverLabel, context);
+  const { upstream, forwarder, openUpstream } = upstreamOf(options, serverLabel, context);
   const zone = new ClusterZone({
     ...{ cluster, domain, random: context.random, ttlSeconds: options.ttl },
     ownAddresses: options.bindAddress
@@ -66,7 +70,10 @@ async function run(options: Options, context: DaemonContext): Promise<void> {
       .filter((address) => address !== undefined)
       .filter((address) => !isUnspecified(address)),
   });
-  const resolver = new Resolver({ zone, upstream });
+  const resolver = new CustomResolver({ zone, upstream, openUpstream, clusterDomain: domain });
+  const custom = watchCustomConfig(client, resolver, domain);
+  const customDueMs = clock.monotonicMs() + customConfigWaitMs;
+  const synced = () => cluster.synced() && (custom.hasSynced || clock.monotonicMs() > customDueMs);
   const count = servedMetrics(context.metrics, serverLabel);
 
   const servers = [];
@@ -77,12 +84,12 @@ async function run(options: Options, context: DaemonContext): Promise<void> {
     };
     const udp = await serveUdp(address, options.port, responder('udp'), log);
     const tcp = await serveTcp(address, options.port, responder('tcp'));
-    const health = { ...healthOf(cluster.synced), metrics: context.metrics, log };
+    const health = { ...healthOf(synced), metrics: context.metrics, log };
     servers.push(udp, tcp, await serveHealth({ address, port: options.healthzPort, ...health }));
   }
   const stopUpstreams = keepUpstreams(forwarder, config.upstreams, options.resolvConf, log); // after listening, so that the loop probe can arrive
   log.info({ addresses: options.bindAddress, port: options.port }, 'answering');
-  await factory.run(signal);
+  await Promise.all([factory.run(signal), custom.run(signal)]);
 
   stopUpstreams();
   await Promise.all(servers.map((server) => server.close()));
@@ -92,8 +99,14 @@ async function run(options: Options, context: DaemonContext): Promise<void> {
 function upstreamOf({ cacheTtl }: Options, serverLabel: string, context: DaemonContext) {
   const { clock, random, log, metrics } = context;
   const cache = new AnswerCache(cacheTtl, clock);
-  const forwarder = new Forwarder({ clock, random, log, onAnswer: upstreamMetrics(metrics, serverLabel, cache) });
-  return { upstream: new CachingForwarder({ cache, forwarder }), forwarder };
+  const shared = { clock, random, log, onAnswer: upstreamMetrics(metrics, serverLabel, cache) };
+  const forwarder = new Forwarder(shared);
+  const openUpstream = ({ servers = [], policy }: Forward) => {
+    const own = new Forwarder({ ...shared, policy });
+    own.servers = servers;
+    return new CachingForwarder({ cache, forwarder: own, scope: servers.map(serverAddressText).join() });
+  };
+  return { upstream: new CachingForwarder({ cache, forwarder }), forwarder, openUpstream };
 }
 
 async function connect(options: Options, { clock, random, log, metrics }: DaemonContext): Promise<ApiClient> {

@@ -45,9 +45,9 @@ export class AnswerCache {
   }
 
   /** Records come with the time that is left to them, and under the name as it was asked for. */
-  get(query: Query): Answer | undefined {
+  get(query: Query, scope = ''): Answer | undefined {
     this.#lookups++;
-    const key = keyOf(query);
+    const key = keyOf(query, scope);
     for (const kind of cacheKinds) {
       const entry = this.#entries[kind].get(key);
       if (entry === undefined) continue;
@@ -62,14 +62,14 @@ export class AnswerCache {
   }
 
   /** @returns the answer to pass on, to be kept for as long as it is kept here */
-  add(query: Query, answer: Answer): Answer {
+  add(query: Query, answer: Answer, scope = ''): Answer {
     if (this.#ttlMaxSeconds === 0) return answer;
     const kind = kindOf(answer);
     const ttlSeconds = this.#ttlOf(answer);
     const { question } = query;
     if (kind !== undefined) {
       const entries = this.#entries[kind];
-      const key = keyOf(query);
+      const key = keyOf(query, scope);
       this.#entries.success.delete(key);
       this.#entries.denial.delete(key);
       const [oldest] = entries.keys();
@@ -87,8 +87,8 @@ export class AnswerCache {
   }
 }
 
-function keyOf({ question, dnssecOk, checkingDisabled }: Query): string {
-  return `${question.type} ${dnssecOk ? 1 : 0}${checkingDisabled ? 1 : 0} ${lowerCase(question.name)}`;
+function keyOf({ question, dnssecOk, checkingDisabled }: Query, scope: string): string {
+  return `${scope} ${question.type} ${dnssecOk ? 1 : 0}${checkingDisabled ? 1 : 0} ${lowerCase(question.name)}`;
 }
 
 /** @returns undefined for what is not to be remembered: half answers, and denials without the record that says for how long */

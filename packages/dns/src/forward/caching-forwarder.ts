@@ -5,6 +5,8 @@ import type { AnswerCache } from './cache.js';
 
 export interface CachingForwarderOptions {
   readonly cache: AnswerCache;
+  /** Separates the entries of forwarders that share the cache but query different servers. */
+  readonly scope?: string;
   readonly forwarder: { ask(query: Query): Promise<Answer> };
 }
 
@@ -18,7 +20,7 @@ export class CachingForwarder {
   }
 
   ask(query: Query): Answer | Promise<Answer> {
-    const known = this.#options.cache.get(query);
+    const known = this.#options.cache.get(query, this.#options.scope);
     if (known !== undefined) return known;
     const { question, transport, udpSize, dnssecOk, checkingDisabled } = query;
     const key = JSON.stringify([lowerCase(question.name), question.type, transport, udpSize, dnssecOk, checkingDisabled]);
@@ -30,6 +32,6 @@ export class CachingForwarder {
   }
 
   async #askUpstream(query: Query): Promise<Answer> {
-    return this.#options.cache.add(query, await this.#options.forwarder.ask(query));
+    return this.#options.cache.add(query, await this.#options.forwarder.ask(query), this.#options.scope);
   }
 }

@@ -8,7 +8,13 @@ import type { Query } from '../wire/query.js';
 import { type Exchange, exchangeTcp, exchangeUdp, type Request } from './exchange.js';
 import { type ServerAddress, serverAddressText } from './server-address.js';
 
+/** The order in which healthy servers are tried, under CoreDNS's names. */
+export const policies = ['random', 'round_robin', 'sequential'] as const;
+export type Policy = (typeof policies)[number];
+
 export interface ForwarderOptions {
+  /** Default: random. */
+  readonly policy?: Policy;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
@@ -22,13 +28,14 @@ interface Upstream {
   failedAtMs: number;
 }
 
-/** Asks upstream servers: one at random, the next when it does not answer. Those that failed lately come last. */
+/** Asks upstream servers: one chosen by the policy, the next when it does not answer. Those that failed lately come last. */
 export class Forwarder {
   readonly #options: ForwarderOptions;
   readonly #encoder = new Encoder();
   #upstreams: readonly Upstream[] = [];
   readonly #probes = new Map<Name, ServerAddress>();
   #pending = 0;
+  #queries = 0;
 
   constructor(options: ForwarderOptions) {
     this.#options = options;
@@ -71,7 +78,7 @@ export class Forwarder {
     if (looping === undefined) return false;
     this.#options.log.error(
       { server: serverAddressText(looping) },
-      'forwarding loop detected; ignoring this upstream server. Remove it from --upstream or --resolv-conf',
+      'forwarding loop detected; ignoring this upstream server. Remove it from --upstream, --resolv-conf or coredns-custom',
     );
     this.#upstreams = this.#upstreams.filter(({ address }) => address !== looping);
     return true;
@@ -128,12 +135,15 @@ export class Forwarder {
   }
 
   #order(): Upstream[] {
-    const { clock, random } = this.#options;
+    const { clock, random, policy = 'random' } = this.#options;
     const nowMs = clock.monotonicMs();
+    const count = this.#upstreams.length;
+    const shift = policy === 'round_robin' ? this.#queries++ : 0;
+    const fraction = (index: number) => (policy === 'random' ? random.next() : ((index + shift) % count) / count);
     const resting = ({ failures, failedAtMs }: Upstream) =>
       failures >= upstreamFailuresMax && nowMs - failedAtMs < upstreamRestMs ? 1 : 0;
     return this.#upstreams
-      .map((upstream) => ({ upstream, place: resting(upstream) + random.next() }))
+      .map((upstream, index) => ({ upstream, place: resting(upstream) + fraction(index) }))
       .sort((a, b) => a.place - b.place)
       .map(({ upstream }) => upstream);
   }

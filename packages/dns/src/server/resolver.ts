@@ -6,6 +6,8 @@ import type { Query } from '../wire/query.js';
 export interface ResolverOptions {
   readonly zone: { answer(question: Question): Answer | undefined };
   readonly upstream: { ask(query: Query): Answer | Promise<Answer> };
+  /** Resolves the target of an alias that leaves the zone. Default: `upstream`. */
+  readonly aliases?: ResolverOptions['upstream'];
 }
 
 /** Who answered: the cluster, or servers elsewhere. */
@@ -32,13 +34,13 @@ export class Resolver {
 
   /** The last answer decides: an alias to what does not exist is itself a name that does not. */
   async #follow(query: Query, first: Answer): Promise<Resolved> {
-    const { zone, upstream } = this.#options;
+    const { zone, upstream, aliases = upstream } = this.#options;
     const answers = [...first.answers];
     for (let alias = answers.at(-1); alias?.type === recordType.cname; alias = answers.at(-1)) {
       if (answers.length > aliasesMax) return { answer: failure(rcode.serverFailure), local: true };
       const question = { ...query.question, name: alias.data };
       const inCluster = zone.answer(question);
-      const next = inCluster ?? (await upstream.ask({ ...query, question }));
+      const next = inCluster ?? (await aliases.ask({ ...query, question }));
       answers.push(...next.answers);
       // Upstream servers follow aliases themselves. Their word for what they say is not one for the cluster's alias.
       if (inCluster === undefined || next.answers.length === 0) {

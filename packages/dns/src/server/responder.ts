@@ -20,7 +20,7 @@ export interface Served {
 
 export interface ResponderOptions {
   readonly transport: Transport;
-  readonly resolver: Resolver;
+  readonly resolver: Pick<Resolver, 'resolve'>;
   readonly clock: Clock;
   readonly onServed: (served: Served) => void;
 }

@@ -10,4 +10,6 @@ export interface Query {
   readonly udpSize: number | undefined;
   readonly dnssecOk: boolean;
   readonly checkingDisabled: boolean;
+  /** How many aliases were followed to get to this question. */
+  readonly aliasDepth?: number;
 }

@@ -1,0 +1,90 @@
+// CoreDNS's hosts plugin, with inline entries only.
+import { type Address, addressOf, reversedAddress } from '../cluster/addresses.js';
+import { addressType } from '../cluster/record-set.js';
+import { type Answer, success } from '../wire/answer.js';
+import { classInternet, type Question, recordType } from '../wire/message.js';
+import { labelOf, type Name, parentOf, rootName } from '../wire/name.js';
+import { type Directive, type Ignore, optionsOf, quoted, SnippetError } from './corefile.js';
+import { isInZones, readName, readZone } from './zones.js';
+
+export interface Hosts {
+  readonly addresses: ReadonlyMap<Name, ReadonlySet<Address>>;
+  /** For PTR queries; empty with `no_reverse`. */
+  readonly names: ReadonlyMap<Address, ReadonlySet<Name>>;
+  readonly ttlSeconds: number;
+  readonly zones: readonly Name[];
+  /** Unlisted names in these zones go on to the next plugin. */
+  readonly fallthrough: readonly Name[];
+}
+
+const defaultTtlSeconds = 3_600;
+const wildcard = labelOf('*');
+
+/** @param blockZones the zones of the enclosing server block @throws SnippetError */
+export function readHosts(directive: Directive, blockZones: readonly Name[], ignore: Ignore): Hosts {
+  const [file, ...zoneTexts] = directive.args;
+  const zones = zoneTexts.length === 0 ? blockZones : zoneTexts.map((text) => readZone(text, directive));
+  const addresses = new Map<Name, Set<Address>>();
+  const names = new Map<Address, Set<Name>>();
+  let ttlSeconds = defaultTtlSeconds;
+  let fallthrough: readonly Name[] = [];
+  let hasReverse = true;
+  for (const option of optionsOf(directive)) {
+    const { name: keyword, args } = option;
+    if (keyword === 'fallthrough') fallthrough = args.length === 0 ? [rootName] : args.map((text) => readZone(text, option));
+    else if (keyword === 'no_reverse') hasReverse = false;
+    else if (keyword === 'ttl') ttlSeconds = readTtl(option);
+    else if (keyword === 'reload') ignore(option, 'changes apply immediately');
+    else {
+      const address = readAddress(option);
+      for (const text of args) {
+        const name = text.startsWith('*.') ? wildcard + readName(text.slice(2), option) : readName(text, option);
+        if (!isInZones(name, zones)) {
+          ignore({ ...option, name: text }, 'it is outside the zones of this block');
+          continue;
+        }
+        addresses.set(name, (addresses.get(name) ?? new Set()).add(address));
+        if (!name.startsWith(wildcard)) names.set(address, (names.get(address) ?? new Set()).add(name));
+      }
+    }
+  }
+  if (addresses.size === 0)
+    throw new SnippetError(directive, 'hosts has no entries, and files are not read; list them in its block');
+  if (file !== undefined) ignore({ ...directive, name: file }, 'only the entries in the block are served');
+  if (fallthrough.length === 0 && zones.includes(rootName)) {
+    // In CoreDNS, this common mistake makes every other name fail.
+    fallthrough = [rootName];
+  }
+  return { addresses, names: hasReverse ? names : new Map(), ttlSeconds, zones, fallthrough };
+}
+
+function readAddress(option: Directive): Address {
+  const address = addressOf(option.name);
+  if (address === undefined)
+    throw new SnippetError(option, `${quoted(option.name)} is neither an IP address nor an option of hosts`);
+  if (option.args.length === 0) throw new SnippetError(option, `${option.name} needs a host name`);
+  return address;
+}
+
+function readTtl(option: Directive): number {
+  const text = option.args.join(' ');
+  if (!/^[1-9]\d*$/.test(text) || Number(text) > 65_535) throw new SnippetError(option, 'ttl must be 1 to 65535 seconds');
+  return Number(text);
+}
+
+/** @param name the question's name in lower case @returns undefined if the name is not listed */
+export function answerFromHosts(hosts: Hosts, question: Question, name: Name): Answer | undefined {
+  const { type } = question;
+  const record = (data: string) => ({ name: question.name, type, class: classInternet, ttl: hosts.ttlSeconds, data });
+  if (type === recordType.ptr) {
+    const names = hosts.names.get(reversedAddress(name) ?? '');
+    return names && success([...names].map(record));
+  }
+  const addresses = hosts.addresses.get(name) ?? hosts.addresses.get(wildcard + parentOf(name));
+  return addresses && success([...addresses].filter((address) => addressType(address) === type).map(record));
+}
+
+/** Whether an unlisted name fails instead of being forwarded. */
+export function isExclusive({ zones, fallthrough }: Hosts, { type }: Question, name: Name): boolean {
+  return type !== recordType.ptr && isInZones(name, zones) && !isInZones(name, fallthrough);
+}
