@@ -64,7 +64,7 @@ const packageRules = Object.entries(allowed).map(([name, others]) => ({
   comment: `${name} may import ${others.join(', ') || 'no other package'}`,
   from: {
     path: `^packages/${name}/src/`,
-    ...(['raft', 'mvcc'].includes(name) ? { pathNot: '\\.test\\.ts$' } : {}),
+    ...(['raft', 'mvcc'].includes(name) ? { pathNot: '\\.test\\.ts$|/testing/' } : {}),
     ...(name === 'store' ? { pathNot: '^packages/store/src/simulation/' } : {}),
   },
   to: {
@@ -209,7 +209,7 @@ module.exports = {
       comment: 'pure packages import no Node.js module',
       from: {
         path: '^packages/(base|api|cel|raft|mvcc)/src/',
-        pathNot: '\\.test\\.ts$',
+        pathNot: '\\.test\\.ts$|^packages/(raft|mvcc)/src/testing/',
       },
       to: { dependencyTypes: ['core'] },
     },

@@ -318,6 +318,9 @@ importers:
       '@flotilla/process':
         specifier: workspace:*
         version: link:../process
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../testing
       '@types/node':
         specifier: 20.19.43
         version: 20.19.43
@@ -346,6 +349,9 @@ importers:
       '@flotilla/client':
         specifier: workspace:*
         version: link:../client
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../testing
       '@types/node':
         specifier: 20.19.43
         version: 20.19.43
@@ -421,6 +427,9 @@ importers:
         specifier: workspace:*
         version: link:../process
     devDependencies:
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../testing
       '@types/node':
         specifier: 20.19.43
         version: 20.19.43
@@ -504,6 +513,9 @@ importers:
       '@codemirror/view':
         specifier: 6.44.3
         version: 6.44.3
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../testing
       '@lezer/highlight':
         specifier: 1.2.5
         version: 1.2.5
@@ -629,6 +641,9 @@ importers:
         specifier: workspace:*
         version: link:../process
     devDependencies:
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../testing
       '@types/node':
         specifier: 20.19.43
         version: 20.19.43
@@ -754,6 +769,9 @@ importers:
         specifier: workspace:*
         version: link:../protobuf
     devDependencies:
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../testing
       '@types/node':
         specifier: 20.19.43
         version: 20.19.43
@@ -770,6 +788,9 @@ importers:
         specifier: 7.30.2
         version: 7.30.2(patch_hash=c11fe38049797c58647bbbad15954b813e2a08deb8fc909cd8c4f840bd0933f1)
     devDependencies:
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../testing
       '@types/node':
         specifier: 20.19.43
         version: 20.19.43
@@ -872,6 +893,9 @@ importers:
         specifier: 15.1.3
         version: 15.1.3
     devDependencies:
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../testing
       '@types/node':
         specifier: 20.19.43
         version: 20.19.43
@@ -940,6 +964,9 @@ importers:
         specifier: 7.30.2
         version: 7.30.2(patch_hash=c11fe38049797c58647bbbad15954b813e2a08deb8fc909cd8c4f840bd0933f1)
     devDependencies:
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../testing
       '@types/node':
         specifier: 20.19.43
         version: 20.19.43
@@ -1122,6 +1149,9 @@ importers:
         specifier: 2.9.1
         version: 2.9.1
     devDependencies:
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../testing
       '@types/node':
         specifier: 20.19.43
         version: 20.19.43
@@ -1302,6 +1332,9 @@ importers:
         specifier: 2.9.1
         version: 2.9.1
     devDependencies:
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../testing
       '@types/node':
         specifier: 20.19.43
         version: 20.19.43

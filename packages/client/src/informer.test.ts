@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, test } from 'node:test';
 import { type ConfigMap, kinds } from '@flotilla/api';
+import { eventually } from '@flotilla/testing';
 import { Informer, type ResourceClient } from './index.js';
-import { eventually, FakeCluster } from './testing/index.js';
+import { FakeCluster } from './testing/index.js';
 
 function configMap(name: string, value = '1'): ConfigMap {
   return { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, namespace: 'default' }, data: { value } };

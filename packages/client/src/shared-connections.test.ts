@@ -9,10 +9,11 @@ import { promisify } from 'node:util';
 import { type ConfigMap, hasReason, kinds, StatusError } from '@flotilla/api';
 import { ManualClock, silentLogger } from '@flotilla/base';
 import { TestAuthority } from '@flotilla/process/testing';
+import { eventually } from '@flotilla/testing';
 import { WebSocketServer } from 'ws';
 import { ApiClient, ConnectionError, type WatchEvent } from './index.js';
 import { connectTimeoutMs, pingIntervalMs, pingSuspectMs, watchTimeoutSecondsMax } from './limits.js';
-import { eventually, testRandom } from './testing/index.js';
+import { testRandom } from './testing/index.js';
 
 const authority = new TestAuthority();
 const pair = authority.issue({ commonName: 'server', hosts: ['127.0.0.1'] });

@@ -7,8 +7,9 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { resourceTypes } from '@flotilla/api';
 import { silentLogger } from '@flotilla/base';
-import { eventually, FakeCluster, testClock, testRandom } from '@flotilla/client/testing';
+import { FakeCluster, testClock, testRandom } from '@flotilla/client/testing';
 import { createMetrics, daemonCommand } from '@flotilla/process';
+import { eventually } from '@flotilla/testing';
 import { daemon } from './main.js';
 
 test('the leader assigns addresses, writes its Lease with a separate client, and releases it on shutdown', async (t) => {

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { type ConfigMap, type ObjectMeta, type Persisted, resourceTypes, type Secret } from '@flotilla/api';
 import { AssertionError, silentLogger } from '@flotilla/base';
-import { eventually, FakeCluster, testClock, testRandom } from '@flotilla/client/testing';
+import { FakeCluster, testClock, testRandom } from '@flotilla/client/testing';
+import { eventually } from '@flotilla/testing';
 import { changed, controllerReference, done, managerContext, matching, only, runWhenSynced } from './index.js';
 
 const namespace = 'default';

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { kinds } from '@flotilla/api';
 import { ManualClock, seededRandom, silentLogger } from '@flotilla/base';
-import { eventually, FakeCluster } from '@flotilla/client/testing';
+import { FakeCluster } from '@flotilla/client/testing';
+import { eventually } from '@flotilla/testing';
 import { EventRecorder } from './index.js';
 
 test('repeats raise the count of one event, others are events of their own, floods are cut off', async () => {

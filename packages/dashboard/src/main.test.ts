@@ -9,8 +9,9 @@ import { after, before, test } from 'node:test';
 import { kinds } from '@flotilla/api';
 import { silentLogger } from '@flotilla/base';
 import { createSignInLink } from '@flotilla/client/sign-in-link';
-import { eventually, FakeCluster, testClock, testRandom } from '@flotilla/client/testing';
+import { FakeCluster, testClock, testRandom } from '@flotilla/client/testing';
 import { createMetrics } from '@flotilla/process';
+import { eventually } from '@flotilla/testing';
 import { daemon } from './main.js';
 import { stateOf } from './raft.js';
 

@@ -5,6 +5,7 @@ import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { silentLogger } from '@flotilla/base';
 import { type DoorAnswer, type DoorRequest, doorKey, systemClock, systemRandom } from '@flotilla/process';
+import { until } from '@flotilla/testing';
 import { nodePortDoors } from './node-ports.js';
 import { type Doorkeeper, DoorSet } from './published-ports.js';
 
@@ -35,7 +36,7 @@ class TestDoorkeeper implements Doorkeeper {
   }
 
   async port(key: string): Promise<number> {
-    while (!this.opened.has(key)) await new Promise((resolve) => setImmediate(resolve));
+    await until(() => this.opened.has(key));
     return (this.opened.get(key)!.address() as AddressInfo).port;
   }
 }

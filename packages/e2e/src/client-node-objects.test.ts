@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileRequires, longRun } from '@flotilla/testing';
+import { eventually, fileRequires, longRun } from '@flotilla/testing';
 import {
   ApiextensionsV1Api,
   CustomObjectsApi,
@@ -15,7 +15,6 @@ import {
   Watch,
 } from '@kubernetes/client-node';
 import { checkout, TestCluster } from './harness/cluster.js';
-import { eventually } from './harness/eventually.js';
 
 const { after, before, test } = fileRequires(longRun);
 

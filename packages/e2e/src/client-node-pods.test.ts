@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
-import { fileRequires, longRun } from '@flotilla/testing';
+import { eventually, fileRequires, longRun } from '@flotilla/testing';
 import {
   ApiException,
   Attach,
@@ -21,7 +21,6 @@ import {
   type V1Status,
 } from '@kubernetes/client-node';
 import { TestCluster } from './harness/cluster.js';
-import { eventually } from './harness/eventually.js';
 import { startMetricsServer, usage } from './harness/metrics-server.js';
 
 const { after, before, test } = fileRequires(longRun);

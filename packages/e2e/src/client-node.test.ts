@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { fileRequires, longRun, program } from '@flotilla/testing';
+import { eventually, fileRequires, longRun, program } from '@flotilla/testing';
 import {
   ApiException,
   AppsV1Api,
@@ -14,7 +14,6 @@ import {
 } from '@kubernetes/client-node';
 import { TestCluster } from './harness/cluster.js';
 import { output } from './harness/command.js';
-import { eventually } from './harness/eventually.js';
 
 const { after, before, test } = fileRequires(longRun, program('curl'));
 

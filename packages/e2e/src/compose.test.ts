@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { fileRequires, isolatedNetwork, privileged, program, systemChanges } from '@flotilla/testing';
+import { eventually, fileRequires, isolatedNetwork, privileged, program, systemChanges } from '@flotilla/testing';
 import { output } from './harness/command.js';
 import { ComposeProject } from './harness/compose-project.js';
 import { proveDenial } from './harness/denial.js';
-import { eventually } from './harness/eventually.js';
 import { kubectlBinaries } from './harness/kubectl.js';
 import { readmeBlock, readmeCurl } from './harness/readme.js';
 import { recentKubectl } from './harness/requirements.js';

@@ -3,8 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileRequires, longRun, program } from '@flotilla/testing';
-import { eventually } from './harness/eventually.js';
+import { eventually, fileRequires, longRun, program } from '@flotilla/testing';
 import { TestMachines } from './harness/machines.js';
 import { machineHosts } from './harness/requirements.js';
 

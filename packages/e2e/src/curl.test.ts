@@ -1,12 +1,11 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { fileRequires, program } from '@flotilla/testing';
+import { eventually, fileRequires, program } from '@flotilla/testing';
 import { WebSocket } from 'ws';
 import { parse } from 'yaml';
 import { checkout, TestCluster } from './harness/cluster.js';
 import { output } from './harness/command.js';
-import { eventually } from './harness/eventually.js';
 
 const { after, before, describe, test } = fileRequires(program('curl'));
 

@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { resourceTypes } from '@flotilla/api';
-import { feature, fileRequires, longRun, program } from '@flotilla/testing';
+import { eventually, feature, fileRequires, longRun, program } from '@flotilla/testing';
 import type { Browser, Page } from 'playwright-core';
 import { assertAccessible } from './harness/accessibility.js';
 import { findBrowser, startBrowser } from './harness/browser.js';
 import { flotilla, TestCluster } from './harness/cluster.js';
 import { run } from './harness/command.js';
-import { eventually } from './harness/eventually.js';
 import { namespaceHosts, recentKubectl } from './harness/requirements.js';
 import { webPagePod } from './harness/web-page-pod.js';
 

@@ -1,12 +1,11 @@
 import assert from 'node:assert/strict';
 import { type ConfigMap, kinds } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
-import { fileRequires, longRun, program } from '@flotilla/testing';
+import { eventually, fileRequires, longRun, program } from '@flotilla/testing';
 import { AcknowledgedWriter } from './harness/acknowledged-writer.js';
 import { TestCluster } from './harness/cluster.js';
 import { output } from './harness/command.js';
 import { EtcdCluster } from './harness/etcd-cluster.js';
-import { eventually } from './harness/eventually.js';
 import { namespaceHosts } from './harness/requirements.js';
 
 const { after, before, describe, test } = fileRequires(longRun, namespaceHosts, program('etcd', 'etcdctl', 'kubectl'));

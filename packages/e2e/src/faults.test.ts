@@ -3,11 +3,10 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ConfigMap, kinds, type Namespace, type Pod, StatusError } from '@flotilla/api';
 import type { ApiClient, WatchEvent } from '@flotilla/client';
-import { fileRequires, longRun, program, recordDuration } from '@flotilla/testing';
+import { eventually, fileRequires, longRun, program, recordDuration } from '@flotilla/testing';
 import { AcknowledgedWriter } from './harness/acknowledged-writer.js';
 import { type ProcessStatus, TestCluster } from './harness/cluster.js';
 import { output } from './harness/command.js';
-import { eventually } from './harness/eventually.js';
 import { recentKubectl } from './harness/requirements.js';
 
 const { after, afterEach, before, beforeEach, describe, test } = fileRequires(longRun, recentKubectl, program('curl', 'etcdctl'));

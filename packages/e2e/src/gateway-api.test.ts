@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import { TestAuthority } from '@flotilla/process/testing';
-import { fileRequires, longRun, program } from '@flotilla/testing';
+import { eventually, fileRequires, longRun, program } from '@flotilla/testing';
 import { TestCluster } from './harness/cluster.js';
 import { output } from './harness/command.js';
-import { eventually } from './harness/eventually.js';
 import { namespaceHosts, recentKubectl } from './harness/requirements.js';
 
 const { after, before, describe, test } = fileRequires(longRun, namespaceHosts, recentKubectl, program('curl'));

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { fileRequires, longRun } from '@flotilla/testing';
-import { eventually } from './harness/eventually.js';
+import { eventually, fileRequires, longRun } from '@flotilla/testing';
 import { TestMachines } from './harness/machines.js';
 import { machineHosts } from './harness/requirements.js';
 

@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import { chmodSync, copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileRequires, longRun, program } from '@flotilla/testing';
+import { eventually, fileRequires, longRun, program } from '@flotilla/testing';
 import { checkout, TestCluster } from './harness/cluster.js';
 import { output, run } from './harness/command.js';
-import { eventually } from './harness/eventually.js';
 import { type KubectlBinary, kubectlBinaries } from './harness/kubectl.js';
 import { recentKubectl } from './harness/requirements.js';
 

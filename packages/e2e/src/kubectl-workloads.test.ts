@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
-import { fileRequires, longRun } from '@flotilla/testing';
+import { eventually, fileRequires, longRun } from '@flotilla/testing';
 import { TestCluster } from './harness/cluster.js';
-import { eventually } from './harness/eventually.js';
 import { FolderStorage, folderDriver, folderManifest, kubeletFolders } from './harness/folder-storage.js';
 import { startMetricsServer } from './harness/metrics-server.js';
 import { recentKubectl } from './harness/requirements.js';

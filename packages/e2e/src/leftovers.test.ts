@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
-import { fileRequires, longRun, privileged } from '@flotilla/testing';
+import { eventually, fileRequires, longRun, privileged } from '@flotilla/testing';
 import { type Belongings, belongingsOf } from './harness/belongings.js';
 import { TestCluster } from './harness/cluster.js';
-import { eventually } from './harness/eventually.js';
 import { namespaceHosts, recentKubectl } from './harness/requirements.js';
 
 const { after, before, test } = fileRequires(longRun, privileged, namespaceHosts, recentKubectl);

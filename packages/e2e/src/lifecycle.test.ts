@@ -5,10 +5,9 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileRequires, isolatedNetwork, longRun, program, requires, rootUser } from '@flotilla/testing';
+import { eventually, fileRequires, isolatedNetwork, longRun, program, requires, rootUser } from '@flotilla/testing';
 import { flotilla } from './harness/cluster.js';
 import { output, run } from './harness/command.js';
-import { eventually } from './harness/eventually.js';
 import { namespaceHosts, recentKubectl } from './harness/requirements.js';
 
 const { after, before, describe, test } = fileRequires(longRun, isolatedNetwork, namespaceHosts, recentKubectl, program('bash'));

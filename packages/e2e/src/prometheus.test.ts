@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileRequires, longRun, program } from '@flotilla/testing';
+import { eventually, fileRequires, longRun, program } from '@flotilla/testing';
 import { checkout, TestCluster } from './harness/cluster.js';
-import { eventually } from './harness/eventually.js';
 import { Prometheus } from './harness/prometheus.js';
 import { namespaceHosts, recentKubectl } from './harness/requirements.js';
 

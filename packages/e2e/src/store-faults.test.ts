@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { encodeCommand } from '@flotilla/mvcc';
-import { fileRequires, longRun } from '@flotilla/testing';
-import { eventually } from './harness/eventually.js';
+import { eventually, fileRequires, longRun } from '@flotilla/testing';
 import type { PeerNetwork } from './harness/peer-network.js';
 import { StoreCluster, type StoreMember } from './harness/store-cluster.js';
 import { checkHistory } from './harness/store-history.js';

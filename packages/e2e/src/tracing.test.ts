@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
-import { fileRequires, longRun } from '@flotilla/testing';
+import { eventually, fileRequires, longRun } from '@flotilla/testing';
 import { TestCollector } from '@flotilla/tracing/testing';
 import { TestCluster } from './harness/cluster.js';
-import { eventually } from './harness/eventually.js';
 import { namespaceHosts, recentKubectl } from './harness/requirements.js';
 
 const { after, before, test } = fileRequires(longRun, namespaceHosts, recentKubectl);

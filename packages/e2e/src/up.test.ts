@@ -4,10 +4,9 @@ import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileRequires, program, requires, rootUser } from '@flotilla/testing';
+import { eventually, fileRequires, program, requires, rootUser } from '@flotilla/testing';
 import { flotilla, TestCluster } from './harness/cluster.js';
 import { output, run } from './harness/command.js';
-import { eventually } from './harness/eventually.js';
 
 const { after, before, describe, test } = fileRequires(program('curl', 'etcdctl', 'kubectl', 'pgrep'));
 

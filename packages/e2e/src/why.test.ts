@@ -3,11 +3,10 @@ import { createHash } from 'node:crypto';
 import { mkdtemp, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileRequires, longRun, privileged, program, requires } from '@flotilla/testing';
+import { eventually, fileRequires, longRun, privileged, program, requires } from '@flotilla/testing';
 import { type BrokenSetup, brokenSetups, gatewayDefinitions, guards, loadedImage, outOfMemory } from './harness/broken-setups.js';
 import { TestCluster } from './harness/cluster.js';
 import { output } from './harness/command.js';
-import { eventually } from './harness/eventually.js';
 import { namespaceHosts, recentKubectl } from './harness/requirements.js';
 
 const { after, before, describe, test } = fileRequires(longRun, namespaceHosts, recentKubectl, program('tar'));

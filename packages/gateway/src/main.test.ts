@@ -8,7 +8,8 @@ import { connect as connectTcp } from 'node:net';
 import { after, before, test } from 'node:test';
 import type { TLSSocket } from 'node:tls';
 import { type Event, type Ingress, kinds, type Persisted } from '@flotilla/api';
-import { eventually, type FakeCluster } from '@flotilla/client/testing';
+import type { FakeCluster } from '@flotilla/client/testing';
+import { eventually } from '@flotilla/testing';
 import { WebSocket } from 'ws';
 import { read, TestGateway } from './testing/test-gateway.js';
 

@@ -19,6 +19,7 @@ import {
   textMap,
   texts,
 } from '@flotilla/protobuf';
+import { until } from '@flotilla/testing';
 import { GrpcClient } from './client.js';
 import { GrpcError } from './status.js';
 import { TestService } from './testing/test-service.js';
@@ -125,7 +126,7 @@ test('a server that goes is unavailable, and is found again when it is back', as
   await server.listen(socketPath);
   await client.call(echo, {});
   const broken = assert.rejects(client.call(echo, { on: true }), { code: 'Unavailable' });
-  while (server.calls.length < 2) await new Promise(setImmediate);
+  await until(() => server.calls.length >= 2);
   await server.close();
   await broken;
   await server.listen(socketPath);

@@ -6,10 +6,10 @@ import { after, before, type TestContext, test } from 'node:test';
 import { type ConfigMap, type CSIDriver, kinds, type Pod, type PodSpec } from '@flotilla/api';
 import { systemClock } from '@flotilla/process';
 import { ContainerdHost, whyNoContainerd } from '@flotilla/runtimes/testing';
-import { longRun, requires } from '@flotilla/testing';
+import { longRun, requires, until } from '@flotilla/testing';
 import { stopPods } from './stop-pods.js';
 import { FolderDriver } from './testing/folder-driver.js';
-import { nodeName, testNode, until } from './testing/test-node.js';
+import { nodeName, testNode } from './testing/test-node.js';
 
 const missing = requires(longRun).skip || whyNoContainerd();
 const options = { skip: missing ?? false, timeout: 60_000 };

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type ConfigMap, type ContainerStatus, kinds, type Pod, type PodSpec } from '@flotilla/api';
 import { pidsWithEnvironment } from '@flotilla/runtimes/testing';
-import { loseStore, nodeName, type TestNode, testNode, until } from './testing/test-node.js';
+import { until } from '@flotilla/testing';
+import { loseStore, nodeName, type TestNode, testNode } from './testing/test-node.js';
 
 const timeout = 30_000;
 

@@ -4,6 +4,7 @@ import { connect, createServer, type Server, type Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { silentLogger } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
+import { until } from '@flotilla/testing';
 import { Backend } from './backend.js';
 import type { Balance } from './balance.js';
 import { Balancer } from './balancer.js';
@@ -200,7 +201,7 @@ test('beyond maxconn connections wait their turn, or until their time is over', 
   const first = await open(port);
   await once(first, 'data');
   const [second, third] = [await open(port), await open(port)];
-  while (balancer.queued < 2) await new Promise((resolve) => setTimeout(resolve, 5));
+  await until(() => balancer.queued >= 2);
   const fourth = connect({ host, port });
   assert.equal((await once(fourth, 'error'))[0].code, 'ECONNRESET');
   assert.equal(served.length, 1);

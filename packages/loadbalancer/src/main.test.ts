@@ -6,7 +6,7 @@ import { connect, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '@flotilla/testing';
 
 const host = '127.71.0.4';
 const program =
@@ -93,10 +93,10 @@ listen stats\n bind ${front}:16445\n mode http\n stats uri /haproxy?stats\n stat
   balancer.stdout.on('data', (chunk) => {
     log += String(chunk);
   });
-  while (!/"port":16444/.test(log) || log.split('backend is up').length < 3) {
+  await until(() => {
     assert.equal(balancer.exitCode, null, log);
-    await sleep(20);
-  }
+    return /"port":16444/.test(log) && log.split('backend is up').length >= 3;
+  });
   const askPort = async (port: number) => {
     const socket = connect({ host: front, port });
     return ask(socket).finally(() => socket.destroy());
@@ -115,5 +115,5 @@ listen stats\n bind ${front}:16445\n mode http\n stats uri /haproxy?stats\n stat
     new RegExp(`api/${host}:${a}</td><td class="up">.*tcp connection`),
   );
   write(b);
-  while ((await askPort(16_443)) !== 'b') await sleep(20);
+  await until(async () => (await askPort(16_443)) === 'b');
 });

@@ -10,9 +10,10 @@ import { type TestContext, test } from 'node:test';
 import type { TLSSocket } from 'node:tls';
 import { kinds } from '@flotilla/api';
 import { silentLogger } from '@flotilla/base';
-import { eventually, FakeCluster, testClock, testRandom } from '@flotilla/client/testing';
+import { FakeCluster, testClock, testRandom } from '@flotilla/client/testing';
 import { createMetrics } from '@flotilla/process';
 import { TestAuthority } from '@flotilla/process/testing';
+import { eventually } from '@flotilla/testing';
 import { Agent, request } from 'undici';
 import { daemon } from './main.js';
 

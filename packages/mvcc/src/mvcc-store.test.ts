@@ -20,7 +20,7 @@ import {
   type WatchEvent,
 } from './index.js';
 import { hashKeysPerSlice, scrubKeysPerApply } from './limits.js';
-import { covers, NaiveModel, plain } from './model.test.js';
+import { covers, NaiveModel, plain } from './testing/model.js';
 
 const keyArb = fc.constantFrom('a', 'b', 'c', 'd', 'ab', 'b\xff').map((key) => new Uint8Array(Buffer.from(key, 'latin1')));
 const valueArb = fc.constantFrom('', '1', '2', '\xff').map((value) => new Uint8Array(Buffer.from(value, 'latin1')));

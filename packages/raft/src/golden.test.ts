@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { GoldenCluster } from './golden-cluster.test.js';
+import { GoldenCluster } from './testing/golden-cluster.js';
 
 /**
  * The stories in testdata/*.txt: lines that begin with `>` are commands, what follows them is what happened.

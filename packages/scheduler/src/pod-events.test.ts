@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Event, kinds, type Persisted } from '@flotilla/api';
 import { ManualClock, seededRandom, silentLogger } from '@flotilla/base';
-import { eventually, FakeCluster } from '@flotilla/client/testing';
+import { FakeCluster } from '@flotilla/client/testing';
 import { makePod } from '@flotilla/scheduling/testing';
+import { eventually } from '@flotilla/testing';
 import { PodEvents } from './pod-events.js';
 
 test('events say what the scheduler did; one that comes again is a series', async (t) => {

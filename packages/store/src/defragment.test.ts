@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileRequires, longRun } from '@flotilla/testing';
-import { eventually, findLeader, type MemberProcess, startCluster } from './node/process-cluster.test.js';
-import { etcdctl, withEtcdctl } from './server/etcdctl-process.test.js';
+import { eventually, fileRequires, longRun } from '@flotilla/testing';
+import { etcdctl, withEtcdctl } from './testing/etcdctl-process.js';
+import { findLeader, type MemberProcess, startCluster } from './testing/process-cluster.js';
 
 const { test } = fileRequires(longRun);
 

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
 import { ManualClock, silentLogger } from '@flotilla/base';
+import { until } from '@flotilla/testing';
 import { Alarms } from './alarms.js';
 import { databaseBytesPeriodMs, spaceLookBytesMin } from './limits.js';
 import { LoneMember } from './server/lone-member.js';
@@ -12,10 +13,6 @@ import { SpaceWatch } from './space-watch.js';
 const freeBytesMin = 1_000_000;
 
 const needed = async () => false;
-
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await new Promise((resolve) => setImmediate(resolve));
-}
 
 test('the database is measured now and again, and NOSPACE goes up while the disk still has its reserve', async (t) => {
   const dataDir = mkdtempSync(join(tmpdir(), 'flotilla-space-'));

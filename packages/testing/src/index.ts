@@ -1,3 +1,4 @@
+export * from './eventually.js';
 export * from './file-requires.js';
 export * from './find-program.js';
 export * from './free-port.js';

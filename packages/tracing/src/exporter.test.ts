@@ -7,6 +7,7 @@ import { type TestContext, test } from 'node:test';
 import { type Logger, ManualClock, seededRandom, silentLogger } from '@flotilla/base';
 import { GrpcError } from '@flotilla/grpc';
 import { TestService } from '@flotilla/grpc/testing';
+import { until } from '@flotilla/testing';
 import { batchDelayMs, batchSpansMax, lastExportTimeoutMs, queuedSpansMax, retryBackoff } from './limits.js';
 import { openTracer } from './open-tracer.js';
 import { exportTraces } from './otlp.js';
@@ -30,10 +31,6 @@ async function setUp(t: TestContext) {
     for (let i = 0; i < count; i++) tracer.root(`span ${i}`).end();
   };
   return { socket, clock, lines, tracer, end };
-}
-
-async function until(reached: () => boolean): Promise<void> {
-  while (!reached()) await new Promise((resolve) => setTimeout(resolve, 2));
 }
 
 test('spans travel in batches: full ones at once, others after a moment, the last when the process ends', async (t) => {

@@ -4,9 +4,10 @@ import { createServer, request as httpsRequest, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { after, before, test } from 'node:test';
 import type { TLSSocket } from 'node:tls';
+import { until } from '@flotilla/testing';
 import { TestServer, tlsOf } from '../testing/api-servers.js';
 import { adminPair, alicePair, extensionPair, rotatedProxyPair, testCa } from '../testing/certificates.js';
-import { cronTabs, establish, until } from '../testing/custom-resources.js';
+import { cronTabs, establish } from '../testing/custom-resources.js';
 import type { Loose } from '../testing/registries.js';
 
 const address = '127.22.7.9';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
+import { until } from '@flotilla/testing';
 import { configMap, TestServer } from '../testing/api-servers.js';
-import { until } from '../testing/custom-resources.js';
 import { testFile } from '../testing/files.js';
 import type { Loose } from '../testing/registries.js';
 import { WebhookServer } from '../testing/webhook-server.js';

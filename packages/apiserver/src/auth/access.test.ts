@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { until } from '@flotilla/testing';
 import { type Call, configMap, TestServer } from '../testing/api-servers.js';
 import { alicePair, nodePair } from '../testing/certificates.js';
 
@@ -27,7 +28,7 @@ before(async () => {
   }
   const isKnown = async () =>
     (await server.call('/api/v1/namespaces/default/secrets/mounts-volume', { as: nodePair })).code === 200;
-  while (!(await isKnown())) await new Promise((resolve) => setImmediate(resolve));
+  await until(isKnown);
 });
 after(() => server.close());
 
@@ -189,8 +190,7 @@ test('the default roles: view reads, edit writes, neither touches what is not th
   await made(bindings, rule('editors', 'edit', 'eddie'));
   await made(bindings, rule('ghosts', 'gone', 'gus'));
   const as = (user: string): Call => ({ headers: { 'impersonate-user': user } });
-  while ((await server.call(`${inDefault}/pods`, as('eddie'))).code === 403)
-    await new Promise((resolve) => setImmediate(resolve));
+  await until(async () => (await server.call(`${inDefault}/pods`, as('eddie'))).code !== 403);
   const code = async (user: string, path: string, more: Call = {}) => {
     const headers = { ...as(user).headers, ...more.headers };
     return (await server.call(path, { ...more, headers })).code;
@@ -250,7 +250,7 @@ test('a service-account token authenticates until its account is gone', async ()
   assert.equal((await review(token)).json.status.user.username, 'system:serviceaccount:default:robot');
   assert.equal((await review(`${token.slice(0, -8)}AAAAAAAA`)).json.status.authenticated, undefined);
   await server.call(`${inDefault}/serviceaccounts/robot`, { method: 'DELETE' });
-  while ((await review(token)).json.status.authenticated === true) await new Promise((resolve) => setImmediate(resolve));
+  await until(async () => (await review(token)).json.status.authenticated !== true);
 });
 
 test('answers that are no objects of a list have no table', async () => {

@@ -4,10 +4,10 @@ import { readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
 import { type Definition, kinds } from '@flotilla/api';
 import { TestAuthority } from '@flotilla/process/testing';
+import { until } from '@flotilla/testing';
 import { decodeJwt, importJWK, jwtVerify, SignJWT } from 'jose';
 import { type Call, TestServer } from '../testing/api-servers.js';
 import { alicePair, serviceAccountKey, testCa } from '../testing/certificates.js';
-import { until } from '../testing/custom-resources.js';
 import { testFile } from '../testing/files.js';
 import { startOidcIssuer } from '../testing/oidc-issuer.js';
 import type { Loose } from '../testing/registries.js';
@@ -257,7 +257,7 @@ test('a token of a pod tells its pod and node, and dies with the pod', async () 
   await server.call('/api/v1/nodes/n-1', { method: 'DELETE' });
   assert.equal((await reviewed(token)).authenticated, true, 'the node of a pod is information');
   await server.call(`${inDefault}/pods/p-1?gracePeriodSeconds=0`, { method: 'DELETE' });
-  while ((await reviewed(token)).authenticated === true) await new Promise((resolve) => setImmediate(resolve));
+  await until(async () => (await reviewed(token)).authenticated !== true);
 });
 
 test('a token bound to a node or a Secret dies with it', async () => {
@@ -271,7 +271,7 @@ test('a token bound to a node or a Secret dies with it', async () => {
     const { token } = (await requestToken('bound', { boundObjectRef: { apiVersion: 'v1', kind, name } })).json.status;
     assert.equal((await reviewed(token)).authenticated, true, kind);
     await server.call(path, { method: 'DELETE' });
-    while ((await reviewed(token)).authenticated === true) await new Promise((resolve) => setImmediate(resolve));
+    await until(async () => (await reviewed(token)).authenticated !== true);
   }
 });
 
@@ -375,7 +375,7 @@ test('a token of the old sort has to lie in its Secret', async () => {
   });
   assert.equal((await reviewed(token)).user.username, 'system:serviceaccount:default:old');
   await server.call(`${inDefault}/secrets/old-token`, { method: 'DELETE' });
-  while ((await reviewed(token)).authenticated === true) await new Promise((resolve) => setImmediate(resolve));
+  await until(async () => (await reviewed(token)).authenticated !== true);
 });
 
 test('anybody can verify service-account tokens with the documents of their issuer', async () => {

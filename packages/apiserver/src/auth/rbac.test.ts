@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { until } from '@flotilla/testing';
 import { type Call, TestServer } from '../testing/api-servers.js';
 
 let server: TestServer;
@@ -47,7 +48,7 @@ before(async () => {
     await made(`${rbac}/clusterroles`, role('ClusterRole', `of-${user}`, rules));
     await made(`${rbac}/clusterrolebindings`, binding('ClusterRoleBinding', `of-${user}`, 'ClusterRole', `of-${user}`, user));
   }
-  while ((await server.call(`${rbac}/roles`, as('ben'))).code !== 200) await new Promise((resolve) => setImmediate(resolve));
+  await until(async () => (await server.call(`${rbac}/roles`, as('ben'))).code === 200);
 });
 after(() => server.close());
 

@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { type Definition, type KubernetesObject, kinds } from '@flotilla/api';
 import { ManualClock, silentLogger } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
+import { until } from '@flotilla/testing';
 import type { PolicyRule } from '../auth/authorizers/authorizer.js';
 import { missingRules } from '../auth/authorizers/rbac/covers.js';
 import { allow, events, readWrite } from '../auth/policy/notation.js';
@@ -131,7 +132,7 @@ test('the kubernetes Service lists the API servers that live', async (t) => {
     return (slice?.endpoints ?? []).flatMap((endpoint) => endpoint.addresses).join(' ');
   };
   const becomes = async (wanted: string) => {
-    while ((await addresses()) !== wanted) await new Promise((resolve) => setImmediate(resolve));
+    await until(async () => (await addresses()) === wanted);
   };
   const one = serverAt('192.168.7.1');
   await becomes('192.168.7.1');
@@ -170,7 +171,7 @@ test('history is dropped one interval behind, once for all API servers', async (
   /** Both loops have done their round and sleep again. */
   const round = async () => {
     clock.advance(1_000);
-    while (clock.pending < 2) await new Promise((resolve) => setImmediate(resolve));
+    await until(() => clock.pending >= 2);
   };
   const early = await put();
   await round();

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { until } from '@flotilla/testing';
 import { TestServer } from '../testing/api-servers.js';
-import { until } from '../testing/custom-resources.js';
 import type { Loose } from '../testing/registries.js';
 
 const crds = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, test } from 'node:test';
+import { until } from '@flotilla/testing';
 import { TestServer } from '../testing/api-servers.js';
-import { establish, until } from '../testing/custom-resources.js';
+import { establish } from '../testing/custom-resources.js';
 import type { Loose } from '../testing/registries.js';
 import { WebhookServer } from '../testing/webhook-server.js';
 

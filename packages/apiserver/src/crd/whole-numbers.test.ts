@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { until } from '@flotilla/testing';
 import { StoredObject } from '../storage/stored-object.js';
 import { TestServer } from '../testing/api-servers.js';
-import { establish, until } from '../testing/custom-resources.js';
+import { establish } from '../testing/custom-resources.js';
 import type { Loose } from '../testing/registries.js';
 import { patchOf, WebhookServer } from '../testing/webhook-server.js';
 

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { after, before, test } from 'node:test';
+import { until } from '@flotilla/testing';
 import { type Call, configMap, TestServer, tlsOf } from '../testing/api-servers.js';
 import { adminPair, type KeyPair, nodePair } from '../testing/certificates.js';
 
@@ -22,7 +23,7 @@ before(async () => {
   };
   assert.equal((await server.call(`${rbac}/clusterrolebindings`, { method: 'POST', body: binding })).code, 201);
   await server.call('/api/v1/nodes', { method: 'POST', body: { apiVersion: 'v1', kind: 'Node', metadata: { name: 'node-1' } } });
-  while ((await server.call(`${inDefault}/configmaps`, bob)).code !== 200) await new Promise((resolve) => setImmediate(resolve));
+  await until(async () => (await server.call(`${inDefault}/configmaps`, bob)).code === 200);
   // People have 3 of its 30 seats, which they neither lend nor borrow; what does not fit waits in 8 queues of 10.
   const queuing = { queues: 8, handSize: 2, queueLengthLimit: 10 };
   await configure(
@@ -52,7 +53,7 @@ async function configure(name: string, limited: object, users: readonly string[]
   assert.equal(made.code, 201, made.text);
   const { uid } = made.json.metadata;
   const current = async () => (await server.call(`${inDefault}/configmaps`, bob)).headers['x-kubernetes-pf-flowschema-uid'];
-  while ((await current()) !== uid) await new Promise((resolve) => setImmediate(resolve));
+  await until(async () => (await current()) === uid);
   return uid;
 }
 
@@ -84,7 +85,7 @@ async function metric(name: string, labels: string): Promise<number> {
 }
 
 async function metricIs(name: string, labels: string, wanted: number): Promise<void> {
-  while ((await metric(name, labels)) !== wanted) await new Promise((resolve) => setImmediate(resolve));
+  await until(async () => (await metric(name, labels)) === wanted);
 }
 
 test('one noisy client starves neither kubelets nor its own like, and hears when it is too much', async () => {
@@ -196,7 +197,7 @@ test('without priority and fairness, writes beyond their limit are refused at on
   const own = await TestServer.start('--enable-priority-and-fairness=false', '--max-mutating-requests-inflight=1');
   const { request, response } = slowWrite({}, adminPair, own.url);
   const write = () => own.call(`${inDefault}/configmaps?dryRun=All`, { method: 'POST', body: configMap('x') });
-  while ((await write()).code !== 429) await new Promise((resolve) => setImmediate(resolve));
+  await until(async () => (await write()).code === 429);
   const { headers, code } = await own.call(`${inDefault}/configmaps`);
   assert.deepEqual([code, headers['x-kubernetes-pf-flowschema-uid']], [200, undefined]);
   request.end('{}');

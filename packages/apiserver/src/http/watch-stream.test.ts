@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { request as httpsRequest } from 'node:https';
 import { after, before, test } from 'node:test';
+import { until } from '@flotilla/testing';
 import { WebSocket } from 'ws';
 import { configMap, TestServer, tlsOf } from '../testing/api-servers.js';
 import { adminPair, type KeyPair } from '../testing/certificates.js';
@@ -152,7 +153,7 @@ test('a WebSocket may bring its token as a subprotocol, which is not echoed', as
 
 /** Roles are followed, so a new one counts a moment after its creation. */
 async function authorized(call: () => Promise<{ code: number }>): Promise<void> {
-  while ((await call()).code === 403) await new Promise((resolve) => setImmediate(resolve));
+  await until(async () => (await call()).code !== 403);
 }
 
 test('reading one object is no watch, and no WebSocket', async () => {

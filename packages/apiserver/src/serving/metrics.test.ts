@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { until } from '@flotilla/testing';
 import { configMap, TestServer } from '../testing/api-servers.js';
 
 let server: TestServer;
@@ -64,10 +65,10 @@ test('a watch counts its events while it lasts', async () => {
   const watch = { ...labels, verb: 'WATCH', scope: 'namespace' };
   const { metadata } = (await server.call(configMaps)).json;
   const watching = server.call(`${configMaps}?watch=1&timeoutSeconds=1&resourceVersion=${metadata.resourceVersion}`);
-  while ((await metric('apiserver_longrunning_requests', watch)) !== 1) await new Promise((resolve) => setImmediate(resolve));
+  await until(async () => (await metric('apiserver_longrunning_requests', watch)) === 1);
   await server.call(configMaps, { method: 'POST', body: configMap('b', {}) });
   assert.equal((await watching).json.type, 'ADDED');
-  while ((await metric('apiserver_longrunning_requests', watch)) !== 0) await new Promise((resolve) => setImmediate(resolve));
+  await until(async () => (await metric('apiserver_longrunning_requests', watch)) === 0);
   const { group, version, resource } = watch;
   assert.equal(await metric('apiserver_watch_events_total', { group, version, resource }), 1);
   assert.equal(await metric('apiserver_watch_events_sizes_count', { group, version, resource }), 1);

@@ -5,10 +5,10 @@ import { connect as connectHttp2 } from 'node:http2';
 import { request as httpsRequest } from 'node:https';
 import { connect } from 'node:net';
 import { after, before, describe, test } from 'node:test';
+import { until } from '@flotilla/testing';
 import { WebSocket } from 'ws';
 import { configMap, TestServer, tlsOf } from '../testing/api-servers.js';
 import { adminPair } from '../testing/certificates.js';
-import { until } from '../testing/custom-resources.js';
 import { testFile } from '../testing/files.js';
 import { WebhookServer } from '../testing/webhook-server.js';
 

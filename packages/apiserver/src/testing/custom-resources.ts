@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { until } from '@flotilla/testing';
 import type { TestServer } from './api-servers.js';
 import type { Reply } from './https-call.js';
 import type { Loose } from './registries.js';
@@ -80,13 +81,4 @@ export async function establish(server: TestServer, crd: Loose): Promise<Reply> 
     (json.status?.conditions ?? []).some(({ type, status }: Loose) => type === 'Established' && status === 'True');
   await until(async () => isEstablished(await server.call(path)));
   return server.call(path);
-}
-
-/** Asks again until the answer is yes. @throws AssertionError after ten seconds */
-export async function until(condition: () => Promise<boolean>): Promise<void> {
-  const endMs = performance.now() + 10_000;
-  while (!(await condition())) {
-    assert.ok(performance.now() < endMs, 'this has not become true in time');
-    await new Promise((resolve) => setTimeout(resolve, 10));
-  }
 }

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { connect } from 'node:net';
 import { test } from 'node:test';
 import { kinds } from '@flotilla/api';
-import { eventually, FakeCluster } from './index.js';
+import { eventually } from '@flotilla/testing';
+import { FakeCluster } from './index.js';
 
 test('a request that is aborted in the middle of its body fails no test', async (t) => {
   const cluster = await FakeCluster.start();

@@ -11,12 +11,3 @@ export const testClock: Clock = {
 };
 
 export const testRandom: Random = seededRandom(1);
-
-/** Waits until `condition` holds, looking again whenever the event loop has turned. @throws after `limitMs` */
-export async function eventually(what: string, condition: () => boolean | Promise<boolean>, limitMs = 30_000): Promise<void> {
-  const untilMs = performance.now() + limitMs;
-  while (!(await condition())) {
-    if (performance.now() > untilMs) throw new Error(`did not happen within ${limitMs} ms: ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
-}

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { ManualClock, seededRandom, silentLogger } from '@flotilla/base';
-import { eventually } from '@flotilla/client/testing';
+import { eventually } from '@flotilla/testing';
 import type { Packet } from 'dns-packet';
 import { upstreamFailuresMax, upstreamQueriesMax, upstreamRestMs, upstreamTotalMs } from '../limits.js';
 import { FakeUpstream, type Reply } from '../testing/fake-upstream.js';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { silentLogger } from '@flotilla/base';
-import { eventually } from '@flotilla/client/testing';
+import { eventually } from '@flotilla/testing';
 import type { ServerAddress } from './server-address.js';
 import { keepUpstreams } from './upstreams.js';
 

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type Clock, type Random, silentLogger } from '@flotilla/base';
 import { ApiClient, loadKubeconfig } from '@flotilla/client';
+import { eventually } from '@flotilla/testing';
 import { type CommandOptions, type CommandResult, output, run } from './command.js';
-import { eventually } from './eventually.js';
 import { kubectlBinaries } from './kubectl.js';
 import type { OrdinaryUser } from './ordinary-user.js';
 

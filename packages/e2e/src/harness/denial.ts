@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { eventually } from './eventually.js';
+import { eventually } from '@flotilla/testing';
 
 const namespace = 'walled';
 /** Kept by the policy from everybody; the others are not, so that nobody but the walled pods' own rules stops anything. */

@@ -13,9 +13,8 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { findProgram, onHostNetwork } from '@flotilla/testing';
+import { eventually, findProgram, onHostNetwork } from '@flotilla/testing';
 import { output } from './command.js';
-import { eventually } from './eventually.js';
 
 const stopMs = 60_000;
 /** dockerd and containerd create these regardless of their flags. */

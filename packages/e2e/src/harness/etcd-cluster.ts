@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { eventually } from '@flotilla/testing';
 import { output } from './command.js';
-import { eventually } from './eventually.js';
 
 interface EtcdMember {
   readonly name: string;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { eventually } from './eventually.js';
+import { eventually } from '@flotilla/testing';
 import type { TestMachines } from './machines.js';
 
 /** One object after the other; each that was acknowledged is noted, with its time in milliseconds. */

@@ -5,9 +5,9 @@ import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { containerdConfiguration } from '@flotilla/kubelet/testing';
+import { eventually } from '@flotilla/testing';
 import { checkout, flotilla } from './cluster.js';
 import { type CommandResult, output, run } from './command.js';
-import { eventually } from './eventually.js';
 
 interface Machine {
   readonly name: string;

@@ -4,10 +4,9 @@ import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { TestAuthority, type TestPair } from '@flotilla/process/testing';
-import { findProgram } from '@flotilla/testing';
+import { eventually, findProgram } from '@flotilla/testing';
 import { Agent, request } from 'undici';
 import { checkout } from './cluster.js';
-import { eventually } from './eventually.js';
 import { PeerNetwork } from './peer-network.js';
 
 /** Ours, and the one that it is held against. Both take the same flags. */

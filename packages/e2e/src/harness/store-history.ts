@@ -3,7 +3,7 @@ import { silentLogger } from '@flotilla/base';
 import { systemClock, systemRandom } from '@flotilla/process';
 import { type CommittedCommand, CommittedHistory, canonical, checkKv, checkWatch, checkWatchComplete } from '@flotilla/sim';
 import { openNative, type WatchResponse } from '@flotilla/store-client';
-import { eventually } from './eventually.js';
+import { eventually } from '@flotilla/testing';
 import type { StoreCluster } from './store-cluster.js';
 import type { StoreRecorder } from './store-recorder.js';
 

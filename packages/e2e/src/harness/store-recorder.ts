@@ -3,7 +3,7 @@ import { type Command, encodeCommand } from '@flotilla/mvcc';
 import { systemClock, systemRandom } from '@flotilla/process';
 import type { KvOperation, KvOutcome, WatchRecord, WatchResponseRecord } from '@flotilla/sim';
 import { isStoreError, type KeyValueStore, openNative, type WatchStream } from '@flotilla/store-client';
-import { eventually } from './eventually.js';
+import { eventually } from '@flotilla/testing';
 
 const clientCount = 8;
 const watcherCount = 3;

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { silentLogger } from '@flotilla/base';
 import { ApiClient, loadKubeconfig } from '@flotilla/client';
 import { systemClock, systemRandom } from '@flotilla/process';
+import { eventually } from '@flotilla/testing';
 import { output } from '../harness/command.js';
-import { eventually } from '../harness/eventually.js';
 import { TestMachines } from '../harness/machines.js';
 
 export const controlPlanes = ['cp1', 'cp2', 'cp3'] as const;

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { fileRequires, isolatedNetwork, longRun, program } from '@flotilla/testing';
-import { eventually } from '../harness/eventually.js';
+import { eventually, fileRequires, isolatedNetwork, longRun, program } from '@flotilla/testing';
 import { machineHosts } from '../harness/requirements.js';
 import { type Check, deniedPackets, duplicateIdentities, leaks, lostWrites, notConverged } from './checks.js';
 import { namespace } from './objects.js';

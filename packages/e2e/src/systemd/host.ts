@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { eventually } from '@flotilla/testing';
 import { type CommandResult, output, run } from '../harness/command.js';
-import { eventually } from '../harness/eventually.js';
 
 /** `container`: systemd-nspawn, at native speed on this kernel. `vm`: QEMU emulation, with a kernel, page cache and cgroup v2 of its own. */
 export type HostKind = 'container' | 'vm';

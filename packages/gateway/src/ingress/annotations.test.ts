@@ -5,7 +5,7 @@ import { createSecureServer } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { after, before, test } from 'node:test';
 import { type Event, kinds } from '@flotilla/api';
-import { eventually } from '@flotilla/client/testing';
+import { eventually } from '@flotilla/testing';
 import { literalPrefix } from '../routing/paths.js';
 import { TestGateway } from '../testing/test-gateway.js';
 
@@ -28,9 +28,9 @@ after(() => gateway.stop());
 
 const codeOf = async (...request: Parameters<TestGateway['get']>) => (await gateway.get(...request)).code;
 
-function warned(name: string, expected: RegExp): Promise<void> {
+async function warned(name: string, expected: RegExp): Promise<void> {
   const events = () => gateway.cluster.storage.list(kinds.events, 'default') as unknown as Event[];
-  return eventually(`${name} has the event ${expected}`, () =>
+  await eventually(`${name} has the event ${expected}`, () =>
     events().some(
       ({ involvedObject, reason, message }) => involvedObject.name === name && expected.test(`${reason}: ${message}`),
     ),

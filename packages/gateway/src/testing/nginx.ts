@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { eventually } from '@flotilla/client/testing';
+import { eventually } from '@flotilla/testing';
 import type { TestGateway } from './test-gateway.js';
 
 export const nginxPorts = { http: 9_080, https: 9_443 } as const;

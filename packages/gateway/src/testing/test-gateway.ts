@@ -13,9 +13,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Ingress, kinds } from '@flotilla/api';
 import { silentLogger } from '@flotilla/base';
-import { eventually, FakeCluster, testClock, testRandom } from '@flotilla/client/testing';
+import { FakeCluster, testClock, testRandom } from '@flotilla/client/testing';
 import { createMetrics } from '@flotilla/process';
 import { TestAuthority } from '@flotilla/process/testing';
+import { eventually } from '@flotilla/testing';
 import { WebSocketServer } from 'ws';
 import { daemon, type Options } from '../main.js';
 

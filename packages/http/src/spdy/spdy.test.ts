@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { Duplex } from 'node:stream';
 import { test } from 'node:test';
 import { constants, createDeflate } from 'node:zlib';
+import { until } from '@flotilla/testing';
 import { SpdyConnection } from './connection.js';
 import { headerDictionary } from './dictionary.js';
 import { encodeFrame, type Frame, FrameReader, SpdyError } from './frames.js';
@@ -134,10 +135,6 @@ async function buffer(stream: SpdyStream): Promise<Buffer> {
   stream.on('data', (chunk: Buffer) => chunks.push(chunk));
   await once(stream, 'end');
   return Buffer.concat(chunks);
-}
-
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await new Promise(setImmediate);
 }
 
 test('streams: both ways at once, each direction ends by itself, megabytes without a window', async () => {

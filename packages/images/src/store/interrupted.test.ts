@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { silentLogger } from '@flotilla/base';
-import { requires } from '@flotilla/testing';
+import { requires, until } from '@flotilla/testing';
 import { writeTar } from '../layers/tar-writer.js';
 import { startFakeRegistry } from '../testing/fake-registry.js';
 import { realClock } from '../testing/real-clock.js';
@@ -54,7 +54,7 @@ test('a pull that was killed in the middle is finished by the next process', asy
   const killed = spawn(process.execPath, ['--input-type=module', '-e', pullProgram, dir, name], { stdio: 'ignore' });
   await stalled;
   const ended = new Promise((resolve) => killed.once('exit', resolve));
-  while (readdirSync(join(dir, 'work')).length === 0) await new Promise((resolve) => setTimeout(resolve, 5));
+  await until(() => readdirSync(join(dir, 'work')).length !== 0);
   killed.kill('SIGKILL');
   await ended;
   assert.equal(readdirSync(join(dir, 'work')).length, 1);

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import type { Lease, Node, NodeStatus } from '@flotilla/api';
 import { ManualClock, silentLogger } from '@flotilla/base';
 import type { CallOptions, Informer, ResourceClient } from '@flotilla/client';
+import { until } from '@flotilla/testing';
 import { heartbeatTimeoutMs, leaseRenewMs } from '../limits.js';
 import { NodeAgent } from './node-agent.js';
 import type { NodeFacts } from './node-object.js';
@@ -21,10 +22,6 @@ const facts = {
   },
   reserved: () => 0,
 } as unknown as NodeFacts;
-
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await new Promise((resolve) => setImmediate(resolve));
-}
 
 const readyOf = (status: NodeStatus | undefined) => status?.conditions?.find(({ type }) => type === 'Ready')?.status;
 

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { testNode, until } from '../testing/test-node.js';
+import { until } from '@flotilla/testing';
+import { testNode } from '../testing/test-node.js';
 
 test('the directory of a deleted pod without a sandbox is removed at startup', { timeout: 60_000 }, async (t) => {
   const subject = await testNode(t);

@@ -6,8 +6,9 @@ import { test } from 'node:test';
 import { type Container, type ContainerStatus, type CSIDriver, type Event, kinds, type Pod, type PodSpec } from '@flotilla/api';
 import { GrpcError } from '@flotilla/grpc';
 import { pidsWithEnvironment } from '@flotilla/runtimes/testing';
+import { until } from '@flotilla/testing';
 import { FolderDriver } from '../testing/folder-driver.js';
-import { type TestNode, testNode, until } from '../testing/test-node.js';
+import { type TestNode, testNode } from '../testing/test-node.js';
 
 const timeout = 30_000;
 

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { loseStore, testNode, until } from '../testing/test-node.js';
+import { until } from '@flotilla/testing';
+import { loseStore, testNode } from '../testing/test-node.js';
 
 for (const hasApi of [true, false]) {
   const kubelet = hasApi ? 'a running kubelet' : 'a kubelet that has never reached the API';

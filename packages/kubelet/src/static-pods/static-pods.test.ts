@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { kinds, type Pod } from '@flotilla/api';
 import { pidsWithEnvironment } from '@flotilla/runtimes/testing';
-import { loseStore, type TestNode, testNode, until } from '../testing/test-node.js';
+import { until } from '@flotilla/testing';
+import { loseStore, type TestNode, testNode } from '../testing/test-node.js';
 
 const timeout = 30_000;
 

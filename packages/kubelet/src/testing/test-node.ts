@@ -182,10 +182,6 @@ function review(request: string, body: unknown): object | undefined {
   return { spec, status: { allowed: spec.groups?.includes('system:masters') ?? false } };
 }
 
-export async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
-  while (!(await condition())) await sleep(systemClock, 10);
-}
-
 function httpsGet(options: object): Promise<{ code: number; body: string }> {
   return new Promise((resolve, reject) => {
     const sent = request({ ...options, agent: false }, (response) => {

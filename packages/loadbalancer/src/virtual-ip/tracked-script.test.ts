@@ -3,8 +3,8 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { ManualClock, silentLogger } from '@flotilla/base';
+import { until } from '@flotilla/testing';
 import { scriptUser } from './script-user.js';
 import { effectivePriority, type ScriptConfig, TrackedScript } from './tracked-script.js';
 
@@ -40,7 +40,7 @@ test('the first run decides, later ones need a streak, and a timeout is a failur
     writeFileSync(file, text);
     const finished = timers + 2;
     start();
-    while (timers < finished) await sleep(5);
+    await until(() => timers >= finished);
     return script.passes;
   };
   const next = () => clock.advance(1_000);

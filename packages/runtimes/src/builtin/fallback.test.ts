@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { longRun } from '@flotilla/testing';
-import { shell } from '../runtime-contract.js';
+import { shell } from '../testing/runtime-contract.js';
 import { mountSuite } from './testing/mount-suite.js';
 import { processSuite } from './testing/process-suite.js';
 import { outputOf, outputWith, testEngine } from './testing/subject.js';

@@ -4,15 +4,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { after, before, type TestContext, test } from 'node:test';
-import { silentLogger, sleep } from '@flotilla/base';
+import { silentLogger } from '@flotilla/base';
 import { imageArchive } from '@flotilla/images';
 import { pushImage, startRegistry } from '@flotilla/images/testing';
 import { systemClock } from '@flotilla/process';
-import { longRun, requires } from '@flotilla/testing';
+import { longRun, requires, until } from '@flotilla/testing';
 import type { ContainerConfig, ContainerSecurity } from '../runtime.js';
-import { pod, type RuntimeUnderTest, run, runtimeContract, shell, untilLog, untilState } from '../runtime-contract.js';
 import { whyNoContainerd } from '../testing/containerd.js';
 import { ContainerdHost } from '../testing/containerd-runtime.js';
+import { pod, type RuntimeUnderTest, run, runtimeContract, shell, untilLog, untilState } from '../testing/runtime-contract.js';
 import type { CriRuntime } from './cri-runtime.js';
 import { LogRotation } from './log-rotation.js';
 import { CriNodeImages } from './node-images.js';
@@ -288,7 +288,7 @@ test('a long log is continued in another file, and nothing is lost', options, as
     return Promise.all(names.map((name) => readFile(join(dir, name), 'utf8')));
   };
   while ((await readdir(dir)).length < 2) await rotation.rotate();
-  while (!(await all()).join('').includes(' over\n')) await sleep(systemClock, 20);
+  await until(async () => (await all()).join('').includes(' over\n'));
   assert.deepEqual(lines((await all()).join('')), [...Array.from({ length: 20_000 }, (_, i) => `line ${i + 1}`), 'over']);
 });
 
@@ -298,7 +298,7 @@ test('a container that uses up its memory is killed, and its status says why', o
   const id = await run(subject, { ...plain, resources: { ...plain.resources, memoryBytes: 16 * 1024 * 1024 } });
   const ended = await untilState(subject, id, 'CONTAINER_EXITED');
   assert.equal(ended.exitCode, 137);
-  while ((await subject.runtime.containerStatus(id))?.reason !== 'OOMKilled') await sleep(systemClock, 20);
+  await until(async () => (await subject.runtime.containerStatus(id))?.reason === 'OOMKilled');
 });
 
 test('a running container gets other limits', options, async (t) => {
@@ -339,7 +339,7 @@ test('a runtime that is started anew finds all containers as they were', options
   await host.containerd.stop();
   await assert.rejects(subject.runtime.containerStatus(id), /rpc error: code = Unavailable/);
   await host.containerd.start();
-  while ((await subject.runtime.status().catch(() => undefined))?.networkReady !== true) await sleep(systemClock, 50);
+  await until(async () => (await subject.runtime.status().catch(() => undefined))?.networkReady === true);
   assert.deepEqual(await subject.runtime.containerStatus(id), before);
   await subject.runtime.execSync(id, ['touch', '/go'], 5_000);
   assert.equal((await untilState(subject, id, 'CONTAINER_EXITED')).exitCode, 5);
@@ -361,7 +361,7 @@ test("the image commands reach the containerd of a kubelet's root directory", op
   const name = 'localhost/loaded:1';
   await writeFile(join(dir, 'image.tar'), imageArchive({ name, config: {}, files: [{ path: '/a', text: 'a' }] }));
   await images.load(join(dir, 'image.tar'), undefined);
-  while (!(await images.list()).some(({ repoTags }) => repoTags.includes(name))) await sleep(systemClock, 20);
+  await until(async () => (await images.list()).some(({ repoTags }) => repoTags.includes(name)));
   assert.ok((await images.remove(name))?.untagged.includes(name));
   assert.equal(await images.remove(name), undefined);
 });

@@ -7,6 +7,7 @@ import { type Logger, ManualClock, silentLogger } from '@flotilla/base';
 import { GrpcError } from '@flotilla/grpc';
 import { TestService } from '@flotilla/grpc/testing';
 import { systemClock } from '@flotilla/process';
+import { until } from '@flotilla/testing';
 import { chooseRuntime } from '../choose-runtime.js';
 import { defaultHousekeeping } from '../housekeeping.js';
 import { runtimeConnectTimeoutMs, stopRetryDelaysMs } from '../limits.js';
@@ -64,7 +65,7 @@ test('a runtime that comes later than its kubelet is waited for, one without CRI
   const { log, said } = recorder();
   const options = { nodeName: 'n', hostIp: '', rootDir: dir, cgroupRoot: '', sandboxImage: '', housekeeping, clock, log };
   const opening = openCri(socketPath, options);
-  while (said.length === 0) await new Promise(setImmediate);
+  await until(() => said.length !== 0);
   service.on(runtimeService.version, () => version);
   await service.listen(socketPath);
   clock.advance(runtimeConnectTimeoutMs / 2);
@@ -103,11 +104,11 @@ test('changes are heard of at once where the runtime tells events, and by compar
   t.after(() => relist.close());
   const heard: string[] = [];
   relist.onChange((uid) => heard.push(uid));
-  while (service.calls.length < 3) await new Promise(setImmediate);
+  await until(() => service.calls.length >= 3);
   tell();
-  while (heard.length === 0) await new Promise(setImmediate);
+  await until(() => heard.length !== 0);
   containers = [item('2', 'b', 'CONTAINER_EXITED'), item('3', 'd', 'CONTAINER_RUNNING')];
-  while (heard.length < 4) await new Promise(setImmediate);
+  await until(() => heard.length >= 4);
   assert.deepEqual(heard, ['c', 'b', 'd', 'a']);
 });
 

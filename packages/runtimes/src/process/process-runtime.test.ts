@@ -4,17 +4,18 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { silentLogger, sleep } from '@flotilla/base';
+import { silentLogger } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
+import { until } from '@flotilla/testing';
 import { containerIdVariable, readJson, type StartedRecord, shimFile, startedFile } from '../local/container-files.js';
 import { identify, isAlive, type ProcessIdentity, pidsWithEnvironment } from '../local/proc.js';
-import { pod, type RuntimeUnderTest, run, runtimeContract, shell, untilLog, untilState } from '../runtime-contract.js';
 import { stopAllContainers } from '../stop-all.js';
+import { pod, type RuntimeUnderTest, run, runtimeContract, shell, untilLog, untilState } from '../testing/runtime-contract.js';
 import { ProcessRuntime } from './process-runtime.js';
 
 /** What has been killed takes a moment to be gone. */
 async function untilGone(containerId: string): Promise<void> {
-  while (pidsWithEnvironment(`${containerIdVariable}=${containerId}`).length > 0) await sleep(systemClock, 10);
+  await until(() => pidsWithEnvironment(`${containerIdVariable}=${containerId}`).length === 0);
 }
 
 async function open(t: TestContext): Promise<RuntimeUnderTest & { containerDir(id: string): string }> {
@@ -77,7 +78,7 @@ test('a shim killed with SIGKILL takes its container along, and that counts as e
   process.kill(shim.pid, 'SIGKILL');
   const ended = await untilState(subject, id, 'CONTAINER_EXITED');
   assert.equal(ended.exitCode, 137);
-  while (isAlive(started.container)) await sleep(systemClock, 10);
+  await until(() => !isAlive(started.container));
 });
 
 test('everything killed at once: the next runtime sees it, and does not take a stranger with the same pid for it', {
@@ -129,7 +130,7 @@ test('a daemon that leaves its group and forgets its environment does not surviv
   assert.ok(isAlive(identify(daemon)!));
   const { podSandboxId } = (await subject.runtime.containerStatus(id)) ?? { podSandboxId: '' };
   await subject.runtime.stopPodSandbox(podSandboxId);
-  while (identify(daemon) !== undefined) await sleep(systemClock, 10);
+  await until(() => identify(daemon) === undefined);
 });
 
 test('a log is rotated at its size and only so many files stay', { timeout: 20_000 }, async (t) => {

@@ -4,8 +4,9 @@ import { readdirSync } from 'node:fs';
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { silentLogger, sleep } from '@flotilla/base';
+import { silentLogger } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
+import { until } from '@flotilla/testing';
 import { removeGroups } from '../builtin/cgroups.js';
 import type { CriRuntime } from '../cri/cri-runtime.js';
 import { importImage } from '../cri/import-image.js';
@@ -42,7 +43,7 @@ export class ContainerdHost {
     const common = { hostIp: '127.60.0.1', sandboxImage: '', housekeeping, clock: systemClock, log: silentLogger };
     const runtime = await openCri(containerd.socketPath, { ...common, nodeName, rootDir, cgroupRoot });
     await runtime.updateRuntimeConfig('10.199.2.0/24');
-    while (!(await runtime.status()).networkReady) await sleep(systemClock, 20);
+    await until(async () => (await runtime.status()).networkReady);
     return runtime;
   }
 

@@ -3,9 +3,7 @@ import { once } from 'node:events';
 import { existsSync, openSync, readFileSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { sleep } from '@flotilla/base';
-import { systemClock } from '@flotilla/process';
-import { feature, privileged, requires } from '@flotilla/testing';
+import { feature, privileged, requires, until } from '@flotilla/testing';
 
 const programs = ['/usr/bin/containerd', '/usr/bin/ctr', '/usr/sbin/runc', '/usr/lib/cni/ptp', '/bin/busybox'];
 
@@ -32,10 +30,10 @@ export class TestContainerd {
     const log = openSync(join(this.dir, 'log'), 'a');
     const started = spawn('containerd', ['--config', config], { stdio: ['ignore', log, log] });
     this.#process = started;
-    while (!existsSync(this.socketPath)) {
+    await until(() => {
       if (started.exitCode !== null) throw new Error(readFileSync(join(this.dir, 'log'), 'utf8'));
-      await sleep(systemClock, 20);
-    }
+      return existsSync(this.socketPath);
+    });
   }
 
   pause(): void {

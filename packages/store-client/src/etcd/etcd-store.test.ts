@@ -6,8 +6,8 @@ import { longRun, program, requires } from '@flotilla/testing';
 import { contractSuite, failoverSuite } from '../contract/index.js';
 import { openDetected } from '../detect/detected-store.js';
 import type { KeyValueStore } from '../key-value-store.js';
+import { RealEtcd } from '../testing/real-etcd.js';
 import { openEtcd } from './etcd-store.js';
-import { RealEtcd } from './real-etcd.test.js';
 
 const clock: Clock = {
   monotonicMs: () => performance.now(),

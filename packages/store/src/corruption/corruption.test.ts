@@ -2,12 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger } from '@flotilla/base';
 import { type Command, encodeCommand } from '@flotilla/mvcc';
+import { eventually } from '@flotilla/testing';
 import { Alarms } from '../alarms.js';
 import type { ClusterMember } from '../member.js';
 import { openDatabase } from '../node/level-database.js';
-import { eventually, findLeader, type MemberProcess, startCluster } from '../node/process-cluster.test.js';
 import { StateStorage } from '../node/state-storage.js';
 import { LoneMember } from '../server/lone-member.js';
+import { findLeader, type MemberProcess, startCluster } from '../testing/process-cluster.js';
 import { answerHash, checkInitially, checkMembers } from './corruption-check.js';
 import { findCorrupt, type MemberHash } from './find-corrupt.js';
 

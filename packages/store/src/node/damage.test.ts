@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { fileRequires, longRun } from '@flotilla/testing';
-import { eventually, findLeader, type MemberProcess, startCluster } from './process-cluster.test.js';
+import { eventually, fileRequires, longRun } from '@flotilla/testing';
+import { findLeader, type MemberProcess, startCluster } from '../testing/process-cluster.js';
 
 const { test } = fileRequires(longRun);
 

@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { fileRequires, longRun, program, requires } from '@flotilla/testing';
-import { eventually, findLeader, MemberProcess, startCluster } from './process-cluster.test.js';
+import { eventually, fileRequires, longRun, program, requires } from '@flotilla/testing';
+import { findLeader, MemberProcess, startCluster } from '../testing/process-cluster.js';
 
 const { test } = fileRequires(longRun);
 

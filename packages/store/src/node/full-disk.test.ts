@@ -5,8 +5,8 @@ import { mkdirSync, mkdtempSync, rmSync, statfsSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { fileRequires, privileged } from '@flotilla/testing';
-import { eventually, findLeader, type MemberProcess, startCluster } from './process-cluster.test.js';
+import { eventually, fileRequires, privileged } from '@flotilla/testing';
+import { findLeader, type MemberProcess, startCluster } from '../testing/process-cluster.js';
 
 const { test } = fileRequires(privileged);
 

@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { ConfigError, silentLogger } from '@flotilla/base';
 import { systemClock, systemRandom } from '@flotilla/process';
+import { eventually } from '@flotilla/testing';
 import { readConfig, type StoreFlags } from '../config.js';
 import type { Backend, StateMachine } from '../member.js';
 import type { MemberNode } from './member-node.js';
-import { eventually } from './process-cluster.test.js';
 import { type RunningMember, startMember } from './start-member.js';
 
 /** The smallest machine that shows order and loss: it counts commands, and keeps the last value of each key. */

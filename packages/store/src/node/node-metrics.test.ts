@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { eventually, findLeader, type MemberProcess, startCluster } from './process-cluster.test.js';
+import { eventually } from '@flotilla/testing';
+import { findLeader, type MemberProcess, startCluster } from '../testing/process-cluster.js';
 
 const facts = readFileSync(new URL('../../testdata/etcd-metrics.txt', import.meta.url), 'utf8')
   .split('\n')

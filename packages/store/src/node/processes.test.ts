@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { get } from 'node:https';
 import { type TestContext, test } from 'node:test';
 import { TestAuthority } from '@flotilla/process/testing';
-import { recordDuration } from '@flotilla/testing';
-import { eventually, findLeader, type MemberProcess, startCluster } from './process-cluster.test.js';
+import { eventually, recordDuration } from '@flotilla/testing';
+import { findLeader, type MemberProcess, startCluster } from '../testing/process-cluster.js';
 
 interface WriterReport {
   readonly acknowledged: string[];

@@ -4,7 +4,8 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { eventually, MemberProcess } from './process-cluster.test.js';
+import { eventually } from '@flotilla/testing';
+import { MemberProcess } from '../testing/process-cluster.js';
 
 const client = 'http://127.21.5.1:2379';
 const peer = 'http://127.21.5.1:2380';

@@ -9,8 +9,8 @@ import { systemClock, systemRandom } from '@flotilla/process';
 import { nativePath, nativeProtocol, openNative } from '@flotilla/store-client';
 import { openEtcd } from '@flotilla/store-client/etcd';
 import { WebSocket } from 'ws';
+import { clientTls, serveForTest } from '../testing/serve-for-test.js';
 import { LoneMember } from './lone-member.js';
-import { clientTls, serveForTest } from './serve-for-test.test.js';
 
 /*
  * A trusted authority without --client-cert-auth: etcd demands a certificate all the same, but users have to sign in.

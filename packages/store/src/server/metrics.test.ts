@@ -4,9 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { encodeCommand } from '@flotilla/mvcc';
-import { etcdctl, withEtcdctl } from './etcdctl-process.test.js';
+import { until } from '@flotilla/testing';
+import { etcdctl, withEtcdctl } from '../testing/etcdctl-process.js';
+import { serveForTest } from '../testing/serve-for-test.js';
 import { etcdVersion } from './limits.js';
-import { serveForTest } from './serve-for-test.test.js';
 
 async function serve(t: TestContext) {
   const server = await serveForTest({ quotaBytes: 5_000_000 });
@@ -84,7 +85,7 @@ test('calls are counted by method and outcome, whichever face they come through'
   const watching = await fetch(`${url}/v3/watch`, { method: 'POST', body, signal: abort.signal });
   await watching.body!.getReader().read();
   abort.abort();
-  while (member.store.watchCounts.synced > 0) await new Promise((resolve) => setImmediate(resolve));
+  await until(() => member.store.watchCounts.synced === 0);
   const watch = labels('Watch', 'Watch', 'bidi_stream');
   assert.equal(await value(`grpc_server_handled_total{${watch},grpc_code="Canceled"}`), 1);
   assert.equal(await value(`grpc_server_msg_received_total{${watch}}`), 1);

@@ -5,7 +5,7 @@ import { systemClock, systemRandom } from '@flotilla/process';
 import { openNative } from '@flotilla/store-client';
 import { openEtcd } from '@flotilla/store-client/etcd';
 import { recordingTracer } from '@flotilla/tracing/testing';
-import { serveForTest } from './serve-for-test.test.js';
+import { serveForTest } from '../testing/serve-for-test.js';
 
 const traceId = '4bf92f3577b34da6a3ce929d0e0e4736';
 const key = new Uint8Array([97]);

@@ -5,8 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { encodeCommand } from '@flotilla/mvcc';
-import { eventually, MemberProcess, startCluster } from '../node/process-cluster.test.js';
+import { eventually } from '@flotilla/testing';
 import { LoneMember } from '../server/lone-member.js';
+import { MemberProcess, startCluster } from '../testing/process-cluster.js';
 import { encodeSnapshot } from './encode-snapshot.js';
 import { writeSnapshotFile } from './snapshot-file.js';
 

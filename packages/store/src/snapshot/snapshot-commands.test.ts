@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { after, before } from 'node:test';
 import { encodeCommand } from '@flotilla/mvcc';
-import { serveForTest, testTls } from '../server/serve-for-test.test.js';
+import { serveForTest, testTls } from '../testing/serve-for-test.js';
 import { humanBytes } from './snapshot-status.js';
 
 const program = `

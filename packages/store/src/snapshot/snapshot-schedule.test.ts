@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { type Logger, ManualClock, silentLogger } from '@flotilla/base';
 import type { StoredContents } from '@flotilla/mvcc';
+import { until } from '@flotilla/testing';
 import { LoneMember } from '../server/lone-member.js';
 import { planSnapshots, snapshotName } from './schedule-plan.js';
 import { startSnapshotSchedule } from './snapshot-schedule.js';
@@ -44,10 +45,6 @@ test('when a snapshot is due, and what goes', () => {
     assert.deepEqual(planSnapshots(names, options, now), { waitMs, remove }, what);
   }
 });
-
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await new Promise((resolve) => setImmediate(resolve));
-}
 
 function start(t: TestContext, schedule: { dir?: string; log?: Logger; member?: LoneMember; clock?: ManualClock } = {}) {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-schedule-'));

@@ -6,7 +6,7 @@ import { type TestContext, test } from 'node:test';
 import { silentLogger } from '@flotilla/base';
 import { identify, isAlive, type ProcessSpec, signalProcess } from '@flotilla/cluster';
 import { systemClock, systemRandom } from '@flotilla/process';
-import { privileged, requires } from '@flotilla/testing';
+import { privileged, requires, until } from '@flotilla/testing';
 import { roleIn } from '../prober.js';
 import { ManagedProcess } from './managed-process.js';
 import { endLeftovers } from './orphans.js';
@@ -31,13 +31,6 @@ function manage(t: TestContext, script: string, entrance?: readonly string[]) {
     rmSync(folder, { recursive: true });
   });
   return { managed, folder, logFile };
-}
-
-async function until(what: () => boolean): Promise<void> {
-  for (const deadline = Date.now() + 10_000; !what(); ) {
-    assert.ok(Date.now() < deadline, `never: ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
 }
 
 test('a process that dies is started again, and one that is stopped is not', async (t) => {

@@ -3,7 +3,7 @@ import { Resolver } from 'node:dns/promises';
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { checkout, type TestCluster } from '@flotilla/e2e/harness/cluster.js';
-import { eventually } from '@flotilla/e2e/harness/eventually.js';
+import { eventually } from '@flotilla/testing';
 import type { Target } from './specs.js';
 
 const port = 5_300;

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { kinds } from '@flotilla/api';
 import { FakeCluster } from '@flotilla/client/testing';
 import { checkout } from '@flotilla/e2e/harness/cluster.js';
-import { eventually } from '@flotilla/e2e/harness/eventually.js';
 import type { TestPair } from '@flotilla/process/testing';
+import { eventually } from '@flotilla/testing';
 
 const backend = { host: '127.200.0.1', port: 8_000 } as const;
 const port = 8_443;

@@ -1,8 +1,9 @@
 // A program that runs in a machine of its own: `in-machine.js MACHINE KUBELET DIRECTORY full|quick`, with an empty KUBELET for Flotilla's.
 // It writes its rows to `DIRECTORY.json`.
+
 import { writeFileSync } from 'node:fs';
 import { kinds } from '@flotilla/api';
-import { eventually } from '@flotilla/e2e/harness/eventually.js';
+import { eventually } from '@flotilla/testing';
 import { withOneNodeCluster } from '../../comparison/kubelets/one-node-cluster.js';
 import { measureNode } from './measure-node.js';
 

@@ -1,6 +1,6 @@
 import { kinds, type Pod } from '@flotilla/api';
 import { type ApiClient, InformerFactory } from '@flotilla/client';
-import { eventually } from '@flotilla/e2e/harness/eventually.js';
+import { eventually } from '@flotilla/testing';
 
 const timeoutMs = 180_000;
 

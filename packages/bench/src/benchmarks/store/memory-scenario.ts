@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { output } from '@flotilla/e2e/harness/command.js';
-import { eventually } from '@flotilla/e2e/harness/eventually.js';
 import { StoreCluster, type StoreMember } from '@flotilla/e2e/harness/store-cluster.js';
+import { eventually } from '@flotilla/testing';
 import { processUsage } from '../measuring/process-usage.js';
 import type { Report } from '../measuring/report.js';
 import { median } from '../measuring/statistics.js';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { kinds } from '@flotilla/api';
-import { eventually } from '@flotilla/e2e/harness/eventually.js';
+import { eventually } from '@flotilla/testing';
 import { ControlLoops } from '../../servers/control-loops.js';
 import { requiredProgram, type Subject } from '../../servers/programs.js';
 import { ServerUnderTest } from '../../servers/server-under-test.js';

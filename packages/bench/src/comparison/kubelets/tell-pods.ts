@@ -1,6 +1,6 @@
 import { kinds } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
-import { eventually } from '@flotilla/e2e/harness/eventually.js';
+import { eventually } from '@flotilla/testing';
 import type { Telling } from '../tell-stories.js';
 import { type ClusterOptions, withOneNodeCluster } from './one-node-cluster.js';
 import { type PodStory, PodTeller } from './pod-teller.js';

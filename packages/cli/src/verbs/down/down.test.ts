@@ -8,6 +8,7 @@ import { type TestContext, test } from 'node:test';
 import { flotillaCommand, identify, localCluster, StateDir } from '@flotilla/cluster';
 import { ensureClusterPki } from '@flotilla/cluster/generate-pki';
 import { ControlClient } from '@flotilla/supervisor';
+import { until } from '@flotilla/testing';
 import { stopCluster } from './stop-cluster.js';
 
 const timeout = 60_000;
@@ -26,10 +27,10 @@ async function supervise(t: TestContext): Promise<{ readonly state: StateDir; re
     rmSync(state.root, { recursive: true, force: true });
     rmSync(state.sockets, { recursive: true, force: true });
   });
-  while ((await new ControlClient(state).processes()) === undefined) {
+  await until(async () => {
     assert.equal(supervisor.exitCode, null);
-    await new Promise((resolve) => setTimeout(resolve, 20));
-  }
+    return (await new ControlClient(state).processes()) !== undefined;
+  });
   return { state, supervisor };
 }
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type ConfigMap, kinds, type Secret } from '@flotilla/api';
-import { eventually } from '@flotilla/client/testing';
+import { eventually } from '@flotilla/testing';
 import { startControllers } from '../../testing/running-controllers.js';
 import { tokenCleanerController } from './cleaner.js';
 import { bootstrapSignerController } from './signer.js';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type CronJob, type CronJobSpec, type Job, kinds, type Persisted } from '@flotilla/api';
-import { eventually } from '@flotilla/client/testing';
 import { controllerReference } from '@flotilla/controller-kit';
+import { eventually } from '@flotilla/testing';
 import { startControllers } from '../../testing/running-controllers.js';
 import { ttlAfterFinishedController } from '../ttl-after-finished/index.js';
 import { cronJobController } from './index.js';

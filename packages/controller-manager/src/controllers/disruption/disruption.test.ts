@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, test } from 'node:test';
 import { type KubernetesObject, kinds, type OwnerReference, type PodDisruptionBudget } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
-import { eventually, type FakeCluster } from '@flotilla/client/testing';
+import type { FakeCluster } from '@flotilla/client/testing';
+import { eventually } from '@flotilla/testing';
 import { type RunningControllers, startControllers } from '../../testing/running-controllers.js';
 import { disruptionController } from './index.js';
 

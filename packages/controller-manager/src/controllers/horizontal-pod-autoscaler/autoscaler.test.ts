@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { customDefinition, type Deployment, type KubernetesObject, kinds, type V2HorizontalPodAutoscaler } from '@flotilla/api';
-import { eventually } from '@flotilla/client/testing';
+import { eventually } from '@flotilla/testing';
 import { ready, runPods } from '../../testing/run-pods.js';
 import { startControllers } from '../../testing/running-controllers.js';
 import { deploymentController } from '../deployment/index.js';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, test } from 'node:test';
 import { type Job, type JobSpec, kinds, type Persisted, type Pod, type PodStatus } from '@flotilla/api';
-import { eventually } from '@flotilla/client/testing';
+import { eventually } from '@flotilla/testing';
 import { ended, ready, runPods } from '../../testing/run-pods.js';
 import { type RunningControllers, startControllers } from '../../testing/running-controllers.js';
 import { garbageCollector } from '../garbage-collector/index.js';

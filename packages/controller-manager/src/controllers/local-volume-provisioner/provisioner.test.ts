@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, test } from 'node:test';
 import { type Event, kinds, type Persisted, type PersistentVolume, type PersistentVolumeClaim } from '@flotilla/api';
-import { eventually } from '@flotilla/client/testing';
+import { eventually } from '@flotilla/testing';
 import { type RunningControllers, startControllers } from '../../testing/running-controllers.js';
 import { persistentVolumeBinderController } from '../persistentvolume-binder/index.js';
 import { localVolumeProvisioner } from './index.js';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, test } from 'node:test';
 import { kinds, type Persisted, type PersistentVolume, type PersistentVolumeClaim, type Pod } from '@flotilla/api';
-import { eventually } from '@flotilla/client/testing';
+import { eventually } from '@flotilla/testing';
 import { type RunningControllers, startControllers } from '../../testing/running-controllers.js';
 import { ephemeralVolumeController } from '../ephemeral-volume/index.js';
 import { persistentVolumeExpanderController } from '../persistentvolume-expander/index.js';

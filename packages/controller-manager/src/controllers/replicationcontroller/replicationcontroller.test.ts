@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { kinds, type Pod, type ReplicationController } from '@flotilla/api';
-import { eventually } from '@flotilla/client/testing';
+import { eventually } from '@flotilla/testing';
 import { runPods } from '../../testing/run-pods.js';
 import { startControllers } from '../../testing/running-controllers.js';
 import { replicationControllerController } from './index.js';

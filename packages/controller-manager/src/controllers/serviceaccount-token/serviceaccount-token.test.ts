@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { createPublicKey, generateKeyPairSync, type KeyObject, verify } from 'node:crypto';
 import { test } from 'node:test';
 import { kinds, type Secret } from '@flotilla/api';
-import { eventually } from '@flotilla/client/testing';
+import { eventually } from '@flotilla/testing';
 import { startControllers } from '../../testing/running-controllers.js';
 import { serviceAccountTokenController } from './index.js';
 import { tokenSigner } from './sign-token.js';

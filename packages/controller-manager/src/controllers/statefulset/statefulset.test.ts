@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, test } from 'node:test';
 import { type ControllerRevision, kinds, type Persisted, type Pod, type StatefulSet, type StatefulSetSpec } from '@flotilla/api';
-import { eventually } from '@flotilla/client/testing';
+import { eventually } from '@flotilla/testing';
 import { runPods } from '../../testing/run-pods.js';
 import { type RunningControllers, startControllers } from '../../testing/running-controllers.js';
 import { garbageCollector } from '../garbage-collector/index.js';

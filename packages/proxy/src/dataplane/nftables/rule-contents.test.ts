@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { nothing, renderChanges } from '../../kernel-table/contents.js';
 import type { Rule } from '../../plan/rule.js';
-import { testRule } from '../data-plane-contract.test.js';
+import { testRule } from '../../testing/data-plane-contract.js';
 import { ruleContents } from './rule-contents.js';
 
 const a = { ip: '10.244.1.2', port: 8080 };

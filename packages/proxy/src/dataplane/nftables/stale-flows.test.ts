@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { testRule } from '../data-plane-contract.test.js';
+import { testRule } from '../../testing/data-plane-contract.js';
 import { parseFlows, staleFlows } from './stale-flows.js';
 
 const listed = `udp      17 28 src=10.244.1.3 dst=10.96.0.10 sport=4000 dport=53 src=10.244.1.2 dst=10.244.1.3 sport=5353 dport=4000 mark=0 use=1

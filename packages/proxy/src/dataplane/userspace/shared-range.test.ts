@@ -6,7 +6,7 @@ import { parseIpv4Range, seededRandom, silentLogger } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
 import type { Rule } from '../../plan/rule.js';
 import { SyncLoop } from '../../sync-loop.js';
-import { testRule } from '../data-plane-contract.test.js';
+import { testRule } from '../../testing/data-plane-contract.js';
 import { openUserspace } from './open-userspace.js';
 
 const deps = { clock: systemClock, random: seededRandom(1), log: silentLogger };

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { type TestContext, test } from 'node:test';
 import { ManualClock, seededRandom, silentLogger } from '@flotilla/base';
 import { udpIdleMs } from '../../limits.js';
-import { testRule } from '../data-plane-contract.test.js';
+import { testRule } from '../../testing/data-plane-contract.js';
 import { UdpPort } from './udp-port.js';
 
 async function socketAt(t: TestContext, address: string) {

@@ -3,8 +3,8 @@ import { type TestContext, test } from 'node:test';
 import { seededRandom, silentLogger } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
 import { targetKey } from '../../plan/rule.js';
+import { type ContractNetwork, testDataPlane, testRule } from '../../testing/data-plane-contract.js';
 import { Sockets } from '../../testing/sockets.js';
-import { type ContractNetwork, testDataPlane, testRule } from '../data-plane-contract.test.js';
 import { UserspaceDataPlane } from './userspace.js';
 
 const service = '127.72.0.1';

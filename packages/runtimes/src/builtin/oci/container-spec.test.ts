@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ContainerSecurity } from '../../runtime.js';
-import { shell } from '../../runtime-contract.js';
+import { shell } from '../../testing/runtime-contract.js';
 import { allCapabilities } from './capabilities.js';
 import { containerSpec, type SpecInput } from './container-spec.js';
 import type { Host } from './host.js';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { shell } from '../../runtime-contract.js';
+import { shell } from '../../testing/runtime-contract.js';
 import { findUser } from './image-user.js';
 import { parseSeccompProfile } from './seccomp-profile.js';
 import { seLinuxLabels } from './selinux.js';

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { promisify } from 'node:util';
 import { mountsBelow, readMounts } from '../../mount-table.js';
-import { logTexts, pod, run, shell, untilLog, untilState } from '../../runtime-contract.js';
+import { logTexts, pod, run, shell, untilLog, untilState } from '../../testing/runtime-contract.js';
 import { type EngineTest, outputOf, outputWith } from './subject.js';
 
 const command = promisify(execFile);

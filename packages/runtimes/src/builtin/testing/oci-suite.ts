@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { pod, run, shell, untilState } from '../../runtime-contract.js';
+import { pod, run, shell, untilState } from '../../testing/runtime-contract.js';
 import { cgroups, type EngineTest, outputOf, outputWith } from './subject.js';
 
 /** What runc and crun provide, and the fallback does not. */

@@ -6,7 +6,7 @@ import { text } from 'node:stream/consumers';
 import { systemClock } from '@flotilla/process';
 import { readRecord } from '../../local/container-files.js';
 import { StopDeadline } from '../../runtime.js';
-import { logTexts, pod, run, shell, untilLog, untilState } from '../../runtime-contract.js';
+import { logTexts, pod, run, shell, untilLog, untilState } from '../../testing/runtime-contract.js';
 import { cgroups, type EngineTest, outputOf, outputWith } from './subject.js';
 
 /** Users, privileges, signals and streams: what every engine provides. */

@@ -12,9 +12,9 @@ import { feature, privileged, program, type Requirement, requires } from '@floti
 import { defaultHousekeeping } from '../../housekeeping.js';
 import { mountsBelow, readMounts } from '../../mount-table.js';
 import type { ContainerConfig, ContainerSecurity, ImageSpec } from '../../runtime.js';
-import { logTexts, type RuntimeUnderTest, run, runtimeContract, shell, untilState } from '../../runtime-contract.js';
 import { stopAllContainers } from '../../stop-all.js';
 import { busyboxFiles, makeBusyboxImages } from '../../testing/busybox-images.js';
+import { logTexts, type RuntimeUnderTest, run, runtimeContract, shell, untilState } from '../../testing/runtime-contract.js';
 import { BuiltinRuntime } from '../builtin-runtime.js';
 import { canLimitResources } from '../cgroup-support.js';
 

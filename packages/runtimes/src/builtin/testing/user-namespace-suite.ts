@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { feature, program } from '@flotilla/testing';
 import { mountsBelow, readMounts } from '../../mount-table.js';
 import type { ContainerConfig, PodSandboxConfig } from '../../runtime.js';
-import { logTexts, pod, type RuntimeUnderTest, shell, untilState } from '../../runtime-contract.js';
+import { logTexts, pod, type RuntimeUnderTest, shell, untilState } from '../../testing/runtime-contract.js';
 import { readHost } from '../oci/host.js';
 import { supportsUserNamespaces } from '../user-namespace.js';
 import type { EngineTest } from './subject.js';

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { pick, type Random, randomInt, seededRandom } from '@flotilla/base';
 import { longRun, program, requires } from '@flotilla/testing';
-import { serveForTest } from '../serve-for-test.test.js';
-import { startEtcd } from '../start-etcd.test.js';
+import { serveForTest } from '../../testing/serve-for-test.js';
+import { startEtcd } from '../../testing/start-etcd.js';
 
 /*
  * Users and roles changed by chance, on a real etcd and on our store, while those users read and write: the answers have

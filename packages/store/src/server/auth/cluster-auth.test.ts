@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { eventually, findLeader, type MemberProcess, startCluster } from '../../node/process-cluster.test.js';
+import { eventually } from '@flotilla/testing';
+import { findLeader, type MemberProcess, startCluster } from '../../testing/process-cluster.js';
 
 const b64 = (text: string) => Buffer.from(text).toString('base64');
 

@@ -4,8 +4,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import test from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { longRun, program, requires } from '@flotilla/testing';
-import { serveForTest, testTls } from '../serve-for-test.test.js';
-import { startEtcd } from '../start-etcd.test.js';
+import { serveForTest, testTls } from '../../testing/serve-for-test.js';
+import { startEtcd } from '../../testing/start-etcd.js';
 
 /*
  * A story of etcdctl commands, told to a real etcd and to our store: what is printed has to be the same, word for word.

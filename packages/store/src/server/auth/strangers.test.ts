@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { type AuthRequest, encodeCommand } from '@flotilla/mvcc';
+import { serveForTest } from '../../testing/serve-for-test.js';
 import { streamCalls, unaryCalls } from '../etcd/calls.js';
 import { LoneMember } from '../lone-member.js';
-import { serveForTest } from '../serve-for-test.test.js';
 
 /*
  * Whatever is added to the table of calls: once users have to sign in, it asks who calls, and what that user may do.

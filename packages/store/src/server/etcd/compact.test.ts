@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { encodeCommand } from '@flotilla/mvcc';
-import { GrpcClient } from '../grpc/grpc-client.test.js';
-import { serveForTest } from '../serve-for-test.test.js';
+import { GrpcClient } from '../../testing/grpc-client.js';
+import { serveForTest } from '../../testing/serve-for-test.js';
 
 test('a physical compaction is answered when the space is there again, another one at once', { timeout: 20_000 }, async (t) => {
   const server = await serveForTest();

@@ -4,11 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { encodeCommand } from '@flotilla/mvcc';
+import { until } from '@flotilla/testing';
 import { TrailingDigest } from '../../snapshot/trailing-digest.js';
-import { etcdctl, withEtcdctl } from '../etcdctl-process.test.js';
-import { GrpcClient } from '../grpc/grpc-client.test.js';
+import { etcdctl, withEtcdctl } from '../../testing/etcdctl-process.js';
+import { GrpcClient } from '../../testing/grpc-client.js';
+import { serveForTest } from '../../testing/serve-for-test.js';
 import { LoneMember } from '../lone-member.js';
-import { serveForTest } from '../serve-for-test.test.js';
 
 async function serve(t: TestContext, quotaBytes = 0) {
   const server = await serveForTest({ quotaBytes });
@@ -197,7 +198,7 @@ test('a snapshot streams, tells what is left, and stops with its client', async 
   const slow = await fetch(`${url}/v3/maintenance/snapshot`, { method: 'POST', body: '{}', signal: abort.signal });
   await slow.body!.getReader().read();
   abort.abort();
-  while (!ended) await new Promise((resolve) => setImmediate(resolve));
+  await until(() => ended);
   assert.ok(sent < 200, `${sent} entries were read for a client that took one message`);
 });
 

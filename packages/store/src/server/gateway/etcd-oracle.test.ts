@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { pick, type Random, randomInt, seededRandom } from '@flotilla/base';
 import { longRun, program, requires } from '@flotilla/testing';
-import { serveForTest } from '../serve-for-test.test.js';
-import { startEtcd } from '../start-etcd.test.js';
+import { serveForTest } from '../../testing/serve-for-test.js';
+import { startEtcd } from '../../testing/start-etcd.js';
 
 /*
  * The same requests, made up by chance, go to a real etcd and to our store: the answers have to be the same, byte for

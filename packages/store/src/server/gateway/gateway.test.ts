@@ -5,8 +5,9 @@ import { connect } from 'node:net';
 import test, { after, before } from 'node:test';
 import { StoreError } from '@flotilla/mvcc';
 import { nativePath } from '@flotilla/store-client';
+import { until } from '@flotilla/testing';
+import { clientTls, serveForTest } from '../../testing/serve-for-test.js';
 import { LoneMember } from '../lone-member.js';
-import { clientTls, serveForTest } from '../serve-for-test.test.js';
 
 const b64 = (text: string) => Buffer.from(text).toString('base64');
 
@@ -111,7 +112,7 @@ test('a watch streams one line per revision until the client leaves', async () =
   assert.deepEqual(await line(), { result: { header: header(8), events: [deleted] } });
   assert.equal(server.member.store.watchCounts.synced, 1);
   abort.abort();
-  while (server.member.store.watchCounts.synced > 0) await new Promise((resolve) => setImmediate(resolve));
+  await until(() => server.member.store.watchCounts.synced === 0);
 });
 
 test('a watch of what is compacted is told so', async () => {

@@ -4,13 +4,13 @@ import { connect } from 'node:net';
 import test from 'node:test';
 import type { AbortSignalLike } from '@flotilla/base';
 import type { ApplyResult } from '@flotilla/mvcc';
-import { probe, requires } from '@flotilla/testing';
+import { probe, requires, until } from '@flotilla/testing';
 import { credentials } from '@grpc/grpc-js';
 import type { MemberStatus } from '../../member.js';
+import { GrpcClient, type Message } from '../../testing/grpc-client.js';
+import { framed, keyHex, RawClient } from '../../testing/raw-client.js';
+import { clientTls, serveForTest } from '../../testing/serve-for-test.js';
 import { LoneMember } from '../lone-member.js';
-import { clientTls, serveForTest } from '../serve-for-test.test.js';
-import { GrpcClient, type Message } from './grpc-client.test.js';
-import { framed, keyHex, RawClient } from './raw-client.test.js';
 
 const timeout = 60_000;
 const kv = 'etcdserverpb.KV';
@@ -47,10 +47,6 @@ class LeaderlessMember extends LoneMember {
   override status(): MemberStatus {
     return { ...super.status(), ...(this.leaderless && { leader: 0n }) };
   }
-}
-
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await new Promise((resolve) => setImmediate(resolve));
 }
 
 async function withServer(

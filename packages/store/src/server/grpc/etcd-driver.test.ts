@@ -3,8 +3,8 @@ import { systemClock, systemRandom } from '@flotilla/process';
 import type { KeyValueStore } from '@flotilla/store-client';
 import { contractSuite, failoverSuite } from '@flotilla/store-client/contract';
 import { openEtcd } from '@flotilla/store-client/etcd';
+import { clientTls, serveForTest } from '../../testing/serve-for-test.js';
 import { LoneMember } from '../lone-member.js';
-import { clientTls, serveForTest } from '../serve-for-test.test.js';
 
 const connect = (endpoints: readonly string[]): KeyValueStore =>
   openEtcd({ endpoints, clock: systemClock, random: { next: () => 0 }, log: silentLogger });

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import test from 'node:test';
 import { program, requires } from '@flotilla/testing';
-import { serveForTest } from '../serve-for-test.test.js';
-import { startEtcd } from '../start-etcd.test.js';
+import { serveForTest } from '../../testing/serve-for-test.js';
+import { startEtcd } from '../../testing/start-etcd.js';
 
 /* Stock etcdctl, given a real etcd and our store: what it prints, complains of and ends with has to be the same. */
 

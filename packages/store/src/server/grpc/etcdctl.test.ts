@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import test, { after, before } from 'node:test';
 import { program, requires } from '@flotilla/testing';
-import { serveForTest, testTls } from '../serve-for-test.test.js';
+import { serveForTest, testTls } from '../../testing/serve-for-test.js';
 
 const options = { timeout: 30_000, ...requires(program('etcdctl')) };
 

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import test, { after, before } from 'node:test';
 import { encodeCommand } from '@flotilla/mvcc';
 import { etcdProtoFiles } from '@flotilla/store-client';
+import { until } from '@flotilla/testing';
 import {
   type ClientDuplexStream,
   credentials,
@@ -11,7 +12,7 @@ import {
   type ServiceClientConstructor,
 } from '@grpc/grpc-js';
 import { loadSync } from '@grpc/proto-loader';
-import { serveForTest } from '../serve-for-test.test.js';
+import { serveForTest } from '../../testing/serve-for-test.js';
 
 type Message = Record<string, unknown>;
 type Call = (request: Message, done: (error: Error | null, response: Message) => void) => void;
@@ -101,7 +102,7 @@ test('a watch stream multiplexes watches, cancels them one by one, and tells pro
   assert.deepEqual([cancelled['watch_id'], cancelled['canceled']], ['7', true]);
   assert.equal(server.member.store.watchCounts.synced, 1);
   stream.cancel();
-  while (server.member.store.watchCounts.synced > 0) await new Promise((resolve) => setImmediate(resolve));
+  await until(() => server.member.store.watchCounts.synced === 0);
 });
 
 test('a watch that nobody reads costs no memory, and misses nothing', { timeout: 20_000 }, async () => {

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import test from 'node:test';
 import { type Random, randomInt, seededRandom, silentLogger } from '@flotilla/base';
-import { serveForTest } from '../serve-for-test.test.js';
-import { GrpcClient } from './grpc-client.test.js';
+import { GrpcClient } from '../../testing/grpc-client.js';
+import { serveForTest } from '../../testing/serve-for-test.js';
 
 const seed = Number(process.env['SEED'] ?? 1);
 const bytes = (text: string) => Buffer.from(text);

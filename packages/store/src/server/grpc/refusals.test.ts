@@ -4,11 +4,11 @@ import { createServer } from 'node:net';
 import test, { after, before } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { program, requires } from '@flotilla/testing';
-import { serveForTest } from '../serve-for-test.test.js';
-import { startEtcd } from '../start-etcd.test.js';
+import { assertOk, framed, keyHex, put, RawClient, range } from '../../testing/raw-client.js';
+import { serveForTest } from '../../testing/serve-for-test.js';
+import { startEtcd } from '../../testing/start-etcd.js';
 import { Http2Connection } from './http2/connection.js';
 import type { Header } from './http2/hpack-decoder.js';
-import { assertOk, framed, keyHex, put, RawClient, range } from './raw-client.test.js';
 import { OutputTurns, SocketOutput } from './socket-output.js';
 
 let server: Awaited<ReturnType<typeof serveForTest>>;

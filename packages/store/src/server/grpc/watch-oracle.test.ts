@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { pick, type Random, randomInt, seededRandom } from '@flotilla/base';
 import { program, requires } from '@flotilla/testing';
-import { serveForTest } from '../serve-for-test.test.js';
-import { startEtcd } from '../start-etcd.test.js';
-import { type DuplexTestStream, GrpcClient, type Message } from './grpc-client.test.js';
+import { type DuplexTestStream, GrpcClient, type Message } from '../../testing/grpc-client.js';
+import { serveForTest } from '../../testing/serve-for-test.js';
+import { startEtcd } from '../../testing/start-etcd.js';
 
 /*
  * The same history and the same watches, made up by chance, in a real etcd and in our store: each watch has to get the

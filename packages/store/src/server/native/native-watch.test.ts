@@ -14,8 +14,8 @@ import {
   watchWindowBytes,
 } from '@flotilla/store-client';
 import { WebSocket } from 'ws';
+import { serveForTest } from '../../testing/serve-for-test.js';
 import { LoneMember } from '../lone-member.js';
-import { serveForTest } from '../serve-for-test.test.js';
 
 const options = { timeout: 30_000 };
 const bytes = (text: string) => new Uint8Array(Buffer.from(text));

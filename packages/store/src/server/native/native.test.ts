@@ -14,9 +14,10 @@ import {
   readFrames,
 } from '@flotilla/store-client';
 import { contractSuite, failoverSuite } from '@flotilla/store-client/contract';
+import { until } from '@flotilla/testing';
 import { WebSocket } from 'ws';
+import { clientTls, serveForTest } from '../../testing/serve-for-test.js';
 import { LoneMember } from '../lone-member.js';
-import { clientTls, serveForTest } from '../serve-for-test.test.js';
 
 const bytes = (text: string) => new Uint8Array(Buffer.from(text));
 const key = bytes('a');
@@ -202,7 +203,7 @@ test('a member without a leader is left for another one, and may still answer wh
     hastyClock,
   );
   const writes = [kv.put({ key, value: bytes('1') }), kv.put({ key: bytes('b'), value: bytes('2') })];
-  while (leaderless.held.length < 2) await new Promise((resolve) => setImmediate(resolve));
+  await until(() => leaderless.held.length >= 2);
   await new Promise<void>((resolve) => hastyClock.after(2_000, resolve)); // as long as a member waits for a leader
   leaderless.held[0]!();
   assert.equal((await writes[0]!).revision, 2, 'executed by the other member');

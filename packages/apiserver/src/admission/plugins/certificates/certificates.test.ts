@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { fileRequires, program } from '@flotilla/testing';
+import { fileRequires, program, until } from '@flotilla/testing';
 import { certificateBlocks } from '../../../auth/certificate-blocks.js';
 import { type Call, TestServer } from '../../../testing/api-servers.js';
 import { serverPair } from '../../../testing/certificates.js';
@@ -51,7 +51,7 @@ before(async () => {
     assert.equal((await server.call(`${rbac}/clusterroles`, { method: 'POST', body: role })).code, 201);
     assert.equal((await server.call(`${rbac}/clusterrolebindings`, { method: 'POST', body: binding })).code, 201);
   }
-  while ((await server.call(signers, as('sam'))).code !== 200) await new Promise((resolve) => setImmediate(resolve));
+  await until(async () => (await server.call(signers, as('sam'))).code === 200);
 });
 after(() => server.close());
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { data, frame, headers, post, preface, ScriptedClient, settings, uint32 } from '../../../testing/scripted-client.js';
 import { frameFlags as flags, frameTypes as types } from './frames.js';
 import { encodeHeaders } from './hpack-encoder.js';
 import {
@@ -12,7 +13,6 @@ import {
   uselessFramesMax,
   uselessFramesPeriodMs,
 } from './limits.js';
-import { data, frame, headers, post, preface, ScriptedClient, settings, uint32 } from './scripted-client.test.js';
 
 const endStream = flags.endStream;
 const endHeaders = flags.endHeaders;

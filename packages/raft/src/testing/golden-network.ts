@@ -1,5 +1,5 @@
-import { describeMessage } from './golden-member.test.js';
-import type { Message, NodeId } from './index.js';
+import type { Message, NodeId } from '../index.js';
+import { describeMessage } from './golden-member.js';
 
 export interface DescribedMessage {
   readonly message: Message;

@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
+import { eventually } from '@flotilla/testing';
 
 const program = `
   const { runDaemon } = await import('@flotilla/process');
@@ -123,19 +124,6 @@ export function startCluster(
     if (where.folder === undefined) rmSync(folder, { recursive: true, force: true });
   });
   return members;
-}
-
-/** Tries until it works. @throws the last failure after `timeoutMs` */
-export async function eventually<T>(attempt: () => Promise<T>, timeoutMs = 60_000): Promise<T> {
-  const deadlineMs = Date.now() + timeoutMs;
-  for (;;) {
-    try {
-      return await attempt();
-    } catch (error) {
-      if (Date.now() > deadlineMs) throw error;
-      await new Promise((resolve) => setTimeout(resolve, 20));
-    }
-  }
 }
 
 export function findLeader(members: readonly MemberProcess[]): Promise<MemberProcess> {

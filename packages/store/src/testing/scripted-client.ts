@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { Http2Connection } from './connection.js';
-import { clientPreface, frameFlags, frameHeaderBytes, frameTypes, writeFrameHead } from './frames.js';
-import { HpackDecoder } from './hpack-decoder.js';
-import { encodeHeaders } from './hpack-encoder.js';
-import type { RequestHead } from './request-head.js';
-import type { Stream } from './stream.js';
+import { Http2Connection } from '../server/grpc/http2/connection.js';
+import { clientPreface, frameFlags, frameHeaderBytes, frameTypes, writeFrameHead } from '../server/grpc/http2/frames.js';
+import { HpackDecoder } from '../server/grpc/http2/hpack-decoder.js';
+import { encodeHeaders } from '../server/grpc/http2/hpack-encoder.js';
+import type { RequestHead } from '../server/grpc/http2/request-head.js';
+import type { Stream } from '../server/grpc/http2/stream.js';
 
 /** A frame as tests write it: type, flags, stream, payload. */
 export function frame(type: number, flags: number, streamId: number, payload: Uint8Array = Buffer.alloc(0)): Buffer {

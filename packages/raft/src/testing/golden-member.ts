@@ -10,7 +10,7 @@ import {
   type Ready,
   type Role,
   type Write,
-} from './index.js';
+} from '../index.js';
 
 /** Part of the golden tests (golden.test.ts): one member with a disk, that tells in words what it does. */
 export class GoldenMember {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import type { DataPlane } from '../dataplane/data-plane.js';
 import { type Rule, type Target, targetKey } from '../plan/rule.js';
-import type { Sockets } from '../testing/sockets.js';
-import type { DataPlane } from './data-plane.js';
+import type { Sockets } from './sockets.js';
 
 /** Where the suite puts a Service, who answers and who calls. */
 export interface ContractNetwork {

@@ -1,6 +1,6 @@
-import { describeConf, describeEntry, GoldenMember } from './golden-member.test.js';
-import { type DescribedMessage, GoldenNetwork } from './golden-network.test.js';
-import type { ConfChangeStep, NodeId } from './index.js';
+import type { ConfChangeStep, NodeId } from '../index.js';
+import { describeConf, describeEntry, GoldenMember } from './golden-member.js';
+import { type DescribedMessage, GoldenNetwork } from './golden-network.js';
 
 type Verb = (cluster: GoldenCluster, args: string[]) => void;
 

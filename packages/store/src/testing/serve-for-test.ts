@@ -3,8 +3,8 @@ import { createMetrics, systemClock, systemRandom } from '@flotilla/process';
 import { TestAuthority } from '@flotilla/process/testing';
 import type { Tracer } from '@flotilla/tracing';
 import { Alarms } from '../alarms.js';
-import { serveClients } from './index.js';
-import { LoneMember } from './lone-member.js';
+import { serveClients } from '../server/index.js';
+import { LoneMember } from '../server/lone-member.js';
 
 let made: ReturnType<typeof makeTls> | undefined;
 
@@ -71,7 +71,7 @@ export async function serveForTest(
     tracer: options.tracer,
   });
   const { port } = server.addresses[0]!;
-  const metricsUrl = `http://127.0.0.1:${server.addresses[1]!.port}`;
+  const metricsUrl = `http://127.0.0.1:${server.addresses[1]?.port}`;
   const url = `${scheme}://127.0.0.1:${port}`;
   member.clientUrls.push(url);
   return { member, port, url, metricsUrl, close: () => server.close() };

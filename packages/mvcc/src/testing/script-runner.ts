@@ -1,4 +1,3 @@
-import { describeAuth, parseAuth } from './auth/auth-script.test.js';
 import {
   type Alarm,
   type AlarmType,
@@ -21,7 +20,8 @@ import {
   type Watcher,
   type WatchRequest,
   type WatchResponse,
-} from './index.js';
+} from '../index.js';
+import { describeAuth, parseAuth } from './auth-script.js';
 
 interface ScriptWatch {
   readonly watcher: Watcher;
@@ -162,7 +162,7 @@ function options(words: readonly string[]): Map<string, string> {
 }
 
 /** `key`, `prefix*`, `from..` or `from..end` */
-export function parseSpan(word: string): { key: Uint8Array; rangeEnd?: Uint8Array } {
+function parseSpan(word: string): { key: Uint8Array; rangeEnd?: Uint8Array } {
   if (word.endsWith('*')) {
     const prefix = bytes(word.slice(0, -1));
     return prefix.length === 0
@@ -274,7 +274,7 @@ function parseWatch([span = '', ...words]: readonly string[]): WatchRequest {
   return { ...parseSpan(span), startRevision: Number(set.get('from') ?? 0), prevKv: set.has('prev'), filters };
 }
 
-export function describeKeyValue(kv: KeyValue): string {
+function describeKeyValue(kv: KeyValue): string {
   const lease = kv.lease === 0n ? '' : ` lease=${kv.lease}`;
   return `${binaryString(kv.key)}=${binaryString(kv.value)} (create ${kv.createRevision}, mod ${kv.modRevision}, version ${kv.version}${lease})`;
 }

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { type Clock, sleep } from '@flotilla/base';
+import type { Clock } from '@flotilla/base';
+import { eventually } from '@flotilla/testing';
 import {
   type ContainerConfig,
   type ContainerRuntime,
@@ -10,7 +11,7 @@ import {
   type PodSandboxConfig,
   RuntimeError,
   StopDeadline,
-} from './runtime.js';
+} from '../runtime.js';
 
 /** One implementation under test. `reopen` stands for a kubelet that was killed and comes back: same records, new process. */
 export interface RuntimeUnderTest {
@@ -310,21 +311,21 @@ export async function run(
   return id;
 }
 
-export async function untilState(
-  { runtime, clock }: Pick<RuntimeUnderTest, 'runtime' | 'clock'>,
+export function untilState(
+  { runtime }: Pick<RuntimeUnderTest, 'runtime'>,
   id: string,
   state: ContainerStatus['state'],
 ): Promise<ContainerStatus> {
-  for (;;) {
+  return eventually(`container ${id} is ${state}`, async () => {
     const status = await runtime.containerStatus(id);
     assert.ok(status !== undefined);
-    if (status.state === state) return status;
-    await sleep(clock, 10);
-  }
+    assert.equal(status.state, state);
+    return status;
+  });
 }
 
 export async function untilLog(subject: Pick<RuntimeUnderTest, 'clock'>, config: ContainerConfig, text: string): Promise<void> {
-  while (!(await logTexts(subject, config)).includes(text)) await sleep(subject.clock, 10);
+  await eventually(`the log contains "${text}"`, async () => (await logTexts(subject, config)).includes(text));
 }
 
 function deadlineIn({ clock }: RuntimeUnderTest, ms: number): StopDeadline {

@@ -1,0 +1,79 @@
+import { inspect } from 'node:util';
+
+/** Captured before any test can mock the timers. */
+const { setTimeout, setImmediate, clearTimeout } = globalThis;
+
+type Attempt<T> = () => T | Promise<T>;
+type Ms = number | undefined;
+
+const defaultDeadlineMs = 30_000;
+const defaultPollMs = 50;
+
+/**
+ * Calls `attempt` until it neither throws nor returns `false`. The pause between attempts is a tenth of the time spent so
+ * far, up to `pollMs`. An attempt that never settles fails the wait at twice the deadline.
+ *
+ *     await eventually('the pod is ready', async () => assert.equal(await phase(), 'Running'));
+ *
+ * @param what completes the message "not within … ms:"; defaults to the source text of `attempt`
+ * @returns the result of the successful attempt
+ * @throws at the deadline, with the last failure as the cause
+ */
+export function eventually<T>(what: string, attempt: Attempt<T>, withinMs?: number, pollMs?: number): Promise<T>;
+export function eventually<T>(attempt: Attempt<T>, withinMs?: number): Promise<T>;
+export function eventually<T>(...args: [string, Attempt<T>, Ms?, Ms?] | [Attempt<T>, Ms?]): Promise<T> {
+  return isDescribed(args) ? poll(...args) : poll(String(args[0]), ...args);
+}
+
+function isDescribed<Args extends unknown[]>(args: Args): args is Extract<Args, [string, ...unknown[]]> {
+  return typeof args[0] === 'string';
+}
+
+async function poll<T>(what: string, attempt: Attempt<T>, withinMs = defaultDeadlineMs, pollMs = defaultPollMs): Promise<T> {
+  const startMs = performance.now();
+  let timer: NodeJS.Timeout | undefined;
+  const hang = new Promise<never>((_, reject) => {
+    timer = setTimeout(() => reject(new Error('the attempt did not finish')), 2 * withinMs);
+  });
+  hang.catch(() => {}); // it may reject between two attempts
+  try {
+    for (;;) {
+      let cause: unknown;
+      try {
+        const result = await Promise.race([attempt(), hang]);
+        if (result !== false) return result;
+      } catch (error) {
+        cause = error;
+      }
+      const elapsedMs = performance.now() - startMs;
+      if (elapsedMs > withinMs) throw new Error(`not within ${withinMs} ms: ${what}${reasonOf(cause)}`, { cause });
+      await pause(Math.min(elapsedMs / 10, pollMs));
+    }
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+/** Like `eventually`, but waits for a true result only: an exception fails the wait immediately. */
+export async function until(condition: () => boolean | Promise<boolean>, withinMs = defaultDeadlineMs): Promise<void> {
+  const errors: unknown[] = [];
+  const attempt = async (): Promise<boolean> => {
+    try {
+      return Boolean(await condition());
+    } catch (error) {
+      errors.push(error);
+      return true;
+    }
+  };
+  await poll(String(condition), attempt, withinMs);
+  if (errors.length > 0) throw errors[0];
+}
+
+function pause(ms: number): Promise<unknown> {
+  return new Promise((resolve) => (ms < 1 ? setImmediate(resolve) : setTimeout(resolve, ms)));
+}
+
+function reasonOf(cause: unknown): string {
+  if (cause === undefined) return '';
+  return `: ${cause instanceof Error ? cause.message : inspect(cause)}`;
+}
