@@ -1,4 +1,5 @@
 export * from './eventually.js';
+export { printOnFailure } from './failure-details.js';
 export * from './file-requires.js';
 export * from './find-program.js';
 export * from './free-port.js';

@@ -48,6 +48,10 @@ export const userNamespaces: Requirement = probe('user namespaces', 'unshare', '
 /** For a test that is too slow for the default run. Every other way of running it meets this requirement. */
 export const longRun: Requirement = () => (process.env['FLOTILLA_TEST_QUICK'] === '1' ? '"scripts/test all" (slow)' : undefined);
 
+/** For a test that is too slow even for `scripts/test all`. Combine it with `longRun`. */
+export const releaseRun: Requirement = () =>
+  process.env['FLOTILLA_TEST_SKIP_RELEASE'] === '1' ? '"scripts/test release"' : undefined;
+
 /** For a test that changes anything outside the checkout and the temp directory, such as users or firewall rules. */
 export const systemChanges: Requirement = () =>
   process.env['FLOTILLA_TEST_SYSTEM_CHANGES'] === '1' ? undefined : '"scripts/test all" (changes the system)';

@@ -1,5 +1,5 @@
 import { delimiter } from 'node:path';
-import type { Plan } from './plan.js';
+import { isComplete, type Plan } from './plan.js';
 
 /** Settings that would lead tests to the user's own cluster, Docker engine or directories. */
 const userSettings = /^(KUBECONFIG$|KUBERNETES_|ETCD[A-Z]*_|FLOTILLA_|DOCKER_|COMPOSE_|HELM_|XDG_\w+_HOME$|NODE_TEST_CONTEXT$)/;
@@ -14,12 +14,13 @@ export function searchPath(path: string | undefined, ...first: readonly string[]
 export function testEnvironment(given: NodeJS.ProcessEnv, mode: Plan['mode']): NodeJS.ProcessEnv {
   const entries = Object.entries(given);
   const forDownloads = entries.filter(([name]) => downloadSettings.test(name)).map(([name, value]) => `${name}=${value}`);
-  const mayChangeSystem = mode === 'all' || given['FLOTILLA_TEST_SYSTEM_CHANGES'] === '1';
+  const mayChangeSystem = isComplete(mode) || given['FLOTILLA_TEST_SYSTEM_CHANGES'] === '1';
   return {
     ...Object.fromEntries(entries.filter(([name]) => !userSettings.test(name) && !downloadSettings.test(name))),
     LC_ALL: 'C.UTF-8', // tests match the messages of system programs
     FLOTILLA_TEST_HOST_ENV: JSON.stringify(forDownloads),
     ...(mode === 'default' && { FLOTILLA_TEST_QUICK: '1' }),
+    ...(mode === 'all' && { FLOTILLA_TEST_SKIP_RELEASE: '1' }),
     ...(mayChangeSystem && { FLOTILLA_TEST_SYSTEM_CHANGES: '1' }),
   };
 }

@@ -1,15 +1,16 @@
-import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, mkdtempSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findProgram } from '../find-program.js';
+import { type Batch, isEndToEnd } from './batches.js';
 import { installCondaPackages, linkCondaTools } from './conda-tools.js';
 import { installSystemTools, linkUnpackedTools, unpackTools } from './debian-tools.js';
 import { searchPath, testEnvironment } from './environment.js';
-import { compiledPath, type Plan, planRun, UsageError, usage } from './plan.js';
-import { count, type FileResult, failUnexpectedSkips, formatCounts, formatSummary, indent } from './results.js';
-import { type RunOptions, removeDirectory, runFile } from './run-file.js';
+import { lint } from './lint.js';
+import { compiledPath, isComplete, type Plan, planRun, UsageError, usage } from './plan.js';
+import { count, type FileResult, failUnexpectedSkips, formatCounts, formatSummary, groupByFile, indent } from './results.js';
+import { type FileRun, type RunOptions, removeDirectory, runFile } from './run-file.js';
 import { runTasks, type Task } from './run-tasks.js';
 import { findSandbox } from './sandbox.js';
 import { condaTools, expectedSkips, newerNodeVersion, portableTools, systemTools } from './tool-list.js';
@@ -17,8 +18,9 @@ import { condaTools, expectedSkips, newerNodeVersion, portableTools, systemTools
 const checkout = fileURLToPath(new URL('../../../..', import.meta.url));
 const debianRoot = join(checkout, '.tools/test/debian');
 const condaPrefix = join(checkout, '.tools/test/conda');
-/** The longest file builds a root file system and emulates a VM, which takes over 30 minutes on a slow machine. */
-const fileTimeoutMs = 45 * 60_000;
+/** The systemd tests build a root file system and emulate a VM, which takes over 30 minutes on a slow machine. */
+const systemdTimeoutMs = 45 * 60_000;
+const batchTimeoutMs = 20 * 60_000;
 /** A file may run a cluster, which takes about 1 GiB. */
 const clustersMax = 4;
 
@@ -38,7 +40,7 @@ function obtainTools({ mode }: Plan, scratch: string): void {
   const bin = join(scratch, 'bin');
   mkdirSync(bin);
   process.env['PATH'] = searchPath(process.env['PATH'], bin);
-  if (mode === 'all') {
+  if (isComplete(mode)) {
     attempt(() => installSystemTools(systemTools));
     attempt(() => installCondaPackages([`nodejs=${newerNodeVersion}`, ...Object.values(condaTools)], condaPrefix, scratch));
   }
@@ -47,32 +49,47 @@ function obtainTools({ mode }: Plan, scratch: string): void {
   linkUnpackedTools(portableTools, debianRoot, bin);
 }
 
-function lint(): FileResult {
-  heading('Lint');
-  const { status, stdout, stderr } = spawnSync(join(checkout, 'scripts/pnpm'), ['--silent', 'run', 'lint'], { encoding: 'utf8' });
-  console.log(status === 0 ? 'ok' : 'FAIL');
-  return {
-    label: 'lint',
-    tests: [{ name: 'scripts/pnpm lint', outcome: status === 0 ? 'passed' : 'failed', detail: stdout + stderr }],
+/** Runs a task, and prints one line about it. */
+function printed(
+  label: string,
+  task: () => Promise<Omit<FileRun, 'tests'> & { readonly results: FileResult[] }>,
+  verbose: boolean,
+): Task<FileResult[]> {
+  return async () => {
+    const startMs = performance.now();
+    const { results, output, cpuSeconds } = await task();
+    const tests = results.flatMap((result) => result.tests);
+    const failed = count(tests, 'failed') > 0;
+    const times = `${formatSeconds((performance.now() - startMs) / 1_000)} ${formatSeconds(cpuSeconds)} CPU`;
+    console.log(`${failed ? 'FAIL' : 'ok  '} ${times}  ${label}: ${formatCounts(tests)}`);
+    if ((failed || verbose) && output !== '') console.log(indent(output));
+    return results;
   };
 }
 
-async function runAndPrint(file: string, label: string, options: RunOptions, verbose: boolean): Promise<FileResult> {
-  const startMs = performance.now();
-  const { tests, output } = await runFile(join(checkout, compiledPath(file)), options);
-  const seconds = ((performance.now() - startMs) / 1_000).toFixed(1);
-  const failed = count(tests, 'failed') > 0;
-  if (tests.length > 0) console.log(`${failed ? 'FAIL' : 'ok  '} ${seconds.padStart(6)} s  ${label}: ${formatCounts(tests)}`);
-  if (failed || verbose) console.log(indent(output));
-  return { label, tests };
+function formatSeconds(seconds: number | undefined): string {
+  return `${(seconds?.toFixed(1) ?? '-').padStart(6)} s`;
 }
 
-function onNewerNode(file: string, options: RunOptions, verbose: boolean): Task<FileResult> {
+function batchTask(batch: Batch, suffix: string, options: Omit<RunOptions, 'timeoutMs'>, verbose: boolean): Task<FileResult[]> {
+  const [first = ''] = batch;
+  const label = (batch.length === 1 ? first : `${first} and ${batch.length - 1} more`) + suffix;
+  const files = new Map(batch.map((file) => [join(checkout, compiledPath(file)), file + suffix]));
+  const timeoutMs = first.includes('/systemd/') ? systemdTimeoutMs : batchTimeoutMs;
+  const run = async () => {
+    const { tests, ...rest } = await runFile([...files.keys()], { ...options, timeoutMs });
+    return { ...rest, results: groupByFile(tests, files, label) };
+  };
+  return printed(label, run, verbose);
+}
+
+function newerNodeTask(batch: Batch, options: Omit<RunOptions, 'timeoutMs'>, verbose: boolean): Task<FileResult[]> {
   const name = `Node.js ${newerNodeVersion}`;
   const node = findProgram('node', join(condaPrefix, 'bin'));
-  if (node === undefined) return async () => ({ label: file, tests: [{ name, outcome: 'skipped', detail: `requires ${name}` }] });
+  if (node === undefined)
+    return async () => batch.map((label) => ({ label, tests: [{ name, outcome: 'skipped', detail: `requires ${name}` }] }));
   const env = { ...options.env, PATH: searchPath(options.env['PATH'], dirname(node)) };
-  return () => runAndPrint(file, `${file} on ${name}`, { ...options, node, env }, verbose);
+  return batchTask(batch, ` on ${name}`, { ...options, node, env }, verbose);
 }
 
 async function runPlan(plan: Plan, scratch: string, verbose: boolean, signal: AbortSignal): Promise<FileResult[]> {
@@ -82,18 +99,26 @@ async function runPlan(plan: Plan, scratch: string, verbose: boolean, signal: Ab
   const isolated = sandbox.length > 0;
   if (!isolated)
     console.error('Warning: cannot create a network namespace, so test clusters run one at a time on loopback addresses.');
-  const options = { node: process.execPath, env, sandbox, scratch, timeoutMs: fileTimeoutMs, signal };
-  const task = (file: string) => () => runAndPrint(file, file, options, verbose);
-  const e2e = plan.e2e.map(task);
-  const unit = [...plan.unit.map(task), ...plan.unitOnNewerNode.map((file) => onNewerNode(file, options, verbose))];
+  const options = { node: process.execPath, env, sandbox, scratch, signal };
+  const task = (batch: Batch) => batchTask(batch, '', options, verbose);
+  const onNewerNode = (endToEnd: boolean) =>
+    plan.onNewerNode
+      .filter(([file = '']) => isEndToEnd(file) === endToEnd)
+      .map((batch) => newerNodeTask(batch, options, verbose));
+  const lintTask = printed(
+    'lint',
+    async () => ({ results: [await lint(checkout, signal)], output: '', cpuSeconds: undefined }),
+    verbose,
+  );
+  const heavy = [...plan.e2e.map(task), ...onNewerNode(true)];
+  const light = [...(plan.lint ? [lintTask] : []), ...plan.unit.map(task), ...onNewerNode(false)];
   const cores = Math.min(availableParallelism(), clustersMax);
-  const results = plan.lint ? [lint()] : [];
   heading('Tests');
-  // Both kinds of test often wait, so one more file than there are cores runs at a time.
-  if (isolated) results.push(...(await runTasks({ heavy: e2e, light: unit }, cores, signal)));
-  else results.push(...(await runTasks({ light: unit }, cores, signal)), ...(await runTasks({ heavy: e2e }, 1, signal)));
-  results.sort((a, b) => a.label.localeCompare(b.label));
-  return plan.mode === 'all' ? results.map((result) => failUnexpectedSkips(result, expectedSkips)) : results;
+  const finished = isolated
+    ? await runTasks({ heavy, light }, cores, signal)
+    : [...(await runTasks({ light }, cores, signal)), ...(await runTasks({ heavy }, 1, signal))];
+  const results = finished.flat().sort((a, b) => a.label.localeCompare(b.label));
+  return isComplete(plan.mode) ? results.map((result) => failUnexpectedSkips(result, expectedSkips)) : results;
 }
 
 async function main(args: readonly string[]): Promise<number> {
@@ -102,13 +127,14 @@ async function main(args: readonly string[]): Promise<number> {
     return 0;
   }
   const plan = planRun(
-    args.filter((arg) => arg !== '--verbose'),
+    args.filter((arg) => arg !== '--verbose' && arg !== '--isolate'),
     checkout,
     process.cwd(),
+    args.includes('--isolate'),
   );
-  if (plan.mode === 'all' && process.getuid?.() !== 0)
+  if (isComplete(plan.mode) && process.getuid?.() !== 0)
     throw new UsageError(
-      '"all" installs packages and creates a user, which requires root. Run: sudo env "PATH=$PATH" scripts/test all',
+      `"${plan.mode}" installs packages and creates a user, which requires root. Run: sudo env "PATH=$PATH" scripts/test ${plan.mode}`,
     );
   process.chdir(checkout);
   process.umask(0o022); // tests assert on the modes of files that they create

@@ -9,8 +9,10 @@ import { type Plan, planRun, UsageError } from './plan.js';
 const checkout = mkdtempSync(join(tmpdir(), 'a checkout-'));
 after(() => rmSync(checkout, { recursive: true }));
 const source = (name: string): string => `packages/${name}/src/a.test.ts`;
+const smoke = 'packages/e2e/src/containers.test.ts';
 for (const file of [
-  ...['api', 'cli', 'e2e', 'store', 'api/node_modules/other'].map(source),
+  ...['api', 'cli', 'store', 'api/node_modules/other'].map(source),
+  smoke,
   'packages/api/dist/deleted.test.js',
 ]) {
   mkdirSync(dirname(join(checkout, file)), { recursive: true });
@@ -19,15 +21,17 @@ for (const file of [
 const plan = (...args: readonly string[]): Plan => planRun(args, checkout, join(checkout, 'packages'));
 
 test('each mode selects its files', () => {
-  const base = { lint: true, unit: ['api', 'cli', 'store'].map(source), unitOnNewerNode: [], e2e: [source('e2e')] };
+  const alone = (...names: string[]) => names.map((name) => [source(name)]);
+  const base = { lint: true, unit: alone('api', 'cli', 'store'), e2e: [[smoke]], onNewerNode: [] };
   assert.deepEqual(plan(), { ...base, mode: 'default' });
   assert.deepEqual(plan('unit'), { ...base, mode: 'unit', e2e: [] });
   assert.deepEqual(plan('e2e'), { ...base, mode: 'e2e', lint: false, unit: [] });
-  assert.deepEqual(plan('all'), { ...base, mode: 'all', unitOnNewerNode: ['cli', 'store'].map(source) });
+  assert.deepEqual(plan('all'), { ...base, mode: 'all', onNewerNode: [[smoke]] });
+  assert.deepEqual(plan('release'), { ...base, mode: 'release', onNewerNode: [[smoke], ...alone('cli', 'store')] });
 });
 
 test('paths are relative to the working directory, and each must select a test', () => {
-  assert.deepEqual(plan('api', 'api/src/a.test.ts', './cli').unit, ['api', 'cli'].map(source));
+  assert.deepEqual(plan('api', 'api/src/a.test.ts', './cli').unit.flat(), ['api', 'cli'].map(source));
   for (const arg of ['unti', '--fast', 'api/dist']) assert.throws(() => plan('api', arg), UsageError);
 });
 
@@ -39,9 +43,10 @@ test("tests do not see the user's cluster, Docker engine or proxy", () => {
   );
 });
 
-test('only the default run skips slow tests, and only "all" may change the system', () => {
+test('only the default run skips slow tests, and only "all" and "release" may change the system', () => {
   const modesWith = (name: string): string[] =>
-    (['default', 'unit', 'e2e', 'all', 'paths'] as const).filter((mode) => name in testEnvironment({}, mode));
+    (['default', 'unit', 'e2e', 'all', 'release', 'paths'] as const).filter((mode) => name in testEnvironment({}, mode));
   assert.deepEqual(modesWith('FLOTILLA_TEST_QUICK'), ['default']);
-  assert.deepEqual(modesWith('FLOTILLA_TEST_SYSTEM_CHANGES'), ['all']);
+  assert.deepEqual(modesWith('FLOTILLA_TEST_SYSTEM_CHANGES'), ['all', 'release']);
+  assert.deepEqual(modesWith('FLOTILLA_TEST_SKIP_RELEASE'), ['all']);
 });

@@ -23,6 +23,26 @@ export function indent(text: string): string {
   return text.trimEnd().replace(/^/gm, '    ');
 }
 
+/**
+ * Assigns the results of a batch to its files.
+ *
+ * @param labels by the name of each file's suite
+ * @param otherLabel for results outside those suites, such as a crash of the process
+ */
+export function groupByFile(tests: readonly TestResult[], labels: ReadonlyMap<string, string>, otherLabel: string): FileResult[] {
+  const groups = new Map<string, TestResult[]>();
+  for (const test of tests) {
+    const [suite = '', ...rest] = test.name.split(' > ');
+    const label = labels.get(suite);
+    const name = label === undefined ? test.name : rest.join(' > ') || 'loading the file, or one of its hooks';
+    const key = label ?? otherLabel;
+    groups.set(key, [...(groups.get(key) ?? []), { ...test, name }]);
+  }
+  for (const label of labels.size > 1 ? labels.values() : [])
+    if (!groups.has(label)) groups.set(label, [{ name: 'reported no test', outcome: 'failed', detail: '' }]);
+  return [...groups].map(([label, tests]) => ({ label, tests }));
+}
+
 /** Turns each skip whose reason is not expected into a failure. */
 export function failUnexpectedSkips({ label, tests }: FileResult, expectedReasons: readonly string[]): FileResult {
   const check = (test: TestResult): TestResult =>

@@ -5,20 +5,24 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { probe, program, requires, rootUser } from '../requirements.js';
+import { longRun, probe, program, requires, rootUser } from '../requirements.js';
 import { testEnvironment } from './environment.js';
+import { groupByFile } from './results.js';
 import { type FileRun, type RunOptions, runFile } from './run-file.js';
 import { findSandbox } from './sandbox.js';
 
 const scratch = mkdtempSync(join(tmpdir(), "run 'fïle-"));
 after(() => rmSync(scratch, { recursive: true }));
 
-function run(source: string, options: Partial<RunOptions> = {}): Promise<FileRun> {
-  const file = join(scratch, 'sample.mjs');
+function run(sources: string | readonly string[], options: Partial<RunOptions> = {}): Promise<FileRun> {
   const library = JSON.stringify(new URL('../index.js', import.meta.url).href);
-  writeFileSync(file, `import { before, describe, test } from 'node:test'; import * as testing from ${library};\n${source}`);
+  const files = [sources].flat().map((source, index) => {
+    const file = join(scratch, `sample-${index}.mjs`);
+    writeFileSync(file, `import { before, describe, test } from 'node:test'; import * as testing from ${library};\n${source}`);
+    return file;
+  });
   const env = testEnvironment(process.env, 'default');
-  return runFile(file, {
+  return runFile(files, {
     node: process.execPath,
     env,
     sandbox: [],
@@ -53,10 +57,41 @@ for (const [what, source] of [
   ['throws while it loads', `throw new Error('boom')`],
   ['has a failing hook', `describe('suite', () => { before(() => { throw new Error('boom'); }); test('a', () => {}); })`],
   ['exits with code 0 in a test', `test('a', () => process.exit(0))`],
+  ['contains no test', `export const helper = 1`],
   ['is killed', `test('a', () => process.kill(process.pid, 'SIGKILL'))`],
 ] as const) {
   test(`a file that ${what} fails`, async () => assert.match(outcomes(await run(source)).join('\n'), /: failed$/m));
 }
+
+test('in a batch, hooks and failures stay within their file', async () => {
+  const { tests } = await run([
+    `before(() => { throw new Error('boom'); }); test('a', () => {});`,
+    `throw new Error('cannot load');`,
+    `test('b', () => {}); test('c', testing.requires(testing.longRun), () => {});`,
+    `export const helper = 1;`,
+  ]);
+  const labels = new Map([0, 1, 2, 3].map((index) => [join(scratch, `sample-${index}.mjs`), `file ${index}`]));
+  const files = groupByFile(tests, labels, 'batch');
+  assert.deepEqual(
+    files.map(({ label, tests }) => `${label}: ${[...new Set(tests.map(({ outcome }) => outcome))]}`),
+    ['file 0: failed', 'file 1: failed', 'file 2: passed,skipped', 'file 3: failed'],
+  );
+  assert.match(files[1]?.tests[0]?.detail ?? '', /cannot load/);
+  for (const file of [...labels.keys()].slice(1)) rmSync(file);
+});
+
+test('registered details are printed after a failed test only', async () => {
+  const { output } = await run(`
+    testing.printOnFailure(async () => 'the logs');
+    describe('suite', () => { test('good', () => {}); test('bad', () => { throw new Error('boom'); }); });`);
+  assert.deepEqual(output.match(/After the failure.*\n.*/g), ['After the failure of "bad":\nthe logs']);
+});
+
+test('a file ends after its last test, even if that test timed out and still polls', requires(longRun), async () => {
+  const result = await run(`test('waits', { timeout: 50 }, () => testing.until(() => false, 600_000));`);
+  assert.deepEqual(outcomes(result), ['waits: failed', 'exited with 1: failed']);
+  assert.match(result.output, /keep the process alive: .*Timeout/);
+});
 
 test('a file that hangs is stopped by the timeout or by an interruption', async () => {
   const source = 'setInterval(() => {}, 1000)';
@@ -66,8 +101,8 @@ test('a file that hangs is stopped by the timeout or by an interruption', async 
 
 test('the home and temp directories of a file are removed', async () => {
   const { output } = await run(`import os from 'node:os'; console.log(JSON.stringify([os.homedir(), os.tmpdir()]))`);
-  assert.deepEqual((JSON.parse(output) as string[]).map(existsSync), [false, false]);
-  assert.deepEqual(readdirSync(scratch), ['sample.mjs']);
+  assert.deepEqual((JSON.parse(output.split('\n')[0]!) as string[]).map(existsSync), [false, false]);
+  assert.deepEqual(readdirSync(scratch), ['sample-0.mjs']);
 });
 
 const asUser = rootUser() === undefined ? [] : ['--map-current-user'];

@@ -2,9 +2,10 @@ import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { chmodSync, closeSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import type { ReportLine } from './reporter.js';
 import { count, type TestResult } from './results.js';
-import type { Sandbox } from './sandbox.js';
+import { readCpuSeconds, type Sandbox } from './sandbox.js';
 
 export interface RunOptions {
   /** The Node.js executable. */
@@ -22,13 +23,20 @@ export interface FileRun {
   readonly tests: readonly TestResult[];
   /** The output of the process, with Node's `spec` report. */
   readonly output: string;
+  /** Of the process and its descendants; unknown without a sandbox. */
+  readonly cpuSeconds: number | undefined;
 }
 
 const reporter = new URL('./reporter.js', import.meta.url).href;
 const outputCharsMax = 4_000;
 
-/** Runs one compiled test file in its own process, sandbox, home and temp directory. */
-export async function runFile(file: string, options: RunOptions): Promise<FileRun> {
+const loader = fileURLToPath(new URL('./load-files.js', import.meta.url));
+
+/**
+ * Runs compiled test files in one process with its own sandbox, home and temp directory. With several files, the name of
+ * each test starts with its file.
+ */
+export async function runFile(files: string | readonly string[], options: RunOptions): Promise<FileRun> {
   const directory = mkdtempSync(join(options.scratch, '/'));
   const [home, report, log] = [join(directory, 'home'), join(directory, 'report'), join(directory, 'log')];
   try {
@@ -38,13 +46,18 @@ export async function runFile(file: string, options: RunOptions): Promise<FileRu
       ...['--test-reporter=spec', '--test-reporter-destination=stdout'],
       ...[`--test-reporter=${reporter}`, `--test-reporter-destination=${report}`],
     ];
-    const env = { ...options.env, HOME: home, TMPDIR: directory };
-    const problem = await execute([...options.sandbox, options.node, ...reporters, file], log, { ...options, env });
+    const env = { ...options.env, HOME: home, TMPDIR: directory, FLOTILLA_TEST_CPU_TIMES: directory };
+    const problem = await execute([...options.sandbox, options.node, ...reporters, loader, ...[files].flat()], log, {
+      ...options,
+      env,
+    });
     const output = readFileSync(log, 'utf8');
-    const { tests, complete } = existsSync(report) ? readReport(report) : { tests: [], complete: isHelper(file) };
-    if (complete && (problem === undefined || count(tests, 'failed') > 0)) return { tests, output };
-    const name = problem ?? 'exited before its tests finished';
-    return { tests: [...tests, { name, outcome: 'failed', detail: output.slice(-outputCharsMax) }], output };
+    const cpuSeconds = readCpuSeconds(directory);
+    const { tests, complete } = existsSync(report) ? readReport(report) : { tests: [], complete: false };
+    if (complete && tests.length > 0 && (problem === undefined || count(tests, 'failed') > 0))
+      return { tests, output, cpuSeconds };
+    const name = problem ?? (complete ? 'contains no test' : 'exited before its tests finished');
+    return { tests: [...tests, { name, outcome: 'failed', detail: output.slice(-outputCharsMax) }], output, cpuSeconds };
   } finally {
     removeDirectory(directory);
   }
@@ -74,11 +87,6 @@ async function execute(
     signal.removeEventListener('abort', interrupt);
   }
   return problem ?? (child.exitCode === 0 ? undefined : `exited with ${child.exitCode ?? child.signalCode}`);
-}
-
-/** A file that only exports helpers to other test files writes no report. Any other file must. */
-function isHelper(file: string): boolean {
-  return existsSync(file) && /^export /m.test(readFileSync(file, 'utf8'));
 }
 
 function readReport(file: string): { readonly tests: TestResult[]; readonly complete: boolean } {

@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
+import { join } from 'node:path';
 
 /** The words that run a command in new namespaces. Empty where the kernel allows none. */
 export type Sandbox = readonly string[];
@@ -12,11 +13,22 @@ const pidNamespace = ['--pid', '--fork', '--kill-child', '--mount-proc'];
 const distinctPids = '{ echo "$outer_pid" >/proc/sys/kernel/ns_last_pid; } 2>/dev/null';
 
 /** The shell stays to reap orphans and to hold the machine's network namespace open for `onHostNetwork`. */
-const runCommand = 'FLOTILLA_TEST_HOST_NETWORK=/proc/$$/fd/3; export FLOTILLA_TEST_HOST_NETWORK; (exec "$@" 3<&-); exit $?';
+const runCommand = 'FLOTILLA_TEST_HOST_NETWORK=/proc/$$/fd/3; export FLOTILLA_TEST_HOST_NETWORK; (exec "$@" 3<&-); code=$?';
+
+const cpuTimesFile = '.cpu-times';
+const exit = `[ -z "$FLOTILLA_TEST_CPU_TIMES" ] || times >"$FLOTILLA_TEST_CPU_TIMES/${cpuTimesFile}"; exit $code`;
+
+/** @returns the CPU time that a sandbox recorded in the directory that `FLOTILLA_TEST_CPU_TIMES` named */
+export function readCpuSeconds(directory: string): number | undefined {
+  const file = join(directory, cpuTimesFile);
+  if (!existsSync(file)) return undefined;
+  const times = [...readFileSync(file, 'utf8').matchAll(/(\d+)m([\d.]+)s/g)];
+  return times.reduce((sum, [, minutes, seconds]) => sum + Number(minutes) * 60 + Number(seconds), 0);
+}
 
 function sandbox(flags: readonly string[], dropPrivileges: readonly string[]): Sandbox {
   const outer = 'exec env outer_pid=$$ "$@" 3</proc/self/ns/net';
-  const inner = ['ip link set lo up || exit', ...(flags.includes('--pid') ? [distinctPids] : []), runCommand].join('\n');
+  const inner = ['ip link set lo up || exit', ...(flags.includes('--pid') ? [distinctPids] : []), runCommand, exit].join('\n');
   return ['sh', '-c', outer, 'sh', 'unshare', '--net', ...flags, 'sh', '-c', inner, 'sh', ...dropPrivileges];
 }
 

@@ -61,7 +61,12 @@ export const condaTools: Packages = {
   stern: 'stern',
 };
 
-/** The only skips that `scripts/test all` accepts, because installing a package does not resolve them. */
-export const expectedSkips: readonly string[] = ['cgroup v1', 'cgroup v2', 'br_netfilter', 'a block device', 'loop devices'].map(
-  (name) => `requires ${name}`,
-);
+/** The only skips that `scripts/test all` and `release` accept, because installing a package does not resolve them. */
+export const expectedSkips: readonly string[] = [
+  '"scripts/test release"',
+  'cgroup v1',
+  'cgroup v2',
+  'br_netfilter',
+  'a block device',
+  'loop devices',
+].map((name) => `requires ${name}`);

@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { formBatches } from './batches.js';
+
+const file = (path: string, source = '') => ({ path: `packages/${path}.test.ts`, source });
+const names = (files: readonly ReturnType<typeof file>[], skipsSlowTests = false) =>
+  formBatches(files, skipsSlowTests).map((batch) => batch.map((path) => /(\w+)\.test\.ts$/.exec(path)?.[1]).join(' '));
+
+test('unit tests share a process with others of their package', () => {
+  assert.deepEqual(names([file('api/src/a'), file('cli/src/b'), file('api/src/c')]), ['a c', 'b']);
+});
+
+test('a large package is split evenly, and no file is lost', () => {
+  const files = Array.from({ length: 35 }, (_, index) => file(`api/src/f${index}`));
+  const batches = formBatches(files, false);
+  assert.deepEqual(
+    batches.map(({ length }) => length),
+    [12, 12, 11],
+  );
+  assert.deepEqual(
+    batches.flat(),
+    files.map(({ path }) => path),
+  );
+});
+
+for (const source of [
+  'requires(isolatedNetwork)',
+  "process.env['A'] = 'b';",
+  'process.chdir(directory);',
+  'const ids = await subordinateIds();',
+  '// Needs its own process: it replaces a global.',
+]) {
+  test(`a file runs alone if it contains: ${source}`, () => {
+    assert.deepEqual(names([file('api/src/a'), file('api/src/b', source), file('api/src/c')]), ['a c', 'b']);
+  });
+}
+
+test('end-to-end files share a process only if they share a cluster or are skipped', () => {
+  const shared = (name: string) => `fileRequires(longRun); useSharedCluster('${name}', 'ns')`;
+  const files = [shared('one'), '', shared('one'), shared('three'), ''].map((source, index) => file(`e2e/src/f${index}`, source));
+  assert.deepEqual(names(files), ['f0 f2', 'f1', 'f3', 'f4']);
+  assert.deepEqual(names(files, true), ['f0 f2 f3', 'f1', 'f4']);
+});
+
+test('a long file starts first', () => {
+  assert.deepEqual(names([file('store/src/a'), file('store/src/b'), file('store/src/simulation')]), ['simulation', 'a b']);
+});

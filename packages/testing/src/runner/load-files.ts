@@ -1,0 +1,33 @@
+// The entry point of a test process. Its arguments are compiled test files.
+import { createRequire } from 'node:module';
+import { after, afterEach, describe, type TestContext } from 'node:test';
+import { pathToFileURL } from 'node:url';
+import { failureDetails } from '../failure-details.js';
+
+/** How long sockets, timers and child processes may take to close after the last test. */
+const exitDeadlineMs = 20_000;
+
+const files = process.argv.splice(2);
+
+afterEach(async (context) => {
+  // Node.js has `error` since 20.12; its type declarations lack it.
+  const { name, error } = context as TestContext & { readonly error: unknown };
+  if (!error) return;
+  for (const text of await failureDetails()) console.log(`\nAfter the failure of "${name}":\n${text}`);
+});
+
+if (files.length === 1) {
+  await import(pathToFileURL(files[0] ?? '').href);
+} else {
+  // `require` evaluates a module synchronously, so its tests and hooks belong to the suite of its file.
+  const require = createRequire(import.meta.url);
+  for (const file of files) describe(file, () => void require(file));
+}
+
+// Registered last, so that it follows the files' own hooks.
+after(() => {
+  setTimeout(() => {
+    console.error(`The tests have finished, but these keep the process alive: ${process.getActiveResourcesInfo().join(', ')}`);
+    process.exit(1);
+  }, exitDeadlineMs).unref();
+});
