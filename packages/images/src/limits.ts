@@ -4,6 +4,18 @@ export const parallelLayersMax = 3;
 /** Manifests, indexes and configurations are small; containerd refuses larger ones too. */
 export const documentBytesMax = 4 * 1024 * 1024;
 
+/** All manifests and configurations of one archive, which may list a document many times. */
+export const archiveDocumentsBytesMax = 64 * 1024 * 1024;
+
+/** A registry's error message or token. */
+export const responseBytesMax = 1024 * 1024;
+
+/** The decoder holds one window in memory. zstd(1) has the same default limit. */
+export const zstdWindowBytesMax = 128 * 1024 * 1024;
+
+/** The names, link targets and attributes that are held until a layer ends: over a million typical files. */
+export const layerMetadataBytesMax = 256 * 1024 * 1024;
+
 /** overlayfs mounts no more lower folders than its options have room for; Docker's limit. */
 export const layersMax = 127;
 

@@ -1,12 +1,14 @@
-import { createReadStream } from 'node:fs';
-import { readFile, realpath } from 'node:fs/promises';
+import { createReadStream, existsSync } from 'node:fs';
+import { realpath, stat } from 'node:fs/promises';
 import { join, relative, resolve } from 'node:path';
 import { digestOf, verified, wrongDigest } from '../digest.js';
 import { findManifest } from '../find-manifest.js';
 import { ImageError } from '../image-error.js';
 import type { BlobUnpacker } from '../layers/blob-unpacker.js';
+import { archiveDocumentsBytesMax, documentBytesMax } from '../limits.js';
 import { type Descriptor, pairLayers, parseConfiguration, parseManifest } from '../manifest.js';
 import type { NewImage } from '../new-image.js';
+import { readBounded } from '../read-bounded.js';
 import { parseReference } from '../reference.js';
 
 /** One image in `manifest.json`, which `docker save` writes; paths are from the folder. */
@@ -24,24 +26,49 @@ const nameAnnotations = ['io.containerd.image.name', 'org.opencontainers.image.r
  * @throws ImageError when it is neither, or its files are not what it says
  */
 export async function readImages(folder: string, unpacker: BlobUnpacker): Promise<NewImage[]> {
-  const saved = await readFile(join(folder, 'manifest.json')).catch(() => undefined);
-  if (saved !== undefined) {
-    const images = JSON.parse(saved.toString('utf8')) as SavedImage[]; // members are checked as they are read
-    return Promise.all(images.map((image) => readSaved(folder, image, unpacker)));
+  const readDocument = documentReader(folder);
+  if (existsSync(join(folder, 'manifest.json'))) {
+    const images = JSON.parse(String(await readDocument('manifest.json'))) as SavedImage[]; // members are checked as they are read
+    return inOrder(images, (image) => readSaved(folder, image, readDocument, unpacker));
   }
-  const index = await readFile(join(folder, 'index.json')).catch(() => undefined);
-  if (index === undefined)
+  if (!existsSync(join(folder, 'index.json')))
     throw new ImageError(
       'InvalidArgument',
       'neither a "docker save" archive nor an OCI layout: it has no manifest.json and no index.json',
     );
-  const list = parseManifest(index);
+  const list = parseManifest(await readDocument('index.json'));
   if (!('manifests' in list)) throw new ImageError('InvalidArgument', 'index.json is not an OCI image index');
-  return Promise.all(list.manifests.map((entry) => readLayout(folder, entry, unpacker)));
+  return inOrder(list.manifests, (entry) => readLayout(folder, entry, readDocument, unpacker));
 }
 
-async function readSaved(folder: string, { Config, RepoTags, Layers }: SavedImage, unpacker: BlobUnpacker): Promise<NewImage> {
-  const configuration = await readFile(await inside(folder, Config));
+/** One at a time, so that a long list does not open all its documents at once. */
+async function inOrder<T>(entries: readonly T[], read: (entry: T) => Promise<NewImage>): Promise<NewImage[]> {
+  const images: NewImage[] = [];
+  for (const entry of entries) images.push(await read(entry));
+  return images;
+}
+
+type ReadDocument = (path: string) => Promise<Buffer>;
+
+/** Limits the size of each manifest and configuration, and of all together. */
+function documentReader(folder: string): ReadDocument {
+  let totalBytes = 0;
+  return async (path) => {
+    const bytes = await readBounded(createReadStream(await inside(folder, path)), documentBytesMax, path);
+    totalBytes += bytes.length;
+    if (totalBytes <= archiveDocumentsBytesMax) return bytes;
+    const problem = `the manifests and configurations are larger than ${archiveDocumentsBytesMax} bytes in total`;
+    throw new ImageError('InvalidArgument', `${problem}; split the archive`);
+  };
+}
+
+async function readSaved(
+  folder: string,
+  { Config, RepoTags, Layers }: SavedImage,
+  readDocument: ReadDocument,
+  unpacker: BlobUnpacker,
+): Promise<NewImage> {
+  const configuration = await readDocument(Config);
   const files = await Promise.all((Layers ?? []).map((layer) => inside(folder, layer)));
   return {
     names: (RepoTags ?? []).map((name) => parseReference(name).name),
@@ -52,17 +79,22 @@ async function readSaved(folder: string, { Config, RepoTags, Layers }: SavedImag
   };
 }
 
-async function readLayout(folder: string, entry: Descriptor, unpacker: BlobUnpacker): Promise<NewImage> {
-  const blobPath = (digest: string) => inside(folder, join('blobs', digest.replace(':', '/')));
+async function readLayout(
+  folder: string,
+  entry: Descriptor,
+  readDocument: ReadDocument,
+  unpacker: BlobUnpacker,
+): Promise<NewImage> {
+  const blobPath = (digest: string) => join('blobs', digest.replace(':', '/'));
   const readBlob = async ({ digest }: Descriptor) => {
-    const bytes = await readFile(await blobPath(digest));
+    const bytes = await readDocument(blobPath(digest));
     if (digestOf(bytes) !== digest) throw wrongDigest('blob', digestOf(bytes), digest);
     return bytes;
   };
   const readManifest = async (descriptor: Descriptor) => parseManifest(await readBlob(descriptor));
   const { config, layers } = await findManifest(await readManifest(entry), readManifest);
   const configuration = await readBlob(config);
-  const paths = await Promise.all(layers.map(({ digest }) => blobPath(digest)));
+  const paths = await Promise.all(layers.map(({ digest }) => inside(folder, blobPath(digest))));
   return {
     names: namesOf(entry),
     configuration,
@@ -85,5 +117,6 @@ async function inside(folder: string, path: string): Promise<string> {
   const found = await realpath(resolve(root, path)).catch(() => undefined);
   if (found === undefined) throw new ImageError('DataLoss', `"${path}" is missing`);
   if (relative(root, found).startsWith('..')) throw new ImageError('InvalidArgument', `"${path}" leads outside of the archive`);
+  if (!(await stat(found)).isFile()) throw new ImageError('InvalidArgument', `"${path}" is not a regular file`);
   return found;
 }

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { Readable } from 'node:stream';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { ImageError } from '../image-error.js';
@@ -55,3 +56,40 @@ const damaged = {
 for (const [name, [data, message]] of Object.entries(damaged)) {
   test(`${name} fails`, () => assert.rejects(read(data), new ImageError('DataLoss', message)));
 }
+
+/** A zstd frame of run-length blocks, each four bytes that stand for `blockBytes` zeros. */
+function zeroFrame(header: string, blocks: number, blockBytes = 128 * 1_024): Buffer {
+  const block = (isLast: boolean) => {
+    const bytes = Buffer.alloc(4);
+    bytes.writeUIntLE(blockBytes * 8 + 2 + Number(isLast), 0, 3);
+    return bytes;
+  };
+  const content = Array.from({ length: blocks }, (_, i) => block(i === blocks - 1));
+  return Buffer.concat([Buffer.from(`28b52ffd${header}`, 'hex'), ...content]);
+}
+
+test('zstd is expanded only as far as it is read', async () => {
+  const before = process.memoryUsage().arrayBuffers;
+  for await (const chunk of decompress(Readable.from([zeroFrame('0038', 4_096)]))) {
+    assert.equal(chunk.length, 128 * 1_024);
+    assert.ok(process.memoryUsage().arrayBuffers - before < 16 * 2 ** 20, 'of 512 MiB');
+    break;
+  }
+});
+
+test('zstd frames of a few bytes are read, however many there are', async () => {
+  assert.equal(await read(Buffer.concat([zeroFrame('2003', 1, 3), zeroFrame('0000', 2, 1)])), '\0'.repeat(5));
+  assert.equal(await read(Buffer.concat([...Array.from({ length: 10_000 }, () => skipped), zstd]), 2 ** 20), text);
+});
+
+test('a zstd frame that needs too much memory is rejected', async () => {
+  // A window of 144 MiB; single segments of 1 GiB and of 4 GiB + 1.
+  for (const header of ['0089', 'a000000040', 'e00100000001000000'])
+    await assert.rejects(read(zeroFrame(header, 1)), /the window of \d+ bytes exceeds the limit/);
+  await assert.rejects(read(zeroFrame('0058', 1, 2 ** 20)), /invalid block size/);
+});
+
+test('zstd that is cut off anywhere fails', async () => {
+  for (let bytes = 4; bytes < zstd.length; bytes += bytes < 20 || bytes > zstd.length - 20 ? 1 : 17)
+    await assert.rejects(read(zstd.subarray(0, bytes), 64), /zstd: unexpected EOF/);
+});

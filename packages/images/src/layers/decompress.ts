@@ -1,9 +1,7 @@
-import { Transform, type TransformCallback } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
-import { errorMessage } from '@flotilla/base';
-import { Decompress } from 'fzstd';
 import { ImageError } from '../image-error.js';
+import { decompressZstd, isZstd } from './zstd.js';
 
 /** Layers are what their first bytes say; registries and archives name the compression wrongly, or not at all. */
 export async function* decompress(source: AsyncIterable<Buffer>): AsyncIterable<Buffer> {
@@ -16,15 +14,16 @@ export async function* decompress(source: AsyncIterable<Buffer>): AsyncIterable<
     else head = head.length === 0 ? next.value : Buffer.concat([head, next.value]);
   }
   const whole = resume(head, chunks);
-  const codec = codecOf(head);
-  if (codec === undefined) {
-    yield* whole;
-    return;
-  }
-  const fed = pipeline(whole, codec);
+  if (head[0] === 0x1f && head[1] === 0x8b) yield* gunzip(whole);
+  else yield* isZstd(head) ? decompressZstd(whole) : whole;
+}
+
+async function* gunzip(source: AsyncIterable<Buffer>): AsyncIterable<Buffer> {
+  const codec = createGunzip();
+  const fed = pipeline(source, codec);
   fed.catch(() => {}); // the reader of `codec` hears of it too
   try {
-    for await (const chunk of codec) yield chunk as Buffer; // neither codec gives anything else
+    for await (const chunk of codec) yield chunk as Buffer; // zlib yields nothing else
     await fed;
   } catch (error) {
     const { code = '', message } = error as NodeJS.ErrnoException;
@@ -41,29 +40,4 @@ async function* resume(head: Buffer, rest: AsyncIterator<Buffer>): AsyncIterable
   } finally {
     await rest.return?.();
   }
-}
-
-function codecOf(head: Buffer): Transform | undefined {
-  if (head[0] === 0x1f && head[1] === 0x8b) return createGunzip();
-  const magic = head.length < 4 ? 0 : head.readUInt32LE(0);
-  const isSkippedFrame = (magic & 0xfffffff0) === 0x184d2a50;
-  return magic === 0xfd2fb528 || isSkippedFrame ? zstdDecoder() : undefined;
-}
-
-/** That of newer versions of Node.js reads the first frame only, and takes a file that is cut off for a whole one. */
-function zstdDecoder(): Transform {
-  const decoder = new Decompress((chunk) => stream.push(Buffer.from(chunk.buffer, chunk.byteOffset, chunk.byteLength)));
-  const push = (chunk: Uint8Array, isLast: boolean, callback: TransformCallback) => {
-    try {
-      decoder.push(chunk, isLast);
-      callback();
-    } catch (error) {
-      callback(new ImageError('DataLoss', `zstd: ${errorMessage(error)}`));
-    }
-  };
-  const stream = new Transform({
-    transform: (chunk: Buffer, _encoding, callback) => push(chunk, false, callback),
-    flush: (callback) => push(Buffer.alloc(0), true, callback),
-  });
-  return stream;
 }

@@ -1,5 +1,5 @@
 import { ImageError } from '../image-error.js';
-import { pathBytesMax, symlinksMax } from '../limits.js';
+import { layerMetadataBytesMax, pathBytesMax, symlinksMax } from '../limits.js';
 import type { TarEntry } from './tar-writer.js';
 
 interface Directory {
@@ -19,15 +19,21 @@ type Node = Directory | { readonly kind: 'symlink'; readonly entry: TarEntry } |
 const whiteoutPrefix = '.wh.';
 const opaqueMarker = '.wh..wh..opq';
 
+/** Estimates of the memory that a node or an attribute takes besides its text. */
+const nodeBytes = 64;
+const directoryBytes = 512;
+
 /**
  * Decides what a layer's entries become on disk, without touching it. Symlinks are resolved here, as in a chroot, and created last,
  * so no write can follow one out of the layer.
  */
 export class LayerTree {
   readonly #root = newDirectory(undefined, '');
+  #metadataBytes = 0;
 
   /** @returns the entry to write now, under its resolved name, if any @throws ImageError `InvalidArgument` */
   add(given: TarEntry): TarEntry | undefined {
+    this.#reserve(retainedBytes(given));
     const parts = partsOf(given.name, given);
     const base = parts.pop();
     if (base === undefined) {
@@ -43,6 +49,7 @@ export class LayerTree {
       return undefined;
     }
     const entry = { ...(given.type === '1' ? this.#hardLink(given) : given), name: pathOf(dir, base) };
+    if (entry.type === '5' || entry.type === '2') this.#reserve(directoryBytes + entry.name.length);
     return place(dir, base, entry);
   }
 
@@ -70,6 +77,14 @@ export class LayerTree {
     return found.map(({ path }) => Buffer.from(path, 'latin1').toString());
   }
 
+  /** Headers compress very well, so a small layer could otherwise fill the memory. */
+  #reserve(bytes: number): void {
+    this.#metadataBytes += bytes;
+    if (this.#metadataBytes <= layerMetadataBytesMax) return;
+    const problem = `the names and attributes of the layer's files take more than ${layerMetadataBytesMax} bytes`;
+    throw new ImageError('InvalidArgument', `${problem}; split the layer`);
+  }
+
   /** A hard link to a symlink becomes a second symlink. */
   #hardLink(entry: TarEntry): TarEntry {
     const parts = partsOf(entry.linkName ?? '', entry);
@@ -88,6 +103,7 @@ export class LayerTree {
     for (let part = pending.pop(); part !== undefined; part = pending.pop()) {
       if (part === '..') dir = dir.parent ?? dir;
       if (['', '.', '..'].includes(part)) continue;
+      if (!dir.children.has(part)) this.#reserve(directoryBytes + dir.path.length + part.length);
       const node = dir.children.get(part) ?? newDirectory(dir, part);
       if (node.kind === 'file') throw invalid(entry, `is below "${part}", which is not a directory`);
       if (node.kind === 'directory') dir = node;
@@ -102,6 +118,15 @@ export class LayerTree {
     }
     return dir;
   }
+}
+
+/** Directories and symlinks are written last, so their attributes are held too. */
+function retainedBytes({ name, type, linkName = '', xattrs = {} }: TarEntry): number {
+  const attributes = type === '5' || type === '2' ? Object.entries(xattrs) : [];
+  return attributes.reduce(
+    (sum, [key, value]) => sum + nodeBytes + key.length + value.length,
+    nodeBytes + name.length + linkName.length,
+  );
 }
 
 function place(dir: Directory, base: string, entry: TarEntry): TarEntry | undefined {

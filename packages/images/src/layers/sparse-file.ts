@@ -1,5 +1,6 @@
 import { ImageError } from '../image-error.js';
 import { sparseMapBytesMax } from '../limits.js';
+import { ByteReader } from './byte-reader.js';
 import { blockBytes } from './tar-writer.js';
 
 const zeros = Buffer.alloc(64 * 1_024);
@@ -13,34 +14,24 @@ export async function* expandSparse(
   sizeBytes: number,
   stored: AsyncIterable<Buffer>,
 ): AsyncIterable<Buffer> {
-  const chunks = stored[Symbol.asyncIterator]();
-  let rest: Buffer = Buffer.alloc(0);
-  async function* take(bytes: number): AsyncIterable<Buffer> {
-    for (let left = bytes; left > 0; ) {
-      if (rest.length === 0) rest = (await chunks.next()).value ?? invalid();
-      const piece = rest.subarray(0, left);
-      rest = rest.subarray(piece.length);
-      left -= piece.length;
-      yield piece;
-    }
-  }
-  const map = pax['GNU.sparse.major'] === '1' ? await readMap(take) : (pax['GNU.sparse.map']?.split(',') ?? invalid());
+  const input = new ByteReader(stored, invalid);
+  const map = pax['GNU.sparse.major'] === '1' ? await readMap(input) : (pax['GNU.sparse.map']?.split(',') ?? invalid());
   let at = 0;
   for (let i = 0; i < map.length; i += 2) {
     const [offset, length] = [Number(map[i]), Number(map[i + 1])];
     if (![offset, length].every(Number.isSafeInteger) || offset < at || length < 0 || offset + length > sizeBytes) invalid();
     yield* hole(offset - at);
-    yield* take(length);
+    yield* input.pieces(length);
     at = offset + length;
   }
-  if (rest.length > 0 || (await chunks.next()).done !== true) invalid();
+  if (!(await input.isAtEnd())) invalid();
   yield* hole(sizeBytes - at);
 }
 
-async function readMap(take: (bytes: number) => AsyncIterable<Buffer>): Promise<readonly string[]> {
+async function readMap(input: ByteReader): Promise<readonly string[]> {
   const lines = [''];
   for (let bytes = 0; bytes < sparseMapBytesMax; bytes += blockBytes) {
-    for await (const piece of take(blockBytes)) lines.push(...`${lines.pop()}${piece.toString('latin1')}`.split('\n'));
+    for await (const piece of input.pieces(blockBytes)) lines.push(...`${lines.pop()}${piece.toString('latin1')}`.split('\n'));
     const end = 1 + 2 * Number(lines[0]);
     if (lines.length > end) return lines.slice(1, end);
   }

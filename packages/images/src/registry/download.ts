@@ -1,6 +1,7 @@
 import { backoffMs, type Clock, type Random, sleep } from '@flotilla/base';
 import { ImageError } from '../image-error.js';
 import { attemptsMax, documentBytesMax, retryAfterMsMax, retryDelay } from '../limits.js';
+import { readBounded } from '../read-bounded.js';
 import { networkFailure, ServerBusyError } from './http.js';
 import type { RegistryClient } from './registry-client.js';
 
@@ -12,16 +13,8 @@ export interface DownloadContext {
 }
 
 /** A whole small document: a manifest or an image's configuration. */
-export async function downloadDocument(what: string, accept: string | undefined, context: DownloadContext): Promise<Buffer> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  for await (const chunk of download(what, context, accept)) {
-    bytes += chunk.length;
-    if (bytes > documentBytesMax)
-      throw new ImageError('InvalidArgument', `rejecting ${what}: larger than ${documentBytesMax} bytes`);
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks);
+export function downloadDocument(what: string, accept: string | undefined, context: DownloadContext): Promise<Buffer> {
+  return readBounded(download(what, context, accept), documentBytesMax, what);
 }
 
 /**

@@ -1,6 +1,8 @@
 import type { Dispatcher } from 'undici';
 import type { Credentials } from '../credentials/credentials.js';
 import { ImageError } from '../image-error.js';
+import { responseBytesMax } from '../limits.js';
+import { readBounded } from '../read-bounded.js';
 import { type Challenge, parseChallenges } from './challenge.js';
 import { networkFailure, type Request, ServerBusyError, send } from './http.js';
 
@@ -74,9 +76,11 @@ async function fetchToken(
     const why = `unexpected status from ${request.method} request to ${url}: ${response.statusCode}`;
     throw ServerBusyError.matches(response) ? new ServerBusyError(`${tokenFailure}: ${why}`, response) : fail(why);
   }
-  const body = (await response.body.json().catch((error: unknown) => {
-    throw networkFailure(tokenFailure, error);
-  })) as { token?: unknown; access_token?: unknown } | null; // checked below
+  const body = (await readBounded(response.body, responseBytesMax, 'the response')
+    .then((bytes) => JSON.parse(new TextDecoder().decode(bytes)))
+    .catch((error: unknown) => {
+      throw networkFailure(tokenFailure, error);
+    })) as { token?: unknown; access_token?: unknown } | null; // checked below
   const token = body?.access_token || body?.token;
   if (typeof token !== 'string' || token === '') throw fail('authorization server did not include a token in the response');
   return token;

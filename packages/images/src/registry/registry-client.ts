@@ -2,6 +2,8 @@ import { STATUS_CODES } from 'node:http';
 import type { Dispatcher } from 'undici';
 import type { Credentials } from '../credentials/credentials.js';
 import { ImageError } from '../image-error.js';
+import { responseBytesMax } from '../limits.js';
+import { readBounded } from '../read-bounded.js';
 import type { Endpoint } from './endpoints.js';
 import { ServerBusyError, send } from './http.js';
 import { logIn } from './login.js';
@@ -68,7 +70,7 @@ export class RegistryClient {
 
 async function refusal(url: URL, response: Dispatcher.ResponseData): Promise<ImageError> {
   const { statusCode, body } = response;
-  const text = await body.text().catch(() => '');
+  const text = await readBounded(body, responseBytesMax, 'the response').then(String, () => ''); // the status is enough
   if (statusCode === 404) return new ImageError('NotFound', 'not found');
   const [reason] = errorsOf(text);
   if (statusCode === 401)
