@@ -23,6 +23,7 @@ import { nodeFacts } from './node/node-info.js';
 import type { Readiness } from './node/node-object.js';
 import { PodCidr } from './node/pod-cidr.js';
 import { RuntimeMonitor } from './node/runtime-monitor.js';
+import { withApiSource } from './pod-model/critical.js';
 import { podUid } from './pod-model/pod-state.js';
 import { podEvents } from './pods/api-events.js';
 import { deletePod } from './pods/delete-pod.js';
@@ -214,9 +215,10 @@ export class Kubelet {
       initialResourceVersion: '',
     });
     await this.#services.synced(signal);
+    const seen = (pod: Pod) => (isMirror(pod) ? this.#staticPods.seen(pod) : workers.update(withApiSource(pod)));
     pods.addHandler({
-      added: (pod) => (isMirror(pod) ? this.#staticPods.seen(pod) : workers.update(pod)),
-      updated: (_before, pod) => (isMirror(pod) ? this.#staticPods.seen(pod) : workers.update(pod)),
+      added: seen,
+      updated: (_before, pod) => seen(pod),
       deleted: (pod) => void (isMirror(pod) ? this.#staticPods.gone(pod) : workers.remove(pod)),
     });
     await pods.synced(signal);

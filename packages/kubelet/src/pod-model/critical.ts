@@ -1,13 +1,20 @@
 import type { Pod } from '@flotilla/api';
 
-/** From this priority on a pod belongs to the cluster itself. */
+/** The lowest priority of the system priority classes. */
 export const criticalPriority = 2_000_000_000;
 
-/** Pods that stay whatever the node is short of: the cluster's own, and those that this machine's files describe. */
+const sourceAnnotation = 'kubernetes.io/config.source';
+
+/** Critical pods are never evicted, and may preempt others: static pods and those of a system priority class. */
 export function isCritical(pod: Pod): boolean {
-  return isStatic(pod) || (pod.spec.priority ?? 0) >= criticalPriority;
+  return pod.metadata.annotations?.[sourceAnnotation] === 'file' || (pod.spec.priority ?? 0) >= criticalPriority;
 }
 
-function isStatic({ metadata }: Pod): boolean {
-  return metadata.annotations?.['kubernetes.io/config.source'] === 'file';
+export function isNodeCritical(pod: Pod): boolean {
+  return isCritical(pod) && pod.spec.priorityClassName === 'system-node-critical';
+}
+
+/** Overwrites the source that the pod's author may have claimed. Every pod from the API must pass through here. */
+export function withApiSource(pod: Pod): Pod {
+  return { ...pod, metadata: { ...pod.metadata, annotations: { ...pod.metadata.annotations, [sourceAnnotation]: 'api' } } };
 }

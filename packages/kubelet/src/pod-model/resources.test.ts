@@ -28,3 +28,13 @@ test('a container inherits pod-level limits, and a limit of zero is none', () =>
   assert.equal(containerResources(pod, limited).memoryBytes, 1_000);
   assert.equal(containerResources(pod, { name: 'c', resources: { limits: { cpu: '0' } } }).cpuMillis, undefined);
 });
+
+test('only system-node-critical pods are protected from the OOM killer by their priority', () => {
+  const adjustment = (priorityClassName: string, priority: number) => {
+    const spec = { containers: [], priorityClassName, priority };
+    const pod: Pod = { apiVersion: 'v1', kind: 'Pod', metadata: {}, spec, status: { qosClass: 'BestEffort' } };
+    return containerResources(pod, { name: 'c' }).oomScoreAdj;
+  };
+  assert.equal(adjustment('system-node-critical', 2_000_001_000), -997);
+  assert.equal(adjustment('system-cluster-critical', 2_000_000_000), 1_000);
+});

@@ -11,7 +11,7 @@ import {
 } from '@flotilla/api';
 import type { ContainerResources, PodResources } from '@flotilla/runtimes';
 import type { KubeletSettings } from '../configuration/kubelet-configuration.js';
-import { criticalPriority } from './critical.js';
+import { isNodeCritical } from './critical.js';
 
 export type CgroupSettings = Partial<Pick<KubeletSettings, 'podPidsLimit' | 'singleProcessOOMKill'>>;
 
@@ -57,8 +57,9 @@ function millis(quantity = '0'): number | undefined {
 }
 
 /** Kubernetes' order in which containers are killed when the node is out of memory: those that use more than they asked for come first. */
-function oomScoreAdj({ spec, status }: Pod, requestBytes: number, nodeMemoryBytes: number): number {
-  if ((spec.priority ?? 0) >= criticalPriority || status?.qosClass === 'Guaranteed') return -997;
+function oomScoreAdj(pod: Pod, requestBytes: number, nodeMemoryBytes: number): number {
+  const { status } = pod;
+  if (isNodeCritical(pod) || status?.qosClass === 'Guaranteed') return -997;
   if (status?.qosClass === 'BestEffort') return 1_000;
   return Math.min(999, Math.max(3, 1_000 - Math.floor((1_000 * requestBytes) / nodeMemoryBytes)));
 }

@@ -1,9 +1,9 @@
 import type { Pod } from '@flotilla/api';
-import { type Clock, errorMessage } from '@flotilla/base';
+import type { Clock, Logger } from '@flotilla/base';
 import type { ContainerRuntime, ContainerStatus } from '@flotilla/runtimes';
 import { StopDeadline } from '@flotilla/runtimes';
 import type { EventSink } from '../pod-model/event-sink.js';
-import { isSidecar, type RuntimePod } from '../pod-model/pod-state.js';
+import { isSidecar, podKey, type RuntimePod } from '../pod-model/pod-state.js';
 import { runHook } from './lifecycle-hooks.js';
 
 /** Kubernetes' least time between SIGTERM and SIGKILL, whatever the deletion says and a `preStop` hook took. */
@@ -20,6 +20,7 @@ interface StopperDeps {
   readonly runtime: ContainerRuntime;
   readonly clock: Clock;
   readonly events: EventSink;
+  readonly log: Logger;
 }
 
 /**
@@ -63,7 +64,7 @@ async function stopOne(
 }
 
 async function runPreStop(
-  { runtime, clock, events }: StopperDeps,
+  { runtime, clock, events, log }: StopperDeps,
   pod: Pod,
   { sandbox }: RuntimePod,
   status: ContainerStatus,
@@ -75,6 +76,8 @@ async function runPreStop(
   if (container === undefined || handler === undefined || leftMs <= 0) return;
   const target = { runtime, clock, container, containerId: status.id, podIp: sandbox?.ip ?? '' };
   await runHook(handler, target, leftMs).catch((error: unknown) => {
-    events.record(pod, 'Warning', 'FailedPreStopHook', `PreStopHook failed: ${errorMessage(error)}`, status.name);
+    log.warn({ err: error, pod: podKey(pod), container: status.name }, 'the preStop hook failed');
+    // A hook's output may contain secrets, and events have more readers than pods.
+    events.record(pod, 'Warning', 'FailedPreStopHook', 'PreStopHook failed', status.name);
   });
 }

@@ -147,13 +147,15 @@ export class PodStarter {
   async #postStart(pod: Pod, { container }: Start, containerId: string, podIp: string, signal: AbortSignal): Promise<void> {
     const handler = container.lifecycle?.postStart;
     if (handler === undefined) return;
-    const { runtime, clock, events } = this.#deps;
+    const { runtime, clock, events, log } = this.#deps;
     try {
       await runHook(handler, { runtime, clock, container, containerId, podIp }, postStartTimeoutMs);
     } catch (error) {
       if (signal.aborted) return; // the hook ended because its container was stopped
       const message = `PostStartHook failed: ${errorMessage(error)}`;
-      events.record(pod, 'Warning', 'FailedPostStartHook', message, container.name);
+      log.warn({ err: error, pod: podKey(pod), container: container.name }, 'the postStart hook failed');
+      // A hook's output may contain secrets, and events have more readers than pods.
+      events.record(pod, 'Warning', 'FailedPostStartHook', 'PostStartHook failed', container.name);
       events.record(pod, 'Normal', 'Killing', 'FailedPostStartHook', container.name);
       await runtime.stopContainer(containerId, new StopDeadline(clock.monotonicMs() + graceMs(pod)));
       throw new StartError('PostStartHookError', message);

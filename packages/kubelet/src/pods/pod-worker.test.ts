@@ -250,14 +250,34 @@ test('a pod says that it is starting, if that takes long', { timeout }, async (t
   assert.equal(statusOf(ready, 'main')?.restartCount, 0, 'a hook has all the time that it takes');
 });
 
-test('a container whose postStart hook fails is ended, and both are told', { timeout }, async (t) => {
+test('a failed postStart hook stops the container, and its output reaches no event', { timeout }, async (t) => {
   const subject = await testNode(t);
   await nodeWithRange(subject);
   const lifecycle = { postStart: { exec: { command: ['sh', '-c', 'echo because; exit 2'] } } };
   subject.addPod('web', spec([container('main', 'sleep 600', { lifecycle })], { restartPolicy: 'Never' }));
   await subject.untilPod('web', ({ status }) => status?.phase === 'Failed');
-  assert.match((await eventOf(subject, 'FailedPostStartHook')).message ?? '', /because/);
+  assert.equal((await eventOf(subject, 'FailedPostStartHook')).message, 'PostStartHook failed');
   assert.equal((await eventOf(subject, 'Killing')).message, 'FailedPostStartHook');
+});
+
+test('the output of a failed preStop hook reaches no event', { timeout }, async (t) => {
+  const subject = await testNode(t);
+  await nodeWithRange(subject);
+  const lifecycle = { preStop: { exec: { command: ['sh', '-c', 'echo secret; exit 2'] } } };
+  subject.addPod('web', spec([container('main', 'exec sleep 600', { lifecycle })]));
+  requestDeletion(subject, await subject.untilPod('web', isReady), 5);
+  assert.equal((await eventOf(subject, 'FailedPreStopHook')).message, 'PreStopHook failed');
+});
+
+test('a pod that claims to be static does not preempt others', { timeout }, async (t) => {
+  const subject = await testNode(t, { maxPods: 1 });
+  await nodeWithRange(subject);
+  const first = subject.addPod('first', spec([container('main', 'exec sleep 600')]));
+  await subject.untilPod('first', isReady);
+  const metadata = { name: 'second', namespace: 'default', annotations: { 'kubernetes.io/config.source': 'file' } };
+  subject.api.storage.put(kinds.pods, { apiVersion: 'v1', kind: 'Pod', metadata, spec: first.spec } as Pod);
+  const second = await subject.untilPod('second', ({ status }) => status?.phase === 'Failed' || status?.phase === 'Running');
+  assert.equal(second.status?.reason, 'OutOfpods');
 });
 
 test('a running container gets other resources, if the node has them', { timeout }, async (t) => {

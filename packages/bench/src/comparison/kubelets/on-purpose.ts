@@ -5,7 +5,7 @@ const onPurpose: readonly (readonly [what: RegExp, why: string])[] = [
   [/^commands .*Pod\/folder .*exec: /, 'executing a directory is reported as such, as in newer versions of runc'],
   [/^readiness Event .* Pod\/(grpc-nobody|no-program|no-such-port) /, 'events explain why a probe got no response'],
   [/^liveness Event Normal Killing .* Pod\/badly-never /, 'the event names the probe that stopped the pod'],
-  [/^(hooks|deletion-with-hooks) (Event .*Hook failed|Pod\/badly .*waiting\.message)/, 'events say why a hook failed'],
+  [/^(hooks|deletion-with-hooks) Pod\/badly .*waiting\.message/, 'the status describes a failed hook in its own words'],
   [
     /^deletion-before-the-start Pod\/initializing .*Ready\]/,
     'a pod that failed while it was initialized is not ready for that reason',
