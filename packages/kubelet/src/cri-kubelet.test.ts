@@ -66,6 +66,26 @@ test('a pod runs in containerd, is shown and logged, and ends', options, async (
   assert.deepEqual(await subject.get('/containerLogs/default/short/main', 'admin'), { code: 200, body: 'value' });
 });
 
+test('a subPath is bound for containerd, and unmounted by a later kubelet', options, async (t) => {
+  const { subject, start } = await startNode(t);
+  const stop = await start();
+  const volume = join(subject.rootDir, 'data');
+  const { containers, ...spec } = script('echo written >/part/file; sleep 600');
+  const volumeMounts = [{ name: 'v', mountPath: '/part', subPath: 'part' }];
+  const pod = subject.addPod('web', {
+    ...spec,
+    containers: containers.map((container) => ({ ...container, volumeMounts })),
+    volumes: [{ name: 'v', hostPath: { path: volume } }],
+  });
+  const podDir = join(subject.rootDir, 'pods', pod.metadata.uid ?? '');
+  await until(() => existsSync(join(podDir, 'volume-subpaths/v/main/0/file')));
+  await stop();
+  subject.api.storage.delete(kinds.pods, 'default', 'web', {});
+  await start();
+  await until(() => !existsSync(podDir));
+  assert.equal(await readFile(join(volume, 'part/file'), 'utf8'), 'written\n');
+});
+
 test('an image that has no possible name is told from one that is not there', options, async (t) => {
   const { subject, start } = await startNode(t);
   await start();

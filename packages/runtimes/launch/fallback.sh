@@ -15,6 +15,44 @@ close_inherited_descriptors() {
   done
 }
 
+# Fails unless the working directory or descriptor is at the expected path, that is, unless no symlink was followed.
+#   check_path cwd|fd/N PATH
+check_path() {
+  [ "$(readlink "/proc/self/$1")" = "$2" ] && return
+  echo "a mount point in a volume was replaced with a symbolic link" >&2
+  exit 1
+}
+
+# Changes to a directory one component at a time, and creates those that are missing.
+#   enter_directory ROOT NAME…
+enter_directory() {
+  cd -P "$1"
+  shift
+  here=$(readlink /proc/self/cwd)
+  for name; do
+    [ -d "./$name" ] || mkdir "./$name" || [ -d "./$name" ]
+    cd -P "./$name"
+    here=$here/$name
+    check_path cwd "$here"
+  done
+}
+
+# Moves a mount onto the directory that enter_directory has checked.
+move_here() {
+  mount -n --no-canonicalize --move "$1" /proc/self/cwd
+  rmdir "$1"
+}
+
+# Moves a mount onto a file in that directory.
+#   move_to_file MOUNT NAME
+move_to_file() {
+  [ -e "./$2" ] || (set -C && : >"./$2")
+  exec 7<"./$2"
+  check_path fd/7 "$here/$2"
+  mount -n --no-canonicalize --move "$1" /proc/self/fd/7
+  rm "$1"
+}
+
 case $step in
 run)
   close_inherited_descriptors

@@ -1,6 +1,10 @@
 export { chooseRuntime } from './choose-runtime.js';
 export type { Housekeeping } from './housekeeping.js';
-export { mountNfs, mountTmpfs, readMounts, unmountBelow } from './mount-table.js';
+export { mountNfs, mountTmpfs, readMounts, shareMountOf, unmountBelow } from './mount-table.js';
+export { bindPinned } from './pinned/bind-mount.js';
+export { findLogDirectory } from './pinned/log-directory.js';
+export { type EntryName, ignoreCodes, PinnedPath } from './pinned/pinned-path.js';
+export { removeEntry, removeTree, walkTree } from './pinned/walk-tree.js';
 export { formatResolvConf } from './resolv-conf.js';
 export type * from './runtime.js';
 export { RuntimeConfigError, RuntimeError, StopDeadline } from './runtime.js';

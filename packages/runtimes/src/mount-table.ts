@@ -36,9 +36,24 @@ export function mountsBelow(mounts: readonly MountPoint[], folder: string): read
   return mounts.filter(({ path }) => path === folder || path.startsWith(`${folder}/`)).reverse();
 }
 
-/** Takes away everything that is mounted at or below a folder. @throws Error with what `umount` says, such as "target is busy" */
+/**
+ * Unmounts everything at or below a directory. A mount that contains others is made private and
+ * detached as a whole: if it is a bind mount, unmounting those would also unmount their originals.
+ *
+ * @throws Error with the message of umount(8), such as "target is busy"
+ */
 export async function unmountBelow(folder: string): Promise<void> {
-  for (const { path } of mountsBelow(await readMounts(), folder)) await run('umount', [path]);
+  const mounted = async () => mountsBelow(await readMounts(), folder).map(({ path }) => path);
+  // Each pass uncovers the mounts that were hidden under others.
+  for (let paths = await mounted(), passes = paths.length; paths.length > 0; paths = await mounted()) {
+    if (passes-- === 0) throw new Error(`failed to unmount ${paths[0]}: it is still mounted`);
+    for (const path of new Set(paths)) {
+      if (paths.some((outer) => path.startsWith(`${outer}/`))) continue;
+      const hasChildren = paths.some((inner) => inner.startsWith(`${path}/`));
+      if (hasChildren) await run('mount', ['--make-rprivate', path]);
+      await run('umount', [...(hasChildren ? ['--lazy'] : []), path]);
+    }
+  }
 }
 
 /** @throws Error with what `mount` says */

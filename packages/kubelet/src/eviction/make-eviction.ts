@@ -32,7 +32,11 @@ export function makeEviction({ config, runtime, clock, log, recorder, events, ..
   const volumesDirOf = (pod: Pod) => join(podDirOf(pod), 'volumes', 'kubernetes.io~empty-dir');
   const logs = new PodLogs(rootDir, settings.podLogsDir);
   const logsDirOf = (pod: Pod) => logs.dirOf(pod);
-  const foldersOf = (pod: Pod) => [podDirOf(pod), logsDirOf(pod)];
+  // Not the whole pod directory: its subPath mounts show parts of volumes again, also of persistent ones.
+  const foldersOf = (pod: Pod) => [
+    ...['volumes', 'containers', 'etc-hosts'].map((name) => join(podDirOf(pod), name)),
+    logsDirOf(pod),
+  ];
   let imageDir: string | undefined;
   return new EvictionManager({
     thresholds,

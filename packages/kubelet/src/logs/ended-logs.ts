@@ -1,7 +1,9 @@
-import { cp, mkdir, readdir, readFile, rename, rm, rmdir, stat, statfs, writeFile } from 'node:fs/promises';
+import type { Stats } from 'node:fs';
+import { copyFile, lstat, mkdir, readdir, readFile, rename, rm, rmdir, statfs, utimes, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { Pod } from '@flotilla/api';
 import { type Cancel, type Clock, errorMessage, type Logger } from '@flotilla/base';
+import { findLogDirectory, ignoreCodes, type PinnedPath, removeTree } from '@flotilla/runtimes';
 import { diskKeptFreeBytes, endedLogsLookMs } from '../limits.js';
 
 interface EndedLogsOptions {
@@ -89,17 +91,16 @@ export class EndedLogs {
     const { uid = '', namespace = '', name = '', labels = {} } = pod.metadata;
     const to = join(dir, uid, basename(from));
     try {
-      for (const file of (await namesIn(from)).filter(isWanted)) {
-        if ((await stat(join(from, file))).size === 0) continue;
-        await mkdir(to, { recursive: true, mode: 0o700 });
-        const told = join(dir, uid, podFile);
-        if ((await readPod(told)) === undefined)
-          await writeFile(told, JSON.stringify({ namespace, name, labels } satisfies EndedPod));
-        // /var/log may be another file system; the original is removed with its container.
-        await rename(join(from, file), join(to, file)).catch(() =>
-          cp(join(from, file), join(to, file), { preserveTimestamps: true }),
-        );
-      }
+      await findLogDirectory(from)?.use(async (source) => {
+        for (const file of (await namesIn(source.path)).filter(isWanted)) {
+          if (!hasLines(await lstat(source.at(file)))) continue;
+          await mkdir(to, { recursive: true, mode: 0o700 });
+          const record = join(dir, uid, podFile);
+          if ((await readPod(record)) === undefined)
+            await writeFile(record, JSON.stringify({ namespace, name, labels } satisfies EndedPod));
+          await moveLogFile(source, file, join(to, file));
+        }
+      });
     } catch (error) {
       log.warn({ pod: `${namespace}/${name}`, error: errorMessage(error) }, 'failed to archive the log of a deleted container');
     }
@@ -114,8 +115,8 @@ export class EndedLogs {
       for (const container of (await namesIn(join(dir, uid))).filter((name) => name !== podFile)) {
         for (const file of await namesIn(join(dir, uid, container))) {
           const path = join(dir, uid, container, file);
-          const there = await stat(path).catch(() => undefined); // deleted meanwhile
-          if (there !== undefined) found.push({ path, pod, container, bytes: there.size, atMs: there.mtimeMs });
+          const there = await lstat(path).catch(ignoreCodes('ENOENT'));
+          if (there?.isFile() === true) found.push({ path, pod, container, bytes: there.size, atMs: there.mtimeMs });
         }
       }
     }
@@ -132,6 +133,25 @@ export class EndedLogs {
       if (this.#cancel === cancel) this.#lookLater();
     });
   }
+}
+
+function hasLines(stats: Stats): boolean {
+  return stats.isFile() && stats.size > 0;
+}
+
+/** Log shippers can replace the file at any time, so only a regular file stays at the target. */
+async function moveLogFile(source: PinnedPath, name: string, target: string): Promise<void> {
+  if (await rename(source.at(name), target).then(() => true, ignoreCodes('EXDEV'))) {
+    if (!(await lstat(target)).isFile()) await removeTree(target);
+    return;
+  }
+  // /var/log is on another file system. The original is deleted with its container.
+  await (await source.entry(name)).use(async (file) => {
+    const stats = await file.stat();
+    if (!hasLines(stats)) return;
+    await copyFile(file.path, target);
+    await utimes(target, stats.atime, stats.mtime);
+  });
 }
 
 /** @returns nothing where there is no such folder */

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, readlink, rm, symlink } from 'node:fs/promises';
 import { dirname, join, relative, resolve } from 'node:path';
 import type { Pod } from '@flotilla/api';
+import { removeTree } from '@flotilla/runtimes';
 
 export const standardPodLogsDir = '/var/log/pods';
 
@@ -52,7 +53,7 @@ export class PodLogs {
   async remove(pod: Pick<Pod, 'metadata'>): Promise<void> {
     const dir = this.dirOf(pod);
     await this.#unlink(pod, (target) => target.startsWith(`${dir}/`));
-    await rm(dir, { recursive: true, force: true });
+    await removeTree(dir);
   }
 
   async removeByUid(uids: readonly string[]): Promise<void> {

@@ -1,6 +1,7 @@
 import { type FSWatcher, watch } from 'node:fs';
-import { type FileHandle, open, stat } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { type FileHandle, lstat } from 'node:fs/promises';
+import { basename, dirname } from 'node:path';
+import { findLogDirectory, ignoreCodes } from '@flotilla/runtimes';
 import { LogRenderer } from './cri-log.js';
 
 export interface LogOptions {
@@ -118,18 +119,14 @@ class ChangeWaiter {
   }
 }
 
+/** @throws Error if something other than a regular file has taken the log's place */
 async function openIfThere(path: string): Promise<FileHandle | undefined> {
-  try {
-    return await open(path, 'r');
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined; // fs errors carry a code
-    throw error;
-  }
+  return findLogDirectory(dirname(path))?.use((dir) => dir.openFile(basename(path)).catch(ignoreCodes('ENOENT')));
 }
 
 /** @returns the file that has taken this one's place, if one has */
 async function replacement(path: string, current: FileHandle | undefined): Promise<FileHandle | undefined> {
-  const [there, ours] = await Promise.all([stat(path).catch(() => undefined), current?.stat()]);
+  const [there, ours] = await Promise.all([lstat(path).catch(() => undefined), current?.stat()]);
   return there === undefined || there.ino === ours?.ino ? undefined : openIfThere(path);
 }
 

@@ -1,5 +1,6 @@
-import { chmod, mkdir, rm } from 'node:fs/promises';
+import { chmod, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { removeTree } from '@flotilla/runtimes';
 import type { FastifyInstance } from 'fastify';
 import { HttpError } from './http-error.js';
 
@@ -16,7 +17,7 @@ export function addLocalVolumeRoutes(app: FastifyInstance, rootDir: string): voi
     async handler({ method, params: { name } }) {
       if (!volumeName.test(name)) throw new HttpError(404, '404 page not found');
       const path = join(rootDir, 'volumes', name);
-      if (method === 'DELETE') await rm(path, { recursive: true, force: true });
+      if (method === 'DELETE') await removeTree(path);
       else {
         await mkdir(path, { recursive: true });
         await chmod(path, 0o777); // regardless of the umask, because pods run as different users

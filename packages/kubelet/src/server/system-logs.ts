@@ -1,6 +1,7 @@
-import { open, readdir, realpath, stat } from 'node:fs/promises';
-import { basename, join, sep } from 'node:path';
+import { open, readdir, realpath } from 'node:fs/promises';
+import { basename, join, relative } from 'node:path';
 import { compareText, escapeHtml } from '@flotilla/base';
+import { PinnedPath } from '@flotilla/runtimes';
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import { HttpError } from './http-error.js';
 
@@ -20,16 +21,22 @@ export function addSystemLogRoutes(app: FastifyInstance, dir: string | undefined
 
 async function sendPath(dir: string, path: string, reply: FastifyReply): Promise<FastifyReply> {
   const root = await realpath(dir);
-  const file = await realpath(join(root, path));
-  if (file !== root && !file.startsWith(`${root}${sep}`)) throw new HttpError(404, '404 page not found');
-  const stats = await stat(file);
+  const inside = relative(root, await realpath(join(root, path)));
+  if (inside.split('/')[0] === '..') throw new HttpError(404, '404 page not found');
+  // A pod may have replaced a component since it was resolved.
+  const file = await (await PinnedPath.open(root)).use((logs) => logs.descend(inside));
+  return file.use(() => sendPinned(file, path, reply));
+}
+
+async function sendPinned(file: PinnedPath, path: string, reply: FastifyReply): Promise<FastifyReply> {
+  const stats = await file.stat();
   if (stats.isDirectory()) {
     if (!path.endsWith('/')) return reply.redirect(`${encodeURIComponent(basename(path) || 'logs')}/`, 301);
-    return reply.type('text/html; charset=utf-8').send(await linksOf(file));
+    return reply.type('text/html; charset=utf-8').send(await linksOf(file.path));
   }
   if (!stats.isFile()) throw new HttpError(403, '403 Forbidden'); // reading a pipe would never end
   // Stops at the current size, because the file may keep growing.
-  const body = stats.size === 0 ? '' : (await open(file)).createReadStream({ end: stats.size - 1 });
+  const body = stats.size === 0 ? '' : (await open(file.path)).createReadStream({ end: stats.size - 1 });
   return reply.type('text/plain; charset=utf-8').send(body);
 }
 

@@ -1,5 +1,6 @@
-import { chmod, chown, mkdir, mkdtemp, readdir, readFile, readlink, rename, rm, symlink, writeFile } from 'node:fs/promises';
+import { chmod, lstat, mkdtemp, open, readdir, readlink, rename, symlink } from 'node:fs/promises';
 import { basename, dirname, join, normalize } from 'node:path';
+import { ignoreCodes, PinnedPath, removeEntry, walkTree } from '@flotilla/runtimes';
 import { applyFsGroup } from './ownership.js';
 import { VolumeError, type VolumeFile } from './payload.js';
 
@@ -15,25 +16,39 @@ export async function writeAtomically(
 ): Promise<void> {
   for (const { path } of given) checkPath(path);
   const files = new Map(given.map((file) => [normalize(file.path), file])); // the last source of a path wins
-  let current = await readlink(join(dir, '..data')).catch(() => undefined);
-  if (current === undefined || !(await hasFiles(join(dir, current), files).catch(() => false))) {
-    const next = await mkdtemp(join(dir, `..${version}`));
-    await chmod(next, 0o755);
-    await Promise.all([...files.values()].map((file) => writeOne(next, file)));
-    if (fsGroup !== undefined) await applyFsGroup(dir, fsGroup, { readOnly: true }); // before containers can see the files
-    current = basename(next);
-    await rm(join(dir, '..data_tmp'), { force: true });
-    await symlink(current, join(dir, '..data_tmp'));
-    await rename(join(dir, '..data_tmp'), join(dir, '..data'));
-  }
-  const missing = new Set([...files.keys()].map((path) => path.split('/', 1)[0] ?? path));
-  for (const entry of await readdir(dir, { withFileTypes: true })) {
-    const { name } = entry;
-    if (missing.delete(name) || name === '..data' || name === current) continue;
-    // Other entries are mount points of nested volumes.
-    if (entry.isSymbolicLink() || name.startsWith('..')) await rm(join(dir, name), { recursive: true, force: true });
-  }
-  await Promise.all([...missing].map((name) => symlink(join('..data', name), join(dir, name))));
+  await (await PinnedPath.open(dir)).use(async (volume) => {
+    let current = await readlink(volume.at('..data')).catch(ignoreCodes('ENOENT', 'EINVAL'));
+    // A version that cannot be read for any reason is replaced.
+    if (current === undefined || !(await hasFiles(volume, current, files).catch(() => false)))
+      current = await writeVersion(volume, [...files.values()], version, fsGroup);
+    const missing = new Set([...files.keys()].map((path) => path.split('/', 1)[0] ?? path));
+    for (const entry of await readdir(volume.path, { withFileTypes: true })) {
+      const { name } = entry;
+      if (missing.delete(name) || name === '..data' || name === current) continue;
+      // Other entries are mount points of nested volumes.
+      if (entry.isSymbolicLink() || name.startsWith('..')) await removeEntry(volume, name);
+    }
+    for (const name of missing) await symlink(join('..data', name), volume.at(name));
+  });
+}
+
+/** Writes a new versioned directory and points `..data` at it. @returns its name */
+async function writeVersion(
+  volume: PinnedPath,
+  files: readonly VolumeFile[],
+  version: string,
+  fsGroup: number | undefined,
+): Promise<string> {
+  const name = basename(await mkdtemp(join(volume.path, `..${version}`)));
+  await (await volume.directory(name)).use(async (dir) => {
+    await chmod(dir.path, 0o755);
+    for (const file of files) await writeOne(dir, file);
+  });
+  if (fsGroup !== undefined) await applyFsGroup(volume.path, fsGroup, { readOnly: true }); // before containers can see the files
+  await removeEntry(volume, '..data_tmp');
+  await symlink(name, volume.at('..data_tmp'));
+  await rename(volume.at('..data_tmp'), volume.at('..data'));
+  return name;
 }
 
 /** Whether the volume has been written completely before. */
@@ -41,19 +56,45 @@ export async function isWritten(dir: string): Promise<boolean> {
   return (await readlink(join(dir, '..data')).catch(() => undefined)) !== undefined;
 }
 
-async function writeOne(folder: string, { path, data, mode, owner }: VolumeFile): Promise<void> {
-  await mkdir(dirname(join(folder, path)), { recursive: true, mode: 0o755 });
-  await writeFile(join(folder, path), data, { mode: 0o600 });
-  await chmod(join(folder, path), mode); // whatever the umask says
-  // Where this process may not give files away, containers are no other users either.
-  if (owner !== undefined) await chown(join(folder, path), owner, process.getgid?.() ?? 0).catch(() => {});
+async function writeOne(root: PinnedPath, { path, data, mode, owner }: VolumeFile): Promise<void> {
+  let dir = await root.descend('');
+  for (const name of dirname(normalize(path)).split('/'))
+    if (name !== '.') dir = await dir.use((parent) => parent.ensureDirectory(name, 0o755));
+  const file = await dir.use((parent) => open(parent.at(basename(path)), 'wx', 0o600));
+  try {
+    await file.writeFile(data);
+    await file.chmod(mode); // regardless of the umask
+    // Where this process may not change owners, containers do not run as other users either.
+    if (owner !== undefined) await file.chown(owner, process.getgid?.() ?? 0).catch(ignoreCodes('EPERM', 'EINVAL'));
+  } finally {
+    await file.close();
+  }
 }
 
-async function hasFiles(dir: string, files: ReadonlyMap<string, VolumeFile>): Promise<boolean> {
-  const entries = await readdir(dir, { recursive: true, withFileTypes: true });
-  if (entries.filter((entry) => entry.isFile()).length !== files.size) return false;
-  const same = await Promise.all([...files].map(async ([path, { data }]) => data.equals(await readFile(join(dir, path)))));
-  return same.every(Boolean);
+async function hasFiles(volume: PinnedPath, version: string, files: ReadonlyMap<string, VolumeFile>): Promise<boolean> {
+  return (await volume.directory(version)).use(async (dir) => {
+    let count = 0;
+    await walkTree(dir, {
+      async visit(parent, name) {
+        const isDirectory = (await lstat(parent.at(name))).isDirectory();
+        if (!isDirectory) count++;
+        return isDirectory;
+      },
+    });
+    if (count !== files.size) return false;
+    for (const [path, { data }] of files) if (!(await hasContent(dir, path, data))) return false;
+    return true;
+  });
+}
+
+async function hasContent(dir: PinnedPath, path: string, data: Buffer): Promise<boolean> {
+  const file = await dir.openFile(path);
+  try {
+    const { buffer, bytesRead } = await file.read(Buffer.alloc(data.length + 1));
+    return data.equals(buffer.subarray(0, bytesRead));
+  } finally {
+    await file.close();
+  }
 }
 
 /** @throws VolumeError for a path that would leave the volume */

@@ -1,12 +1,12 @@
 import { lstat, realpath, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import type { Container, VolumeMount } from '@flotilla/api';
-import type { EnvEntry, Mount } from '@flotilla/runtimes';
+import { type EnvEntry, ignoreCodes, type Mount } from '@flotilla/runtimes';
 import { expand } from '../pod-model/expansion.js';
 import type { NodeFeatures } from '../pod-model/unsupported-fields.js';
 import type { SourcedVolume } from './claims.js';
 import { VolumeError } from './payload.js';
-import { resolveSubPath } from './sub-path.js';
+import { pinSubPath, prepareSubPath, subPathTarget } from './sub-path.js';
 
 export interface PreparedVolume {
   readonly path: string;
@@ -16,6 +16,7 @@ export interface PreparedVolume {
 /**
  * The mounts and devices of one container.
  * @param env the container's variables, for `subPathExpr`
+ * @param podDir where subPaths are bound; undefined if this node cannot mount
  * @throws VolumeError
  */
 export async function containerMounts(
@@ -23,21 +24,24 @@ export async function containerMounts(
   volumeOf: (name: string) => PreparedVolume,
   env: readonly EnvEntry[],
   features: NodeFeatures,
+  podDir: string | undefined,
 ): Promise<Mount[]> {
   const mounts: Mount[] = [];
   const fromApi: Mount[] = [];
   // One at a time: two subPaths may create the same directory.
-  for (const given of container.volumeMounts ?? []) {
-    const { readOnly = false, recursiveReadOnly = 'Disabled', mountPropagation: propagation } = given;
+  for (const [index, given] of (container.volumeMounts ?? []).entries()) {
+    const { readOnly = false, recursiveReadOnly = 'Disabled', mountPropagation: mode } = given;
+    const propagation = mode === 'HostToContainer' || mode === 'Bidirectional' ? mode : undefined;
     const { path, source } = volumeOf(given.name);
     const subPath = subPathOf(given, env);
+    const target = podDir === undefined ? undefined : subPathTarget(podDir, given.name, container.name, index);
     const mount: Mount = {
-      hostPath: await resolveSubPath(path, subPath),
+      hostPath: subPath === '' ? await realpath(path) : await prepareSubPath(path, subPath, target, propagation),
       containerPath: resolve('/', given.mountPath),
       readOnly: readOnly || isReadOnly(source),
       ...(recursiveReadOnly !== 'Disabled' && features.recursiveReadOnlyMounts && { recursiveReadOnly: true }),
       ...(features.seLinux && isRelabeled(source) && { selinuxRelabel: true }),
-      ...((propagation === 'HostToContainer' || propagation === 'Bidirectional') && { propagation }),
+      ...(propagation !== undefined && { propagation }),
     };
     mounts.push(mount);
     if (isFromApi(source) && subPath === '') fromApi.push(mount);
@@ -81,9 +85,7 @@ async function createMountPoint(outer: Mount, inner: Mount): Promise<void> {
   const path = relative(outer.containerPath, inner.containerPath);
   const top = await lstat(join(outer.hostPath, path.split('/', 1)[0] ?? '')).catch(() => undefined);
   if (top?.isSymbolicLink()) return; // one of the volume's own keys
-  if ((await stat(inner.hostPath)).isDirectory()) await resolveSubPath(outer.hostPath, path);
-  else {
-    const file = join(await resolveSubPath(outer.hostPath, dirname(path)), basename(path));
-    await lstat(file).catch(() => writeFile(file, '', { flag: 'wx' }));
-  }
+  if ((await stat(inner.hostPath)).isDirectory()) return (await pinSubPath(outer.hostPath, path)).close();
+  const parent = await pinSubPath(outer.hostPath, dirname(path));
+  await parent.use(() => writeFile(parent.at(basename(path)), '', { flag: 'wx' }).catch(ignoreCodes('EEXIST')));
 }

@@ -1,5 +1,6 @@
-import { chmod, lchown, lstat, readdir, realpath } from 'node:fs/promises';
-import { join } from 'node:path';
+import type { Stats } from 'node:fs';
+import { chmod, chown, lchown } from 'node:fs/promises';
+import { type EntryName, ignoreCodes, PinnedPath, walkTree } from '@flotilla/runtimes';
 
 const readBits = 0o440;
 const readWriteBits = 0o660;
@@ -12,24 +13,32 @@ export interface Ownership {
   readonly policy?: string | undefined;
 }
 
-/** Gives a volume's files to the pod's `fsGroup`. With `OnRootMismatch` nothing changes if the root has the group and its permissions. */
+/**
+ * Gives a volume's files to the pod's `fsGroup`, while other pods may be changing them. With
+ * `OnRootMismatch` nothing changes if the root has the group and its permissions.
+ */
 export async function applyFsGroup(volume: string, group: number, { readOnly = false, policy }: Ownership = {}): Promise<void> {
-  const root = await realpath(volume);
   const bits = readOnly ? readBits : readWriteBits;
-  const { gid, mode } = await lstat(root);
-  const rootBits = bits | directoryBits;
-  if (policy === 'OnRootMismatch' && gid === group && (mode & rootBits) === rootBits) return;
-  await change(root, group, bits);
-}
-
-/** Children first: the root matches only once the whole walk has finished. */
-async function change(path: string, group: number, bits: number): Promise<void> {
-  try {
-    const entry = await lstat(path);
-    if (entry.isDirectory()) for (const name of await readdir(path)) await change(join(path, name), group, bits);
-    await lchown(path, -1, group);
-    if (!entry.isSymbolicLink()) await chmod(path, (entry.mode & 0o7777) | bits | (entry.isDirectory() ? directoryBits : 0));
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error; // another pod may delete files meanwhile
-  }
+  const change = async (file: PinnedPath, stats: Stats) => {
+    await chown(file.path, -1, group);
+    await chmod(file.path, (stats.mode & 0o7777) | bits | (stats.isDirectory() ? directoryBits : 0));
+  };
+  const visit = async (parent: PinnedPath, name: EntryName) =>
+    (await parent.entry(name)).use(async (entry) => {
+      const stats = await entry.stat();
+      if (stats.isSymbolicLink()) await lchown(parent.at(name), -1, group);
+      else await change(entry, stats);
+      return stats.isDirectory();
+    });
+  await (await PinnedPath.open(volume)).use(async (root) => {
+    const stats = await root.stat();
+    const rootBits = bits | directoryBits;
+    if (policy === 'OnRootMismatch' && stats.gid === group && (stats.mode & rootBits) === rootBits) return;
+    if (stats.isDirectory()) {
+      await walkTree(root, {
+        visit: async (parent, name) => (await visit(parent, name).catch(ignoreCodes('ENOENT', 'ESTALE'))) ?? false,
+      });
+    }
+    await change(root, stats); // last, so that it matches only after a complete walk
+  });
 }

@@ -1,31 +1,77 @@
-import { chmod, mkdir, realpath, stat } from 'node:fs/promises';
-import { isAbsolute, join } from 'node:path';
-import { errorMessage } from '@flotilla/base';
+import { existsSync } from 'node:fs';
+import { readlink, realpath } from 'node:fs/promises';
+import { isAbsolute, join, relative } from 'node:path';
+import { bindPinned, ignoreCodes, type Mount, PinnedPath, removeTree, shareMountOf, unmountBelow } from '@flotilla/runtimes';
 import { VolumeError } from './payload.js';
 
+/** In a pod's directory, as in Kubernetes: `volume-subpaths/<volume>/<container>/<mount index>`. */
+const subPathsName = 'volume-subpaths';
+
 /**
- * The part of a volume that a container asked for; a folder that is not there is made. Symbolic links that a pod has put into the volume
- * lead nowhere outside of it.
+ * Pins a part of a volume, and creates it as a directory if it is missing. Symlinks may lead
+ * anywhere within the volume, but not out of it, whatever a container changes meanwhile.
+ *
  * @throws VolumeError
  */
-export async function resolveSubPath(volume: string, subPath: string): Promise<string> {
-  const root = await realpath(volume); // inside of a container, the node's own links would lead elsewhere
+export async function pinSubPath(volume: string, subPath: string): Promise<PinnedPath> {
   if (isAbsolute(subPath) || subPath.split('/').includes('..'))
     throw new VolumeError(`subPath must be a relative path without "..": ${subPath}`);
-  let at = root;
-  for (const part of subPath.split('/').filter((one) => one !== '' && one !== '.')) {
-    const next = join(at, part);
-    // One level at a time: each is looked at before anything is made below it.
-    const found = await realpath(next).catch(() => undefined);
-    if (found === undefined) {
-      await mkdir(next).catch((error: unknown) => {
-        // Such as a link that leads nowhere, or a file where there should be a folder.
-        throw new VolumeError(`failed to create subPath "${subPath}": ${errorMessage(error)}`);
-      });
-      await chmod(next, (await stat(root)).mode & 0o7777); // whoever may write to the volume may write there, whatever the umask says
-    }
-    at = found ?? next;
-    if (at !== root && !at.startsWith(`${root}/`)) throw new VolumeError(`subPath "${subPath}" leads outside of its volume`);
+  try {
+    return await (await PinnedPath.open(volume)).use(async (root) => {
+      let current = await root.descend('');
+      for (const name of subPath.split('/').filter((part) => part !== '' && part !== '.'))
+        current = await current.use((parent) => pinComponent(root, parent, name));
+      return current;
+    });
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException; // the message of a system error names only a descriptor
+    throw new VolumeError(`failed to prepare subPath "${subPath}": ${code ?? message}`, { cause: error });
   }
-  return at;
+}
+
+async function pinComponent(root: PinnedPath, parent: PinnedPath, name: string): Promise<PinnedPath> {
+  try {
+    const found = await parent.descend(name).catch(ignoreCodes('ENOENT'));
+    return found ?? (await parent.ensureDirectory(name, (await root.stat()).mode & 0o7777));
+  } catch (error) {
+    ignoreCodes('ELOOP')(error);
+  }
+  // The resolved name is only a hint: it is opened from the volume's root, without following symlinks.
+  // All failures have one message, so that a pod cannot probe for the node's files.
+  const target = await realpath(join(parent.path, name)).catch(ignoreCodes('ENOENT', 'ENOTDIR', 'ELOOP', 'EACCES'));
+  const inside = target === undefined ? '..' : relative(await readlink(root.path), target);
+  if (inside.split('/')[0] === '..') throw new Error(`the symbolic link "${name}" does not lead to a file in the volume`);
+  return root.descend(inside);
+}
+
+/**
+ * Prepares the source of a `subPath` mount.
+ *
+ * @param target where to bind it; undefined for a runtime that neither mounts nor isolates
+ * @returns the path to give to the runtime
+ */
+export async function prepareSubPath(
+  volume: string,
+  subPath: string,
+  target: string | undefined,
+  propagation: Mount['propagation'],
+): Promise<string> {
+  return (await pinSubPath(volume, subPath)).use(async (source) => {
+    if (target === undefined) return readlink(source.path);
+    if (propagation !== undefined) await shareMountOf(await readlink(source.path));
+    await bindPinned(source, target, propagation === 'Bidirectional');
+    return target;
+  });
+}
+
+/** Unmounts a pod's subPaths, including those that an earlier kubelet bound. Idempotent. */
+export async function releaseSubPaths(podDir: string): Promise<void> {
+  const dir = join(podDir, subPathsName);
+  if (!existsSync(dir)) return;
+  await unmountBelow(dir);
+  await removeTree(dir);
+}
+
+export function subPathTarget(podDir: string, volume: string, container: string, mountIndex: number): string {
+  return join(podDir, subPathsName, volume, container, String(mountIndex));
 }

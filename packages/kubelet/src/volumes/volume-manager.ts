@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, rm } from 'node:fs/promises';
+import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Container, Pod } from '@flotilla/api';
 import { type Clock, errorMessage } from '@flotilla/base';
 import type { EnvEntry, Mount } from '@flotilla/runtimes';
-import { unmountBelow } from '@flotilla/runtimes';
+import { removeTree, unmountBelow } from '@flotilla/runtimes';
 import type { PodLogs } from '../logs/pod-logs.js';
 import type { EventSink } from '../pod-model/event-sink.js';
 import { podUid } from '../pod-model/pod-state.js';
@@ -16,6 +16,7 @@ import { applyFsGroup } from './ownership.js';
 import { type PayloadContext, VolumeError, VolumePending } from './payload.js';
 import { volumePlugins } from './plugins/index.js';
 import type { SetUpContext } from './plugins/plugin.js';
+import { releaseSubPaths } from './sub-path.js';
 
 export { VolumeError, VolumePending } from './payload.js';
 
@@ -90,7 +91,7 @@ export class VolumeManager {
         throw new VolumeError(`volume "${name}" of container "${container.name}" does not exist in pod ${pod.metadata.name}`);
       return { path, source: this.#options.claims.known(pod, volume) };
     };
-    return containerMounts(container, volumeOf, env, features);
+    return containerMounts(container, volumeOf, env, features, this.#options.canMount ? this.podDir(pod) : undefined);
   }
 
   /** Has a directory per container. */
@@ -98,7 +99,6 @@ export class VolumeManager {
     return this.#options.logs.dirOf(pod);
   }
 
-  /** The pod's own folder, for files that are no volumes. */
   /** The UIDs of all pods that have a directory. */
   async podUids(): Promise<readonly string[]> {
     const { podsDir } = this.#options;
@@ -110,8 +110,9 @@ export class VolumeManager {
   }
 
   /** Gives back what other nodes may want, once nothing of the pod runs any more: the pod itself may stay. Idempotent. */
-  release(pod: Pod): Promise<void> {
-    return this.#options.csi.tearDown(this.podDir(pod));
+  async release(pod: Pod): Promise<void> {
+    await releaseSubPaths(this.podDir(pod)); // they keep their volumes busy
+    await this.#options.csi.tearDown(this.podDir(pod));
   }
 
   /** Removes the pod's volumes and logs. @throws Error when something is still mounted there: nothing is deleted below a mount */
@@ -123,7 +124,7 @@ export class VolumeManager {
     if (this.#options.canMount) await unmountBelow(dir);
     for (const given of this.#given) if (given.startsWith(dir)) this.#given.delete(given);
     await this.#options.logs.remove(pod);
-    await rm(dir, { recursive: true, force: true });
+    await removeTree(dir);
   }
 
   async #prepareOne(volume: SourcedVolume, context: SetUpContext): Promise<string> {

@@ -1,7 +1,8 @@
-import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type ContainerRecord, readJson, specFile } from '../local/container-files.js';
 import { mountsBelow, readMounts } from '../mount-table.js';
+import { removeTree } from '../pinned/walk-tree.js';
 import { oomFiles, removeGroups } from './cgroups.js';
 import type { Bundle, Engine } from './engine.js';
 import { fallbackEngine } from './fallback/fallback-engine.js';
@@ -66,7 +67,7 @@ export async function releaseBundle(
   }
   if (existsSync(join(dir, stagedName))) await detachMounts(join(dir, stagedName));
   // overlayfs leaves a directory of mode 000 there, which a non-root user could not copy.
-  rmSync(join(dir, 'work'), { recursive: true, force: true });
+  await removeTree(join(dir, 'work'));
   removeGroups(groups);
 }
 

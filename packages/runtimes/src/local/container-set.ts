@@ -1,8 +1,8 @@
-import { type FSWatcher, readdirSync, renameSync, rmSync, watch } from 'node:fs';
-import { rm } from 'node:fs/promises';
+import { type FSWatcher, readdirSync, renameSync, watch } from 'node:fs';
 import { join } from 'node:path';
 import { type Cancel, type Clock, type Logger, sleep } from '@flotilla/base';
 import { killTimeoutMs, relistMs } from '../limits.js';
+import { removeTree } from '../pinned/walk-tree.js';
 import type { StopDeadline } from '../runtime.js';
 import { type ContainerRecord, type ExitRecord, makeDir, readRecord } from './container-files.js';
 import { ContainerProcess, type Launcher } from './container-process.js';
@@ -72,7 +72,7 @@ export class ContainerSet {
     // Renamed first: a shim that is only now starting finds its folder gone and does nothing, instead of half of it.
     const gone = `${dir}.removed`;
     renameSync(dir, gone);
-    await rm(gone, { recursive: true, force: true });
+    await removeTree(gone);
   }
 
   /** Declares an exit that no shim will report. */
@@ -159,7 +159,10 @@ export class ContainerSet {
     const dir = join(this.dir, name);
     const record = readRecord(dir);
     if (record?.id === name) this.add(record);
-    else rmSync(dir, { recursive: true, force: true }); // a creation or removal that a crash cut short
+    else {
+      // A crash interrupted its creation or removal.
+      removeTree(dir).catch((error: unknown) => this.#log.warn({ err: error, dir }, 'failed to delete a container directory'));
+    }
   }
 
   /** The only caller of a known container's `refresh`: a change that is seen is told, whoever happened to look. */

@@ -1,10 +1,11 @@
 import { randomBytes } from 'node:crypto';
-import { mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import type { Clock, Logger } from '@flotilla/base';
 import { connectTcp } from '@flotilla/process';
 import { portForwardConnectTimeoutMs, startTimeoutMs } from '../limits.js';
+import { pinLogDirectory } from '../pinned/log-directory.js';
 import {
   type AttachedProcess,
   type ContainerConfig,
@@ -134,7 +135,7 @@ export abstract class LocalRuntime implements ContainerRuntime {
     makeDir(dir);
     try {
       const record = await this.prepare({ id, dir, sandbox }, config);
-      mkdirSync(dirname(config.logPath), { recursive: true, mode: 0o700 });
+      pinLogDirectory(dirname(config.logPath), 0o700).close();
       writeJson(dir, specFile, record);
       this.containers.add(record);
       return id;

@@ -1,5 +1,5 @@
-import { closeSync, fstatSync, mkdirSync, openSync, writeSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { closeSync, fstatSync, writeSync } from 'node:fs';
+import { ignoreReplacedLog, openLogForAppend } from '../pinned/log-directory.js';
 import { moveLog } from './move-log.js';
 
 /** Longer lines are cut into partial records (tag `P`), as CRI runtimes do; the last piece is tagged `F`. */
@@ -23,8 +23,7 @@ export class LogWriter {
     this.#path = path;
     this.#bytesMax = limits.bytesMax;
     this.#filesMax = limits.filesMax;
-    mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
-    this.#fd = openSync(path, 'a', 0o640);
+    this.#fd = openLogForAppend(path);
     this.#size = fstatSync(this.#fd).size;
   }
 
@@ -75,9 +74,14 @@ export class LogWriter {
   }
 
   #rotate(): void {
-    moveLog(this.#path, this.#filesMax, this.#rotations++);
+    try {
+      moveLog(this.#path, this.#filesMax, this.#rotations++);
+    } catch (error) {
+      ignoreReplacedLog(error);
+    }
+    const next = openLogForAppend(this.#path);
     closeSync(this.#fd);
-    this.#fd = openSync(this.#path, 'a', 0o640);
+    this.#fd = next;
     this.#size = 0;
   }
 }

@@ -1,14 +1,18 @@
-import { readdirSync, rmSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { readdirSync, unlinkSync } from 'node:fs';
+import { basename, dirname } from 'node:path';
+import { findLogDirectory } from '../pinned/log-directory.js';
+import { ignoreCodes } from '../pinned/pinned-path.js';
 
-/** The log itself and what rotation made of it. */
+/** Deletes a log and its rotated files. */
 export function removeLogs(logPath: string): void {
-  const dir = dirname(logPath);
-  const name = logPath.slice(dir.length + 1);
-  try {
-    for (const file of readdirSync(dir))
-      if (file === name || file.startsWith(`${name}.`)) rmSync(join(dir, file), { force: true });
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error; // fs errors carry a code
-  }
+  const name = basename(logPath);
+  findLogDirectory(dirname(logPath))?.useSync((dir) => {
+    for (const file of readdirSync(dir.path).filter((one) => one === name || one.startsWith(`${name}.`))) {
+      try {
+        unlinkSync(dir.at(file));
+      } catch (error) {
+        ignoreCodes('ENOENT', 'EISDIR')(error);
+      }
+    }
+  });
 }

@@ -8,4 +8,6 @@ test('what is mounted below a folder is found, unless it is memory', () => {
   const mounts = [line('/', 'ext4'), line('/c/pods/a/tmp', 'tmpfs'), line('/c2/data', 'nfs')];
   assert.equal(foreignMountBelow('/c', mounts.join('\n')), undefined);
   assert.equal(foreignMountBelow('/c', [...mounts, line('/c/pods/a/mount', 'nfs')].join('\n')), '/c/pods/a/mount');
+  const subPath = '/c/pods/a/volume-subpaths/run/main/0';
+  assert.equal(foreignMountBelow('/c', line(subPath, 'tmpfs')), subPath);
 });

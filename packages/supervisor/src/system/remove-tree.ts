@@ -16,8 +16,9 @@ export async function removeTree(folder: string): Promise<void> {
 /** @param mountInfo as in /proc/self/mountinfo @returns a mount below the folder that is more than memory */
 export function foreignMountBelow(folder: string, mountInfo: string): string | undefined {
   const mounts = mountInfo.split('\n').map((line) => line.split(' '));
-  const found = mounts.find(
-    (fields) => fields[4]?.startsWith(`${folder}/`) === true && fields[fields.indexOf('-') + 1] !== 'tmpfs',
-  );
+  // A subPath is a bind mount, possibly of the host's own tmpfs.
+  const isForeign = (fields: readonly string[]) =>
+    fields[fields.indexOf('-') + 1] !== 'tmpfs' || fields[4]?.includes('/volume-subpaths/');
+  const found = mounts.find((fields) => fields[4]?.startsWith(`${folder}/`) === true && isForeign(fields));
   return found?.[4];
 }

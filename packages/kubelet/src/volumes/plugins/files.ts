@@ -1,6 +1,7 @@
-import { readdir, rm } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Volume } from '@flotilla/api';
+import { removeTree } from '@flotilla/runtimes';
 import { isWritten, writeAtomically } from '../atomic-writer.js';
 import { configMapFiles, downwardFiles, type PayloadContext, projectedFiles, secretFiles, type VolumeFile } from '../payload.js';
 import { hasTmpfs, mountPodTmpfs } from '../tmpfs.js';
@@ -35,7 +36,7 @@ function filesPlugin(
 /** Secrets and tokens must not reach the disk. A volume that is already there moves once no container has it mounted. */
 async function keepInMemory(dir: string, context: SetUpContext): Promise<void> {
   if ((await hasTmpfs(dir)) || (context.isRunning && (await isWritten(dir)))) return;
-  for (const name of await readdir(dir)) await rm(join(dir, name), { recursive: true });
+  for (const name of await readdir(dir)) await removeTree(join(dir, name));
   await mountPodTmpfs(dir, context);
 }
 

@@ -1,5 +1,6 @@
+import { randomUUID } from 'node:crypto';
 import { existsSync, statSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import type { Spec, SpecMount } from '../oci/spec.js';
 import { resolveInRoot } from '../prepare/rootfs.js';
 import { quote } from '../shell-quote.js';
@@ -24,14 +25,23 @@ export function planMounts({ mounts, linux, process, root }: Spec, rootfs: strin
     if (top === undefined) return join(rootfs, path);
     return top.type === 'bind' ? join(top.source, relative(top.destination, path)) : '';
   };
+  const isInVolume = (path: string) =>
+    mounted.some(({ type, destination }) => type === 'bind' && path.startsWith(`${destination}/`));
+  const enter = (dir: string) => quote('enter_directory', rootfs, ...dir.split('/').filter((name) => name !== ''));
   const add = ({ type, source, options, ...mount }: SpecMount) => {
     const destination = resolveInRoot(mount.destination, onNode);
-    const target = join(rootfs, destination);
+    // Another container can replace a path in a volume with a symlink, so such a mount is set up elsewhere and then moved.
+    const isStaged = isInVolume(destination);
+    const target = join(rootfs, isStaged ? `.${randomUUID()}` : destination);
     const isFile = type === 'bind' && !statSync(source).isDirectory();
     const dir = quote(isFile ? dirname(target) : target);
     commands.push(`[ -d ${dir} ] || mkdir -p ${dir}`);
     if (isFile) commands.push(`[ -e ${quote(target)} ] || : >${quote(target)}`);
     commands.push(quote('mount', '-n', '-t', type === 'bind' ? 'none' : type, '-o', options.join(','), source, target));
+    if (isStaged) {
+      const move = isFile ? quote('move_to_file', target, basename(destination)) : quote('move_here', target);
+      commands.push(`(${enter(isFile ? dirname(destination) : destination)}; ${move})`);
+    }
     mounted.unshift({ destination, type, source, options });
   };
   const bind = (source: string, destination: string) => add({ destination, type: 'bind', source, options: ['bind', 'private'] });
@@ -54,7 +64,8 @@ export function planMounts({ mounts, linux, process, root }: Spec, rootfs: strin
     else bind('/dev/null', path);
   for (const path of linux.readonlyPaths.filter(existsSync))
     commands.push(quote('mount', '-n', '-o', 'bind,ro,nosuid,nodev,noexec', inRoot(path), inRoot(path)));
-  commands.push(quote('mkdir', '-p', inRoot(process.cwd)));
+  const cwd = resolveInRoot(process.cwd, onNode);
+  commands.push(isInVolume(cwd) ? `(${enter(cwd)})` : quote('mkdir', '-p', join(rootfs, cwd)));
   if (root.readonly) makeReadOnly('/');
   return { commands, onNode };
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
-import { mkdir, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { promisify } from 'node:util';
@@ -32,6 +32,38 @@ export function mountSuite(test: EngineTest): void {
       ['through a link', 'content', 'Read-only file system', 'F 1'].sort((a, b) => log.indexOf(a) - log.indexOf(b)),
     );
   });
+
+  test('files, directories and the working directory can be inside a volume', async (subject) => {
+    for (const name of ['outer', 'inner']) await mkdir(join(subject.dir, name));
+    await writeFile(join(subject.dir, 'inner/file'), 'content\n');
+    const mounts = [
+      { hostPath: join(subject.dir, 'outer'), containerPath: '/v', readOnly: false },
+      { hostPath: join(subject.dir, 'inner'), containerPath: '/v/a b/dir', readOnly: true },
+      { hostPath: join(subject.dir, 'inner/file'), containerPath: '/v/a b/file', readOnly: true },
+    ];
+    const script = 'pwd; cd "../a b"; cat file dir/file; touch file dir/new 2>&1 | grep -c Read-only; ls -A / | grep -c -- -';
+    const output = await outputWith(subject, script, { mounts, workingDir: '/v/work' });
+    assert.deepEqual(output, ['/v/work', 'content', 'content', '2', '0']);
+  });
+
+  for (const type of ['directory', 'file']) {
+    test(`a ${type} is not mounted through a symlink that appears in a volume before the start`, async (subject) => {
+      const [outer, inner, outside] = [join(subject.dir, 'outer'), join(subject.dir, 'inner'), join(subject.dir, 'outside')];
+      for (const dir of [outer, outside]) await mkdir(dir);
+      await (type === 'file' ? writeFile(inner, '') : mkdir(inner));
+      const mounts = [
+        { hostPath: outer, containerPath: '/v', readOnly: false },
+        { hostPath: inner, containerPath: '/v/swapped/new', readOnly: false },
+      ];
+      const sandbox = await subject.runtime.runPodSandbox(pod('web'));
+      const id = await subject.runtime.createContainer(sandbox.id, { ...shell(subject, 'true'), mounts });
+      await symlink(outside, join(outer, 'swapped'));
+      // An OCI runtime resolves the link inside the container; the fallback refuses it.
+      await subject.runtime.startContainer(id).catch((error: Error) => assert.match(error.message, /symbolic link/));
+      await untilState(subject, id, 'CONTAINER_EXITED');
+      assert.deepEqual(readdirSync(outside), []);
+    });
+  }
 
   test("a privileged container sees the host's devices, and no other does", async (subject) => {
     const device = readdirSync('/dev').find((name) => /^(loop-control|fuse|kmsg|hwrng)$/.test(name));

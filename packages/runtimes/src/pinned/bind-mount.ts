@@ -1,0 +1,25 @@
+import { mkdir, writeFile } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { runProgram } from '../builtin/run-program.js';
+import { unmountBelow } from '../mount-table.js';
+import type { PinnedPath } from './pinned-path.js';
+import { removeTree } from './walk-tree.js';
+
+/**
+ * Mounts a pinned file or directory, with the mounts below it, in place of whatever is at `target`.
+ * A container runtime can then be given `target`, which no container can replace.
+ *
+ * @param isShared whether mounts below the target propagate back to the source
+ */
+export async function bindPinned(source: PinnedPath, target: string, isShared: boolean): Promise<void> {
+  const isFirst = (await mkdir(dirname(target), { recursive: true, mode: 0o750 })) !== undefined;
+  if (!isFirst) {
+    await unmountBelow(target);
+    await removeTree(target);
+  }
+  if ((await source.stat()).isDirectory()) await mkdir(target, 0o750);
+  else await writeFile(target, '', { flag: 'wx', mode: 0o640 });
+  // Without --no-canonicalize, mount(8) would turn the descriptor back into a name.
+  const options = ['-n', '--no-canonicalize', '--rbind', ...(isShared ? [] : ['--make-rslave'])];
+  await runProgram(['mount', ...options, '/proc/self/fd/3', target], { descriptors: [source.descriptor] });
+}

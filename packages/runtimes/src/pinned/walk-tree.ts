@@ -1,0 +1,96 @@
+import { readdir, rmdir, stat, unlink } from 'node:fs/promises';
+import { basename, dirname } from 'node:path';
+import { errorMessage } from '@flotilla/base';
+import { type EntryName, ignoreCodes, PinnedPath } from './pinned-path.js';
+
+/** Deeper directories are closed while a child is walked, so no tree exhausts the descriptors. */
+const openDepthMax = 32;
+const concurrentVisitsMax = 16;
+
+export interface TreeVisitor {
+  /** @returns whether the entry is a directory that should be walked */
+  visit(parent: PinnedPath, name: EntryName): Promise<boolean>;
+  /** Called after the content of such a directory. */
+  leave?(parent: PinnedPath, name: EntryName): Promise<void>;
+}
+
+/** Visits everything below a directory, without following symlinks. Entries may vanish meanwhile. */
+export async function walkTree(root: PinnedPath, visitor: TreeVisitor): Promise<void> {
+  const top = await walk(await PinnedPath.open(root.path), visitor, 0);
+  top.close();
+}
+
+/** Takes ownership of `start`. @returns the same directory, possibly under a new descriptor */
+async function walk(start: PinnedPath, visitor: TreeVisitor, depth: number): Promise<PinnedPath> {
+  let dir = start;
+  try {
+    for (const name of await visitEntries(dir, visitor)) {
+      const identity = depth < openDepthMax ? undefined : await identityOf(dir.path);
+      const child = await dir.directory(name).catch(ignoreCodes('ENOENT', 'ENOTDIR'));
+      if (child === undefined) continue;
+      if (identity !== undefined) dir.close();
+      const walked = await walk(child, visitor, depth + 1);
+      if (identity === undefined) walked.close();
+      else {
+        dir = await walked.use(({ path }) => PinnedPath.open(`${path}/..`));
+        if ((await identityOf(dir.path)) !== identity) throw new Error('a directory was moved while it was being read');
+      }
+      await visitor.leave?.(dir, name);
+    }
+    return dir;
+  } catch (error) {
+    dir.close();
+    throw error;
+  }
+}
+
+/** @returns the subdirectories to walk */
+async function visitEntries(dir: PinnedPath, visitor: TreeVisitor): Promise<Buffer[]> {
+  const names = (await readdir(dir.path, 'buffer').catch(ignoreCodes('ENOENT'))) ?? [];
+  const subdirectories: Buffer[] = [];
+  while (names.length > 0) {
+    const visits = names.splice(-concurrentVisitsMax).map(async (name) => {
+      if (await visitor.visit(dir, name)) subdirectories.push(name);
+    });
+    await Promise.allSettled(visits); // none may outlive the descriptor
+    await Promise.all(visits);
+  }
+  return subdirectories;
+}
+
+async function identityOf(path: string): Promise<string> {
+  const { dev, ino } = await stat(path, { bigint: true });
+  return `${dev}:${ino}`;
+}
+
+const remover: Required<TreeVisitor> = {
+  async visit(parent, name) {
+    const path = parent.at(name);
+    if (await succeeds(unlink(path).catch(ignoreCodes('ENOENT')), 'EISDIR')) return false;
+    // A mount point fails here with EBUSY, before anything below it is deleted.
+    return !(await succeeds(rmdir(path).catch(ignoreCodes('ENOENT')), 'ENOTEMPTY', 'EEXIST'));
+  },
+  leave: (parent, name) => rmdir(parent.at(name)).catch(ignoreCodes('ENOENT')),
+};
+
+async function succeeds(call: Promise<unknown>, ...expectedCodes: readonly string[]): Promise<boolean> {
+  return (await call.then(() => true, ignoreCodes(...expectedCodes))) ?? false;
+}
+
+/** Deletes an entry with its content. It follows no symlink and fails at a mount point. Idempotent. */
+export async function removeEntry(parent: PinnedPath, name: EntryName): Promise<void> {
+  if (!(await remover.visit(parent, name))) return;
+  const dir = await parent.directory(name).catch(ignoreCodes('ENOENT'));
+  await dir?.use(() => walkTree(dir, remover));
+  await remover.leave(parent, name);
+}
+
+/** `removeEntry` for a path whose parent directories no container can replace. */
+export async function removeTree(path: string): Promise<void> {
+  try {
+    const parent = await PinnedPath.open(dirname(path)).catch(ignoreCodes('ENOENT'));
+    await parent?.use(() => removeEntry(parent, basename(path)));
+  } catch (error) {
+    throw new Error(`failed to delete ${path}: ${errorMessage(error)}`, { cause: error });
+  }
+}
