@@ -4,8 +4,8 @@ import { connect } from 'node:http2';
 import { test } from 'node:test';
 import type { Clock } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
+import { serveForTest } from '../../testing/serve-for-test.js';
 import { requestReadTimeoutMs } from '../limits.js';
-import { serveForTest } from '../serve-for-test.test.js';
 
 test('a unary call whose message stalls fails with DeadlineExceeded', { timeout: 20_000 }, async (t) => {
   const clock: Clock = { ...systemClock, after: (ms, run) => systemClock.after(ms === requestReadTimeoutMs ? 20 : ms, run) };
