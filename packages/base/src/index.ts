@@ -22,6 +22,7 @@ export {
   parseAddress,
 } from './ip/address.js';
 export { addressText } from './ip/address-text.js';
+export { type Ip, ipOf, parseIp, parseSubnet, type Subnet, subnetOf } from './ip/canonical.js';
 export { type Cidr, cidrContains, cidrText, networkOf, parseCidr } from './ip/cidr.js';
 export { expandIpv4Pool } from './ip/ipv4-pool.js';
 export {
@@ -47,4 +48,16 @@ export {
   randomSuffix,
   seededRandom,
 } from './random.js';
+export {
+  joinSafe,
+  type Port,
+  parsePort,
+  portOf,
+  type SafeText,
+  safe,
+  safeInteger,
+  safeName,
+  safeQuoted,
+  type TrustedList,
+} from './safe-text.js';
 export { verifiedSubject } from './verified-subject.js';
