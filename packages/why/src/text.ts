@@ -16,10 +16,31 @@ export function labelsText(labels: Readonly<Record<string, string>> = {}): strin
     .join(',');
 }
 
-/** A kubectl command whose arguments are quoted for the shell. */
-export function kubectl(namespace: string | undefined, ...args: readonly string[]): string {
-  const quote = (arg: string) => (/^[\w@%+=:,./-]+$/.test(arg) ? arg : `'${arg.replaceAll("'", `'\\''`)}'`);
-  return ['kubectl', ...(namespace === undefined ? [] : ['-n', namespace]), ...args].map(quote).join(' ');
+/** A flag of a suggested command. Only `flag` creates one, so text from an object never becomes one. */
+export interface Flag {
+  readonly words: readonly string[];
+}
+
+/** `--name`, `--name=value` or `-n value` */
+export function flag(name: `-${string}`, value?: string): Flag {
+  if (value === undefined) return { words: [name] };
+  return { words: name.startsWith('--') ? [`${name}=${value}`] : [name, value] };
+}
+
+/** Operands and flags. A flag that is written as a string does not compile. */
+export type Arguments<T extends readonly (string | Flag)[]> = T & {
+  readonly [K in keyof T]: T[K] extends `-${string}` ? never : T[K];
+};
+
+/**
+ * A kubectl command, quoted for the shell.
+ * @returns undefined if an operand would be read as a flag, or an argument has control characters
+ */
+export function kubectl<const T extends readonly (string | Flag)[]>(
+  namespace: string | undefined,
+  ...args: Arguments<T>
+): string | undefined {
+  return commandLine(namespace, args);
 }
 
 interface Named {
@@ -29,12 +50,29 @@ interface Named {
 }
 
 /** `kubectl -n shop set image deployment/web …` */
-export function kubectlOn({ kind = '', metadata }: Named, command: string, ...args: readonly string[]): string {
-  return kubectl(metadata.namespace, ...command.split(' '), `${kind.toLowerCase()}/${metadata.name}`, ...args);
+export function kubectlOn<const T extends readonly (string | Flag)[]>(
+  { kind = '', metadata }: Named,
+  command: string,
+  ...args: Arguments<T>
+): string | undefined {
+  return commandLine(metadata.namespace, [...command.split(' '), `${kind.toLowerCase()}/${metadata.name}`, ...args]);
 }
 
-export function patchCommand(object: Named, patch: object): string {
-  return kubectlOn(object, 'patch', `--type=${Array.isArray(patch) ? 'json' : 'merge'}`, '-p', JSON.stringify(patch));
+export function patchCommand(object: Named, patch: object): string | undefined {
+  return kubectlOn(object, 'patch', flag('--type', Array.isArray(patch) ? 'json' : 'merge'), flag('-p', JSON.stringify(patch)));
+}
+
+function commandLine(namespace: string | undefined, args: readonly (string | Flag)[]): string | undefined {
+  if ([namespace, ...args].some((arg) => typeof arg === 'string' && arg.startsWith('-'))) return undefined;
+  const scope = namespace === undefined ? [] : ['-n', namespace];
+  const words = ['kubectl', ...scope, ...args.flatMap((arg) => (typeof arg === 'string' ? [arg] : arg.words))];
+  // A terminal acts on control characters before the shell sees the quotes.
+  return words.some((word) => /[\p{Cc}\p{Cf}]/u.test(word)) ? undefined : words.map(quote).join(' ');
+}
+
+/** Backslashes stay outside the quotes, because fish treats them as escapes inside. zsh expands a leading `=`. */
+function quote(word: string): string {
+  return /^[\w-][\w@%+=:,./-]*$/.test(word) ? word : `'${word.replace(/['\\]/g, (character) => `'\\${character}'`)}'`;
 }
 
 /** The candidate that `name` is probably a typo of. */

@@ -1,6 +1,6 @@
 import { type KubernetesObject, type Persisted, type Pod, type ResourceType, resourceTypes } from '@flotilla/api';
 import { refKey, refOf } from './finding.js';
-import { kubectlOn } from './text.js';
+import { type Arguments, type Flag, kubectlOn } from './text.js';
 import { conditionOf, type View } from './view.js';
 
 export function controllerOf({ metadata }: Persisted) {
@@ -43,12 +43,14 @@ export function workloadScope(view: View, pod: Persisted<Pod>, container = ''): 
 }
 
 /** A command on the pod's workload. Bare pods and Jobs have none: their spec is immutable. */
-export function workloadCommand(
+export function workloadCommand<const T extends readonly (string | Flag)[]>(
   view: View,
   pod: Persisted<Pod>,
   command: string,
-  ...args: readonly string[]
+  ...args: Arguments<T>
 ): string | undefined {
   const workload = workloadOf(view, pod);
-  return workload.kind === 'Pod' || workload.kind === 'Job' ? undefined : kubectlOn(workload, command, ...args);
+  return workload.kind === 'Pod' || workload.kind === 'Job'
+    ? undefined
+    : kubectlOn<readonly (string | Flag)[]>(workload, command, ...args);
 }

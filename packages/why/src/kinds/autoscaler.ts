@@ -1,6 +1,6 @@
 import { type Persisted, type ResourceType, resourceTypes, type V2HorizontalPodAutoscaler } from '@flotilla/api';
 import { type Analysis, type Finding, finding, refBeside, refOf } from '../finding.js';
-import { count, didYouMean, kubectlOn, patchCommand } from '../text.js';
+import { count, didYouMean, flag, kubectlOn, patchCommand } from '../text.js';
 import { conditionOf, namesOf, type View } from '../view.js';
 import type { Replicated } from './workload.js';
 
@@ -49,7 +49,7 @@ function problemsOf(view: View, autoscaler: Autoscaler): readonly Finding[] {
         reason: 'MissingRequest',
         cause: `${title} cannot compute utilization: container ${bare.name} of ${kind} ${name} has no ${resource.name} request`,
         fix: 'Set the request; utilization is a percentage of it.',
-        command: kubectlOn(target, 'set resources', '-c', bare.name, `--requests=${resource.name}=AMOUNT`),
+        command: kubectlOn(target, 'set resources', flag('-c', bare.name), flag('--requests', `${resource.name}=AMOUNT`)),
         root: refOf(target),
       }),
     ];

@@ -1,6 +1,6 @@
 import { type Persisted, resourceTypes, type Service, type ServicePort } from '@flotilla/api';
 import { type Finding, finding, refKey, refOf, via } from '../finding.js';
-import { didYouMean, kubectl, listText } from '../text.js';
+import { didYouMean, flag, kubectl, listText } from '../text.js';
 import { namesOf, type View } from '../view.js';
 import { backendProblems } from './service.js';
 
@@ -32,8 +32,8 @@ export function followBackend(view: View, from: Persisted, { namespace, name, po
           'expose',
           'deployment',
           'DEPLOYMENT',
-          `--name=${name}`,
-          `--port=${typeof port === 'number' ? port : 'PORT'}`,
+          flag('--name', name),
+          flag('--port', typeof port === 'number' ? String(port) : 'PORT'),
         ),
         root: { apiVersion: 'v1', kind: 'Service', namespace, name },
       }),

@@ -1,6 +1,6 @@
 import { labelSelectorText, matchesLabelSelector, type Persisted, type PodDisruptionBudget, resourceTypes } from '@flotilla/api';
 import { type Analysis, finding, via } from '../finding.js';
-import { count, kubectl, patchCommand } from '../text.js';
+import { count, flag, kubectl, patchCommand } from '../text.js';
 import type { View } from '../view.js';
 import { isFinished } from '../workloads.js';
 import { analysePod } from './pod.js';
@@ -16,7 +16,7 @@ export function analyseDisruptionBudget(view: View, budget: Persisted<PodDisrupt
     return { summary, findings: [] };
   if (pods.length === 0) {
     const cause = `${title} protects nothing: no pod matches its selector ${labelSelectorText(spec?.selector ?? {})}`;
-    const command = kubectl(metadata.namespace, 'get', 'pods', '--show-labels');
+    const command = kubectl(metadata.namespace, 'get', 'pods', flag('--show-labels'));
     return { summary, findings: [finding(budget, { reason: 'SelectorMismatch', cause, fix: 'Correct the selector.', command })] };
   }
   if (status.desiredHealthy < status.expectedPods)

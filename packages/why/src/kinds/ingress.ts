@@ -1,6 +1,6 @@
 import { type Ingress, type Persisted, resourceTypes } from '@flotilla/api';
 import { type Analysis, type Finding, finding, refBeside } from '../finding.js';
-import { count, kubectl, listText, patchCommand } from '../text.js';
+import { count, flag, kubectl, listText, patchCommand } from '../text.js';
 import { namesOf, type View } from '../view.js';
 import { followBackend } from './backend.js';
 
@@ -17,7 +17,7 @@ export function analyseIngress(view: View, ingress: Persisted<Ingress>): Analysi
       cause: `TLS Secret "${secretName}" of Ingress ${name} does not exist in namespace ${namespace}`,
       evidence: ["Clients get the ingress controller's default certificate."],
       fix: 'Create the Secret.',
-      command: kubectl(namespace, 'create', 'secret', 'tls', secretName, '--cert=FILE', '--key=FILE'),
+      command: kubectl(namespace, 'create', 'secret', 'tls', secretName, flag('--cert', 'FILE'), flag('--key', 'FILE')),
       root: refBeside(ingress, 'Secret', secretName),
     });
   });

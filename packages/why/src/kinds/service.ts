@@ -2,7 +2,7 @@ import { matchesLabelSelector, type Persisted, type Pod, resourceTypes, type Ser
 import { type Analysis, type Finding, finding, refKey, refOf, via } from '../finding.js';
 import { patienceSeconds } from '../limits.js';
 import { blockingPolicies } from '../network-policies.js';
-import { count, kubectl, kubectlOn, labelsText, listText, nearMiss, patchCommand } from '../text.js';
+import { count, flag, kubectl, kubectlOn, labelsText, listText, nearMiss, patchCommand } from '../text.js';
 import { lastWarning, secondsSince, type View } from '../view.js';
 import { isFinished, isReady, workloadOf } from '../workloads.js';
 import { analysePod } from './pod.js';
@@ -71,7 +71,7 @@ function noPods(view: View, service: Persisted<Service>): readonly Finding[] {
   ].find(({ spec }) => matchesLabelSelector({ matchLabels: selector }, spec?.template.metadata?.labels));
   if (workload?.spec?.replicas === 0) {
     const cause = `Service ${name} has no endpoints: ${workload.kind} ${workload.metadata.name} is scaled to 0`;
-    const command = kubectlOn(workload, 'scale', '--replicas=1');
+    const command = kubectlOn(workload, 'scale', flag('--replicas', '1'));
     return [finding(service, { reason: 'ScaledToZero', cause, fix: 'Scale it up.', command, root: refOf(workload) })];
   }
   if (workload !== undefined) {
@@ -90,7 +90,9 @@ function noPods(view: View, service: Persisted<Service>): readonly Finding[] {
       fix: near
         ? 'Correct the selector.'
         : `Correct the selector, or run the pods in namespace ${namespace}: a Service selects only there.`,
-      command: near ? kubectlOn(service, 'set selector', near.selector) : kubectl(namespace, 'get', 'pods', '--show-labels'),
+      command: near
+        ? kubectlOn(service, 'set selector', near.selector)
+        : kubectl(namespace, 'get', 'pods', flag('--show-labels')),
     }),
   ];
 }

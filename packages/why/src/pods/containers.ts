@@ -1,7 +1,7 @@
 import { type Container, type ContainerStatus, type Persisted, type Pod, type Probe, parseQuantity } from '@flotilla/api';
 import { type Finding, finding, refBeside } from '../finding.js';
 import { recoveredSeconds } from '../limits.js';
-import { count, kubectl, patchCommand } from '../text.js';
+import { count, flag, kubectl, patchCommand } from '../text.js';
 import { eventsOf, secondsSince, type View } from '../view.js';
 import { workloadCommand, workloadScope } from '../workloads.js';
 import { imageProblem, imageReasons } from './image.js';
@@ -87,9 +87,8 @@ function crashed(subject: Subject): Cause | undefined {
     pod.metadata.namespace,
     'logs',
     pod.metadata.name,
-    '-c',
-    container.name,
-    ...(running ? ['--previous'] : []),
+    flag('-c', container.name),
+    ...(running ? [flag('--previous')] : []),
   );
   if (probe !== undefined) {
     const isStartup = probe.startsWith('Startup');
@@ -138,7 +137,7 @@ function outOfMemory({ view, pod, container, title }: Subject, restarts: string 
     cause: `${title} exceeds its memory limit of ${limit}`,
     evidence,
     fix: 'Raise the memory limit, or make the application use less.',
-    command: workloadCommand(view, pod, 'set resources', '-c', container.name, `--limits=memory=${doubled}`),
+    command: workloadCommand(view, pod, 'set resources', flag('-c', container.name), flag('--limits', `memory=${doubled}`)),
   };
 }
 
@@ -164,7 +163,7 @@ function blocking({ view, pod, container, status, title }: Subject): Cause | und
     cause: `${title} has not finished since ${status.state?.running?.startedAt}`,
     evidence: (view.log(pod, container.name, false) ?? []).map((line) => `log: ${line}`),
     fix: 'Check what it waits for. A sidecar needs restartPolicy: Always.',
-    command: kubectl(pod.metadata.namespace, 'logs', pod.metadata.name, '-c', container.name),
+    command: kubectl(pod.metadata.namespace, 'logs', pod.metadata.name, flag('-c', container.name)),
   };
 }
 

@@ -1,6 +1,6 @@
 import { type Container, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
 import { type Finding, finding } from '../finding.js';
-import { kubectl, kubectlOn } from '../text.js';
+import { flag, kubectl, kubectlOn } from '../text.js';
 import { eventsOf, type View } from '../view.js';
 import { workloadCommand, workloadOf, workloadScope } from '../workloads.js';
 
@@ -57,13 +57,17 @@ export function imageProblem(
       cause: `Image "${image}" is loaded on ${pod.spec.nodeName}, but imagePullPolicy Always forces a pull, which fails`,
       evidence: [...common.evidence, detail, 'Always is the default for the tag "latest" and for images without a tag.'],
       fix: 'Set imagePullPolicy to IfNotPresent.',
-      command: isPatchable ? workloadCommand(view, pod, 'patch', '-p', JSON.stringify(template)) : undefined,
+      command: isPatchable ? workloadCommand(view, pod, 'patch', flag('-p', JSON.stringify(template))) : undefined,
     });
   }
   const absent = (pod.spec.imagePullSecrets ?? []).filter(
     (one) => view.get(resourceTypes.secrets, namespace, one.name ?? '') === null,
   );
-  const credentials = ['--docker-server=REGISTRY', '--docker-username=USER', '--docker-password=PASSWORD'];
+  const credentials = [
+    flag('--docker-server', 'REGISTRY'),
+    flag('--docker-username', 'USER'),
+    flag('--docker-password', 'PASSWORD'),
+  ];
   return finding(pod, {
     ...common,
     reason: 'ImagePullFailed',

@@ -1,6 +1,6 @@
 import { type Persisted, type Pod, resourceTypes } from '@flotilla/api';
 import { type Finding, finding, refBeside } from '../finding.js';
-import { didYouMean, kubectl } from '../text.js';
+import { didYouMean, flag, kubectl } from '../text.js';
 import { namesOf, type View } from '../view.js';
 
 interface Reference {
@@ -30,7 +30,7 @@ export function missingReferences(view: View, pod: Persisted<Pod>): readonly Fin
         'create',
         ...(isSecret ? ['secret', 'generic'] : ['configmap']),
         name,
-        `--from-literal=${key}=VALUE`,
+        flag('--from-literal', `${key}=VALUE`),
       ),
       root: refBeside(pod, kind, name),
     });

@@ -13,7 +13,7 @@ import { type Finding, finding, refBeside, via } from '../finding.js';
 import { claimProblems } from '../infrastructure/claim.js';
 import { analyseNode } from '../infrastructure/node.js';
 import { patienceSeconds } from '../limits.js';
-import { didYouMean, kubectl, listText, patchCommand } from '../text.js';
+import { didYouMean, flag, kubectl, listText, patchCommand } from '../text.js';
 import { conditionOf, namesOf, secondsSince, type View } from '../view.js';
 import { workloadCommand, workloadScope } from '../workloads.js';
 
@@ -103,7 +103,7 @@ function tooLarge(view: View, pod: Persisted<Pod>, nodes: readonly Persisted<Nod
       reason: 'RequestTooLarge',
       cause: `Pod ${pod.metadata.name} requests ${request} ${resource}, but the largest node has ${largest} allocatable`,
       fix: `Lower the ${resource} request, or add a node that has enough.`,
-      command: workloadCommand(view, pod, 'set resources', `--requests=${resource}=AMOUNT`),
+      command: workloadCommand(view, pod, 'set resources', flag('--requests', `${resource}=AMOUNT`)),
     };
   }
   return undefined;
