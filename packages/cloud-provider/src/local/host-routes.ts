@@ -1,14 +1,20 @@
 import { execFile } from 'node:child_process';
 import { networkInterfaces } from 'node:os';
 import { promisify } from 'node:util';
+import { ipOf, type Subnet, subnetOf, type TrustedList } from '@flotilla/base';
 import type { Route, Routes } from '../provider.js';
 
 /** The proxy tags its routes with 70. The metric lets both exist on a node, where the proxy's win. */
-const protocol = ['proto', '71'];
-const metric = ['metric', '1000'];
+const protocol = ['proto', '71'] as const;
+const metric = ['metric', '1000'] as const;
 
-async function ipRoute(...args: readonly string[]): Promise<string> {
+async function ipRoute<const Args extends readonly string[]>(...args: TrustedList<Args>): Promise<string> {
   return (await promisify(execFile)('ip', ['-4', '-j', 'route', ...args])).stdout;
+}
+
+/** `ip` lists a single host without its prefix length. @throws RangeError */
+function destinationOf(text: string): Subnet {
+  return subnetOf(text.includes('/') ? text : `${text}/32`);
 }
 
 /** Routes in this host's kernel, which make it a router to the pods. */
@@ -19,9 +25,9 @@ export const hostRoutes: Routes = {
   },
   async create({ destination, via }) {
     const isOwn = Object.values(networkInterfaces()).some((addresses) => addresses?.some(({ address }) => address === via));
-    if (!isOwn) await ipRoute('replace', destination, 'via', via, ...protocol, ...metric);
+    if (!isOwn) await ipRoute('replace', destinationOf(destination), 'via', ipOf(via), ...protocol, ...metric);
   },
   async delete({ destination, via }) {
-    await ipRoute('del', destination, 'via', via, ...protocol, ...metric);
+    await ipRoute('del', destinationOf(destination), 'via', ipOf(via), ...protocol, ...metric);
   },
 };

@@ -12,6 +12,12 @@ import { connectPod } from './pod-network.js';
 
 const run = promisify(execFile);
 
+/** The API accepts all of these. */
+const invalidHostIps = [
+  ...['10.0.0.256', '192.0.2.01', '00.0.0.0', '192.0.2.0/24', 'localhost', ' ', '::', '::ffff:0.0.0.0', '$x', '"'],
+  '192.0.2.1 tcp dport 22 drop\nip daddr 192.0.2.1',
+];
+
 /** A UDP server in its own network namespace, which responds with its ID. */
 async function startPod(id: string, ip: string) {
   const server = `const s = dgram.createSocket('udp4', (_, from) => s.send('${id}', from.port, from.address)).bind(53, () => console.log());
@@ -38,6 +44,16 @@ async function scenario(): Promise<void> {
     await ports.apply([pod]);
     await query();
   }
+  for (const hostIp of invalidHostIps) {
+    const odd = { ...second, portMappings: second.portMappings.map((mapping) => ({ ...mapping, hostIp })) };
+    const withoutLink = { ...unrelated, id: 'stopping', ip: '10.244.0.4' };
+    await ports.apply([odd, withoutLink, first]);
+    assert.match(ports.problemOf(odd) ?? '', /is not mapped/, hostIp);
+    assert.equal(ports.problemOf(first), undefined, hostIp);
+    assert.doesNotMatch((await run('nft', ['list', 'ruleset'])).stdout, /10\.244\.0\.3|dport 22/, hostIp);
+  }
+  await query();
+  await ports.apply([unrelated]);
   await run('nft', ['flush', 'ruleset']);
   while (!(await run('nft', ['list', 'ruleset'])).stdout.includes('dport 80'));
   process.stdout.write('restored');
@@ -47,12 +63,12 @@ async function scenario(): Promise<void> {
 if (process.argv[2] === '--in-own-network') await scenario();
 
 test(
-  'a UDP client follows its hostPort from pod to pod, and a flushed table is restored',
+  'a UDP client follows its hostPort from pod to pod, an invalid hostIP affects only its pod, and a flushed table is restored',
   requires(privileged, program('ip', 'nft', 'conntrack')),
   async () => {
     const { stdout } = await run('unshare', ['--net', process.execPath, fileURLToPath(import.meta.url), '--in-own-network'], {
       timeout: 60_000,
     });
-    assert.deepEqual(stdout.trim().split('\n'), ['host', 'first', 'second', 'host', 'restored']);
+    assert.deepEqual(stdout.trim().split('\n'), ['host', 'first', 'second', 'host', 'first', 'restored']);
   },
 );

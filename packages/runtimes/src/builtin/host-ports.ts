@@ -2,26 +2,33 @@ import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
-import { errorMessage, type Logger } from '@flotilla/base';
-import { canaryChain, hasCanary, watchRuleDeletions } from '@flotilla/process';
+import { errorMessage, type Ip, type Logger, type Port, type SafeText, safe, safeName } from '@flotilla/base';
+import { hasCanary, watchRuleDeletions } from '@flotilla/process';
 import type { SandboxRecord } from '../local/sandbox-store.js';
-import type { PortMapping } from '../runtime.js';
-import { linkName, podLinks } from './pod-network.js';
+import { checkPod, type PodPorts, renderHostPorts } from './host-port-rules.js';
+import { linkName } from './pod-network.js';
 import { runProgram } from './run-program.js';
 
 type MappedPod = Pick<SandboxRecord, 'id' | 'ip' | 'portMappings'>;
+
+interface UdpMapping {
+  readonly port: Port;
+  readonly ip: Ip;
+}
 
 const run = promisify(execFile);
 
 /** hostPort mappings, as the CNI portmap plugin makes them: one nftables table, rewritten whenever they change or it is flushed. */
 export class HostPorts {
   readonly #log: Logger;
-  readonly #table: string;
+  readonly #table: SafeText;
   /** What the kernel has, as far as this process knows. */
   #present: string | undefined;
-  #mapped: readonly MappedPod[] = [];
-  /** The UDP mappings in the kernel, as `<hostPort> <pod IP>`. */
-  #udp: ReadonlySet<string> = new Set();
+  #mapped: readonly PodPorts[] = [];
+  /** The UDP mappings in the kernel, by hostPort and pod IP. */
+  #udp: ReadonlyMap<string, UdpMapping> = new Map();
+  /** Why the kernel rejected the mappings of a pod, by sandbox ID. */
+  readonly #rejected = new Map<string, string>();
   #problem: string | undefined;
   #stopWatching: (() => void) | undefined;
   #last: Promise<void> = Promise.resolve();
@@ -29,20 +36,21 @@ export class HostPorts {
   /** @param dir the runtime's: several kubelets may share a network */
   constructor(dir: string, log: Logger) {
     this.#log = log;
-    this.#table = `flotilla-ports-${createHash('sha256').update(dir).digest('hex').slice(0, 8)}`;
+    this.#table = safeName(`flotilla-ports-${createHash('sha256').update(dir).digest('hex').slice(0, 8)}`);
   }
 
   /** Never rejects; see `problemOf`. @param pods those that run */
   async apply(pods: readonly MappedPod[]): Promise<void> {
-    this.#mapped = pods.filter(({ portMappings }) => portMappings?.some(isIpv4)); // older records have none
+    this.#mapped = pods.flatMap((pod) => checkPod(pod).ports ?? []);
+    for (const id of this.#rejected.keys()) if (!pods.some((pod) => pod.id === id)) this.#rejected.delete(id);
     this.#last = this.#last.then(() => this.#write());
     await this.#last;
   }
 
   /** Why some hostPorts of a pod do not work. */
-  problemOf({ portMappings = [] }: Partial<MappedPod>): string | undefined {
-    if (!portMappings.every(isIpv4)) return 'a hostPort with an IPv6 hostIP is not mapped: the pod has no IPv6 address';
-    return portMappings.length === 0 ? undefined : this.#problem;
+  problemOf(pod: MappedPod): string | undefined {
+    const { ports, problem } = checkPod(pod);
+    return problem ?? this.#rejected.get(pod.id) ?? (ports === undefined ? undefined : this.#problem);
   }
 
   /** Stops restoring the table. The mappings stay. */
@@ -52,82 +60,65 @@ export class HostPorts {
   }
 
   async #write(): Promise<void> {
-    const mapped = this.#mapped;
-    const text = mapped.length === 0 ? '' : renderHostPorts(this.#table, mapped);
+    const mapped = this.#mapped.filter(({ id }) => !this.#rejected.has(id));
+    const text = renderHostPorts(this.#table, mapped);
     if (this.#present === text) return;
     try {
-      await runProgram(['nft', '-f', '-'], { input: `add table ip ${this.#table}\ndelete table ip ${this.#table}\n${text}` });
-      if (text === '') this.close();
+      await runProgram(['nft', '-f', '-'], { input: text });
+      if (mapped.length === 0) this.close();
       else this.#stopWatching ??= watchRuleDeletions(new RegExp(`${this.#table} canary`), () => this.#restore(), this.#log);
       await this.#deleteStaleFlows(mapped);
       // Only now, when the table keeps pods from the host's own 127.0.0.1.
-      for (const { id } of mapped) await writeFile(`/proc/sys/net/ipv4/conf/${linkName(id)}/route_localnet`, '1');
+      for (const { id } of mapped)
+        await writeFile(`/proc/sys/net/ipv4/conf/${linkName(id)}/route_localnet`, '1').catch((error: NodeJS.ErrnoException) => {
+          if (error.code !== 'ENOENT') throw error; // the link is missing while a sandbox starts or stops
+        });
       this.#present = text;
       this.#problem = undefined;
     } catch (error) {
       this.#present = undefined;
+      if (await this.#findRejected(mapped)) return this.#write();
       this.#problem = `failed to set up hostPort mappings: ${errorMessage(error)}; run "flotilla doctor" on the node`;
-      if (text !== '') this.#log.warn({ reason: errorMessage(error) }, 'failed to set up hostPort mappings');
+      if (mapped.length > 0) this.#log.warn({ reason: errorMessage(error) }, 'failed to set up hostPort mappings');
     }
+  }
+
+  /** Checks each pod on its own, so that one whose protocol the kernel lacks does not affect the others. @returns whether it found any */
+  async #findRejected(mapped: readonly PodPorts[]): Promise<boolean> {
+    const errorOf = (pods: readonly PodPorts[]) =>
+      runProgram(['nft', '--check', '-f', '-'], { input: renderHostPorts(this.#table, pods) }).then(() => '', errorMessage);
+    const [first] = mapped;
+    if (first === undefined || (await errorOf([{ ...first, mappings: [] }])) !== '') return false;
+    for (const pod of mapped) {
+      const [, cause] = /Error: (.*)/.exec(await errorOf([pod])) ?? [];
+      if (cause !== undefined) this.#rejected.set(pod.id, `nftables rejected the hostPort mappings of the pod: ${cause}`);
+    }
+    return mapped.some(({ id }) => this.#rejected.has(id));
   }
 
   #restore(): void {
     this.#last = this.#last.then(async () => {
       if (await hasCanary(`ip ${this.#table}`, async (args) => (await run('nft', args)).stdout)) return;
       this.#present = undefined;
-      this.#udp = new Set();
+      this.#udp = new Map();
       await this.#write();
     });
   }
 
   /** A UDP client that keeps sending keeps its conntrack entry, which leads to the previous pod or to none. */
-  async #deleteStaleFlows(mapped: readonly MappedPod[]): Promise<void> {
+  async #deleteStaleFlows(mapped: readonly PodPorts[]): Promise<void> {
     const before = this.#udp;
-    this.#udp = new Set(
-      mapped.flatMap(({ ip, portMappings }) =>
-        portMappings.flatMap(({ protocol, hostPort }) => (protocol === 'UDP' ? `${hostPort} ${ip}` : [])),
-      ),
+    const udp = mapped.flatMap(({ ip, mappings }) =>
+      mappings.filter(({ protocol }) => protocol === 'udp').map(({ hostPort }) => ({ port: hostPort, ip })),
     );
-    for (const mapping of [...before, ...this.#udp].filter((one) => before.has(one) !== this.#udp.has(one))) {
-      const [port = '', ip = ''] = mapping.split(' ');
-      const onlyToPod = before.has(mapping) ? ['--reply-src', ip] : [];
-      await run('conntrack', ['-D', '-p', 'udp', '--orig-port-dst', port, ...onlyToPod]).catch((error: unknown) => {
+    this.#udp = new Map(udp.map((mapping) => [`${mapping.port} ${mapping.ip}`, mapping]));
+    for (const [key, { port, ip }] of [...before, ...this.#udp]) {
+      if (before.has(key) === this.#udp.has(key)) continue;
+      const onlyToPod = before.has(key) ? ['--reply-src', ip] : [];
+      await run('conntrack', ['-D', '-p', 'udp', '--orig-port-dst', safe`${port}`, ...onlyToPod]).catch((error: unknown) => {
         const reason = errorMessage(error);
         if (!reason.includes('0 flow entries')) this.#log.warn({ port, reason }, 'failed to delete stale UDP conntrack entries');
       });
     }
   }
-}
-
-function renderHostPorts(table: string, pods: readonly Pick<SandboxRecord, 'ip' | 'portMappings'>[]): string {
-  const translations = pods.flatMap(({ ip, portMappings }) =>
-    portMappings.filter(isIpv4).map(({ protocol, hostIp, hostPort, containerPort }) => {
-      const address = isAny(hostIp) ? '' : `ip daddr ${hostIp} `;
-      return `${address}${protocol.toLowerCase()} dport ${hostPort} dnat to ${ip}:${containerPort}`;
-    }),
-  );
-  return `table ip ${table} {
-comment "hostPort mappings, managed by flotilla kubelet"
-${canaryChain}
-chain translate {
-${translations.join('\n')}
-}
-chain prerouting { type nat hook prerouting priority -101; fib daddr type local jump translate; }
-chain output { type nat hook output priority -101; fib daddr type local jump translate; }
-chain postrouting {
-type nat hook postrouting priority 99;
-ip saddr 127.0.0.0/8 oifname "${podLinks}" masquerade
-${pods.map(({ ip }) => `ip saddr ${ip} ip daddr ${ip} masquerade`).join('\n')}
-}
-chain loopback { type filter hook prerouting priority -300; iifname "${podLinks}" ip daddr 127.0.0.0/8 drop; }
-}
-`;
-}
-
-function isIpv4({ hostIp }: PortMapping): boolean {
-  return !hostIp.includes(':');
-}
-
-function isAny(hostIp: string): boolean {
-  return hostIp === '' || hostIp === '0.0.0.0';
 }

@@ -1,3 +1,4 @@
+import type { SafeText } from '@flotilla/base';
 import { runProgram } from './run-program.js';
 
 /**
@@ -5,6 +6,6 @@ import { runProgram } from './run-program.js';
  * @param prefix what runs `ip` elsewhere, such as nsenter(1) with its flags
  * @throws RuntimeError with what `ip` says
  */
-export async function ipBatch(commands: readonly string[], prefix: readonly string[] = []): Promise<void> {
+export async function ipBatch(commands: readonly SafeText[], prefix: readonly string[] = []): Promise<void> {
   await runProgram([...prefix, 'ip', '-batch', '-'], { input: `${commands.join('\n')}\n` });
 }
