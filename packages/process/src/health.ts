@@ -24,8 +24,8 @@ export interface HealthOptions {
   /** Every path but `openPaths` requires credentials. With `authorizeCertificates`, a valid client certificate must pass `access` too. */
   readonly delegation?: { readonly openPaths: readonly string[]; readonly authorizeCertificates: boolean };
   readonly checks: Readonly<Record<string, HealthCheck>>;
-  /** Paths that a component has besides, such as CoreDNS' `/ready`, and what they answer. */
-  readonly pages?: Readonly<Record<string, () => HealthPage>>;
+  /** Paths that a component has besides, such as CoreDNS' `/ready`, and their responses. Undefined leaves the path to the checks. */
+  readonly pages?: Readonly<Record<string, () => HealthPage | undefined>>;
   /** Absent: `/metrics` is not served. */
   readonly metrics?: Metrics;
   /** Whether somebody without a certificate of `clientCa` may read `/metrics`; nobody may without it. @returns why not */

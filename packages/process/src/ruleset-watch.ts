@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
-import type { Logger } from '@flotilla/base';
+import { type Logger, type SafeText, safe, safeName } from '@flotilla/base';
 
 /** Put this chain into an nftables table: its only rule disappears when the table is flushed or deleted, and at no other time. */
 export const canaryChain = 'chain canary { return; }';
@@ -11,8 +11,10 @@ const subscribeMs = 1_000;
 const restartMsMax = 60_000;
 
 /** Whether a table still has its `canaryChain`. @param table with its family @param nft runs nft and returns its output */
-export async function hasCanary(table: string, nft: (args: readonly string[]) => Promise<string>): Promise<boolean> {
-  return (await nft(['--terse', 'list', 'chain', ...table.split(' '), 'canary']).catch(() => '')).includes('return');
+export async function hasCanary(table: string, nft: (args: readonly SafeText[]) => Promise<string>): Promise<boolean> {
+  return (await nft([safe`--terse`, ...`list chain ${table} canary`.split(' ').map(safeName)]).catch(() => '')).includes(
+    'return',
+  );
 }
 
 /**

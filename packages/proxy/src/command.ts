@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { joinSafe, type SafeText, safe, type TrustedList } from '@flotilla/base';
 import { commandTimeoutMs } from './limits.js';
 
 /** A program of the host refused or is missing; the message is its own. */
@@ -13,10 +14,21 @@ export class CommandError extends Error {
   }
 }
 
-/** Runs `ip`, `nft` or `conntrack`. @returns what it printed. @throws CommandError */
-export type RunCommand = (program: string, args: readonly string[], input?: string) => Promise<string>;
+/**
+ * Runs `ip`, `nft` or `conntrack`. Arguments and input do not compile unless they are literals or validated values.
+ * @returns its standard output
+ * @throws CommandError
+ */
+export type RunCommand = <const Args extends readonly string[]>(
+  program: string,
+  args: TrustedList<Args>,
+  input?: SafeText,
+) => Promise<string>;
 
-export const runCommand: RunCommand = (program, args, input = '') =>
+/** Accepts any text. Everything but tests gets it as a `RunCommand`. */
+export type RunUnchecked = (program: string, args: readonly string[], input?: string) => Promise<string>;
+
+export const runUnchecked: RunUnchecked = (program, args, input = '') =>
   new Promise((resolve, reject) => {
     const child = spawn(program, args, { timeout: commandTimeoutMs, stdio: 'pipe' });
     const output: Buffer[] = [];
@@ -39,3 +51,10 @@ export const runCommand: RunCommand = (program, args, input = '') =>
 
 /** nft repeats the line it refuses, and a line may hold thousands of elements. */
 const messageCharactersMax = 2_000;
+
+export const runCommand: RunCommand = runUnchecked;
+
+/** The input of `nft -f -` or `ip -batch -`. */
+export function script(commands: readonly SafeText[]): SafeText {
+  return safe`${joinSafe(commands, '\n')}\n`;
+}

@@ -44,7 +44,7 @@ for (const [change, message] of [
     '--cluster-cidr: want a CIDR such as 10.244.0.0/16, or one of each family, not "fd00::/48,fd01::/48"',
   ],
   [{ serviceClusterIpRange: 'all' }, '--service-cluster-ip-range: want an IPv4 CIDR such as 10.96.0.0/16, not "all"'],
-  [{ nodeportAddresses: ['eth0'] }, '--nodeport-addresses: want addresses, IPv4 CIDRs or primary, not "eth0"'],
+  [{ nodeportAddresses: ['eth0'] }, '--nodeport-addresses: want addresses, CIDRs or primary, not "eth0"'],
 ] as const) {
   test(`${JSON.stringify(change)} is refused`, () => {
     assert.throws(() => readConfig({ ...options, ...change }), { name: 'ConfigError', message });

@@ -46,8 +46,8 @@ export function readConfig(options: Options): Config {
   const serviceRange = parseRange('--service-cluster-ip-range', options.serviceClusterIpRange);
   const { podRange, podRange6 } = parsePodRanges(options.clusterCidr);
   for (const range of options.nodeportAddresses) {
-    if (range !== 'primary' && ipFamily(range) === undefined && parseIpv4Range(range) === undefined) {
-      throw new ConfigError(`--nodeport-addresses: want addresses, IPv4 CIDRs or primary, not "${range}"`);
+    if (range !== 'primary' && ipFamily(range) === undefined && parseCidr(range) === undefined) {
+      throw new ConfigError(`--nodeport-addresses: want addresses, CIDRs or primary, not "${range}"`);
     }
   }
   return {

@@ -43,3 +43,12 @@ assert(tableCheckMs < resyncMs, 'a resync must check that the tables exist');
 /** Where packets between nodes that are no neighbours travel: the network interface, and the UDP port that Linux has for VXLAN. */
 export const overlayTunnel = 'flotilla.vxlan';
 export const overlayPort = 8_472;
+
+/** After this long, rules that the kernel rejected are sent again, although their object has not changed. */
+export const rejectedRetryMs = 600_000;
+/** Addresses and ports of one Service times its endpoints. More would delay the updates of all other Services. */
+export const serviceEntriesMax = 250_000;
+/** With session affinity, each endpoint needs a set and a chain, which cost about as much as this many entries. */
+export const affinityEntryCost = 25;
+/** nftables rules for one direction of one NetworkPolicy. More would delay the updates of all other policies. */
+export const policyRulesMax = 10_000;

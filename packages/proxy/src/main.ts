@@ -1,5 +1,6 @@
 import { networkInterfaces } from 'node:os';
 import { type EndpointSlice, type Node, resourceTypes, type Service } from '@flotilla/api';
+import { parseSubnet } from '@flotilla/base';
 import { ApiClient, type Informer, InformerFactory, loadKubeconfig } from '@flotilla/client';
 import { EventRecorder } from '@flotilla/controller-kit';
 import {
@@ -24,11 +25,12 @@ import { componentConfig, flagTable } from './flag-table.js';
 import { removeAcceptRules } from './host/accept-rules.js';
 import { hostRules } from './host/host-rules.js';
 import { removeTables } from './kernel-table/remove-tables.js';
-import { resyncMs, syncStuckMs } from './limits.js';
-import { registerMetrics, syncTimes } from './metrics.js';
+import { resyncMs } from './limits.js';
+import { registerMetrics, syncMetrics } from './metrics.js';
 import { zoneLabel } from './plan/endpoints.js';
 import { isInCidr, isLoopback } from './plan/ip-address.js';
-import { ownRanges, planRoutes } from './plan/plan-routes.js';
+import { ownRanges } from './plan/plan-routes.js';
+import { otherProxyLabel } from './plan/plan-service.js';
 import type { Flow } from './plan/rule.js';
 import { openPodFirewall } from './policies/open-pod-firewall.js';
 import { podsTable } from './policies/pods-table.js';
@@ -38,10 +40,13 @@ import { Proxier } from './proxier.js';
 import { refusePodClash, refuseServiceClash } from './routes/cidr-overlap.js';
 import { Overlay } from './routes/overlay.js';
 import { RouteTable } from './routes/route-table.js';
+import { syncRoutes } from './routes/sync-routes.js';
 import { serve } from './serve.js';
 import { HealthPorts } from './service-health/health-ports.js';
+import { isStuck, proxyHealth } from './service-health/proxy-health.js';
 import { discoverServiceRange } from './service-range.js';
 import { SyncLoop } from './sync-loop.js';
+import { type EmitWarning, WarningReporter } from './warnings.js';
 
 export const daemon = defineDaemon<Options>({
   name: 'proxy',
@@ -118,13 +123,18 @@ async function run(options: Options, context: DaemonContext, discoversServiceRan
   const informers = openInformers(factory);
   const watching = factory.run(signal); // the informers sync while the host is probed
   const synced = () => Object.values(informers).every((informer) => informer.hasSynced);
-  const passed = syncTimes(context.metrics);
+  const passes = syncMetrics(context.metrics, clock);
   const applyRules = async () => {
     if (!synced()) return true;
     const beginMs = clock.monotonicMs();
-    return proxier.sync().finally(() => passed((clock.monotonicMs() - beginMs) / 1_000));
+    const isComplete = await proxier.sync().catch((error: unknown) => {
+      passes.failed();
+      throw error;
+    });
+    passes.succeeded((clock.monotonicMs() - beginMs) / 1_000);
+    return isComplete;
   };
-  const rulesLoop = new SyncLoop('applying rules', applyRules, context);
+  const rulesLoop = new SyncLoop('applying rules', applyRules, context, passes.queued);
   const onChanged = () => rulesLoop.changed();
   let flushes = 0;
   const kernel = { clock, random, log, run: runCommand, flushes: () => flushes };
@@ -138,13 +148,15 @@ async function run(options: Options, context: DaemonContext, discoversServiceRan
   // As in the kernel's rules, the node's own traffic is always allowed.
   const allows = (flow: Flow) => isLoopback(flow.client) || firewall.allows(flow) || isOwnAddress(flow.client, config);
   const dataPlane = await openDataPlane(config, { ...kernel, routes, onChanged, allows });
-  const healthPorts = new HealthPorts(log);
+  const state = { hasSynced: synced, lagMs: () => rulesLoop.lagMs, node: () => informers.nodes.get(nodeName) };
+  const healthPorts = new HealthPorts(() => !isStuck(state));
   const recorder = new EventRecorder({
     ...context,
     events: client.resource(resourceTypes.events),
     component: 'kube-proxy',
     host: nodeName,
   });
+  const warn: EmitWarning = (object, reason, message) => recorder.warning(object, reason, message);
   const proxier = new Proxier({
     ...informers,
     dataPlane,
@@ -153,31 +165,22 @@ async function run(options: Options, context: DaemonContext, discoversServiceRan
     nodePortRanges: options.nodeportAddresses,
     loopbackNodePorts: options.iptablesLocalhostNodeports ?? true,
     hostAddresses,
-    warn: (service, reason, message) => recorder.warning(service, reason, message),
+    warn,
     log,
   });
+  const clusterCidrs = [podRange?.text, config.podRange6].flatMap((range) => parseSubnet(range ?? '') ?? []);
+  const routing = { nodeName, clusterCidrs, table: routes, overlay, warnings: new WarningReporter(warn, log) };
   const routesLoop = new SyncLoop(
     'applying routes',
-    async () => {
-      if (!synced()) return true;
-      const planned = planRoutes(informers.nodes.list(), nodeName);
-      await routes.sync(await overlay.route(planned, ownRanges(informers.nodes.get(nodeName))));
-      return true;
-    },
+    async () => !synced() || syncRoutes(informers.nodes.list(), routing),
     context,
   );
   registerMetrics(context.metrics, proxier, dataPlane);
+  const { checks, pages } = proxyHealth(state);
   const health = await serve(options, {
-    checks: {
-      informers: () => {
-        if (!synced()) throw new Error('the informers have not synced');
-      },
-      sync: () => {
-        if (rulesLoop.lagMs > syncStuckMs)
-          throw new Error(`rule changes have been pending for ${Math.round(rulesLoop.lagMs / 1_000)} s`);
-      },
-    },
+    checks,
     pages: {
+      ...pages,
       '/degraded': () => ({ code: 200, text: JSON.stringify({ services: dataPlane.reason, policies: firewall.problem }) }),
     },
     metrics: context.metrics,
@@ -220,10 +223,9 @@ async function connect(options: Options, { clock, random, log, metrics }: Daemon
 }
 
 function openInformers(factory: InformerFactory): Informers {
-  const labelSelector = '!service.kubernetes.io/headless,!service.kubernetes.io/service-proxy-name';
   return {
-    services: factory.informer(resourceTypes.services, { labelSelector }),
-    slices: factory.informer(resourceTypes.endpointSlices, { labelSelector }),
+    services: factory.informer(resourceTypes.services, { labelSelector: `!${otherProxyLabel}` }),
+    slices: factory.informer(resourceTypes.endpointSlices, { labelSelector: '!service.kubernetes.io/headless' }),
     nodes: factory.informer(resourceTypes.nodes),
   };
 }

@@ -1,15 +1,39 @@
+import type { Clock } from '@flotilla/base';
 import { Buckets, type Metrics, readHistogram } from '@flotilla/process';
-import { exponentialBuckets, Gauge } from 'prom-client';
+import { Counter, exponentialBuckets, Gauge } from 'prom-client';
 import type { DataPlane } from './dataplane/data-plane.js';
 
 const secondsBuckets = exponentialBuckets(0.001, 2, 15);
 
-/** How long changes take to be in force. @returns to be told of each pass */
-export function syncTimes({ registry }: Metrics): (seconds: number) => void {
+export interface SyncMetrics {
+  queued(): void;
+  /** Records a pass that did not throw. */
+  succeeded(seconds: number): void;
+  failed(): void;
+}
+
+/** kube-proxy's metrics about applying rules. */
+export function syncMetrics({ registry }: Metrics, clock: Pick<Clock, 'wallMs'>): SyncMetrics {
+  const prefix = 'kubeproxy_sync_proxy_rules';
+  const registers = [registry];
   const passes = new Buckets(secondsBuckets);
-  const [name, help] = ['kubeproxy_sync_proxy_rules_duration_seconds', 'SyncProxyRules latency in seconds'];
-  readHistogram({ name, help, buckets: secondsBuckets, registry }, () => [[{}, passes]]);
-  return (seconds) => passes.observe(seconds);
+  const help = 'SyncProxyRules latency in seconds';
+  readHistogram({ name: `${prefix}_duration_seconds`, help, buckets: secondsBuckets, registry }, () => [[{}, passes]]);
+  const lastQueued = new Gauge({
+    name: `${prefix}_last_queued_timestamp_seconds`,
+    help: 'When a sync was last requested.',
+    registers,
+  });
+  const lastSynced = new Gauge({ name: `${prefix}_last_timestamp_seconds`, help: 'When a sync last succeeded.', registers });
+  const failures = new Counter({ name: `${prefix}_nftables_sync_failures_total`, help: 'Number of failed syncs.', registers });
+  return {
+    queued: () => lastQueued.set(clock.wallMs() / 1_000),
+    succeeded(seconds) {
+      passes.observe(seconds);
+      lastSynced.set(clock.wallMs() / 1_000);
+    },
+    failed: () => failures.inc(),
+  };
 }
 
 /** Values are read at scrape time. */

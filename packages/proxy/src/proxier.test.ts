@@ -27,18 +27,18 @@ test('what cannot be served is said once, and again when it fails for another re
       ...{ name: 'userspace', servesServiceRange: true, close: async () => {} },
       apply: async (rules) => rules.map((rule): RuleFailure => ({ rule, error: new Error(problem) })),
     },
-    healthPorts: { sync: async () => true },
+    healthPorts: { sync: async () => [] },
     ...{ nodeName: 'node-1', nodePortRanges: [], hostAddresses: () => [] },
-    warn: () => {},
-    log: { ...silentLogger, warn: (fields: unknown) => warnings.push(fields) },
+    warn: (object, reason, message) => warnings.push(`${object.metadata.name} ${reason} ${message}`),
+    log: silentLogger,
   });
   assert.equal(await proxier.sync(), false);
   assert.equal(await proxier.sync(), false);
-  const warning = { service: 'default/web', kind: 'clusterIP', rule: 'tcp/10.96.0.10:80', detail: problem };
+  const warning = `web FailedToProxy node-1: ${problem}`;
   assert.deepEqual(warnings, [warning]);
   problem = 'permission denied';
   await proxier.sync();
-  assert.deepEqual(warnings, [warning, { ...warning, detail: problem }]);
+  assert.deepEqual(warnings, [warning, `web FailedToProxy node-1: ${problem}`]);
 });
 
 test('a LoadBalancer that cannot bind its port gets an event that names its node port', async () => {
@@ -47,7 +47,13 @@ test('a LoadBalancer that cannot bind its port gets an event that names its node
     apiVersion: 'v1',
     kind: 'Service',
     metadata: { namespace: 'default', name: 'web', uid: '1', resourceVersion: '1', creationTimestamp: '' },
-    spec: { type: 'LoadBalancer', clusterIP: '10.96.0.10', ports: [{ name: 'http', port: 80, nodePort: 30_080 }] },
+    spec: {
+      type: 'LoadBalancer',
+      externalTrafficPolicy: 'Local',
+      healthCheckNodePort: 30_999,
+      clusterIP: '10.96.0.10',
+      ports: [{ name: 'http', port: 80, nodePort: 30_080 }],
+    },
     status: { loadBalancer: { ingress: [{ ip: '127.0.0.2' }] } },
   };
   await new Proxier({
@@ -59,14 +65,17 @@ test('a LoadBalancer that cannot bind its port gets an event that names its node
       servesServiceRange: true,
       close: async () => {},
       apply: async (rules) =>
-        rules.filter(({ port }) => port === 80).map((rule) => ({ rule, error: new Error('permission denied') })),
+        rules.filter(({ kind }) => kind === 'loadBalancerIP').map((rule) => ({ rule, error: new Error('permission denied') })),
     },
-    healthPorts: { sync: async () => true },
+    healthPorts: { sync: async (wanted) => wanted.map((health) => ({ health, message: 'in use' })) },
     nodeName: 'node-1',
     nodePortRanges: ['127.0.0.1/32'],
     hostAddresses: () => ['127.0.0.1'],
     warn: (_service, reason, message) => events.push(`${reason} ${message}`),
     log: silentLogger,
   }).sync();
-  assert.deepEqual(events, ['SyncLoadBalancerFailed node-1: permission denied; use 127.0.0.1:30080 instead']);
+  assert.deepEqual(events, [
+    'SyncLoadBalancerFailed node-1: permission denied; use 127.0.0.1:30080 instead',
+    'FailedToStartServiceHealthcheck node-1: in use',
+  ]);
 });

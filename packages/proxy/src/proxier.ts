@@ -1,14 +1,17 @@
-import type { EndpointSlice, Node, Persisted, Service } from '@flotilla/api';
+import type { EndpointSlice, Node, Service } from '@flotilla/api';
 import type { Logger } from '@flotilla/base';
 import type { ObjectReader } from '@flotilla/client';
 import type { DataPlane, RuleFailure } from './dataplane/data-plane.js';
 import { zoneLabel } from './plan/endpoints.js';
 import { isLoopback } from './plan/ip-address.js';
 import { nodePortAddresses } from './plan/node-port-addresses.js';
+import { nodeIps } from './plan/plan-routes.js';
 import { RulePlanner } from './plan/plan-rules.js';
-import { type Rule, ruleKey } from './plan/rule.js';
+import { serviceName } from './plan/plan-service.js';
+import { type Rule, type RuleKind, ruleKey } from './plan/rule.js';
 import type { HealthPorts } from './service-health/health-ports.js';
 import { planServiceHealth } from './service-health/plan-service-health.js';
+import { type EmitWarning, type Warning, WarningReporter } from './warnings.js';
 
 export interface ProxierDeps {
   readonly services: Pick<ObjectReader<Service>, 'list'>;
@@ -23,21 +26,28 @@ export interface ProxierDeps {
   readonly loopbackNodePorts?: boolean;
   /** Addresses of this host's interfaces. */
   readonly hostAddresses: () => readonly string[];
-  /** Emits a Warning event. */
-  readonly warn: (service: Persisted<Service>, reason: string, message: string) => void;
+  readonly warn: EmitWarning;
   readonly log: Logger;
 }
+
+const failureReasons: Readonly<Record<RuleKind, string>> = {
+  clusterIP: 'FailedToProxy',
+  externalIP: 'FailedToProxy',
+  loadBalancerIP: 'SyncLoadBalancerFailed',
+  nodePort: 'NodePortUnavailable',
+};
 
 /** One pass: what is wanted now, made true now. */
 export class Proxier {
   readonly #deps: ProxierDeps;
   readonly #planner = new RulePlanner();
-  #reported: ReadonlyMap<string, string> = new Map();
+  readonly #warnings: WarningReporter;
   /** Rules of the last pass, and how many of them could not be applied. */
   readonly stats = { rules: 0, failed: 0 };
 
   constructor(deps: ProxierDeps) {
     this.#deps = deps;
+    this.#warnings = new WarningReporter(deps.warn, deps.log);
   }
 
   /** @returns false when some rule could not be made true, so that it should be tried again */
@@ -55,32 +65,38 @@ export class Proxier {
       nodeName,
       zone: node?.metadata.labels?.[zoneLabel],
       nodePortAddresses: addresses,
+      nodeIps: nodeIps(node),
     });
     const failures = await dataPlane.apply(rules);
     this.stats.rules = rules.length;
     this.stats.failed = failures.length;
-    this.#report(failures, rules);
-    const answering = await healthPorts.sync(planServiceHealth(services, slices, nodeName), addresses);
-    return answering && failures.length === 0;
+    const unbound = await healthPorts.sync(planServiceHealth(services, slices, nodeName), addresses);
+    const isComplete = unbound.length + failures.length === 0;
+    const byName = new Map(isComplete ? [] : services.map((service) => [serviceName(service), service]));
+    const warning = (name: string, reason: string, message: string): readonly Warning[] => {
+      const object = byName.get(name);
+      return object === undefined ? [] : [{ object, reason, message: `${nodeName}: ${message}` }];
+    };
+    const alternatives = workingNodePorts(rules, failures);
+    this.#warnings.report([
+      ...this.#planner.warnings,
+      ...failures.flatMap(({ rule, error }) => {
+        const open = rule.kind === 'loadBalancerIP' || rule.kind === 'nodePort' ? alternatives.get(rule.service) : undefined;
+        const advice = open === undefined ? '' : `; use ${open.address}:${open.port} instead`;
+        return warning(rule.service.replace(/:.*/, ''), failureReasons[rule.kind], `${error.message}${advice}`);
+      }),
+      ...unbound.flatMap(({ health, message }) =>
+        warning(`${health.namespace}/${health.name}`, 'FailedToStartServiceHealthcheck', message),
+      ),
+    ]);
+    return isComplete;
   }
+}
 
-  /** Says each problem once, not at every retry. */
-  #report(failures: readonly RuleFailure[], rules: readonly Rule[]): void {
-    const now = new Map(failures.map(({ rule, error }) => [ruleKey(rule), error.message]));
-    for (const { rule, error } of failures) {
-      if (this.#reported.get(ruleKey(rule)) === error.message) continue;
-      this.#deps.log.warn(
-        { service: rule.service, kind: rule.kind, rule: ruleKey(rule), detail: error.message },
-        'failed to proxy a Service port',
-      );
-      if (rule.kind !== 'loadBalancerIP' && rule.kind !== 'nodePort') continue;
-      const [key] = rule.service.split(':');
-      const service = this.#deps.services.list().find(({ metadata }) => `${metadata.namespace}/${metadata.name}` === key);
-      const open = rules.find((other) => other.service === rule.service && other.kind === 'nodePort' && !now.has(ruleKey(other)));
-      const message = `${this.#deps.nodeName}: ${error.message}${open === undefined ? '' : `; use ${open.address}:${open.port} instead`}`;
-      if (service !== undefined)
-        this.#deps.warn(service, rule.kind === 'nodePort' ? 'NodePortUnavailable' : 'SyncLoadBalancerFailed', message);
-    }
-    this.#reported = now;
-  }
+/** The first node port rule that works, by Service port. */
+function workingNodePorts(rules: readonly Rule[], failures: readonly RuleFailure[]): ReadonlyMap<string, Rule> {
+  if (failures.length === 0) return new Map();
+  const failed = new Set(failures.map(({ rule }) => ruleKey(rule)));
+  const working = rules.filter((rule) => rule.kind === 'nodePort' && !failed.has(ruleKey(rule)));
+  return new Map(working.reverse().map((rule) => [rule.service, rule]));
 }

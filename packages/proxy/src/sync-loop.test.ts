@@ -61,3 +61,21 @@ test('a closed loop runs no more', async () => {
   assert.deepEqual(runs, []);
   assert.equal(clock.pending, 0);
 });
+
+test('neither a rule that keeps failing nor constant changes count as lag', async () => {
+  const { loop, advance, clock } = setUp(Array(100).fill(false));
+  loop.changed();
+  await advance(1_000);
+  assert.equal(loop.lagMs, 0);
+  const busy: SyncLoop = new SyncLoop(
+    'test',
+    async () => {
+      busy.changed();
+      return true;
+    },
+    { clock, random: seededRandom(1), log: silentLogger },
+  );
+  busy.changed();
+  await advance(2_000);
+  assert.ok(busy.lagMs < 500);
+});

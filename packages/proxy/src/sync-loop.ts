@@ -15,6 +15,7 @@ export class SyncLoop {
   readonly #name: string;
   readonly #sync: () => Promise<boolean>;
   readonly #deps: SyncLoopDeps;
+  readonly #onChanged: () => void;
   #running: Promise<void> | undefined;
   #dirty = false;
   #failures = 0;
@@ -23,18 +24,20 @@ export class SyncLoop {
   #closed = false;
   #dirtySinceMs: number | undefined;
 
-  constructor(name: string, sync: () => Promise<boolean>, deps: SyncLoopDeps) {
+  constructor(name: string, sync: () => Promise<boolean>, deps: SyncLoopDeps, onChanged = () => {}) {
+    this.#onChanged = onChanged;
     this.#name = name;
     this.#sync = sync;
     this.#deps = deps;
   }
 
-  /** How long a change has been waiting to be applied without failure; 0 when none is. */
+  /** How long the oldest change has been waiting for a run that does not throw; 0 if none is. A run that returns false has applied all it can. */
   get lagMs(): number {
     return this.#dirtySinceMs === undefined ? 0 : this.#deps.clock.monotonicMs() - this.#dirtySinceMs;
   }
 
   changed(): void {
+    this.#onChanged();
     this.#failures = 0;
     this.#mark();
   }
@@ -67,12 +70,12 @@ export class SyncLoop {
     let complete = false;
     try {
       complete = await this.#sync();
+      this.#dirtySinceMs = this.#dirty ? this.#lastStartMs : undefined;
     } catch (error) {
       this.#deps.log.error({ err: error }, `${this.#name} failed`);
     }
     this.#running = undefined;
     if (this.#dirty) this.#mark();
-    else if (complete) this.#dirtySinceMs = undefined;
-    else this.#schedule(backoffMs(++this.#failures, retryBackoff, this.#deps.random));
+    else if (!complete) this.#schedule(backoffMs(++this.#failures, retryBackoff, this.#deps.random));
   }
 }

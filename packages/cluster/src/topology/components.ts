@@ -331,7 +331,7 @@ export function proxy({ cluster, paths }: Plan, host: Host, index?: number): Pro
     host: host.name,
     args,
     address,
-    health: { url: `http://${address}`, path: '/healthz' },
+    health: { url: `http://${address}`, path: '/livez' },
     stage: stages.pods,
   };
 }

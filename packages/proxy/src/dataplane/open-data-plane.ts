@@ -1,3 +1,4 @@
+import { parseSubnet, subnetOf } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
 import type { RunCommand } from '../command.js';
 import type { Config } from '../config.js';
@@ -27,10 +28,12 @@ export async function openDataPlane(config: Config, deps: DataPlaneDeps): Promis
     await removeTables([shieldTable], deps.run);
     await deps.routes.makeTranslatable(config.serviceRange);
     const loopback = new UserspaceDataPlane({ ...deps, claim: { held: true, close: () => {} } });
-    return new NftablesDataPlane(
-      { podRange: config.podRange?.text, serviceRange: config.serviceRange.text },
-      { ...deps, loopback },
-    );
+    const ranges = {
+      podRange: parseSubnet(config.podRange?.text ?? ''),
+      podRange6: parseSubnet(config.podRange6 ?? ''),
+      serviceRange: subnetOf(config.serviceRange.text),
+    };
+    return new NftablesDataPlane(ranges, { ...deps, loopback });
   }
   if (config.proxyMode === 'nftables') throw new ConfigError(`--proxy-mode=nftables: ${problem}`);
   deps.log.warn({ mode: 'userspace', why: problem }, 'proxying Services in userspace');

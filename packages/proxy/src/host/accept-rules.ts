@@ -1,16 +1,16 @@
-import { errorMessage, type Logger } from '@flotilla/base';
-import { CommandError, type RunCommand } from '../command.js';
+import { errorMessage, type Logger, type SafeText, type Subnet, safe, safeInteger, subnetOf } from '@flotilla/base';
+import { CommandError, type RunCommand, script } from '../command.js';
 import type { Config } from '../config.js';
 
 const hooks = ['INPUT', 'FORWARD'] as const;
 type Hook = (typeof hooks)[number];
-type Rules = Readonly<Record<Hook, readonly string[]>>;
+type Rules = Readonly<Record<Hook, readonly SafeText[]>>;
 
 /** A rule that rejects whatever is left, or ufw's chain that logs it as blocked. */
 const catchAll = /^-A \w+ (?:-m comment --comment (?:"[^"]*"|\S+) )?-j (?:DROP|REJECT|ufw6?-after-logging-\w+)(?: |$)/;
 
-const chainOf = (hook: Hook) => `FLOTILLA-${hook}`;
-const jumpOf = (hook: Hook) => `-m comment --comment "flotilla proxy" -j ${chainOf(hook)}`;
+const chainOf = (hook: Hook) => safe`FLOTILLA-${hook}`;
+const jumpOf = (hook: Hook) => safe`-m comment --comment "flotilla proxy" -j ${chainOf(hook)}`;
 
 /**
  * Exempts cluster traffic from the default DROP that Docker and ufw set in iptables, as kube-proxy and flannel do. An accept in a table of
@@ -27,8 +27,8 @@ export class AcceptRules {
     run: RunCommand,
     log: Logger,
   ) {
-    if (podRange !== undefined) this.#rules.set('iptables', rulesFor(podRange.text, serviceRange.text));
-    if (podRange6 !== undefined) this.#rules.set('ip6tables', rulesFor(podRange6, undefined));
+    if (podRange !== undefined) this.#rules.set('iptables', rulesFor(subnetOf(podRange.text), subnetOf(serviceRange.text)));
+    if (podRange6 !== undefined) this.#rules.set('ip6tables', rulesFor(subnetOf(podRange6), undefined));
     this.#run = run;
     this.#log = log;
   }
@@ -62,40 +62,43 @@ export async function removeAcceptRules(run: RunCommand): Promise<void> {
     const present = await list(program, run).catch((): readonly string[] => []); // where listing fails, none were added
     const commands = hooks
       .filter((hook) => present.includes(`-N ${chainOf(hook)}`))
-      .flatMap((hook) => [...deleteJumps(hook, present), `-F ${chainOf(hook)}`, `-X ${chainOf(hook)}`]);
+      .flatMap((hook) => [...deleteJumps(hook, present), safe`-F ${chainOf(hook)}`, safe`-X ${chainOf(hook)}`]);
     await restore(program, commands, run);
   }
 }
 
 /** Spelled as `iptables -S` prints them. */
-function rulesFor(pods: string, services: string | undefined): Rules {
+function rulesFor(pods: Subnet, services: Subnet | undefined): Rules {
   // These two cover Services whose endpoints are hosts: the API, cluster DNS and the gateway.
-  const nodePorts = '-m conntrack --ctstate DNAT --ctorigdstport 30000:32767';
-  const clusterIps = services === undefined ? [] : [`-s ${pods} -m conntrack --ctorigdst ${services}`];
-  return { INPUT: [...clusterIps, nodePorts], FORWARD: [`-s ${pods}`, `-d ${pods}`, nodePorts] };
+  const nodePorts = safe`-m conntrack --ctstate DNAT --ctorigdstport 30000:32767`;
+  const clusterIps = services === undefined ? [] : [safe`-s ${pods} -m conntrack --ctorigdst ${services}`];
+  return { INPUT: [...clusterIps, nodePorts], FORWARD: [safe`-s ${pods}`, safe`-d ${pods}`, nodePorts] };
 }
 
-function repairs(hook: Hook, matches: readonly string[], present: readonly string[]): readonly string[] {
+function repairs(hook: Hook, matches: readonly SafeText[], present: readonly string[]): readonly SafeText[] {
   const chain = chainOf(hook);
-  const wanted = matches.map((match) => `-A ${chain} ${match} -j ACCEPT`);
+  const wanted = matches.map((match) => safe`-A ${chain} ${match} -j ACCEPT`);
   const isFilled = present.filter((line) => line.startsWith(`-A ${chain} `)).join() === wanted.join();
-  const fill = isFilled ? [] : [`:${chain} - [0:0]`, ...wanted];
+  const fill = isFilled ? [] : [safe`:${chain} - [0:0]`, ...wanted];
   // The jump goes last, so that the administrator's own rules take precedence, but before any catch-all.
-  const jump = `-A ${hook} ${jumpOf(hook)}`;
+  const jump = safe`-A ${hook} ${jumpOf(hook)}`;
   const rules = present.filter((line) => line.startsWith(`-A ${hook} `));
   const end = rules.filter((line) => line !== jump).findIndex((line) => catchAll.test(line));
   if (end < 0) return rules.includes(jump) ? fill : [...fill, jump];
-  return rules[end] === jump ? fill : [...fill, ...deleteJumps(hook, present), `-I ${hook} ${end + 1} ${jumpOf(hook)}`];
+  return rules[end] === jump
+    ? fill
+    : [...fill, ...deleteJumps(hook, present), safe`-I ${hook} ${safeInteger(end + 1)} ${jumpOf(hook)}`];
 }
 
-function deleteJumps(hook: Hook, present: readonly string[]): readonly string[] {
-  return present.filter((line) => line === `-A ${hook} ${jumpOf(hook)}`).map(() => `-D ${hook} ${jumpOf(hook)}`);
+function deleteJumps(hook: Hook, present: readonly string[]): readonly SafeText[] {
+  return present.filter((line) => line === `-A ${hook} ${jumpOf(hook)}`).map(() => safe`-D ${hook} ${jumpOf(hook)}`);
 }
 
 async function list(program: string, run: RunCommand): Promise<readonly string[]> {
   return (await run(program, ['-w', '5', '-S'])).split('\n');
 }
 
-async function restore(program: string, commands: readonly string[], run: RunCommand): Promise<void> {
-  if (commands.length > 0) await run(`${program}-restore`, ['-w', '5', '--noflush'], `*filter\n${commands.join('\n')}\nCOMMIT\n`);
+async function restore(program: string, commands: readonly SafeText[], run: RunCommand): Promise<void> {
+  if (commands.length > 0)
+    await run(`${program}-restore`, ['-w', '5', '--noflush'], script([safe`*filter`, ...commands, safe`COMMIT`]));
 }

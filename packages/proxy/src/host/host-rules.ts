@@ -1,3 +1,4 @@
+import { safe, subnetOf } from '@flotilla/base';
 import type { Config } from '../config.js';
 import { renderShieldTable, shieldTable } from '../dataplane/userspace/range-shield.js';
 import { KernelTable, type KernelTableDeps } from '../kernel-table/kernel-table.js';
@@ -6,7 +7,11 @@ import { AcceptRules } from './accept-rules.js';
 /** The rules that depend on the flags alone. @returns a function for a `SyncLoop` */
 export function hostRules(config: Config, isUserspace: boolean, deps: KernelTableDeps): () => Promise<boolean> {
   const accept = new AcceptRules(config, deps.run, deps.log);
-  const shield = new KernelTable({ ...deps, name: `ip ${shieldTable}`, empty: renderShieldTable(config.serviceRange.text) });
+  const shield = new KernelTable({
+    ...deps,
+    name: safe`ip ${shieldTable}`,
+    empty: renderShieldTable(subnetOf(config.serviceRange.text)),
+  });
   return async () => {
     // Userspace mode is also the fallback for hosts without nftables, where the built-in runtime has no hostPort rules either.
     if (isUserspace)

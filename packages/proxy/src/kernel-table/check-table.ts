@@ -1,13 +1,13 @@
-import { errorMessage } from '@flotilla/base';
-import type { RunCommand } from '../command.js';
-import { type Contents, nothing, renderChanges } from './contents.js';
+import { errorMessage, type SafeText } from '@flotilla/base';
+import { CommandError, type RunCommand, script } from '../command.js';
+import { type Contents, nothing, renderChanges, renderReset } from './contents.js';
 
 export interface SampleTable {
   /** For the error message: `Services`. */
   readonly subject: string;
   /** With its family: `ip flotilla-services`. */
-  readonly name: string;
-  readonly empty: string;
+  readonly name: SafeText;
+  readonly empty: SafeText;
   /** One of every shape of rule that the table can hold. */
   readonly contents: readonly Contents[];
 }
@@ -16,11 +16,9 @@ export interface SampleTable {
  * Sends a table to the kernel in a transaction that is then aborted.
  * @returns why this host rejects it; undefined if it is accepted
  */
-export async function checkTable({ subject, name, empty, contents }: SampleTable, run: RunCommand): Promise<string | undefined> {
-  const changes = contents.map((after) => ({ before: nothing, after }));
-  const commands = [`add table ${name}`, `delete table ${name}`, empty, ...renderChanges(name, changes)];
+export async function checkTable({ subject, ...table }: SampleTable, run: RunCommand): Promise<string | undefined> {
   try {
-    await run('nft', ['--check', '-f', '-'], `${commands.join('\n')}\n`);
+    await dryRun(table, run);
     return undefined;
   } catch (error) {
     const message = errorMessage(error).split('\n').slice(0, 2).join(' ');
@@ -29,4 +27,42 @@ export async function checkTable({ subject, name, empty, contents }: SampleTable
     const version = await run('nft', ['--version']).catch(() => 'nft');
     return `${version.trim()} does not understand the rules for ${subject}; install nftables 1.0.6 or newer: ${message}`;
   }
+}
+
+/**
+ * Finds, by bisection with aborted transactions, the contents that make the kernel reject a table. Only those with a fallback are candidates.
+ * @returns the error of each; none if the table is rejected without them too
+ * @throws CommandError if nft fails for another reason than a rule
+ */
+export async function findRejected(table: Omit<SampleTable, 'subject'>, run: RunCommand): Promise<ReadonlyMap<Contents, Error>> {
+  const errorWith = async (tested: ReadonlySet<Contents>): Promise<Error | undefined> => {
+    const contents = table.contents.map((one) => (tested.has(one) ? one : (one.fallback ?? one)));
+    try {
+      await dryRun({ ...table, contents }, run);
+      return undefined;
+    } catch (error) {
+      const [, cause] = /Error: (.*)/.exec(errorMessage(error)) ?? [];
+      if (cause === undefined) throw error;
+      return new CommandError(`nftables rejected the rules: ${cause}`);
+    }
+  };
+  const rejected = new Map<Contents, Error>();
+  const search = async (suspects: readonly Contents[]): Promise<void> => {
+    const [first] = suspects;
+    const error = first && (await errorWith(new Set(suspects)));
+    if (first === undefined || error === undefined) return;
+    if (suspects.length === 1) rejected.set(first, error);
+    else {
+      await search(suspects.slice(0, suspects.length >> 1));
+      await search(suspects.slice(suspects.length >> 1));
+    }
+  };
+  const candidates = table.contents.filter(({ fallback }) => fallback !== undefined);
+  if (candidates.length > 0 && (await errorWith(new Set())) === undefined) await search(candidates);
+  return rejected;
+}
+
+async function dryRun({ name, empty, contents }: Omit<SampleTable, 'subject'>, run: RunCommand): Promise<void> {
+  const changes = contents.map((after) => ({ before: nothing, after }));
+  await run('nft', ['--check', '-f', '-'], script([...renderReset(name, empty), ...renderChanges(name, changes)]));
 }

@@ -1,21 +1,23 @@
+import { joinSafe, type SafeText, safe } from '@flotilla/base';
+
 /** An entry of a set, or with a value, of a map. Both as nft writes them. */
 export interface Element {
-  readonly set: string;
-  readonly key: string;
-  readonly value?: string;
+  readonly set: SafeText;
+  readonly key: SafeText;
+  readonly value?: SafeText;
 }
 
 export interface Chain {
-  readonly name: string;
-  readonly rules: readonly string[];
+  readonly name: SafeText;
+  readonly rules: readonly SafeText[];
   /** Others may want the very same chain, so it stays once it is there. */
   readonly shared?: true;
 }
 
 /** A set that only its owner uses; it keeps its elements while the owner changes. */
 export interface OwnSet {
-  readonly name: string;
-  readonly declaration: string;
+  readonly name: SafeText;
+  readonly declaration: SafeText;
 }
 
 /** What one owner, a Service's port or a policy, has in a table. */
@@ -23,14 +25,11 @@ export interface Contents {
   readonly elements: readonly Element[];
   readonly chains: readonly Chain[];
   readonly sets: readonly OwnSet[];
+  /** What to write instead if the kernel rejects these contents. Without it, the whole table fails. */
+  readonly fallback?: Contents;
 }
 
 export const nothing: Contents = { elements: [], chains: [], sets: [] };
-
-/** Names of chains have no colons. */
-export function chainName(text: string): string {
-  return text.replaceAll(':', '.');
-}
 
 export interface Change {
   readonly before: Contents;
@@ -45,34 +44,39 @@ const elementsPerCommand = 500;
  * something half done.
  * @param table with its family: `ip flotilla-services`
  */
-export function renderChanges(table: string, changes: readonly Change[]): readonly string[] {
-  const added = new Map<string, string[]>();
-  const deleted = new Map<string, string[]>();
-  const declared: string[] = [];
-  const filled: string[] = [];
-  const dropped: string[] = [];
+export function renderChanges(table: SafeText, changes: readonly Change[]): readonly SafeText[] {
+  const added = new Map<SafeText, SafeText[]>();
+  const deleted = new Map<SafeText, SafeText[]>();
+  const declared: SafeText[] = [];
+  const filled: SafeText[] = [];
+  const dropped: SafeText[] = [];
   const shared = new Set<string>();
   for (const { before, after } of changes) {
     diffElements(before, after, added, deleted);
     for (const { name, declaration } of without(after.sets, before.sets))
-      declared.push(`add set ${table} ${name} { ${declaration} }`);
-    for (const { name } of without(before.sets, after.sets)) dropped.push(`delete set ${table} ${name}`);
+      declared.push(safe`add set ${table} ${name} { ${declaration} }`);
+    for (const { name } of without(before.sets, after.sets)) dropped.push(safe`delete set ${table} ${name}`);
     for (const { name, rules, shared: isShared } of changedChains(before, after)) {
       if (shared.has(name)) continue;
       if (isShared) shared.add(name);
-      declared.push(`add chain ${table} ${name}`);
-      filled.push(`flush chain ${table} ${name}`, ...rules.map((rule) => `add rule ${table} ${name} ${rule}`));
+      declared.push(safe`add chain ${table} ${name}`);
+      filled.push(safe`flush chain ${table} ${name}`, ...rules.map((rule) => safe`add rule ${table} ${name} ${rule}`));
     }
-    for (const { name } of goneChains(before, after)) filled.push(`flush chain ${table} ${name}`);
+    for (const { name } of goneChains(before, after)) filled.push(safe`flush chain ${table} ${name}`);
   }
-  const elements = (verb: string, sets: ReadonlyMap<string, string[]>) =>
+  const elements = (verb: 'add' | 'delete', sets: ReadonlyMap<SafeText, SafeText[]>) =>
     [...sets].flatMap(([set, entries]) =>
       Array.from({ length: Math.ceil(entries.length / elementsPerCommand) }, (_, i) => {
         const some = entries.slice(i * elementsPerCommand, (i + 1) * elementsPerCommand);
-        return `${verb} element ${table} ${set} { ${some.join(', ')} }`;
+        return safe`${verb} element ${table} ${set} { ${joinSafe(some, ', ')} }`;
       }),
     );
   return [...declared, ...filled, ...elements('delete', deleted), ...elements('add', added), ...dropped];
+}
+
+/** The commands that replace a table with an empty one. */
+export function renderReset(table: SafeText, empty: SafeText): readonly SafeText[] {
+  return [safe`add table ${table}`, safe`delete table ${table}`, empty];
 }
 
 /** Chains that nobody needs any more; still there, and empty. */
@@ -90,7 +94,12 @@ function without<T extends { readonly name: string }>(these: readonly T[], those
   return these.filter(({ name }) => !names.has(name));
 }
 
-function diffElements(before: Contents, after: Contents, added: Map<string, string[]>, deleted: Map<string, string[]>): void {
+function diffElements(
+  before: Contents,
+  after: Contents,
+  added: Map<SafeText, SafeText[]>,
+  deleted: Map<SafeText, SafeText[]>,
+): void {
   const idOf = ({ set, key }: Element) => `${set} ${key}`;
   const old = new Map(before.elements.map((element) => [idOf(element), element]));
   for (const element of after.elements) {
@@ -98,12 +107,12 @@ function diffElements(before: Contents, after: Contents, added: Map<string, stri
     if (previous !== undefined) old.delete(idOf(element));
     if (previous !== undefined && previous.value === element.value) continue;
     if (previous !== undefined) push(deleted, previous.set, previous.key);
-    push(added, element.set, element.value === undefined ? element.key : `${element.key} : ${element.value}`);
+    push(added, element.set, element.value === undefined ? element.key : safe`${element.key} : ${element.value}`);
   }
   for (const { set, key } of old.values()) push(deleted, set, key);
 }
 
-function push(lists: Map<string, string[]>, name: string, entry: string): void {
+function push(lists: Map<SafeText, SafeText[]>, name: SafeText, entry: SafeText): void {
   const list = lists.get(name);
   if (list === undefined) lists.set(name, [entry]);
   else list.push(entry);

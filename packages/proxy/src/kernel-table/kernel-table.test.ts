@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock, silentLogger } from '@flotilla/base';
-import { chainReleaseMs, tableCheckMs } from '../limits.js';
-import type { Contents } from './contents.js';
+import { ipOf, ManualClock, safe, safeName, silentLogger } from '@flotilla/base';
+import { chainReleaseMs, rejectedRetryMs, tableCheckMs } from '../limits.js';
+import { makeTestHosts, namespacesMissing } from '../testing/test-hosts.js';
+import { type Contents, nothing } from './contents.js';
 import { KernelTable } from './kernel-table.js';
 
 function setUp() {
@@ -10,11 +11,11 @@ function setUp() {
   const clock = new ManualClock();
   const kernel = { tables: 'table ip t\n', refuses: false };
   const table = new KernelTable({
-    name: 'ip t',
-    empty: 'table ip t { map m { type ipv4_addr : verdict; }; }',
+    name: safe`ip t`,
+    empty: safe`table ip t { map m { type ipv4_addr : verdict; }; }`,
     clock,
     log: silentLogger,
-    run: async (_program, args, input = '') => {
+    run: async (_program, args, input: string = '') => {
       if (args[0] === 'list') return kernel.tables;
       if (kernel.refuses) throw new Error('refused');
       ran.push(input);
@@ -34,8 +35,8 @@ function setUp() {
 
 const whole = ['add table ip t', 'delete table ip t', 'table ip t { map m { type ipv4_addr : verdict; }; }'];
 const contents = (key: string, chain?: string): Contents => ({
-  elements: [{ set: 'm', key, value: chain === undefined ? 'drop' : `goto ${chain}` }],
-  chains: chain === undefined ? [] : [{ name: chain, rules: ['accept'] }],
+  elements: [{ set: safe`m`, key: ipOf(key), value: chain === undefined ? safe`drop` : safe`goto ${safeName(chain)}` }],
+  chains: chain === undefined ? [] : [{ name: safeName(chain), rules: [safe`accept`] }],
   sets: [],
 });
 
@@ -84,4 +85,32 @@ test('a chain is removed some time after it was emptied, unless it is wanted aga
   commands();
   await table.apply(again);
   assert.deepEqual(commands(), ['delete chain ip t two']);
+});
+
+test('contents that the kernel rejects are replaced by their fallback, and retried later', {
+  skip: namespacesMissing,
+}, async (t) => {
+  const hosts = await makeTestHosts(t);
+  const clock = new ManualClock();
+  let transactions = 0;
+  const table = new KernelTable({
+    name: safe`ip t`,
+    empty: safe`table ip t { map m { type ipv4_addr : verdict; }; }`,
+    clock,
+    log: silentLogger,
+    run: (program, args, input) => {
+      if (args[0] === '-f') transactions++;
+      return hosts.run(program, args, input);
+    },
+  });
+  const wanted = new Map(['1.1.1.1', '2.2.2.2', '3.3.3.3'].map((ip) => [ip, { ...contents(ip), fallback: nothing }]));
+  wanted.set('bad', { ...contents('4.4.4.4', 'missing'), chains: [], fallback: contents('5.5.5.5') });
+  assert.deepEqual([...(await table.apply(wanted)).keys()], ['bad']);
+  const listed = await hosts.run('nft', ['list', 'ruleset']);
+  assert.deepEqual(listed.match(/\d(?=\.\d : drop)/g)?.sort(), ['1', '2', '3', '5']);
+  assert.match((await table.apply(wanted)).get('bad')?.message ?? '', /^nftables rejected the rules: /);
+  assert.equal(transactions, 2);
+  clock.advance(rejectedRetryMs);
+  await table.apply(wanted);
+  assert.equal(transactions, 4);
 });

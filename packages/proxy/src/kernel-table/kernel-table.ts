@@ -1,8 +1,9 @@
-import type { Clock, Logger } from '@flotilla/base';
+import { type Clock, type Logger, type SafeText, safe } from '@flotilla/base';
 import { hasCanary } from '@flotilla/process';
-import type { RunCommand } from '../command.js';
-import { chainReleaseMs, tableCheckMs } from '../limits.js';
-import { type Contents, goneChains, nothing, renderChanges } from './contents.js';
+import { type RunCommand, script } from '../command.js';
+import { chainReleaseMs, rejectedRetryMs, tableCheckMs } from '../limits.js';
+import { findRejected } from './check-table.js';
+import { type Contents, goneChains, nothing, renderChanges, renderReset } from './contents.js';
 import { rememberedElements } from './dynamic-elements.js';
 
 export interface KernelTableDeps {
@@ -15,9 +16,9 @@ export interface KernelTableDeps {
 
 export interface KernelTableOptions extends KernelTableDeps {
   /** With its family: `ip flotilla-services`. */
-  readonly name: string;
+  readonly name: SafeText;
   /** The table as it is when nobody wants anything. */
-  readonly empty: string;
+  readonly empty: SafeText;
 }
 
 /**
@@ -29,7 +30,9 @@ export class KernelTable {
   /** What is in the kernel, by owner; undefined before the first time and after a failure. */
   #present: ReadonlyMap<string, Contents> | undefined;
   /** Empty chains, since when. A kernel before 6.2 takes a moment to notice that a chain is not used any more. */
-  readonly #unused = new Map<string, number>();
+  readonly #unused = new Map<SafeText, number>();
+  /** Contents that the kernel rejected, and when. */
+  readonly #rejected = new Map<Contents, { readonly error: Error; readonly atMs: number }>();
   #checkedMs = 0;
   #flushes = 0;
 
@@ -39,9 +42,36 @@ export class KernelTable {
 
   /**
    * Makes the table hold exactly this. Contents that are the same object as last time cost nothing.
+   * @returns the errors, by owner, of contents that the kernel rejected; the table has their fallbacks instead
    * @throws CommandError when nothing was changed
    */
-  async apply(wanted: ReadonlyMap<string, Contents>): Promise<void> {
+  async apply(wanted: ReadonlyMap<string, Contents>): Promise<ReadonlyMap<string, Error>> {
+    const { name, empty, run, clock } = this.#options;
+    for (const [contents, { atMs }] of this.#rejected)
+      if (clock.monotonicMs() - atMs >= rejectedRetryMs) this.#rejected.delete(contents);
+    try {
+      await this.#write(this.#withFallbacks(wanted));
+    } catch (error) {
+      const rejected = await findRejected({ name, empty, contents: [...this.#withFallbacks(wanted).values()] }, run);
+      if (rejected.size === 0) throw error;
+      for (const [contents, cause] of rejected) this.#rejected.set(contents, { error: cause, atMs: clock.monotonicMs() });
+      await this.#write(this.#withFallbacks(wanted));
+    }
+    const errors = new Map<string, Error>();
+    if (this.#rejected.size === 0) return errors;
+    for (const [owner, contents] of wanted) {
+      const rejection = this.#rejected.get(contents);
+      if (rejection !== undefined) errors.set(owner, rejection.error);
+    }
+    return errors;
+  }
+
+  #withFallbacks(wanted: ReadonlyMap<string, Contents>): ReadonlyMap<string, Contents> {
+    if (this.#rejected.size === 0) return wanted;
+    return new Map(Array.from(wanted, ([owner, one]) => [owner, this.#rejected.has(one) ? (one.fallback ?? one) : one]));
+  }
+
+  async #write(wanted: ReadonlyMap<string, Contents>): Promise<void> {
     await this.#check();
     const present = this.#present ?? new Map<string, Contents>();
     const changes = [...wanted]
@@ -50,7 +80,7 @@ export class KernelTable {
     for (const [owner, before] of present) if (!wanted.has(owner)) changes.push({ before, after: nothing });
     const { name, empty } = this.#options;
     const commands = renderChanges(name, changes);
-    const whole = this.#present === undefined ? [`add table ${name}`, `delete table ${name}`, empty] : [];
+    const whole = this.#present === undefined ? renderReset(name, empty) : [];
     if (whole.length + commands.length > 0) {
       const sets = new Set(
         whole.length === 0 ? [] : [...wanted.values()].flatMap((contents) => contents.sets.map((set) => set.name)),
@@ -91,13 +121,13 @@ export class KernelTable {
     if (names.length === 0) return;
     for (const name of names) this.#unused.delete(name);
     try {
-      await this.#nft(names.map((name) => `delete chain ${this.#options.name} ${name}`));
+      await this.#nft(names.map((name) => safe`delete chain ${this.#options.name} ${name}`));
     } catch (error) {
       this.#options.log.debug({ err: error }, 'failed to delete empty chains');
     }
   }
 
-  async #nft(commands: readonly string[]): Promise<void> {
-    await this.#options.run('nft', ['-f', '-'], `${commands.join('\n')}\n`);
+  async #nft(commands: readonly SafeText[]): Promise<void> {
+    await this.#options.run('nft', ['-f', '-'], script(commands));
   }
 }

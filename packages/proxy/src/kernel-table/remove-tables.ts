@@ -1,4 +1,5 @@
-import { CommandError, type RunCommand } from '../command.js';
+import { safe, safeName } from '@flotilla/base';
+import { CommandError, type RunCommand, script } from '../command.js';
 
 /** Removes the tables of these names, in both families; others are never touched. Where there is no nft, there are none. @throws CommandError */
 export async function removeTables(names: readonly string[], run: RunCommand): Promise<void> {
@@ -9,7 +10,7 @@ export async function removeTables(names: readonly string[], run: RunCommand): P
     if (error instanceof CommandError && error.missing) return;
     throw error;
   }
-  const ours = names.flatMap((name) => [`ip ${name}`, `ip6 ${name}`]);
+  const ours = names.flatMap((name) => [safe`ip ${safeName(name)}`, safe`ip6 ${safeName(name)}`]);
   const present = ours.filter((table) => listed.split('\n').includes(`table ${table}`));
-  if (present.length > 0) await run('nft', ['-f', '-'], present.map((table) => `delete table ${table}\n`).join(''));
+  if (present.length > 0) await run('nft', ['-f', '-'], script(present.map((table) => safe`delete table ${table}`)));
 }

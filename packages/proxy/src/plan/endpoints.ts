@@ -1,9 +1,11 @@
 import type { EndpointSlice } from '@flotilla/api';
-import { type IpFamily, ipFamily } from './ip-address.js';
+import { parseIp, parsePort } from '@flotilla/base';
+import type { Warning } from '../warnings.js';
+import { familyOf, type IpFamily } from './ip-address.js';
 import { type Protocol, type Target, targetKey } from './rule.js';
 
 /** One address behind one port of a Service, as the endpoint slices tell. */
-interface PortEndpoint extends Target {
+export interface PortEndpoint extends Target {
   /** See `targetKey`. */
   readonly key: string;
   readonly nodeName: string | undefined;
@@ -39,13 +41,13 @@ export function groupSlices(slices: readonly EndpointSlice[]): ReadonlyMap<strin
   return groups;
 }
 
-/** `<namespace>/<service>`; undefined for a slice that belongs to none, or is on its way out. */
+/** `<namespace>/<service>`; undefined for a slice that belongs to none. */
 export function sliceService({ metadata }: EndpointSlice): string | undefined {
   const service = metadata.labels?.[serviceNameLabel];
-  return service === undefined || metadata.deletionTimestamp !== undefined ? undefined : `${metadata.namespace ?? ''}/${service}`;
+  return service === undefined ? undefined : `${metadata.namespace ?? ''}/${service}`;
 }
 
-/** Every endpoint of one port; the same address in two slices counts once, and the readier of the two wins. */
+/** Every endpoint of one port; an address in two slices counts once. Invalid ports and addresses are skipped. */
 export function portEndpoints(
   slices: readonly EndpointSlice[],
   port: { readonly name: string; readonly protocol: Protocol },
@@ -54,24 +56,50 @@ export function portEndpoints(
   const found = new Map<string, PortEndpoint>();
   for (const slice of slices) {
     if (slice.addressType !== family) continue;
-    const number = slice.ports?.find(
-      (each) => (each.name ?? '') === port.name && (each.protocol ?? 'TCP') === port.protocol,
-    )?.port;
+    const number = parsePort(
+      slice.ports?.find((each) => (each.name ?? '') === port.name && (each.protocol ?? 'TCP') === port.protocol)?.port,
+    );
     if (number === undefined) continue;
     for (const { addresses, conditions = {}, nodeName, hints = {} } of slice.endpoints ?? []) {
-      const ip = addresses[0]; // the API allows one address per endpoint to be used
-      if (ip === undefined || ipFamily(ip) !== family) continue;
+      const ip = parseIp(addresses[0] ?? ''); // the API allows one address per endpoint to be used
+      if (ip === undefined || familyOf(ip) !== family) continue;
       const ready = conditions.ready ?? true;
       const terminating = conditions.terminating ?? false;
-      const serving = conditions.serving ?? ready;
+      const serving = conditions.serving ?? true;
       const forNodes = (hints.forNodes ?? []).map(({ name }) => name);
       const forZones = (hints.forZones ?? []).map(({ name }) => name);
       const key = targetKey({ ip, port: number });
       const endpoint = { key, ip, port: number, nodeName, ready, serving, terminating, forNodes, forZones };
-      if (found.get(key)?.ready !== true) found.set(key, endpoint);
+      const duplicate = found.get(key);
+      if (duplicate === undefined || rank(endpoint) > rank(duplicate)) found.set(key, endpoint);
     }
   }
   return [...found.values()].sort((a, b) => (a.key < b.key ? -1 : 1));
+}
+
+/** A new pod may get the IP of one that is still listed as terminating. The new pod's conditions apply. */
+function rank({ terminating, ready }: PortEndpoint): number {
+  return (terminating ? 0 : 2) + (ready ? 1 : 0);
+}
+
+/** Explains what `portEndpoints` skips in a slice. */
+export function sliceWarnings(slice: EndpointSlice): readonly Warning[] {
+  const warning = (message: string) => ({ object: slice, reason: 'InvalidEndpoints', message });
+  if (slice.addressType !== 'IPv4' && slice.addressType !== 'IPv6')
+    return [warning(`${slice.addressType} endpoints are not proxied; use IP addresses or an ExternalName Service`)];
+  const port = slice.ports?.find((each) => each.port !== undefined && parsePort(each.port) === undefined)?.port;
+  const address = slice.endpoints
+    ?.map(({ addresses }) => addresses[0] ?? '')
+    .find((text) => {
+      const ip = parseIp(text);
+      return ip === undefined || familyOf(ip) !== slice.addressType;
+    });
+  return [
+    ...(port === undefined ? [] : [warning(`port ${port} is not proxied: it must be between 1 and 65535`)]),
+    ...(address === undefined
+      ? []
+      : [warning(`endpoint ${JSON.stringify(address)} is not proxied: it must be an ${slice.addressType} address`)]),
+  ];
 }
 
 /** Who gets new connections, wherever the endpoints are. */

@@ -1,5 +1,18 @@
 import { isIP } from 'node:net';
-import { addressAt, type Cidr, cidrContains, cidrText, type Ipv4Range, isIpv4, networkOf, parseCidr } from '@flotilla/base';
+import {
+  addressAt,
+  type Cidr,
+  cidrContains,
+  cidrText,
+  type Ip,
+  type Ipv4Range,
+  ipOf,
+  isIpv4,
+  networkOf,
+  parseCidr,
+  type Subnet,
+  subnetOf,
+} from '@flotilla/base';
 
 export type IpFamily = 'IPv4' | 'IPv6';
 
@@ -9,13 +22,18 @@ export const familyWords = {
   IPv6: { table: 'ip6', address: 'ipv6_addr', multicast: 'ff00::/8' },
 } as const;
 
+export function familyOf(address: Ip | Subnet): IpFamily {
+  return address.includes(':') ? 'IPv6' : 'IPv4';
+}
+
+/** @returns undefined if the text is not an IP address */
 export function ipFamily(address: string): IpFamily | undefined {
   const version = isIP(address);
   return version === 0 ? undefined : version === 4 ? 'IPv4' : 'IPv6';
 }
 
 /** Those of one family, as nft takes them: two CIDRs either have nothing in common, or one lies within the other and is left out. */
-export function widestRanges(texts: readonly string[], family: IpFamily): readonly string[] {
+export function widestRanges(texts: readonly string[], family: IpFamily): readonly Subnet[] {
   const version = family === 'IPv4' ? 4 : 6;
   const ranges = texts.flatMap((text) => parseCidr(text) ?? []).filter((range) => range.family === version);
   const sorted = ranges.map(networkOf).sort((a, b) => (a.value === b.value ? a.prefix - b.prefix : a.value < b.value ? -1 : 1));
@@ -24,12 +42,12 @@ export function widestRanges(texts: readonly string[], family: IpFamily): readon
     const last = widest.at(-1);
     if (last === undefined || !cidrContains(last, range)) widest.push(range);
   }
-  return widest.map(cidrText);
+  return widest.map((range) => subnetOf(cidrText(range)));
 }
 
 /** The range's network address, which the API server never gives to a Service. */
-export function firstAddress(range: Ipv4Range): string {
-  return addressAt(range, 0);
+export function firstAddress(range: Ipv4Range): Ip {
+  return ipOf(addressAt(range, 0));
 }
 
 /** All of 127.0.0.0/8 is local to every Linux host, without root. */
@@ -40,4 +58,9 @@ export function isLoopback(address: string): boolean {
 export function isInCidr(address: string, cidr: string): boolean {
   const [range, host] = [parseCidr(cidr), parseCidr(`${address}/${isIpv4(address) ? 32 : 128}`)];
   return range !== undefined && host !== undefined && cidrContains(range, host);
+}
+
+/** Whether binding the address would listen on all addresses of the host. */
+export function isUnspecified(address: Ip): boolean {
+  return address === '0.0.0.0' || address === '::';
 }

@@ -1,7 +1,7 @@
 import type { Node } from '@flotilla/api';
-import { inRange, parseIpv4Range } from '@flotilla/base';
-import { ipFamily, isLoopback } from './ip-address.js';
-import { internalIps } from './plan-routes.js';
+import { type Ip, ipOf, parseIp } from '@flotilla/base';
+import { isInCidr, isLoopback, isUnspecified } from './ip-address.js';
+import { nodeIps } from './plan-routes.js';
 
 /**
  * The addresses on which this node answers to node ports.
@@ -14,18 +14,14 @@ export function nodePortAddresses(
   node: Node | undefined,
   ranges: readonly string[],
   hostAddresses: readonly string[],
-): readonly string[] {
-  const own = node === undefined ? [] : internalIps(node).filter((address) => ipFamily(address) !== undefined);
+): readonly Ip[] {
+  const own = nodeIps(node).filter((address) => !isUnspecified(address));
   if (ranges.length === 0 || (ranges.length === 1 && ranges[0] === 'primary')) {
-    const shared = own.length > 0 && !own.some(isLoopback) ? ['127.0.0.1'] : [];
+    const shared = own.length > 0 && !own.some(isLoopback) ? [ipOf('127.0.0.1')] : [];
     return [...new Set([...own, ...shared])].sort();
   }
-  const chosen = new Set<string>();
-  for (const range of ranges) {
-    if (ipFamily(range) !== undefined) chosen.add(range);
-    const parsed = parseIpv4Range(range);
-    if (parsed === undefined) continue;
-    for (const address of [...own, ...hostAddresses]) if (inRange(parsed, address)) chosen.add(address);
-  }
+  // A link-local IPv6 address cannot be bound without its interface.
+  const candidates = [...own, ...hostAddresses.flatMap((text) => parseIp(text) ?? [])].filter((ip) => !isInCidr(ip, 'fe80::/10'));
+  const chosen = new Set(ranges.flatMap((range) => parseIp(range) ?? candidates.filter((ip) => isInCidr(ip, range))));
   return [...chosen].sort();
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Node } from '@flotilla/api';
-import { inRange, parseIpv4Range } from '@flotilla/base';
+import { inRange, parseIpv4Range, subnetOf } from '@flotilla/base';
 import { firstAddress } from './ip-address.js';
 import { nodePortAddresses } from './node-port-addresses.js';
 import { planRoutes } from './plan-routes.js';
@@ -27,7 +27,7 @@ test('there is a route to the pods of every other node whose network is known', 
     node('without-address', '10.244.5.0/24'),
     { ...node('going', '10.244.6.0/24', '192.0.2.6'), metadata: { name: 'going', deletionTimestamp: '2026-01-01T00:00:00Z' } },
   ];
-  assert.deepEqual(planRoutes(nodes, 'node-1'), [
+  assert.deepEqual(planRoutes(nodes, 'node-1').routes, [
     { destination: '10.244.2.0/24', via: '192.0.2.2' },
     { destination: '10.244.3.0/24', via: '192.0.2.3' },
   ]);
@@ -39,6 +39,13 @@ for (const [title, given, ranges, expected] of [
   ['an unknown node has none', undefined, [], []],
   ['ranges choose', node('n', undefined, '192.0.2.1'), ['198.51.100.0/24'], ['198.51.100.9']],
   ['a single address is taken as it is', node('n', undefined, '127.10.1.1'), ['127.0.0.5'], ['127.0.0.5']],
+  ['IPv6 ranges choose too', node('n', undefined, 'fd00::1', 'fe80::1'), ['::/0'], ['fd00::1']],
+  [
+    'the external IP is used if there is no internal one',
+    { ...node('n', undefined), status: { addresses: [{ type: 'ExternalIP', address: '203.0.113.9' }] } },
+    [],
+    ['127.0.0.1', '203.0.113.9'],
+  ],
   ['primary is the default', node('n', undefined, '127.10.1.1'), ['primary'], ['127.10.1.1']],
 ] as const) {
   test(`node port addresses: ${title}`, () => {
@@ -56,4 +63,21 @@ test('ranges are understood', () => {
   for (const wrong of ['10.96.0.0', '10.96.0.0/33', 'fd00::/64', '10.96.0/16', '10.96.0.0/16/1']) {
     assert.equal(parseIpv4Range(wrong), undefined, wrong);
   }
+});
+
+test('a node cannot take the routes of other nodes or of networks outside the cluster', () => {
+  const nodes = [
+    node('a-own', '10.244.1.0/24', '192.0.2.1'),
+    node('b-fine', '010.244.2.9/24', 'text', '192.0.2.2'),
+    node('c-inside-fine', '10.244.2.128/25', '192.0.2.3'),
+    node('d-around-own', '10.244.0.0/23', '192.0.2.4'),
+    node('e-everything', '0.0.0.0/0', '192.0.2.5'),
+    node('f-loopback', '10.244.6.0/24', '127.0.0.1'),
+  ];
+  const { routes, warnings } = planRoutes(nodes, 'a-own', [subnetOf('10.244.0.0/16')]);
+  assert.deepEqual(routes, [{ destination: '10.244.2.0/24', via: '192.0.2.2' }]);
+  assert.deepEqual(
+    warnings.map(({ object }) => object),
+    nodes.slice(2),
+  );
 });

@@ -1,31 +1,87 @@
 import type { Node } from '@flotilla/api';
-import { type Ipv4Range, parseIpv4Range } from '@flotilla/base';
-import { ipFamily } from './ip-address.js';
+import {
+  compareText,
+  type Ip,
+  type Ipv4Range,
+  parseCidr,
+  parseIp,
+  parseIpv4Range,
+  parseSubnet,
+  type Subnet,
+} from '@flotilla/base';
+import type { Warning } from '../warnings.js';
+import { familyOf, isInCidr } from './ip-address.js';
 
 /** Packets for `destination`, another node's pods, go to `via`, that node. */
 export interface PodRoute {
-  readonly destination: string;
-  readonly via: string;
-  /** Through the tunnel to nodes that are no neighbours. */
+  readonly destination: Subnet;
+  readonly via: Ip;
+  /** Through the tunnel to nodes on other subnets. */
   readonly tunnel?: boolean;
 }
 
-/** Routes to the pods of every other node that has a pod CIDR and an internal address of the same family. Sorted. */
-export function planRoutes(nodes: readonly Node[], nodeName: string): readonly PodRoute[] {
-  const routes = new Map<string, PodRoute>();
-  for (const node of [...nodes].sort((a, b) => ((a.metadata.name ?? '') < (b.metadata.name ?? '') ? -1 : 1))) {
-    if (node.metadata.name === nodeName || node.metadata.deletionTimestamp !== undefined) continue;
-    for (const destination of podCidrs(node)) {
-      const family = ipFamily(destination.split('/')[0] ?? '');
-      const via = internalIps(node).find((address) => ipFamily(address) === family);
-      if (family !== undefined && via !== undefined && !routes.has(destination)) routes.set(destination, { destination, via });
-    }
-  }
-  return [...routes.values()];
+export interface RoutePlan {
+  /** Sorted by node name. */
+  readonly routes: readonly PodRoute[];
+  /** The node of each destination. */
+  readonly nodes: ReadonlyMap<Subnet, Node>;
+  readonly warnings: readonly Warning[];
 }
 
-export function internalIps(node: Node): readonly string[] {
-  return (node.status?.addresses ?? []).filter(({ type }) => type === 'InternalIP').map(({ address }) => address);
+/** The first and the last address of a CIDR. */
+interface Span {
+  readonly family: number;
+  readonly first: bigint;
+  readonly last: bigint;
+}
+
+/** Unspecified, loopback, link-local, multicast and broadcast addresses. */
+const notRoutable = ['0.0.0.0/8', '127.0.0.0/8', '224.0.0.0/4', '255.255.255.255/32', '::/127', 'fe80::/10', 'ff00::/8'];
+
+/**
+ * Routes to the pods of every other node that has a pod CIDR and an internal IP of the same family. A node writes its own addresses, so a CIDR
+ * is routed only if it is inside the cluster CIDR and overlaps neither this node's nor an older node's.
+ * @param clusterCidrs at most one per family
+ */
+export function planRoutes(nodes: readonly Node[], nodeName: string, clusterCidrs: readonly Subnet[] = []): RoutePlan {
+  const routes: PodRoute[] = [];
+  const owners = new Map<Subnet, Node>();
+  const warnings: Warning[] = [];
+  const taken = podCidrs(nodes.find(({ metadata }) => metadata.name === nodeName)).map(spanOf);
+  const age = ({ metadata }: Node) => `${metadata.creationTimestamp ?? ''} ${metadata.name}`;
+  for (const node of nodes.toSorted((a, b) => compareText(age(a), age(b)))) {
+    if (node.metadata.name === nodeName || node.metadata.deletionTimestamp !== undefined) continue;
+    for (const destination of podCidrs(node)) {
+      const span = spanOf(destination);
+      const cluster = clusterCidrs.find((range) => familyOf(range) === familyOf(destination));
+      const via = internalIps(node).find((ip) => familyOf(ip) === familyOf(destination) && isRoutable(ip));
+      const warn = (cause: string) =>
+        warnings.push({
+          object: node,
+          reason: 'FailedToCreateRoute',
+          message: `pod CIDR ${destination} is not routed: ${cause}`,
+        });
+      if (cluster !== undefined && !contains(spanOf(cluster), span)) warn(`it is outside the cluster CIDR ${cluster}`);
+      else if (taken.some((other) => contains(other, span) || contains(span, other))) warn('it overlaps that of another node');
+      else if (via !== undefined) {
+        taken.push(span);
+        owners.set(destination, node);
+        routes.push({ destination, via });
+      } else if (node.status?.addresses?.length) warn(`the node has no usable ${familyOf(destination)} InternalIP`);
+    }
+  }
+  const nameOf = ({ destination }: PodRoute) => owners.get(destination)?.metadata.name ?? '';
+  return { routes: routes.sort((a, b) => compareText(nameOf(a), nameOf(b))), nodes: owners, warnings };
+}
+
+export function internalIps(node: Node | undefined): readonly Ip[] {
+  return addressesOf(node, 'InternalIP');
+}
+
+/** The internal IPs of a node, or its external IPs if it has none. */
+export function nodeIps(node: Node | undefined): readonly Ip[] {
+  const internal = internalIps(node);
+  return internal.length > 0 ? internal : addressesOf(node, 'ExternalIP');
 }
 
 /** The IPv4 ranges among `podCidrs`. */
@@ -33,9 +89,26 @@ export function ownRanges(node: Node | undefined): readonly Ipv4Range[] {
   return podCidrs(node).flatMap((range) => parseIpv4Range(range) ?? []);
 }
 
-/** Where the addresses of a node's own pods come from. */
-export function podCidrs(node: Node | undefined): readonly string[] {
-  const { podCIDRs, podCIDR } = node?.spec ?? {};
-  if (podCIDRs !== undefined && podCIDRs.length > 0) return podCIDRs;
-  return podCIDR === undefined || podCIDR === '' ? [] : [podCIDR];
+/** The CIDRs from which a node's pods get their IPs. */
+export function podCidrs(node: Node | undefined): readonly Subnet[] {
+  const { podCIDRs = [], podCIDR = '' } = node?.spec ?? {};
+  return (podCIDRs.length > 0 ? podCIDRs : [podCIDR]).flatMap((text) => parseSubnet(text) ?? []);
+}
+
+/** The API accepts any text as a node's address. */
+function addressesOf(node: Node | undefined, wanted: string): readonly Ip[] {
+  return (node?.status?.addresses ?? []).flatMap(({ type, address }) => (type === wanted ? (parseIp(address) ?? []) : []));
+}
+
+function isRoutable(ip: Ip): boolean {
+  return !notRoutable.some((range) => isInCidr(ip, range));
+}
+
+function spanOf(subnet: Subnet): Span {
+  const { family = 4, value = 0n, prefix = 0 } = parseCidr(subnet) ?? {};
+  return { family, first: value, last: value + (1n << BigInt((family === 4 ? 32 : 128) - prefix)) - 1n };
+}
+
+function contains(outer: Span, inner: Span): boolean {
+  return outer.family === inner.family && outer.first <= inner.first && inner.last <= outer.last;
 }

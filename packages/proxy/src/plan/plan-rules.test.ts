@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { EndpointSlice, Service, ServiceSpec } from '@flotilla/api';
+import { ipOf } from '@flotilla/base';
 import { type RuleInputs, RulePlanner } from './plan-rules.js';
 import { ruleKey, targetKey } from './rule.js';
 
@@ -32,7 +33,7 @@ function slice(serviceName: string, endpoints: readonly (readonly [string, strin
 }
 
 function rulesOf(inputs: Partial<RuleInputs>) {
-  const place = { nodeName: 'node-1', zone: 'a', nodePortAddresses: ['192.0.2.1'] };
+  const place = { nodeName: 'node-1', zone: 'a', nodePortAddresses: [ipOf('192.0.2.1')] };
   return new RulePlanner().plan({ services: [], slices: [], ...place, ...inputs });
 }
 
@@ -148,6 +149,34 @@ const cases: Record<string, { services: Service[]; slices?: EndpointSlice[]; rul
       'tcp/10.96.0.12:80 -> 10.244.1.3:8080',
     ],
   },
+  'an endpoint that does not say whether it serves does': {
+    services: [service('web', {})],
+    slices: [slice('web', [['10.244.1.2', 'node-1', { ready: false, terminating: true }]])],
+    rules: ['tcp/10.96.0.10:80 -> 10.244.1.2:8080'],
+  },
+  'a starting pod replaces a terminating pod that had its IP': {
+    services: [service('web', {})],
+    slices: [
+      slice('web', [
+        ['10.244.1.2', 'node-1', { ready: false, serving: false }],
+        ['10.244.1.2', 'node-1', { ready: false, serving: true, terminating: true }],
+      ]),
+    ],
+    rules: ['tcp/10.96.0.10:80 -> '],
+  },
+  'a slice is used until it is gone': {
+    services: [service('web', {})],
+    slices: [{ ...two, metadata: { ...two.metadata, deletionTimestamp: '2026-01-01T00:00:00Z' } }],
+    rules: ['tcp/10.96.0.10:80 -> 10.244.1.2:8080,10.244.2.2:8080'],
+  },
+  'addresses with leading zeros are decimal': {
+    services: [service('web', { clusterIP: '010.096.0.10' })],
+    rules: ['tcp/10.96.0.10:80 -> '],
+  },
+  'node ports exist only in the families of the Service': {
+    services: [service('web', { clusterIP: 'fd00::10', ports: [{ port: 80, nodePort: 30_080 }] })],
+    rules: ['tcp/[fd00::10]:80 -> '],
+  },
   'families do not mix': {
     services: [service('web', { clusterIP: '10.96.0.10', clusterIPs: ['10.96.0.10', 'fd00::10'] })],
     slices: [two, { ...slice('web', [['fd00:1::2', 'node-1']]), addressType: 'IPv6' }],
@@ -196,7 +225,9 @@ test('whom a pod sees, who is refused and how', () => {
     const balancer = { ...service('web', spec), status: { loadBalancer: { ingress: [{ ip: '203.0.113.1' }] } } };
     const rules = rulesOf({ services: [balancer], slices });
     return rules.map(({ kind, masquerade, refusal, sourceRanges, targets, insideTargets, ownPods }) =>
-      [kind, masquerade, refusal, sourceRanges.join() || 'everybody', targets.length, insideTargets.length, ...ownPods].join(' '),
+      [kind, masquerade, refusal, sourceRanges?.join() ?? 'everybody', targets.length, insideTargets.length, ...ownPods].join(
+        ' ',
+      ),
     );
   };
   const ports = [{ port: 80, protocol: 'TCP', nodePort: 30_080 }];
@@ -246,4 +277,40 @@ test('whatever changes, a plan that knows the last one says the same as one that
   for (const [title, inputs] of Object.entries(steps)) {
     assert.deepEqual(planner.plan({ ...place, ...inputs }), new RulePlanner().plan({ ...place, ...inputs }), title);
   }
+});
+
+test('what cannot be proxied is skipped with a warning on its own object', () => {
+  const planner = new RulePlanner();
+  const many = Array.from({ length: 1_000 }, (_, i) => [`10.244.${i >> 8}.${i & 255}`, 'node-2'] as const);
+  const externalIPs = Array.from({ length: 250 }, (_, i) => `198.51.100.${i}`);
+  const rules = planner.plan({
+    nodeName: 'node-1',
+    zone: undefined,
+    nodePortAddresses: [],
+    services: [
+      service('old', { clusterIP: '10.96.0.11', externalIPs: ['10.96.0.10', 'fd00::1'] }, '2025-01-01T00:00:00Z'),
+      service('web', {}),
+      service('huge', { clusterIP: '10.96.0.12', externalIPs }),
+    ],
+    slices: [slice('old', [['10.244.1.3', 'node-1']], 80_800), slice('web', [['10.244.1.2', 'node-1']]), slice('huge', many)],
+  });
+  assert.deepEqual(
+    rules.map((rule) => `${rule.service} ${ruleKey(rule)} ${rule.targets.map(targetKey)}`),
+    ['default/old tcp/10.96.0.11:80 ', 'default/web tcp/10.96.0.10:80 10.244.1.2:8080'],
+  );
+  assert.deepEqual(
+    planner.warnings.map(({ object, reason }) => `${object.metadata.name} ${reason}`),
+    ['old AddressConflict', 'old InvalidAddress', 'old-x InvalidEndpoints', 'huge ServiceTooLarge'],
+  );
+});
+
+test('source ranges that include the node allow the load balancer IP as a client', () => {
+  const rangesWith = (range: string) => {
+    const balancer = service('web', { type: 'LoadBalancer', loadBalancerSourceRanges: [range] });
+    const services = [{ ...balancer, status: { loadBalancer: { ingress: [{ ip: '203.0.113.1' }] } } }];
+    return rulesOf({ services, nodeIps: [ipOf('192.0.2.1')] })[1]?.sourceRanges;
+  };
+  assert.deepEqual(rangesWith('192.0.2.0/24'), ['192.0.2.0/24', '203.0.113.1/32']);
+  assert.deepEqual(rangesWith('198.51.100.0/24'), ['198.51.100.0/24']);
+  assert.deepEqual(rangesWith('not a CIDR'), []);
 });

@@ -1,7 +1,8 @@
 import type { EndpointSlice, Service } from '@flotilla/api';
+import type { Warning } from '../warnings.js';
 import { groupSlices, sliceService } from './endpoints.js';
 import { planService, type Surroundings, serviceName } from './plan-service.js';
-import { type Rule, ruleKey } from './rule.js';
+import { type Rule, type RuleKind, ruleKey } from './rule.js';
 
 export interface RuleInputs extends Surroundings {
   readonly services: readonly Service[];
@@ -12,6 +13,7 @@ interface ServicePlan {
   readonly service: Service;
   readonly slices: readonly EndpointSlice[];
   readonly rules: ReadonlyMap<string, Rule>;
+  readonly warnings: readonly Warning[];
 }
 
 interface Plan extends Pick<RuleInputs, 'services' | 'slices'> {
@@ -19,7 +21,16 @@ interface Plan extends Pick<RuleInputs, 'services' | 'slices'> {
   /** By `<namespace>/<service>`. */
   readonly plans: Map<string, ServicePlan>;
   readonly rules: readonly Rule[];
+  readonly conflicts: readonly Warning[];
 }
+
+interface Claim {
+  readonly service: Service;
+  readonly rule: Rule;
+}
+
+/** Addresses that the API server allocates come before those that a user or a load balancer controller writes. */
+const precedence: Readonly<Record<RuleKind, number>> = { clusterIP: 0, nodePort: 1, loadBalancerIP: 2, externalIP: 3 };
 
 /**
  * The rules that make Services work on this node. What did not change since the last plan is the very same object as then, so that
@@ -28,7 +39,14 @@ interface Plan extends Pick<RuleInputs, 'services' | 'slices'> {
 export class RulePlanner {
   #last: Plan | undefined;
 
-  /** In the order of the Services. When two claim the same address and port (external IPs), the older one has it. */
+  /** Why parts of the last plan's Services and slices have no rules. */
+  get warnings(): readonly Warning[] {
+    const warnings = [...(this.#last?.conflicts ?? [])];
+    for (const plan of this.#last?.plans.values() ?? []) for (const warning of plan.warnings) warnings.push(warning);
+    return warnings;
+  }
+
+  /** In the order of the Services. If two claim the same address and port, `precedence` decides, and then their age. */
   plan(inputs: RuleInputs): readonly Rule[] {
     const { services, slices, ...place } = inputs;
     const surroundings = JSON.stringify(place);
@@ -45,10 +63,11 @@ export class RulePlanner {
 function planAll(
   { services, slices, ...surroundings }: RuleInputs,
   before: ReadonlyMap<string, ServicePlan> = new Map(),
-): Pick<Plan, 'plans' | 'rules'> {
+): Pick<Plan, 'plans' | 'rules' | 'conflicts'> {
   const groups = groupSlices(slices);
   const plans = new Map<string, ServicePlan>();
-  const owners = new Map<string, { readonly service: Service; readonly rule: Rule }>();
+  const owners = new Map<string, Claim>();
+  const losers = new Map<Service, string>();
   for (const service of services) {
     const name = serviceName(service);
     const group = groups.get(name) ?? [];
@@ -56,10 +75,18 @@ function planAll(
     plans.set(name, plan);
     for (const [key, rule] of plan.rules) {
       const owner = owners.get(key);
-      if (owner === undefined || isOlder(service, owner.service)) owners.set(key, { service, rule });
+      const claim = { service, rule };
+      const wins = owner === undefined || precedes(claim, owner);
+      if (wins) owners.set(key, claim);
+      if (owner !== undefined) losers.set(wins ? owner.service : service, key);
     }
   }
-  return { plans, rules: Array.from(owners.values(), ({ rule }) => rule) };
+  const conflicts = Array.from(losers, ([object, key]) => ({
+    object,
+    reason: 'AddressConflict',
+    message: `${key} is not proxied to this Service, because another Service has it; choose another address or port`,
+  }));
+  return { plans, conflicts, rules: Array.from(owners.values(), ({ rule }) => rule) };
 }
 
 /**
@@ -86,6 +113,7 @@ function withOtherEndpoints(last: Plan, { services, slices, ...surroundings }: R
       plan.slices.map((slice) => current.get(slice) ?? slice),
       surroundings,
     );
+    if (next.rules.size !== plan.rules.size) return undefined; // it has crossed the size limit
     last.plans.set(name, next);
     for (const [key, rule] of plan.rules) replaced.set(rule, next.rules.get(key) ?? rule);
   }
@@ -93,8 +121,14 @@ function withOtherEndpoints(last: Plan, { services, slices, ...surroundings }: R
 }
 
 function planOne(service: Service, slices: readonly EndpointSlice[], surroundings: Surroundings): ServicePlan {
-  const rules = planService(service, slices, surroundings);
-  return { service, slices, rules: new Map(rules.map((rule) => [ruleKey(rule), rule])) };
+  const planned = planService(service, slices, surroundings);
+  const rules = new Map<string, Rule>();
+  for (const rule of planned.rules) {
+    const key = ruleKey(rule);
+    const other = rules.get(key);
+    if (other === undefined || precedence[rule.kind] < precedence[other.kind]) rules.set(key, rule);
+  }
+  return { service, slices, rules, warnings: planned.warnings };
 }
 
 /** Informers hand out the same object until it changes. */
@@ -103,7 +137,8 @@ function reuse(plan: ServicePlan | undefined, service: Service, slices: readonly
   return plan.slices.every((slice, i) => slice === slices[i]) ? plan : undefined;
 }
 
-function isOlder(a: Service, b: Service): boolean {
+function precedes(a: Claim, b: Claim): boolean {
+  if (a.rule.kind !== b.rule.kind) return precedence[a.rule.kind] < precedence[b.rule.kind];
   const age = (service: Service) => `${service.metadata.creationTimestamp ?? ''} ${serviceName(service)}`;
-  return age(a) < age(b);
+  return age(a.service) < age(b.service);
 }

@@ -1,33 +1,65 @@
 import type { EndpointSlice, Service, ServicePort } from '@flotilla/api';
-import { clusterTargets, localTargets, type Place, portEndpoints } from './endpoints.js';
-import { ipFamily } from './ip-address.js';
-import type { Protocol, Rule, RuleKind } from './rule.js';
+import { type Ip, parsePort } from '@flotilla/base';
+import { affinityEntryCost, serviceEntriesMax } from '../limits.js';
+import type { Warning } from '../warnings.js';
+import { clusterTargets, localTargets, type Place, type PortEndpoint, portEndpoints, sliceWarnings } from './endpoints.js';
+import { type Frontend, frontendsOf, type ServiceAddresses, serviceAddresses } from './frontends.js';
+import { familyOf } from './ip-address.js';
+import { type Protocol, parseProtocol, type Rule, type Target } from './rule.js';
 
 /** What rules depend on besides the Service and its endpoints. */
 export interface Surroundings extends Place {
-  /** Where this node answers to node ports. */
-  readonly nodePortAddresses: readonly string[];
+  /** The addresses on which this node serves node ports. */
+  readonly nodePortAddresses: readonly Ip[];
+  /** The addresses in this node's status. */
+  readonly nodeIps?: readonly Ip[];
 }
 
-interface Frontend {
-  readonly kind: RuleKind;
-  readonly address: string;
-  readonly port: number;
+export interface PlannedService {
+  readonly rules: readonly Rule[];
+  readonly warnings: readonly Warning[];
 }
 
-/** Another proxy is responsible for Services (and slices) with this label. */
-const otherProxyLabel = 'service.kubernetes.io/service-proxy-name';
+/** One port of a Service in one IP family. */
+interface PlannedPort {
+  readonly port: ServicePort;
+  readonly protocol: Protocol;
+  readonly clusterAddress: Target;
+  readonly frontends: readonly Frontend[];
+  readonly endpoints: readonly PortEndpoint[];
+}
+
+/** Another proxy is responsible for Services with this label. */
+export const otherProxyLabel = 'service.kubernetes.io/service-proxy-name';
 const affinitySecondsDefault = 10_800;
-const protocols: ReadonlySet<string> = new Set<Protocol>(['TCP', 'UDP', 'SCTP']);
 
-/** The rules of one Service on this node: a pure function of what the API server says. */
-export function planService(service: Service, slices: readonly EndpointSlice[], surroundings: Surroundings): readonly Rule[] {
-  if (!isProxied(service)) return [];
-  return (service.spec.ports ?? []).flatMap((port) =>
-    frontends(service, port, surroundings.nodePortAddresses).flatMap((frontend) =>
-      planRule(service, port, frontend, slices, surroundings),
-    ),
-  );
+/** The rules of one Service on this node. This is where its fields are validated: what is invalid is skipped, with a warning. */
+export function planService(service: Service, slices: readonly EndpointSlice[], surroundings: Surroundings): PlannedService {
+  if (!isProxied(service)) return { rules: [], warnings: [] };
+  const addresses = serviceAddresses(service, surroundings.nodeIps ?? []);
+  const warnings = [
+    ...addresses.problems.slice(0, 1).map((message) => ({ object: service, reason: 'InvalidAddress', message })),
+    ...slices.flatMap(sliceWarnings),
+  ];
+  const rules: Rule[] = [];
+  const entryCost = service.spec.sessionAffinity === 'ClientIP' ? affinityEntryCost : 1;
+  let entries = 0;
+  for (const port of service.spec.ports ?? []) {
+    const protocol = parseProtocol(port.protocol);
+    const number = parsePort(port.port);
+    if (protocol === undefined || number === undefined) continue; // the API rejects these
+    for (const ip of addresses.clusterIP) {
+      const frontends = frontendsOf(addresses, ip, port, surroundings.nodePortAddresses);
+      const endpoints = portEndpoints(slices, { name: port.name ?? '', protocol }, familyOf(ip));
+      entries +=
+        frontends.length * (1 + endpoints.length * entryCost) +
+        addresses.loadBalancerIP.length * (addresses.sourceRanges?.length ?? 0);
+      if (entries > serviceEntriesMax) return { rules: [], warnings: [...warnings, tooLarge(service)] };
+      const planned = { port, protocol, clusterAddress: { ip, port: number }, frontends, endpoints };
+      for (const rule of planPort(service, addresses, planned, surroundings)) rules.push(rule);
+    }
+  }
+  return { rules, warnings };
 }
 
 /** `<namespace>/<name>` */
@@ -35,74 +67,52 @@ export function serviceName(service: Service): string {
   return `${service.metadata.namespace ?? ''}/${service.metadata.name ?? ''}`;
 }
 
-/** ExternalName and headless Services live in DNS alone. */
+/** ExternalName and headless Services exist only in DNS. */
 function isProxied(service: Service): boolean {
   const { type, clusterIP } = service.spec;
   if (type === 'ExternalName' || clusterIP === undefined || clusterIP === '' || clusterIP === 'None') return false;
   return service.metadata.labels?.[otherProxyLabel] === undefined;
 }
 
-function frontends(service: Service, port: ServicePort, nodePortAddresses: readonly string[]): readonly Frontend[] {
-  const { spec, status } = service;
-  const at = (kind: RuleKind, addresses: readonly string[], number: number): Frontend[] =>
-    addresses.map((address) => ({ kind, address, port: number }));
-  const clusterIPs = spec.clusterIPs ?? (spec.clusterIP === undefined ? [] : [spec.clusterIP]);
-  // ipMode Proxy says that the load balancer delivers to the nodes' own addresses (KEP-1860).
-  const ingress = (status?.loadBalancer?.ingress ?? []).flatMap(({ ip, ipMode }) =>
-    ip !== undefined && ipMode !== 'Proxy' ? [ip] : [],
-  );
-  return [
-    ...at('clusterIP', clusterIPs, port.port),
-    ...at('externalIP', spec.externalIPs ?? [], port.port),
-    ...(spec.type === 'LoadBalancer' ? at('loadBalancerIP', ingress, port.port) : []),
-    ...(port.nodePort ? at('nodePort', nodePortAddresses, port.nodePort) : []),
-  ];
+function tooLarge(service: Service): Warning {
+  const message = `the Service is not proxied: its addresses, ports and endpoints need more than ${serviceEntriesMax} entries; split it`;
+  return { object: service, reason: 'ServiceTooLarge', message };
 }
 
-function planRule(
+function planPort(
   service: Service,
-  port: ServicePort,
-  { kind, address, port: number }: Frontend,
-  slices: readonly EndpointSlice[],
+  { sourceRanges }: ServiceAddresses,
+  { port, protocol, clusterAddress, frontends, endpoints }: PlannedPort,
   place: Place,
 ): readonly Rule[] {
-  const protocol = port.protocol ?? 'TCP';
-  const family = ipFamily(address);
-  if (family === undefined || !isSupported(protocol)) return [];
   const { spec } = service;
-  const endpoints = portEndpoints(slices, { name: port.name ?? '', protocol }, family);
-  const isInternal = kind === 'clusterIP';
-  const isLocal = (isInternal ? spec.internalTrafficPolicy : spec.externalTrafficPolicy) === 'Local';
   const anywhere = clusterTargets(endpoints, place);
-  const targets = isLocal ? localTargets(endpoints, place) : anywhere;
   const affinitySeconds = spec.sessionAffinityConfig?.clientIP?.timeoutSeconds ?? affinitySecondsDefault;
+  const known = new Set(endpoints.map(({ key }) => key));
+  const serving = endpoints.filter((endpoint) => endpoint.serving || endpoint.ready).map(({ key }) => key);
   const own = endpoints.filter(({ nodeName }) => nodeName === place.nodeName).map(({ ip }) => ip);
-  const rule: Rule = {
-    kind,
+  const common = {
     protocol,
-    address,
-    port: number,
+    clusterAddress,
     service: `${serviceName(service)}${port.name ? `:${port.name}` : ''}`,
-    targets,
-    insideTargets: isInternal ? targets : anywhere,
-    // Elsewhere somebody would answer: a load balancer is to try another node, not to take this for the end.
+    // If another node has an endpoint, a load balancer should try that node instead of giving up.
     refusal: anywhere.length > 0 ? 'drop' : 'reject',
-    known: new Set(endpoints.map(({ key }) => key)),
+    known,
+    serving: serving.length === known.size ? known : new Set(serving),
     ownPods: [...new Set(own)],
-    masquerade: isInternal ? 'non-pods' : isLocal ? 'host' : 'everybody',
-    sourceRanges: kind === 'loadBalancerIP' ? sourceRanges(service) : [],
     affinityMs: spec.sessionAffinity === 'ClientIP' ? affinitySeconds * 1_000 : undefined,
-  };
-  return [rule];
-}
-
-/** With blanks around them, as people write them. Those of the other family admit nobody of this one. */
-function sourceRanges({ spec, metadata }: Service): readonly string[] {
-  const annotated = metadata.annotations?.['service.beta.kubernetes.io/load-balancer-source-ranges'];
-  const given = spec.loadBalancerSourceRanges ?? annotated?.split(',') ?? [];
-  return given.map((range) => range.trim()).filter((range) => range !== '');
-}
-
-function isSupported(protocol: string): protocol is Protocol {
-  return protocols.has(protocol);
+  } as const;
+  return frontends.map((frontend) => {
+    const isInternal = frontend.kind === 'clusterIP';
+    const isLocal = (isInternal ? spec.internalTrafficPolicy : spec.externalTrafficPolicy) === 'Local';
+    const targets = isLocal ? localTargets(endpoints, place) : anywhere;
+    return {
+      ...frontend,
+      ...common,
+      targets,
+      insideTargets: isInternal ? targets : anywhere,
+      masquerade: isInternal ? 'non-pods' : isLocal ? 'host' : 'everybody',
+      sourceRanges: frontend.kind === 'loadBalancerIP' ? sourceRanges : undefined,
+    };
+  });
 }

@@ -1,9 +1,19 @@
-export type Protocol = 'TCP' | 'UDP' | 'SCTP';
+import type { Ip, Port, Subnet } from '@flotilla/base';
+
+/** How nft spells each protocol. */
+export const protocolWords = { TCP: 'tcp', UDP: 'udp', SCTP: 'sctp' } as const;
+
+export type Protocol = keyof typeof protocolWords;
+
+/** @returns undefined for an unknown protocol */
+export function parseProtocol(text = 'TCP'): Protocol | undefined {
+  return text === 'TCP' || text === 'UDP' || text === 'SCTP' ? text : undefined;
+}
 
 /** Where a pod listens. */
 export interface Target {
-  readonly ip: string;
-  readonly port: number;
+  readonly ip: Ip;
+  readonly port: Port;
 }
 
 /** A connection from a client IP to one endpoint of a Service. */
@@ -24,8 +34,10 @@ export type RuleKind = 'clusterIP' | 'externalIP' | 'loadBalancerIP' | 'nodePort
 export interface Rule {
   readonly kind: RuleKind;
   readonly protocol: Protocol;
-  readonly address: string;
-  readonly port: number;
+  readonly address: Ip;
+  readonly port: Port;
+  /** The cluster IP and port of the same Service port, whose session affinity all its rules share. */
+  readonly clusterAddress: Target;
   /** `<namespace>/<name>` and, when the port has a name, `:<port name>`. */
   readonly service: string;
   /** New connections go here. Sorted. */
@@ -36,15 +48,17 @@ export interface Rule {
   readonly refusal: 'reject' | 'drop';
   /** Every endpoint that exists, ready or not: established connections to these stay. */
   readonly known: ReadonlySet<string>;
+  /** The keys of the endpoints that serve, terminating or not. UDP flows to others are deleted. */
+  readonly serving: ReadonlySet<string>;
   /** Addresses of targets on this node: one of them may be its own client. */
-  readonly ownPods: readonly string[];
+  readonly ownPods: readonly Ip[];
   /**
    * Whose address is replaced by this node's, so that answers come back through it: everybody's; all but those of pods; or only
    * the host's own, so that pods see who calls.
    */
   readonly masquerade: 'everybody' | 'non-pods' | 'host';
-  /** CIDRs that clients must come from; everybody may come when there is none. */
-  readonly sourceRanges: readonly string[];
+  /** CIDRs that clients must come from; undefined if all clients are allowed. */
+  readonly sourceRanges: readonly Subnet[] | undefined;
   /** With ClientIP affinity: how long a client stays with its endpoint after it was last seen. */
   readonly affinityMs: number | undefined;
 }

@@ -1,4 +1,10 @@
-import type { NetworkPolicy, NetworkPolicyEgressRule, NetworkPolicyPeer, NetworkPolicyPort } from '@flotilla/api';
+import {
+  labelSelectorRequirements,
+  type NetworkPolicy,
+  type NetworkPolicyEgressRule,
+  type NetworkPolicyPeer,
+  type NetworkPolicyPort,
+} from '@flotilla/api';
 import { isInCidr } from '../plan/ip-address.js';
 import type { Flow } from '../plan/rule.js';
 import type { PodGroups } from './pod-groups.js';
@@ -42,17 +48,20 @@ export function allowsFlow(
     );
   const allows = (direction: Direction, subject: string, peer: string): boolean => {
     const isolating = policies.filter(
-      (policy) =>
-        decides(policy, direction) &&
-        matchesPeer({ podSelector: policy.spec.podSelector ?? {} }, policy.metadata.namespace ?? '', subject),
+      (policy) => decides(policy, direction) && groups.isolatedBy(policy).some(({ ip }) => ip === subject),
     );
-    return noneOrSome(isolating, ({ metadata: { namespace = '' }, spec }) =>
-      (spec[direction] ?? []).some(
-        (rule) =>
-          reachesSystem(rule, namespace) ||
-          (noneOrSome(rule.ports ?? [], matchesPort) && noneOrSome(peersOf(rule), (one) => matchesPeer(one, namespace, peer))),
-      ),
-    );
+    return noneOrSome(isolating, ({ metadata: { namespace = '' }, spec }) => {
+      try {
+        labelSelectorRequirements(spec.podSelector ?? {});
+        return (spec[direction] ?? []).some(
+          (rule) =>
+            reachesSystem(rule, namespace) ||
+            (noneOrSome(rule.ports ?? [], matchesPort) && noneOrSome(peersOf(rule), (one) => matchesPeer(one, namespace, peer))),
+        );
+      } catch {
+        return false; // an invalid selector closes the policy; `PolicyPlanner` reports it
+      }
+    });
   };
   return allows('egress', client, target.ip) && allows('ingress', target.ip, client);
 }

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { NetworkPolicy, NetworkPolicySpec, Pod } from '@flotilla/api';
+import { safe } from '@flotilla/base';
 import { nothing, renderChanges } from '../kernel-table/contents.js';
+import { policyRulesMax } from '../limits.js';
 import { namespace, pod, policy } from '../testing/policy-objects.js';
 import { PolicyPlanner } from './plan-policies.js';
 
@@ -24,7 +26,7 @@ function plan(policies: readonly NetworkPolicy[], pods: readonly Pod[] = [web, d
     nodeRanges: ['10.244.1.0/24'],
   });
   const commands = renderChanges(
-    'T',
+    safe`T`,
     [...contents.values()].map((after) => ({ before: nothing, after })),
   );
   return commands
@@ -137,4 +139,34 @@ test('what did not change is the same object in the next plan', () => {
   const after = planner.plan({ ...inputs, pods: [web, pod('shop/more', '10.244.1.7', {})] });
   assert.equal(after.get('pod 10.244.1.2'), before.get('pod 10.244.1.2'));
   assert.equal(before.has('pod 10.244.1.7'), false);
+});
+
+test('a policy that cannot be enforced allows nothing and gets a warning, and the others are unaffected', () => {
+  const invalid = { matchExpressions: [{ key: 'app', operator: 'Near' }] };
+  const specs: NetworkPolicySpec[] = [
+    { podSelector: invalid, ingress: [{}] },
+    { podSelector: all, ingress: [{ from: [{ podSelector: invalid }] }] },
+    { podSelector: all, ingress: [{ from: [{ ipBlock: { cidr: '10.0.0.0/8', except: ['10.1.0.0'] } }] }] },
+    { podSelector: all, ingress: [{ ports: [{ port: 80_800 }] }] },
+    { podSelector: all, ingress: Array(policyRulesMax + 1).fill({}) },
+  ];
+  for (const spec of specs) {
+    const policies = [policy('shop/bad', spec), policy('shop/good', { podSelector: all, ingress: [{ ports: [{ port: 80 }] }] })];
+    assert.deepEqual(plan(policies), [
+      'ingress/shop/good tcp dport { 80 } accept',
+      ...inChain('ip saddr 10.244.1.2 accept', 'jump ingress/shop/bad', 'jump ingress/shop/good', 'drop'),
+      ...guarded,
+    ]);
+    const planner = new PolicyPlanner('IPv4');
+    planner.plan({ policies, pods: [web], namespaces: [], nodeName: 'node-1', nodeRanges: [] });
+    assert.deepEqual(
+      planner.warnings.map(({ object, reason }) => [object, reason]),
+      [[policies[0], 'PolicyClosed']],
+    );
+  }
+});
+
+test('a pod that reports the IP of an isolated pod does not lift its isolation', () => {
+  const lines = plan([policy('shop/p', { podSelector: all })], [web, pod('ops/twin', '010.244.1.2', {})]);
+  assert.deepEqual(lines, [...inChain('ip saddr 10.244.1.2 accept', 'jump ingress/shop/p', 'drop'), ...guarded]);
 });

@@ -1,6 +1,8 @@
-import type { Namespace, NetworkPolicy, Pod } from '@flotilla/api';
-import { type Chain, type Contents, chainName, type Element } from '../kernel-table/contents.js';
-import { familyWords, type IpFamily } from '../plan/ip-address.js';
+import { labelSelectorRequirements, type Namespace, type NetworkPolicy, type Pod } from '@flotilla/api';
+import { errorMessage, type Ip, joinSafe, type SafeText, type Subnet, safe, safeName } from '@flotilla/base';
+import { type Chain, type Contents, type Element, nothing } from '../kernel-table/contents.js';
+import { familyWords, type IpFamily, widestRanges } from '../plan/ip-address.js';
+import type { Warning } from '../warnings.js';
 import { type NetworkPod, PodGroups } from './pod-groups.js';
 import { type Direction, decides, policyChainName, policyRules } from './policy-chain.js';
 import type { SystemPeer } from './system-peers.js';
@@ -17,12 +19,22 @@ export interface PolicyInputs {
 
 const directions = ['egress', 'ingress'] as const;
 
+/** The chains of the policies that isolate a pod in one direction; undefined if none does. */
+type Isolation = readonly SafeText[] | undefined;
+
+/** A policy that cannot be enforced as written fails closed: it isolates its pods, and allows nothing. */
+export function closedPolicy(object: NetworkPolicy, direction: Direction, error: unknown): Warning {
+  return { object, reason: 'PolicyClosed', message: `the policy allows no ${direction} traffic: ${errorMessage(error)}` };
+}
+
 /**
  * What the table of pods holds for one family of addresses, by owner, so that the policies are in force for the pods of this node. Pods of
  * other nodes matter as peers.
  * Contents that did not change are the same object as in the last plan.
  */
 export class PolicyPlanner {
+  /** Those of the last plan. */
+  warnings: readonly Warning[] = [];
   readonly #family: IpFamily;
   #last: ReadonlyMap<string, { readonly contents: Contents; readonly text: string }> = new Map();
 
@@ -31,7 +43,9 @@ export class PolicyPlanner {
   }
 
   plan(inputs: PolicyInputs): ReadonlyMap<string, Contents> {
-    const plan = planPolicies(inputs, this.#family);
+    const warnings: Warning[] = [];
+    const plan = planPolicies(inputs, this.#family, warnings);
+    this.warnings = warnings;
     const next = new Map(
       [...plan].map(([owner, contents]) => {
         const text = JSON.stringify(contents);
@@ -47,28 +61,45 @@ export class PolicyPlanner {
 function planPolicies(
   { policies, pods, namespaces, nodeName, nodeRanges, system }: PolicyInputs,
   family: IpFamily,
+  warnings: Warning[],
 ): ReadonlyMap<string, Contents> {
   const plan = new Map<string, Contents>();
   if (policies.length === 0) return everythingOpen;
   const groups = new PodGroups(pods, namespaces, nodeName, family, system);
   const local = groups.all.filter(({ isLocal }) => isLocal);
   if (nodeRanges.length === 0 && local.every(({ ip }) => ip === undefined)) return everythingOpen;
-  const chainsOf = new Map(directions.map((direction) => [direction, new Map<NetworkPod, string[]>()]));
+  const chainsOf = new Map(directions.map((direction) => [direction, new Map<NetworkPod, SafeText[]>()]));
   const addSet = (name: string, contents: () => Contents) => {
     if (!plan.has(name)) plan.set(name, contents());
   };
   for (const policy of policies) {
-    const selected = groups.select(policy.metadata.namespace ?? '', policy.spec.podSelector).filter(({ isLocal }) => isLocal);
+    const selected = groups.isolatedBy(policy).filter(({ isLocal }) => isLocal);
     if (selected.length === 0) continue;
     for (const direction of directions.filter((each) => decides(policy, each))) {
       const name = policyChainName(policy, direction);
-      const rules = policyRules(policy, direction, selected, groups, addSet);
-      plan.set(name, { elements: [], chains: [{ name, rules }], sets: [] });
+      const closed = { ...nothing, chains: [{ name, rules: [] }] };
+      try {
+        labelSelectorRequirements(policy.spec.podSelector ?? {}); // throws if `isolatedBy` could not apply it
+        const rules = policyRules(policy, direction, selected, groups, addSet);
+        plan.set(name, { ...nothing, chains: [{ name, rules }], fallback: closed });
+      } catch (error) {
+        warnings.push(closedPolicy(policy, direction, error));
+        plan.set(name, closed);
+      }
       for (const pod of selected) push(chainsOf.get(direction), pod, name);
     }
   }
   const policiesOf = (pod: NetworkPod, direction: Direction) => chainsOf.get(direction)?.get(pod);
-  for (const pod of local) if (pod.ip !== undefined) plan.set(`pod ${pod.ip}`, podContents(pod.ip, pod, family, policiesOf));
+  const holders = new Map<Ip, NetworkPod[]>();
+  for (const pod of local) if (pod.ip !== undefined) push(holders, pod.ip, pod);
+  for (const [ip, sharing] of holders) {
+    plan.set(
+      `pod ${ip}`,
+      podContents(ip, family, (direction) => commonPolicies(sharing.map((pod) => policiesOf(pod, direction)))),
+    );
+    const message = `several pods on ${nodeName} report the IP ${ip}, so it is allowed only what the NetworkPolicies of all of them allow`;
+    if (sharing.length > 1) for (const { pod } of sharing) warnings.push({ object: pod, reason: 'DuplicatePodIP', message });
+  }
   // Any pod may have a new sandbox, as after a reboot, and with it an IP that its status does not show yet.
   const coming = local.some(({ isStarting }) => isStarting) ? local : [];
   return plan.set(
@@ -88,31 +119,26 @@ export function everythingClosed(family: IpFamily, podRange: string): ReadonlyMa
 function unknownContents(
   family: IpFamily,
   ranges: readonly string[],
-  coming: (direction: Direction) => readonly (readonly string[] | undefined)[],
+  coming: (direction: Direction) => readonly Isolation[],
 ): Contents {
   const chains = directions.map((direction) => ({
-    name: `${direction}-unknown`,
-    rules: unknownRules(direction, family, ranges, coming(direction)),
+    name: safe`${direction}-unknown`,
+    rules: unknownRules(direction, family, widestRanges(ranges, family), coming(direction)),
   }));
   return { elements: [], chains, sets: [] };
 }
 
-function podContents(
-  ip: string,
-  pod: NetworkPod,
-  family: IpFamily,
-  policiesOf: (pod: NetworkPod, direction: Direction) => readonly string[] | undefined,
-): Contents {
-  const elements: Element[] = [{ set: 'known', key: ip }];
+function podContents(ip: Ip, family: IpFamily, policiesOf: (direction: Direction) => Isolation): Contents {
+  const elements: Element[] = [{ set: safe`known`, key: ip }];
   const chains: Chain[] = [];
   for (const direction of directions) {
-    const allowing = policiesOf(pod, direction);
+    const allowing = policiesOf(direction);
     if (allowing === undefined) continue;
-    const name = chainName(`${direction}/${ip}`);
+    const name = safeName(`${direction}/${ip}`);
     // A pod cannot be kept from itself, which it may call through a Service.
-    const itself = `${familyWords[family].table} ${direction === 'egress' ? 'daddr' : 'saddr'} ${ip} accept`;
-    elements.push({ set: direction, key: ip, value: `goto ${name}` });
-    chains.push({ name, rules: [itself, ...allowing.map((chain) => `jump ${chain}`), 'drop'] });
+    const itself = safe`${familyWords[family].table} ${direction === 'egress' ? 'daddr' : 'saddr'} ${ip} accept`;
+    elements.push({ set: safe`${direction}`, key: ip, value: safe`goto ${name}` });
+    chains.push({ name, rules: [itself, ...allowing.map((chain) => safe`jump ${chain}`), safe`drop`] });
   }
   return { elements, chains, sets: [] };
 }
@@ -124,24 +150,28 @@ function podContents(
 function unknownRules(
   direction: Direction,
   family: IpFamily,
-  ranges: readonly string[],
-  coming: readonly (readonly string[] | undefined)[],
-): readonly string[] {
-  const guarded = coming.filter((policies) => policies !== undefined);
-  if (ranges.length === 0 || (coming.length > 0 && guarded.length === 0)) return [];
-  const [first = [], ...others] = guarded;
-  const common = first.filter((policy) => others.every((policies) => policies.includes(policy)));
-  const address = `${familyWords[family].table} ${direction === 'egress' ? 'saddr' : 'daddr'}`;
+  ranges: readonly Subnet[],
+  coming: readonly Isolation[],
+): readonly SafeText[] {
+  const common = coming.length === 0 ? [] : commonPolicies(coming);
+  if (ranges.length === 0 || common === undefined) return [];
+  const address = safe`${familyWords[family].table} ${direction === 'egress' ? 'saddr' : 'daddr'}`;
   return [
-    `${address} != { ${ranges.join(', ')} } return`,
-    `${address} @known return`,
-    ...common.map((chain) => `jump ${chain}`),
-    'drop',
+    safe`${address} != { ${joinSafe(ranges, ', ')} } return`,
+    safe`${address} @known return`,
+    ...common.map((chain) => safe`jump ${chain}`),
+    safe`drop`,
   ];
 }
 
-function push(lists: Map<NetworkPod, string[]> | undefined, pod: NetworkPod, name: string): void {
-  const list = lists?.get(pod);
-  if (list === undefined) lists?.set(pod, [name]);
-  else list.push(name);
+/** For an IP that may belong to any of several pods: the policies that all the isolated ones have. */
+function commonPolicies(pods: readonly Isolation[]): Isolation {
+  const [first, ...others] = pods.filter((policies) => policies !== undefined);
+  return first?.filter((policy) => others.every((policies) => policies.includes(policy)));
+}
+
+function push<K, V>(lists: Map<K, V[]> | undefined, key: K, value: V): void {
+  const list = lists?.get(key);
+  if (list === undefined) lists?.set(key, [value]);
+  else list.push(value);
 }

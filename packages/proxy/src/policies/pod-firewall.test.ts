@@ -4,6 +4,7 @@ import type { NetworkPolicy, NetworkPolicySpec } from '@flotilla/api';
 import { silentLogger } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
 import { namespace, pod, policy } from '../testing/policy-objects.js';
+import { target } from '../testing/sockets.js';
 import { addresses as addresses4, addresses6, makeTestHosts, namespacesMissing } from '../testing/test-hosts.js';
 import { allowsFlow } from './allows-flow.js';
 import { PodGroups } from './pod-groups.js';
@@ -105,7 +106,7 @@ for (const [family, addresses, everywhere] of [
       };
       const relayed = everybody.split(' ').filter((way) => {
         const [from = '', to = '', port = 8080] = way.split(/[→:]/);
-        const flow = { client: ips[from]!, target: { ip: ips[to]!, port: Number(port) }, protocol: 'TCP' } as const;
+        const flow = { client: ips[from]!, target: target(ips[to]!, Number(port)), protocol: 'TCP' } as const;
         return from === 'host' || allowsFlow(flow, [policy('shop/p', spec)], groups, [near]);
       });
       assert.equal(relayed.join(' '), expected, `the userspace relay agrees with the kernel: ${title}`);

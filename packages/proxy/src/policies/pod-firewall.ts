@@ -3,15 +3,16 @@ import { errorMessage, sleep } from '@flotilla/base';
 import { type Informer, InformerFactory, type ObjectReader } from '@flotilla/client';
 import type { KernelTableDeps } from '../kernel-table/kernel-table.js';
 import { policiesWaitMs } from '../limits.js';
-import { type IpFamily, ipFamily } from '../plan/ip-address.js';
+import { familyOf, type IpFamily } from '../plan/ip-address.js';
 import { podCidrs } from '../plan/plan-routes.js';
 import type { Flow } from '../plan/rule.js';
 import { SyncLoop } from '../sync-loop.js';
+import { type Warning, WarningReporter } from '../warnings.js';
 import { allowsFlow } from './allows-flow.js';
 import { BridgedPods } from './bridged-pods.js';
 import { PodGroups } from './pod-groups.js';
 import { PolicyTable } from './policy-table.js';
-import { type PolicyWarningsDeps, warnOfPolicies } from './policy-warnings.js';
+import { type PolicyWarningsDeps, policyRecorder, warnOfPolicies } from './policy-warnings.js';
 import type { SystemPeer } from './system-peers.js';
 
 export interface PodFirewallDeps extends PolicyWarningsDeps, KernelTableDeps {
@@ -40,6 +41,7 @@ export class PodFirewall {
   readonly #tables: ReadonlyMap<IpFamily, PolicyTable>;
   readonly #bridged: BridgedPods;
   readonly #loop: SyncLoop;
+  readonly #reporter: WarningReporter;
   /** Tells why some policies are not enforced, until they are. */
   #warning: { readonly problem: string; readonly stop: AbortController } | undefined;
   #signal = new AbortController().signal;
@@ -56,6 +58,8 @@ export class PodFirewall {
     this.#tables = new Map(
       families.map((family) => [family, new PolicyTable(family, deps.podRanges[family], deps, deps.setsTtl)]),
     );
+    const recorder = policyRecorder(deps);
+    this.#reporter = new WarningReporter((object, reason, message) => recorder.warning(object, reason, message), deps.log);
     this.#bridged = new BridgedPods(Object.values(deps.podRanges), deps.run);
     this.#loop = new SyncLoop('applying network policies', () => this.#sync(), deps);
     listen(this.#policies, this.changed, ({ spec }) => spec);
@@ -74,7 +78,7 @@ export class PodFirewall {
   allows(flow: Flow): boolean {
     if (!this.#isTold()) return this.#wait === 'over';
     const { nodes, nodeName } = this.#deps;
-    const family = ipFamily(flow.target.ip) ?? 'IPv4';
+    const family = familyOf(flow.target.ip);
     const groups =
       this.#groups.get(family) ??
       new PodGroups(this.#peers?.pods.list() ?? [], this.#peers?.namespaces.list() ?? [], nodeName, family, this.#system);
@@ -108,15 +112,18 @@ export class PodFirewall {
     const pods = this.#peers?.pods.list() ?? [];
     const namespaces = this.#peers?.namespaces.list() ?? [];
     const ranges = podCidrs(nodes.get(nodeName));
+    let warnings: readonly Warning[] = [];
     for (const [family, table] of this.#tables) {
-      const nodeRanges = ranges.filter((range) => ipFamily(range.split('/')[0] ?? '') === family);
-      await table
+      const nodeRanges = ranges.filter((range) => familyOf(range) === family);
+      const own = await table
         .apply({ policies, pods, namespaces, nodeName, nodeRanges, system: this.#system ?? [] })
         .catch((error: unknown) => {
           this.#warn(errorMessage(error).split('\n')[0]);
           throw error;
         });
+      warnings = warnings.concat(own);
     }
+    this.#reporter.report(warnings);
     this.#warn(policies.length > 0 ? await this.#bridged.problem() : undefined);
     return true;
   }

@@ -3,17 +3,19 @@ import {
   labelSelectorRequirements,
   matchesRequirements,
   type Namespace,
+  type NetworkPolicy,
   type NetworkPolicyPeer,
   type Pod,
 } from '@flotilla/api';
-import { type IpFamily, ipFamily } from '../plan/ip-address.js';
+import { type Ip, parseIp } from '@flotilla/base';
+import { familyOf, type IpFamily } from '../plan/ip-address.js';
 import { type SystemPeer, systemNamespace } from './system-peers.js';
 
 /** A pod with a network of its own. */
 export interface NetworkPod {
   readonly pod: Pod;
   /** The one of the groups' family, if the API server knows one. */
-  readonly ip: string | undefined;
+  readonly ip: Ip | undefined;
   /** The API server knows no address of it yet. */
   readonly isStarting: boolean;
   readonly isLocal: boolean;
@@ -52,8 +54,10 @@ export class PodGroups {
       const { podIP, podIPs = (podIP ?? '') === '' ? [] : [{ ip: podIP ?? '' }] } = pod.status ?? {};
       const isLocal = pod.spec?.nodeName === nodeName;
       this.#groupOf(pod).pods.push({
-        ...{ pod, isLocal, isStarting: podIPs.length === 0 },
-        ip: podIPs.find(({ ip }) => ipFamily(ip) === family)?.ip,
+        pod,
+        isLocal,
+        isStarting: podIPs.length === 0,
+        ip: podIPs.flatMap(({ ip }) => parseIp(ip) ?? []).find((ip) => familyOf(ip) === family),
       });
     }
     this.all = [...this.#groups.values()].flatMap((group) => group.pods);
@@ -68,6 +72,15 @@ export class PodGroups {
       if (isWithin(namespace) && matchesRequirements(requirements, labels)) found.push(...pods);
     }
     return found;
+  }
+
+  /** The pods that a policy applies to. An invalid selector, which older API servers accept, isolates the whole namespace. */
+  isolatedBy({ metadata: { namespace = '' }, spec }: NetworkPolicy): readonly NetworkPod[] {
+    try {
+      return this.select(namespace, spec.podSelector);
+    } catch {
+      return this.select(namespace, undefined);
+    }
   }
 
   /** The host processes that the peers of a rule select. @param namespace the policy's */

@@ -1,3 +1,4 @@
+import { type SafeText, type Subnet, safe } from '@flotilla/base';
 import { canaryChain } from '@flotilla/process';
 import { familyWords, type IpFamily } from '../plan/ip-address.js';
 
@@ -9,8 +10,8 @@ const ttl = { IPv4: 'ip ttl', IPv6: 'ip6 hoplimit' } as const;
  * Matches connections that another node itself opens to a pod IP, as opposed to those it masquerades, which have the same source address.
  * A node sends its own with TTL 255, which no forwarded packet can have (RFC 5082); this host has subtracted one.
  */
-export function openedByNode(family: IpFamily): string {
-  return `${ttl[family]} 254`;
+export function openedByNode(family: IpFamily): SafeText {
+  return safe`${ttl[family]} 254`;
 }
 
 /**
@@ -20,21 +21,21 @@ export function openedByNode(family: IpFamily): string {
  * @param podRange the addresses of all pods; without it, pods leave the cluster under their own
  * @param setsTtl whether this node marks its own connections for `openedByNode`
  */
-export function renderPodsTable(family: IpFamily, podRange: string | undefined, setsTtl: boolean): string {
+export function renderPodsTable(family: IpFamily, podRange: Subnet | undefined, setsTtl: boolean): SafeText {
   const { table: ip, address, multicast } = familyWords[family];
   const leaving =
     podRange === undefined
       ? ''
-      : `chain leaving {
+      : safe`chain leaving {
 type nat hook postrouting priority 100;
 ${ip} saddr ${podRange} ${ip} daddr != { ${podRange}, ${multicast} } masquerade fully-random
 }
 chain from-host {
 type filter hook output priority -105;
-${setsTtl ? `${ip} daddr ${podRange} tcp flags & (syn | ack) == syn ${ttl[family]} set 255` : ''}
+${setsTtl ? safe`${ip} daddr ${podRange} tcp flags & (syn | ack) == syn ${ttl[family]} set 255` : ''}
 }
 `;
-  return `table ${ip} ${podsTable} {
+  return safe`table ${ip} ${podsTable} {
 comment "NetworkPolicies, and pods that leave the cluster, by flotilla proxy"
 ${canaryChain}
 set known { type ${address}; comment "pods of this host whose policies are in force"; }

@@ -8,11 +8,14 @@ import {
   type NetworkPolicyPeer,
   type NetworkPolicyPort,
 } from '@flotilla/api';
+import { joinSafe, type SafeText, type Subnet, safe, safeName, safeQuoted, subnetOf } from '@flotilla/base';
 import type { Contents } from '../kernel-table/contents.js';
-import { familyWords, type IpFamily, ipFamily, widestRanges } from '../plan/ip-address.js';
+import { policyRulesMax } from '../limits.js';
+import { familyOf, familyWords, type IpFamily, widestRanges } from '../plan/ip-address.js';
+import { protocolWords } from '../plan/rule.js';
 import type { NetworkPod, PodGroups } from './pod-groups.js';
 import { openedByNode } from './pods-table.js';
-import { namedPortNumbers, portMatches } from './ports.js';
+import { namedPortNumbers, type PortMatches, portMatches } from './ports.js';
 import { allowedListeners, type SystemPeer } from './system-peers.js';
 
 export type Direction = 'ingress' | 'egress';
@@ -22,9 +25,9 @@ const nameLengthMax = 200;
 const commentLengthMax = 100;
 
 /** The chain that accepts what a policy allows and returns otherwise. */
-export function policyChainName({ metadata: { namespace, name } }: NetworkPolicy, direction: Direction): string {
+export function policyChainName({ metadata: { namespace, name } }: NetworkPolicy, direction: Direction): SafeText {
   const full = `${direction}/${namespace}/${name}`;
-  return full.length <= nameLengthMax ? full : `${full.slice(0, nameLengthMax)}-${shortHash(full)}`;
+  return safeName(full.length <= nameLengthMax ? full : `${full.slice(0, nameLengthMax)}-${shortHash(full)}`);
 }
 
 /** Whether a policy decides about this direction. @see https://kubernetes.io/docs/concepts/services-networking/network-policies/ */
@@ -37,6 +40,7 @@ export function decides({ spec }: NetworkPolicy, direction: Direction): boolean 
  * The rules of a policy's chain, for the family of the groups' addresses.
  * @param selected pods of this host that the policy is for
  * @param addSet tells which sets of pods the rules name
+ * @throws Error if the policy has an invalid value, or needs too many rules
  */
 export function policyRules(
   policy: NetworkPolicy,
@@ -44,26 +48,39 @@ export function policyRules(
   selected: readonly NetworkPod[],
   groups: PodGroups,
   addSet: (name: string, contents: () => Contents) => void,
-): readonly string[] {
+): readonly SafeText[] {
   const { table: ip, address } = familyWords[groups.family];
-  const far = `${ip} ${direction === 'ingress' ? 'saddr' : 'daddr'}`;
-  const peerMatch = (peer: NetworkPolicyPeer): string[] => {
-    if (peer.ipBlock !== undefined) return blockMatch(far, peer.ipBlock, groups.family);
+  const far = safe`${ip} ${direction === 'ingress' ? 'saddr' : 'daddr'}`;
+  const podsMatch = (peer: NetworkPolicyPeer): SafeText => {
     const within = peer.namespaceSelector ?? policy.metadata.namespace ?? '';
     const name = peerSetName(within, peer);
     addSet(name.set, () => peerSet(name, address, groups.select(within, peer.podSelector)));
-    return [`${far} @${name.set}`];
+    return safe`${far} @${name.set}`;
   };
   const rules = direction === 'ingress' ? policy.spec.ingress : policy.spec.egress;
+  let count = 0;
   return (rules ?? []).flatMap((rule) => {
     const peers = peersOf(rule);
-    const places = peers.length === 0 ? [''] : peers.flatMap(peerMatch);
-    const system = groups.selectSystem(peers, policy.metadata.namespace);
-    if (direction === 'ingress') places.push(...fromSystem(system, groups.family));
+    const blocks = blockMatches(
+      far,
+      peers.flatMap(({ ipBlock }) => ipBlock ?? []),
+      groups.family,
+    );
+    const selectors = peers.filter(({ ipBlock }) => ipBlock === undefined);
     const called = () => (direction === 'ingress' ? selected : groups.all);
     const ports = portTexts(rule.ports ?? [], ip, called);
+    count += Math.max(1, selectors.length + blocks.length) * Math.max(1, ports.length);
+    if (count > policyRulesMax) throw new RangeError(`its peers and ports need more than ${policyRulesMax} rules; split it`);
+    const places = peers.length === 0 ? [safe``] : [...selectors.map(podsMatch), ...blocks];
+    const system = groups.selectSystem(peers, policy.metadata.namespace);
+    if (direction === 'ingress') places.push(...fromSystem(system, groups.family));
     const accepts = places.flatMap((place) =>
-      ports.map((port) => [place, port, 'accept'].filter((part) => part !== '').join(' ')),
+      ports.map((port) =>
+        joinSafe(
+          [place, port, safe`accept`].filter((part) => part !== ''),
+          ' ',
+        ),
+      ),
     );
     return direction === 'ingress' ? accepts : [...accepts, ...toSystem(system, rule.ports ?? [], groups.family)];
   });
@@ -73,44 +90,55 @@ export function peersOf(rule: NetworkPolicyIngressRule & NetworkPolicyEgressRule
   return rule.from ?? rule.to ?? [];
 }
 
-function fromSystem(peers: readonly SystemPeer[], family: IpFamily): readonly string[] {
-  const ips = new Set(peers.flatMap(({ sources }) => sources).filter((ip) => ipFamily(ip) === family));
-  return ips.size === 0 ? [] : [`${familyWords[family].table} saddr { ${[...ips].join(', ')} } ${openedByNode(family)}`];
+function fromSystem(peers: readonly SystemPeer[], family: IpFamily): readonly SafeText[] {
+  const ips = new Set(peers.flatMap(({ sources }) => sources).filter((ip) => familyOf(ip) === family));
+  return ips.size === 0 ? [] : [safe`${familyWords[family].table} saddr { ${joinSafe(ips, ', ')} } ${openedByNode(family)}`];
 }
 
-function toSystem(peers: readonly SystemPeer[], ports: readonly NetworkPolicyPort[], family: IpFamily): readonly string[] {
-  const listeners = allowedListeners(peers, ports).filter(({ ip }) => ipFamily(ip) === family);
-  const keys = new Set(listeners.map(({ ip, protocol, port }) => `${ip} . ${protocol.toLowerCase()} . ${port}`));
+function toSystem(peers: readonly SystemPeer[], ports: readonly NetworkPolicyPort[], family: IpFamily): readonly SafeText[] {
+  const listeners = allowedListeners(peers, ports).filter(({ ip }) => familyOf(ip) === family);
+  const keys = new Set(listeners.map(({ ip, protocol, port }) => safe`${ip} . ${protocolWords[protocol]} . ${port}`));
   return keys.size === 0
     ? []
-    : [`${familyWords[family].table} daddr . meta l4proto . th dport { ${[...keys].join(', ')} } accept`];
+    : [safe`${familyWords[family].table} daddr . meta l4proto . th dport { ${joinSafe(keys, ', ')} } accept`];
 }
 
-/** @returns nothing for a block of the other family */
-function blockMatch(far: string, { cidr, except = [] }: IPBlock, family: IpFamily): string[] {
-  const exceptions = widestRanges(except, family);
-  const others = exceptions.length === 0 ? '' : ` ${far} != { ${exceptions.join(', ')} }`;
-  return widestRanges([cidr], family).map((range) => `${far} ${range}${others}`);
+/** Blocks without exceptions share one match. Blocks of the other family have none. @throws RangeError if a CIDR is invalid */
+function blockMatches(far: SafeText, blocks: readonly IPBlock[], family: IpFamily): readonly SafeText[] {
+  const plain: Subnet[] = [];
+  const matches: SafeText[] = [];
+  for (const { cidr, except = [] } of blocks) {
+    const range = subnetOf(cidr);
+    const exceptions = widestRanges(except.map(subnetOf), family);
+    if (familyOf(range) !== family) continue;
+    if (exceptions.length === 0) plain.push(range);
+    else matches.push(safe`${far} ${range} ${far} != { ${joinSafe(exceptions, ', ')} }`);
+  }
+  return plain.length === 0 ? matches : [safe`${far} { ${joinSafe(widestRanges(plain, family), ', ')} }`, ...matches];
 }
 
 /** @param called the pods that may be called: each has its own numbers for the names of ports */
-function portTexts(ports: readonly NetworkPolicyPort[], ip: string, called: () => readonly NetworkPod[]): readonly string[] {
-  if (ports.length === 0) return [''];
+function portTexts(
+  ports: readonly NetworkPolicyPort[],
+  ip: 'ip' | 'ip6',
+  called: () => readonly NetworkPod[],
+): readonly SafeText[] {
+  if (ports.length === 0) return [safe``];
   const { numbers, names } = portMatches(ports);
   const named = names.length === 0 ? [] : called().flatMap((pod) => names.flatMap((name) => namedPorts(pod, name)));
   return [
     ...numbers,
-    ...(named.length === 0 ? [] : [`${ip} daddr . meta l4proto . th dport { ${[...new Set(named)].join(', ')} }`]),
+    ...(named.length === 0 ? [] : [safe`${ip} daddr . meta l4proto . th dport { ${joinSafe(new Set(named), ', ')} }`]),
   ];
 }
 
-function namedPorts({ pod, ip }: NetworkPod, wanted: { readonly protocol: string; readonly name: string }): readonly string[] {
+function namedPorts({ pod, ip }: NetworkPod, wanted: PortMatches['names'][number]): readonly SafeText[] {
   if (ip === undefined) return [];
-  return namedPortNumbers(pod, wanted).map((port) => `${ip} . ${wanted.protocol.toLowerCase()} . ${port}`);
+  return namedPortNumbers(pod, wanted).map((port) => safe`${ip} . ${protocolWords[wanted.protocol]} . ${port}`);
 }
 
 interface PeerSetName {
-  readonly set: string;
+  readonly set: SafeText;
   /** For people who read the rules. */
   readonly comment: string;
 }
@@ -119,15 +147,15 @@ interface PeerSetName {
 function peerSetName(within: string | NonNullable<NetworkPolicyPeer['namespaceSelector']>, peer: NetworkPolicyPeer): PeerSetName {
   const namespaces = typeof within === 'string' ? within : `namespaces ${labelSelectorText(within) || 'all'}`;
   const text = `${namespaces}: pods ${labelSelectorText(peer.podSelector ?? {}) || 'all'}`;
-  return { set: `pods/${shortHash(text)}`, comment: text.slice(0, commentLengthMax) };
+  return { set: safeName(`pods/${shortHash(text)}`), comment: text.slice(0, commentLengthMax) };
 }
 
-function peerSet({ set, comment }: PeerSetName, address: string, pods: readonly NetworkPod[]): Contents {
+function peerSet({ set, comment }: PeerSetName, address: 'ipv4_addr' | 'ipv6_addr', pods: readonly NetworkPod[]): Contents {
   const ips = new Set(pods.flatMap(({ ip }) => ip ?? []));
   return {
     elements: [...ips].sort().map((ip) => ({ set, key: ip })),
     chains: [],
-    sets: [{ name: set, declaration: `type ${address}; comment "${comment}";` }],
+    sets: [{ name: set, declaration: safe`type ${address}; comment ${safeQuoted(comment)};` }],
   };
 }
 

@@ -1,8 +1,11 @@
+import { safe, subnetOf } from '@flotilla/base';
 import type { Contents } from '../kernel-table/contents.js';
 import { KernelTable, type KernelTableDeps } from '../kernel-table/kernel-table.js';
 import { familyWords, type IpFamily } from '../plan/ip-address.js';
-import { everythingClosed, everythingOpen, type PolicyInputs, PolicyPlanner } from './plan-policies.js';
+import type { Warning } from '../warnings.js';
+import { closedPolicy, everythingClosed, everythingOpen, type PolicyInputs, PolicyPlanner } from './plan-policies.js';
 import { podsTable, renderPodsTable } from './pods-table.js';
+import { policyChainName } from './policy-chain.js';
 
 /**
  * The policies of one family of addresses in the kernel. A cluster need not have both: where no pod range of the family is known, its table is
@@ -20,18 +23,28 @@ export class PolicyTable {
     this.#family = family;
     this.#podRange = podRange;
     this.#planner = new PolicyPlanner(family);
-    const empty = renderPodsTable(family, podRange, setsTtl);
-    this.#table = new KernelTable({ ...deps, name: `${familyWords[family].table} ${podsTable}`, empty });
+    const empty = renderPodsTable(family, podRange === undefined ? undefined : subnetOf(podRange), setsTtl);
+    this.#table = new KernelTable({ ...deps, name: safe`${familyWords[family].table} ${podsTable}`, empty });
   }
 
-  /** @throws CommandError when nothing was changed */
-  apply(inputs: PolicyInputs): Promise<void> {
-    return this.#write(this.#planner.plan(inputs));
+  /**
+   * @returns why some policies and pods get less traffic than was asked for
+   * @throws CommandError when nothing was changed
+   */
+  async apply(inputs: PolicyInputs): Promise<readonly Warning[]> {
+    const errors = await this.#write(this.#planner.plan(inputs));
+    const rejected = (errors.size === 0 ? [] : inputs.policies).flatMap((policy) =>
+      (['ingress', 'egress'] as const).flatMap((direction) => {
+        const error = errors.get(policyChainName(policy, direction));
+        return error === undefined ? [] : [closedPolicy(policy, direction, error)];
+      }),
+    );
+    return [...this.#planner.warnings, ...rejected];
   }
 
   /** Lets everything through. @throws CommandError */
-  open(): Promise<void> {
-    return this.#write(everythingOpen);
+  async open(): Promise<void> {
+    await this.#write(everythingOpen);
   }
 
   /** Lets nothing of pods through, unless an earlier process has left its rules: then they go on. @returns whether it did @throws CommandError */
@@ -41,9 +54,9 @@ export class PolicyTable {
     return true;
   }
 
-  async #write(contents: ReadonlyMap<string, Contents>): Promise<void> {
+  async #write(contents: ReadonlyMap<string, Contents>): Promise<ReadonlyMap<string, Error>> {
     this.#isUsed ??= this.#podRange !== undefined || (await this.#table.isThere());
     this.#isUsed ||= [...contents.values()].some(({ chains }) => chains.some(({ rules }) => rules.length > 0));
-    if (this.#isUsed) await this.#table.apply(contents);
+    return this.#isUsed ? this.#table.apply(contents) : new Map();
   }
 }

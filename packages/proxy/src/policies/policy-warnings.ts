@@ -11,15 +11,15 @@ export interface PolicyWarningsDeps {
   readonly log: Logger;
 }
 
+export function policyRecorder(deps: PolicyWarningsDeps): EventRecorder {
+  const events = deps.client.resource(resourceTypes.events);
+  return new EventRecorder({ ...deps, events, component: 'kube-proxy', host: deps.nodeName });
+}
+
 /** On a node that cannot enforce policies: tells so whoever makes one, and whoever runs a pod here that one is for, until the signal aborts. */
 export function warnOfPolicies(problem: string, deps: PolicyWarningsDeps, signal: AbortSignal): Promise<void> {
   const { client, nodeName, log } = deps;
-  const recorder = new EventRecorder({
-    ...deps,
-    events: client.resource(resourceTypes.events),
-    component: 'kube-proxy',
-    host: nodeName,
-  });
+  const recorder = policyRecorder(deps);
   const factory = new InformerFactory(client);
   const policies = factory.informer(resourceTypes.networkPolicies);
   /** This node's; watched from the first policy on. */

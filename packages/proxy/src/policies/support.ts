@@ -1,10 +1,11 @@
 import type { NetworkPolicy, Pod } from '@flotilla/api';
+import { safe, subnetOf } from '@flotilla/base';
 import type { RunCommand } from '../command.js';
 import { checkTable } from '../kernel-table/check-table.js';
 import { PolicyPlanner } from './plan-policies.js';
 import { podsTable, renderPodsTable } from './pods-table.js';
 
-const podCidr = '192.0.2.0/25';
+const podCidr = subnetOf('192.0.2.0/25');
 const metadata = { namespace: 'default', name: 'sample' };
 const pod: Pod = {
   apiVersion: 'v1',
@@ -33,7 +34,7 @@ export function policiesProblem(run: RunCommand): Promise<string | undefined> {
   const inputs = { policies: [policy], pods: [pod], namespaces: [], nodeName: 'sample', nodeRanges: [podCidr] };
   const contents = [...new PolicyPlanner('IPv4').plan(inputs).values()];
   return checkTable(
-    { subject: 'NetworkPolicies', name: `ip ${podsTable}`, empty: renderPodsTable('IPv4', podCidr, false), contents },
+    { subject: 'NetworkPolicies', name: safe`ip ${podsTable}`, empty: renderPodsTable('IPv4', podCidr, false), contents },
     run,
   );
 }
@@ -41,5 +42,5 @@ export function policiesProblem(run: RunCommand): Promise<string | undefined> {
 /** Current kernels reject rules that modify packet headers in a user namespace. @returns why this host cannot set the TTL; undefined if it can */
 export function ttlProblem(run: RunCommand): Promise<string | undefined> {
   const empty = renderPodsTable('IPv4', podCidr, true);
-  return checkTable({ subject: 'NetworkPolicies', name: `ip ${podsTable}`, empty, contents: [] }, run);
+  return checkTable({ subject: 'NetworkPolicies', name: safe`ip ${podsTable}`, empty, contents: [] }, run);
 }

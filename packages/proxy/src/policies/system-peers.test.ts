@@ -4,6 +4,7 @@ import type { EndpointSlice, NetworkPolicyPeer, NetworkPolicyPort } from '@floti
 import { silentLogger } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
 import { namespace, pod, policy } from '../testing/policy-objects.js';
+import { target } from '../testing/sockets.js';
 import { addresses, makeTestHosts, namespacesMissing } from '../testing/test-hosts.js';
 import { allowsFlow } from './allows-flow.js';
 import { PodGroups } from './pod-groups.js';
@@ -68,7 +69,7 @@ test('selectors match cluster DNS and the gateway, and nothing else of their nod
     );
     const groups = new PodGroups(pods, namespaces, 'node-1', 'IPv4', system);
     const relays = (port: number) =>
-      allowsFlow({ client: addresses.podA, target: { ip: node, port }, protocol: 'TCP' }, policies, groups, [near]);
+      allowsFlow({ client: addresses.podA, target: target(node, port), protocol: 'TCP' }, policies, groups, [near]);
     assert.deepEqual([relays(53), relays(22)], [expected.includes('dns'), expected.includes('ssh')]);
   }
 });

@@ -1,6 +1,8 @@
 import type { EndpointSlice, NetworkPolicyPort, Node } from '@flotilla/api';
+import { type Ip, type Port, parseIp, parsePort } from '@flotilla/base';
 import { firstAddress } from '../plan/ip-address.js';
 import { internalIps, ownRanges } from '../plan/plan-routes.js';
+import { type Protocol, parseProtocol } from '../plan/rule.js';
 
 export const systemNamespace = 'kube-system';
 
@@ -10,13 +12,13 @@ export interface SystemPeer {
   /** Where it listens. An egress rule opens these ports and nothing else of the host. */
   readonly listeners: readonly Listener[];
   /** The addresses from which it connects to pods. */
-  readonly sources: readonly string[];
+  readonly sources: readonly Ip[];
 }
 
 interface Listener {
-  readonly ip: string;
-  readonly protocol: string;
-  readonly port: number;
+  readonly ip: Ip;
+  readonly protocol: Protocol;
+  readonly port: Port;
   readonly name: string;
 }
 
@@ -33,11 +35,13 @@ export function isSystemSlice({ metadata }: EndpointSlice): boolean {
 export function systemPeers(sliceOf: (key: string) => EndpointSlice | undefined, nodes: readonly Node[]): readonly SystemPeer[] {
   return components.map(({ slice: key, labels, connectsToPods }) => {
     const slice = sliceOf(key);
-    const ips = (slice?.endpoints ?? []).flatMap(({ addresses }) => addresses);
+    const ips = (slice?.endpoints ?? []).flatMap(({ addresses }) => addresses.flatMap((text) => parseIp(text) ?? []));
     const listeners = ips.flatMap((ip) =>
-      (slice?.ports ?? []).flatMap(({ protocol = 'TCP', port, name = '' }) =>
-        port === undefined ? [] : { ip, protocol, port, name },
-      ),
+      (slice?.ports ?? []).flatMap((given) => {
+        const protocol = parseProtocol(given.protocol);
+        const port = parsePort(given.port);
+        return protocol === undefined || port === undefined ? [] : { ip, protocol, port, name: given.name ?? '' };
+      }),
     );
     const hosts = nodes.filter((node) => internalIps(node).some((ip) => ips.includes(ip)));
     const tunnelAddresses = hosts.flatMap(ownRanges).map(firstAddress);

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { type TestContext, test } from 'node:test';
-import { parseIpv4Range, silentLogger } from '@flotilla/base';
-import { type RunCommand, runCommand } from '../command.js';
+import { ipOf, parseIpv4Range, silentLogger, subnetOf } from '@flotilla/base';
+import { type RunUnchecked, runUnchecked } from '../command.js';
 import { remoteSockets } from '../testing/remote-sockets.js';
 import { namespacesMissing } from '../testing/test-hosts.js';
 import { Overlay, tunnelMac } from './overlay.js';
@@ -20,20 +20,20 @@ test('neighbours need no tunnel', async () => {
     ran.push([program, ...args].join(' '));
     return '[{"dst":"192.0.2.0/24","dev":"eth0","protocol":"kernel"}]';
   });
-  const routes = [{ destination: '10.244.2.0/24', via: '192.0.2.2' }];
-  assert.deepEqual(await overlay.route(routes, [parseIpv4Range('10.244.1.0/24')!]), routes);
+  const routes = [{ destination: subnetOf('10.244.2.0/24'), via: ipOf('192.0.2.2') }];
+  assert.deepEqual(await overlay.route(routes, [parseIpv4Range('10.244.1.0/24')!], assert.ifError), routes);
   assert.deepEqual(ran, ['ip -j -4 route show proto kernel']);
 });
 
 /** A network namespace that ends with the test. */
-async function makeHost(context: TestContext): Promise<{ readonly pid: number; readonly run: RunCommand }> {
+async function makeHost(context: TestContext): Promise<{ readonly pid: number; readonly run: RunUnchecked }> {
   const holder: ChildProcess = spawn('unshare', ['--net', 'sh', '-c', 'ip link set lo up; echo; exec cat'], { stdio: 'pipe' });
   context.after(() => holder.stdin?.end());
   await once(holder.stdout!, 'data');
   const pid = holder.pid!;
   return {
     pid,
-    run: (program, args, input) => runCommand('nsenter', [`--target=${pid}`, '--net', '--', program, ...args], input),
+    run: (program, args, input) => runUnchecked('nsenter', [`--target=${pid}`, '--net', '--', program, ...args], input),
   };
 }
 
@@ -54,10 +54,10 @@ test('pods of nodes with a router between them reach each other, as does the nod
   const sync = async (index: number) => {
     const { run } = nodes[index]!;
     const other = 2 - index;
-    const routes = [{ destination: `10.244.${other}.0/24`, via: `10.${other}.0.2` }];
+    const routes = [{ destination: subnetOf(`10.244.${other}.0/24`), via: ipOf(`10.${other}.0.2`) }];
     const own = [parseIpv4Range(`10.244.${index + 1}.0/24`)!];
     const [overlay, table] = [new Overlay(run), new RouteTable(run, silentLogger)];
-    await table.sync(await overlay.route(routes, own));
+    await table.sync(await overlay.route(routes, own, assert.ifError));
     return { overlay, table };
   };
   const { overlay, table } = await sync(0);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseIpv4Range, silentLogger } from '@flotilla/base';
+import { ipOf, parseIpv4Range, silentLogger, subnetOf } from '@flotilla/base';
 import { CommandError } from '../command.js';
 import { parseRoutes, RouteTable } from './route-table.js';
 
@@ -24,9 +24,9 @@ test('only differences are applied, stale routes first, all under our tag', asyn
     { dst: '10.244.9.0/24', gateway: '192.0.2.9' },
   ]);
   await table.sync([
-    { destination: '10.244.2.0/24', via: '192.0.2.2' },
-    { destination: '10.244.3.0/24', via: '192.0.2.33' },
-    { destination: 'fd00:4::/64', via: 'fd00::4' },
+    { destination: subnetOf('10.244.2.0/24'), via: ipOf('192.0.2.2') },
+    { destination: subnetOf('10.244.3.0/24'), via: ipOf('192.0.2.33') },
+    { destination: subnetOf('fd00:4::/64'), via: ipOf('fd00::4') },
   ]);
   assert.deepEqual(ran, [
     '-4 route del 10.244.9.0/24 via 192.0.2.9 proto 70',
@@ -37,8 +37,14 @@ test('only differences are applied, stale routes first, all under our tag', asyn
 
 test('a route that fails does not keep the others from being set', async () => {
   const { table, ran } = setUp([], '10.244.2.0/24');
-  const wanted = ['10.244.2.0/24', '10.244.3.0/24'].map((destination) => ({ destination, via: '192.0.2.2' }));
-  await assert.rejects(table.sync(wanted), /Network is unreachable/);
+  const wanted = ['10.244.2.0/24', '10.244.3.0/24'].map((destination) => ({
+    destination: subnetOf(destination),
+    via: ipOf('192.0.2.2'),
+  }));
+  assert.deepEqual(
+    (await table.sync(wanted)).map(({ route }) => route),
+    [wanted[0]],
+  );
   assert.equal(ran.length, 2);
 });
 
@@ -47,12 +53,12 @@ test('a route of somebody else is left alone, and is no failure', async () => {
     if (args.includes('add')) throw new CommandError('ip -4 route add …: RTNETLINK answers: File exists');
     return '';
   }, silentLogger);
-  await table.sync([{ destination: '10.244.2.0/24', via: '192.0.2.2' }]);
+  assert.deepEqual(await table.sync([{ destination: subnetOf('10.244.2.0/24'), via: ipOf('192.0.2.2') }]), []);
 });
 
 test("iproute2's listing is understood, single hosts too", () => {
   const text = '[{"dst":"10.244.2.5","gateway":"192.0.2.2","dev":"eth0","flags":[]},{"dst":"default","dev":"eth0"}]';
-  assert.deepEqual(parseRoutes(text), [{ destination: '10.244.2.5/32', via: '192.0.2.2' }]);
+  assert.deepEqual(parseRoutes(text), [{ destination: subnetOf('10.244.2.5/32'), via: ipOf('192.0.2.2') }]);
   assert.deepEqual(parseRoutes(''), []);
 });
 

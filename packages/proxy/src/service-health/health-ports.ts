@@ -1,5 +1,5 @@
 import { createServer, type Server, type ServerResponse } from 'node:http';
-import { errorMessage, type Logger } from '@flotilla/base';
+import { errorMessage } from '@flotilla/base';
 import { listenError } from '@flotilla/process';
 import type { ServiceHealth } from './plan-service-health.js';
 
@@ -8,18 +8,23 @@ interface Port {
   health: ServiceHealth;
 }
 
-/** Answers load balancers on the health-check node ports: 200 when there are endpoints on this node, else 503. */
+export interface HealthPortFailure {
+  readonly health: ServiceHealth;
+  readonly message: string;
+}
+
+/** Serves the health check node ports: 200 if the proxy is healthy and this node has ready endpoints, else 503. */
 export class HealthPorts {
-  readonly #log: Logger;
+  readonly #isProxyHealthy: () => boolean;
   /** By `address:port`. */
   readonly #ports = new Map<string, Port>();
 
-  constructor(log: Logger) {
-    this.#log = log;
+  constructor(isProxyHealthy: () => boolean) {
+    this.#isProxyHealthy = isProxyHealthy;
   }
 
-  /** Listens for exactly these. @returns false when some port cannot be had */
-  async sync(wanted: readonly ServiceHealth[], addresses: readonly string[]): Promise<boolean> {
+  /** Listens for exactly these. @returns those whose port cannot be bound */
+  async sync(wanted: readonly ServiceHealth[], addresses: readonly string[]): Promise<readonly HealthPortFailure[]> {
     const places = new Map<string, { readonly address: string; readonly health: ServiceHealth }>(
       wanted.flatMap((health) => addresses.map((address) => [`${address}:${health.port}`, { address, health }] as const)),
     );
@@ -28,13 +33,16 @@ export class HealthPorts {
       this.#ports.delete(place);
       end(server);
     }
-    let complete = true;
+    const failures: HealthPortFailure[] = [];
     for (const [place, { address, health }] of places) {
       const port = this.#ports.get(place);
       if (port !== undefined) port.health = health;
-      else if (!(await this.#open(place, address, health))) complete = false;
+      else
+        await this.#open(place, address, health).catch((error: unknown) =>
+          failures.push({ health, message: errorMessage(listenError(error, address, health.port)) }),
+        );
     }
-    return complete;
+    return failures;
   }
 
   close(): void {
@@ -42,24 +50,14 @@ export class HealthPorts {
     this.#ports.clear();
   }
 
-  async #open(place: string, address: string, health: ServiceHealth): Promise<boolean> {
-    const server = createServer((_request, response) => answer(port.health, response));
+  async #open(place: string, address: string, health: ServiceHealth): Promise<void> {
+    const server = createServer((_request, response) => answer(port.health, this.#isProxyHealthy(), response));
     const port: Port = { server, health };
-    try {
-      await new Promise<void>((resolve, reject) => {
-        server.once('error', reject);
-        server.listen(health.port, address, resolve);
-      });
-    } catch (error) {
-      const detail = errorMessage(listenError(error, address, health.port));
-      this.#log.warn(
-        { service: `${health.namespace}/${health.name}`, detail },
-        'failed to listen on the healthCheckNodePort of a Service',
-      );
-      return false;
-    }
+    await new Promise<void>((resolve, reject) => {
+      server.on('error', reject);
+      server.listen(health.port, address, resolve);
+    });
     this.#ports.set(place, port);
-    return true;
   }
 }
 
@@ -69,11 +67,15 @@ function end(server: Server): void {
 }
 
 /** The same words as kube-proxy's. */
-function answer({ namespace, name, localEndpoints }: ServiceHealth, response: ServerResponse): void {
-  response.writeHead(localEndpoints > 0 ? 200 : 503, {
+function answer(
+  { namespace, name, localEndpoints }: ServiceHealth,
+  serviceProxyHealthy: boolean,
+  response: ServerResponse,
+): void {
+  response.writeHead(localEndpoints > 0 && serviceProxyHealthy ? 200 : 503, {
     'content-type': 'application/json',
     'x-content-type-options': 'nosniff',
     'x-load-balancing-endpoint-weight': String(localEndpoints),
   });
-  response.end(JSON.stringify({ service: { namespace, name }, localEndpoints, serviceProxyHealthy: true }, undefined, '\t'));
+  response.end(JSON.stringify({ service: { namespace, name }, localEndpoints, serviceProxyHealthy }, undefined, '\t'));
 }

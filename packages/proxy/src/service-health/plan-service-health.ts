@@ -1,6 +1,8 @@
 import type { EndpointSlice, Service } from '@flotilla/api';
-import { groupSlices } from '../plan/endpoints.js';
+import { groupSlices, portEndpoints } from '../plan/endpoints.js';
+import { ipFamily } from '../plan/ip-address.js';
 import { serviceName } from '../plan/plan-service.js';
+import { parseProtocol } from '../plan/rule.js';
 
 /** What a load balancer asks this node: whether it has pods of a Service that keeps outside traffic on the node. */
 export interface ServiceHealth {
@@ -20,13 +22,18 @@ export function planServiceHealth(
   if (asked.length === 0) return [];
   const groups = groupSlices(slices);
   return asked.map((service) => {
-    const endpoints = (groups.get(serviceName(service)) ?? []).flatMap((slice) => slice.endpoints ?? []);
-    const local = endpoints.filter((endpoint) => endpoint.nodeName === nodeName && (endpoint.conditions?.ready ?? true));
+    // Only endpoints that the node has rules for count.
+    const family = ipFamily(service.spec.clusterIP ?? '') ?? 'IPv4';
+    const endpoints = (service.spec.ports ?? []).flatMap(({ name = '', protocol }) =>
+      portEndpoints(groups.get(serviceName(service)) ?? [], { name, protocol: parseProtocol(protocol) ?? 'TCP' }, family).filter(
+        (endpoint) => endpoint.nodeName === nodeName && endpoint.ready,
+      ),
+    );
     return {
       namespace: service.metadata.namespace ?? '',
       name: service.metadata.name ?? '',
       port: service.spec.healthCheckNodePort ?? 0,
-      localEndpoints: new Set(local.map(({ addresses }) => addresses[0])).size,
+      localEndpoints: new Set(endpoints.map(({ ip }) => ip)).size,
     };
   });
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { ipOf, portOf, subnetOf } from '@flotilla/base';
 import type { DataPlane } from '../dataplane/data-plane.js';
 import { type Rule, type Target, targetKey } from '../plan/rule.js';
 import type { Sockets } from './sockets.js';
@@ -18,16 +19,18 @@ export function testRule(address: string, port: number, targets: readonly Target
   return {
     kind: 'clusterIP',
     protocol: 'TCP',
-    address,
-    port,
+    address: ipOf(address),
+    port: portOf(port),
+    clusterAddress: { ip: ipOf(address), port: portOf(port) },
     service: 'default/web',
     targets,
     insideTargets: targets,
     refusal: 'reject',
     known: new Set(targets.map(targetKey)),
+    serving: new Set(targets.map(targetKey)),
     ownPods: [],
     masquerade: 'non-pods',
-    sourceRanges: [],
+    sourceRanges: undefined,
     affinityMs: undefined,
     ...more,
   };
@@ -104,7 +107,7 @@ export function testDataPlane(
 
   contract('clients outside the source ranges get no answer', async ({ plane, service, backend, servers, clients }) => {
     const target = await servers.serve(backend, 'hello');
-    const rule = (...sourceRanges: string[]) => testRule(service, 18_010, [target], { sourceRanges });
+    const rule = (...sourceRanges: string[]) => testRule(service, 18_010, [target], { sourceRanges: sourceRanges.map(subnetOf) });
     await plane.apply([rule('198.51.100.0/24')]);
     await assert.rejects(clients.ask(service, 18_010), { code: /silence|ECONNRESET/ });
     await plane.apply([rule('198.51.100.0/24', '0.0.0.0/0', '198.51.100.7/32')]);
@@ -117,14 +120,15 @@ export function testDataPlane(
     assert.match(await clients.askUdp(service, 18_007, 'hi'), /^[ab] hi$/);
   });
 
-  contract('a client that keeps its port moves on when its UDP endpoint is gone', async (network) => {
+  contract('a client that keeps its port moves on when its UDP endpoint stops serving', async (network) => {
     const { plane, service, backend, servers, clients } = network;
     const [old, young] = await Promise.all(['old', 'young'].map((answer) => servers.serveUdp(backend, answer)));
+    const known = new Set([old!, young!].map(targetKey));
     for (const [target, answer] of [
       [old!, 'old hi'],
       [young!, 'young hi'],
     ] as const) {
-      await plane.apply([testRule(service, 18_011, [target], { protocol: 'UDP' })]);
+      await plane.apply([testRule(service, 18_011, [target], { protocol: 'UDP', known })]);
       assert.equal(await clients.askUdp(service, 18_011, 'hi', 18_111), answer);
     }
   });

@@ -1,6 +1,7 @@
 import { createSocket, type Socket as UdpSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
+import { ipOf, portOf } from '@flotilla/base';
 import type { Target } from '../plan/rule.js';
 
 const answerMsMax = 1_500;
@@ -25,7 +26,7 @@ export class Sockets {
     server.listen(port, host);
     await once(server, 'listening');
     this.#servers.add(server);
-    return { ip: host, port: (server.address() as { port: number }).port };
+    return target(host, (server.address() as { port: number }).port);
   }
 
   /** Answers every datagram with `<answer> <datagram>`. */
@@ -35,7 +36,7 @@ export class Sockets {
     socket.bind(0, host);
     await once(socket, 'listening');
     this.#servers.add(socket);
-    return { ip: host, port: socket.address().port };
+    return target(host, socket.address().port);
   }
 
   /** What the server says until it ends. Rejects with the code of the system, or `silence`. @param from one of the client's addresses */
@@ -106,4 +107,8 @@ export class Sockets {
     socket.on('error', () => {});
     return id;
   }
+}
+
+export function target(ip: string, port: number): Target {
+  return { ip: ipOf(ip), port: portOf(port) };
 }

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { TestContext } from 'node:test';
 import { privileged, program, requires } from '@flotilla/testing';
-import { type RunCommand, runCommand } from '../command.js';
+import { type RunUnchecked, runUnchecked } from '../command.js';
 import { remoteSockets } from './remote-sockets.js';
 import type { Sockets } from './sockets.js';
 
@@ -18,9 +18,9 @@ export interface TestHosts {
   /** A process in the host's network. */
   readonly hostPid: number;
   /** Runs a program on the host. */
-  readonly run: RunCommand;
-  readonly runInNeighbour: RunCommand;
-  readonly runInPods: readonly [RunCommand, RunCommand];
+  readonly run: RunUnchecked;
+  readonly runInNeighbour: RunUnchecked;
+  readonly runInPods: readonly [RunUnchecked, RunUnchecked];
 }
 
 interface TestAddresses {
@@ -75,8 +75,8 @@ export async function makeTestHosts(t: Pick<TestContext, 'after'>): Promise<Test
       return holder.pid;
     }),
   );
-  const runIn = (pid: number): RunCommand => {
-    return (program, args, input) => runCommand('nsenter', [`--target=${pid}`, '--net', '--', program, ...args], input);
+  const runIn = (pid: number): RunUnchecked => {
+    return (program, args, input) => runUnchecked('nsenter', [`--target=${pid}`, '--net', '--', program, ...args], input);
   };
   const ip = async (pid: number, ...commands: string[]) => runIn(pid)('ip', ['-batch', '-'], `${commands.join('\n')}\n`);
   await runIn(host)('sh', ['-c', 'echo 1 | tee /proc/sys/net/ipv4/ip_forward >/proc/sys/net/ipv6/conf/all/forwarding']);

@@ -1,4 +1,4 @@
-import { errorMessage, type Logger } from '@flotilla/base';
+import { errorMessage, joinSafe, type Logger, safe, safeInteger, safeName } from '@flotilla/base';
 import type { RunCommand } from '../../command.js';
 import { flowTimeoutsSeconds } from '../../limits.js';
 
@@ -8,10 +8,10 @@ import { flowTimeoutsSeconds } from '../../limits.js';
  */
 export async function setFlowTimeouts(run: RunCommand, log: Logger): Promise<void> {
   const settings = Object.entries(flowTimeoutsSeconds).map(
-    ([state, seconds]) => `echo ${seconds} >/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_${state}`,
+    ([state, seconds]) => safe`echo ${safeInteger(seconds)} >/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_${safeName(state)}`,
   );
   try {
-    await run('sh', ['-c', settings.join(' && ')]);
+    await run('sh', ['-ec', joinSafe(settings, '\n')]);
   } catch (error) {
     log.warn({ detail: errorMessage(error) }, 'failed to set conntrack timeouts; idle connections may be dropped early');
   }

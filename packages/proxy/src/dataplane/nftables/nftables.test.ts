@@ -1,13 +1,15 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { parseIpv4Range, seededRandom, silentLogger } from '@flotilla/base';
+import { parseIpv4Range, seededRandom, silentLogger, subnetOf } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
+import { eventually } from '@flotilla/testing';
 import { removeTables } from '../../kernel-table/remove-tables.js';
 import { RouteTable } from '../../routes/route-table.js';
 import { testDataPlane, testRule } from '../../testing/data-plane-contract.js';
-import { addresses, makeTestHosts, namespacesMissing } from '../../testing/test-hosts.js';
+import { target } from '../../testing/sockets.js';
+import { addresses, addresses6, makeTestHosts, namespacesMissing } from '../../testing/test-hosts.js';
 import { UserspaceDataPlane } from '../userspace/userspace.js';
-import { NftablesDataPlane } from './nftables.js';
+import { NftablesDataPlane, type NftablesOptions } from './nftables.js';
 import { servicesTable } from './services-table.js';
 
 const service = '10.96.0.10';
@@ -16,9 +18,13 @@ const deps = { clock: systemClock, random: seededRandom(1), log: silentLogger };
 
 async function start(t: TestContext) {
   const hosts = await makeTestHosts(t);
-  const ranges = { podRange: '10.244.0.0/16', serviceRange: '10.96.0.0/16' };
+  const ranges = {
+    podRange: subnetOf('10.244.0.0/16'),
+    podRange6: subnetOf(addresses6.ranges[2]),
+    serviceRange: subnetOf('10.96.0.0/16'),
+  };
   const loopback = new UserspaceDataPlane({ ...deps, claim: { held: true, close: () => {} } });
-  const openPlane = () => new NftablesDataPlane(ranges, { ...deps, run: hosts.run, loopback });
+  const openPlane = (options: NftablesOptions = ranges) => new NftablesDataPlane(options, { ...deps, run: hosts.run, loopback });
   return { ...hosts, plane: openPlane(), openPlane };
 }
 
@@ -44,7 +50,7 @@ test('pods, the host and other nodes reach a pod; who it sees depends on who mus
   const node = addresses.host;
   const external = { kind: 'nodePort', masquerade: 'everybody' } as const;
   await plane.apply([
-    testRule(service, 1, [near], { ownPods: [addresses.podA] }),
+    testRule(service, 1, [near], { ownPods: [near.ip] }),
     testRule(service, 2, [far]),
     testRule(node, 30_001, [near], external),
     testRule(node, 30_002, [far], external),
@@ -113,10 +119,7 @@ test('only our own table is removed', { skip }, async (t) => {
   const { plane, run } = await start(t);
   await run('nft', ['-f', '-'], 'table ip docker { chain mine { accept; }; }\ntable ip6 nat { }\n');
   const before = await run('nft', ['list', 'ruleset']);
-  await plane.apply([
-    testRule(service, 1, [{ ip: addresses.podA, port: 80 }]),
-    testRule('fd00::1', 1, [{ ip: 'fd00::2', port: 80 }]),
-  ]);
+  await plane.apply([testRule(service, 1, [target(addresses.podA, 80)]), testRule('fd00::1', 1, [target('fd00::2', 80)])]);
   assert.equal((await run('nft', ['list', 'tables'])).match(/flotilla-services/g)?.length, 2, 'one a family');
   await removeTables([servicesTable], run);
   assert.equal(await run('nft', ['list', 'ruleset']), before);
@@ -129,4 +132,46 @@ test('a host without a default route reaches Services too', { skip }, async (t) 
   await assert.rejects(host.ask(service, 1), { code: 'ENETUNREACH' });
   await new RouteTable(run, silentLogger).makeTranslatable(parseIpv4Range('10.96.0.0/16')!);
   assert.equal(await host.ask(service, 1), 'hello');
+});
+
+test('a client has the same affinity on all addresses of a Service port', { skip }, async (t) => {
+  const { plane, podA, podB } = await start(t);
+  const targets = await Promise.all([...'abcdefgh'].map((answer) => podA.serve(addresses.podA, answer)));
+  const shared = { affinityMs: 60_000, clusterAddress: target(service, 1) };
+  const nodePorts = [30_001, 30_002, 30_003, 30_004];
+  const rules = nodePorts.map((port) => testRule(addresses.host, port, targets, { ...shared, kind: 'nodePort' }));
+  await plane.apply([testRule(service, 1, targets, shared), ...rules]);
+  const first = await podB.ask(service, 1);
+  for (const port of nodePorts) assert.equal(await podB.ask(addresses.host, port), first);
+  assert.deepEqual(await plane.apply([]), []);
+});
+
+test('cluster IPs of additional ServiceCIDRs reject other ports and masquerade clients that are not pods', {
+  skip,
+}, async (t) => {
+  const { plane, podB, neighbour, runInNeighbour } = await start(t);
+  await runInNeighbour('ip', ['route', 'add', '10.97.0.0/16', 'via', addresses.host]);
+  await plane.apply([testRule('10.97.0.10', 1, [await neighbour.serve(addresses.farPod, 'CLIENT')])]);
+  assert.equal(await podB.ask('10.97.0.10', 1), addresses.podB);
+  assert.equal(await neighbour.ask('10.97.0.10', 1), addresses.host);
+  await assert.rejects(podB.ask('10.97.0.10', 2), { code: 'ECONNREFUSED' });
+});
+
+test('without a cluster CIDR, pods keep their source address', { skip }, async (t) => {
+  const { openPlane, podB, neighbour } = await start(t);
+  const plane = openPlane({ podRange: undefined, serviceRange: subnetOf('10.96.0.0/16') });
+  await plane.apply([testRule(service, 1, [await neighbour.serve(addresses.farPod, 'CLIENT')])]);
+  assert.equal(await podB.ask(service, 1), addresses.podB);
+});
+
+test('IPv6 pods are exempt from externalTrafficPolicy Local', { skip }, async (t) => {
+  const { plane, podB, neighbour } = await start(t);
+  const insideTargets = [await neighbour.serve(addresses6.farPod, 'far')];
+  await plane.apply([
+    testRule(addresses6.host, 30_001, [], { kind: 'nodePort', masquerade: 'host', refusal: 'drop', insideTargets }),
+  ]);
+  await eventually(
+    'the pod reaches the endpoint',
+    async () => (await podB.ask(addresses6.host, 30_001).catch(() => '')) === 'far',
+  );
 });

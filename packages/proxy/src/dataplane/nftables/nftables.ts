@@ -1,10 +1,11 @@
+import { type Subnet, safe } from '@flotilla/base';
 import type { Contents } from '../../kernel-table/contents.js';
 import { KernelTable, type KernelTableDeps } from '../../kernel-table/kernel-table.js';
-import { familyWords, type IpFamily, ipFamily, isLoopback } from '../../plan/ip-address.js';
+import { familyOf, familyWords, type IpFamily, isLoopback } from '../../plan/ip-address.js';
 import { type Rule, ruleKey } from '../../plan/rule.js';
 import type { DataPlane, RuleFailure } from '../data-plane.js';
 import { setFlowTimeouts } from './flow-timeouts.js';
-import { ruleContents } from './rule-contents.js';
+import { ruleContents, sharedContents } from './rule-contents.js';
 import { renderServicesTable, type ServicesTableOptions, servicesTable } from './services-table.js';
 import { StaleFlows } from './stale-flows.js';
 
@@ -13,12 +14,17 @@ export interface NftablesDeps extends KernelTableDeps {
   readonly loopback: DataPlane;
 }
 
+export interface NftablesOptions extends ServicesTableOptions {
+  readonly podRange6?: Subnet | undefined;
+}
+
 /** Where a rule belongs, and as what. */
 interface Place {
   readonly family: IpFamily;
   readonly key: string;
   /** Undefined: the kernel cannot do it. */
   readonly contents: Contents | undefined;
+  readonly shared: ReturnType<typeof sharedContents>;
 }
 
 /** The kernel translates addresses: nothing of the traffic passes through this process, and none of it ends with this process. */
@@ -26,14 +32,14 @@ export class NftablesDataPlane implements DataPlane {
   readonly name = 'nftables';
   readonly servesServiceRange = true;
   readonly #deps: NftablesDeps;
-  readonly #options: ServicesTableOptions;
+  readonly #options: NftablesOptions;
   readonly #tables = new Map<IpFamily, KernelTable>();
   /** The planner hands out the same rule until it changes. */
   readonly #places = new WeakMap<Rule, Place>();
   readonly #staleFlows: StaleFlows;
   #timeoutsSet: Promise<void> | undefined;
 
-  constructor(options: ServicesTableOptions, deps: NftablesDeps) {
+  constructor(options: NftablesOptions, deps: NftablesDeps) {
     this.#options = options;
     this.#deps = deps;
     this.#staleFlows = new StaleFlows(deps);
@@ -45,19 +51,31 @@ export class NftablesDataPlane implements DataPlane {
     const served: Rule[] = [];
     const loopback: Rule[] = [];
     for (const rule of rules) {
-      const { family, key, contents } = this.#place(rule);
+      const { family, key, contents, shared } = this.#place(rule);
       if (contents === undefined) loopback.push({ ...rule, targets: rule.insideTargets });
       else {
         wanted[family].set(key, contents);
+        for (const [owner, part] of shared) wanted[family].set(owner, part);
         served.push(rule);
       }
     }
     if (wanted.IPv6.size > 0) this.#table('IPv6');
-    for (const [family, table] of this.#tables) await table.apply(wanted[family]);
+    const failures: RuleFailure[] = [];
+    for (const [family, table] of this.#tables) {
+      const errors = await table.apply(wanted[family]).catch((error: unknown) => {
+        // A kernel without IPv6 must still serve IPv4.
+        if (family === 'IPv4' || !(error instanceof Error)) throw error;
+        return new Map(Array.from(wanted[family].keys(), (key) => [key, error]));
+      });
+      for (const rule of errors.size === 0 ? [] : served) {
+        const error = errors.get(this.#place(rule).key);
+        if (error !== undefined) failures.push({ rule, error });
+      }
+    }
     this.#timeoutsSet ??= setFlowTimeouts(this.#deps.run, this.#deps.log);
     await this.#timeoutsSet;
     await this.#staleFlows.end(served, this.#deps.flushes?.());
-    return this.#deps.loopback.apply(loopback);
+    return [...failures, ...(await this.#deps.loopback.apply(loopback))];
   }
 
   close(): Promise<void> {
@@ -67,9 +85,9 @@ export class NftablesDataPlane implements DataPlane {
   #place(rule: Rule): Place {
     let place = this.#places.get(rule);
     if (place === undefined) {
-      const family = ipFamily(rule.address) ?? 'IPv4';
-      const contents = isLoopback(rule.address) ? undefined : ruleContents(rule, familyWords[family].table);
-      place = { family, key: ruleKey(rule), contents };
+      const family = familyOf(rule.address);
+      const contents = isLoopback(rule.address) ? undefined : ruleContents(rule);
+      place = { family, key: ruleKey(rule), contents, shared: sharedContents(rule, this.#options.serviceRange) };
       this.#places.set(rule, place);
     }
     return place;
@@ -78,11 +96,10 @@ export class NftablesDataPlane implements DataPlane {
   #table(family: IpFamily): KernelTable {
     let table = this.#tables.get(family);
     if (table === undefined) {
-      const name = `${familyWords[family].table} ${servicesTable}`;
-      // The ranges that this process is told are IPv4 so far.
+      const name = safe`${familyWords[family].table} ${servicesTable}`;
       const empty = renderServicesTable(
         family,
-        family === 'IPv4' ? this.#options : { podRange: undefined, serviceRange: undefined },
+        family === 'IPv4' ? this.#options : { podRange: this.#options.podRange6, serviceRange: undefined },
       );
       table = new KernelTable({ ...this.#deps, name, empty });
       this.#tables.set(family, table);

@@ -1,14 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { safe, subnetOf } from '@flotilla/base';
 import { nothing, renderChanges } from '../../kernel-table/contents.js';
 import type { Rule } from '../../plan/rule.js';
 import { testRule } from '../../testing/data-plane-contract.js';
+import { target } from '../../testing/sockets.js';
 import { ruleContents } from './rule-contents.js';
+import { affinitySets } from './session-affinity.js';
 
-const a = { ip: '10.244.1.2', port: 8080 };
-const b = { ip: '10.244.2.2', port: 8080 };
+const a = target('10.244.1.2', 8080);
+const b = target('10.244.2.2', 8080);
 const rule = (targets: readonly (typeof a)[], more: Partial<Rule> = {}) => testRule('10.96.0.10', 80, targets, more);
-const contents = (given: Rule) => ruleContents(given, given.address.includes(':') ? 'ip6' : 'ip');
+const contents = (given: Rule) => ({ ...ruleContents(given), sets: affinitySets(given) });
 
 const golden: Record<string, { rule: Rule; commands: string }> = {
   'a Service with two endpoints, one of them on this node': {
@@ -38,7 +41,11 @@ const golden: Record<string, { rule: Rule; commands: string }> = {
       add element T masqueraded { 10.96.0.10 . tcp . 80 : goto masquerade-host }`,
   },
   'a load balancer for some clients, over SCTP': {
-    rule: rule([a], { protocol: 'SCTP', masquerade: 'everybody', sourceRanges: ['10.1.0.0/16', '10.9.9.9/8', '192.0.2.0/24'] }),
+    rule: rule([a], {
+      protocol: 'SCTP',
+      masquerade: 'everybody',
+      sourceRanges: ['10.1.0.0/16', '10.9.9.9/8', '192.0.2.0/24'].map(subnetOf),
+    }),
     commands: `
       add chain T pick-sctp-1
       flush chain T pick-sctp-1
@@ -50,13 +57,13 @@ const golden: Record<string, { rule: Rule; commands: string }> = {
       add element T admitted-sctp { 10.96.0.10 . 80 . 10.0.0.0/8, 10.96.0.10 . 80 . 192.0.2.0/24 }`,
   },
   'source ranges of the other family alone admit nobody': {
-    rule: rule([], { sourceRanges: ['fd00::/64'] }),
+    rule: rule([], { sourceRanges: [subnetOf('fd00::/64')] }),
     commands: `
       add element T refused { 10.96.0.10 . tcp . 80 : goto refuse }
       add element T guarded { 10.96.0.10 . tcp . 80 }`,
   },
   'session affinity, over IPv6': {
-    rule: testRule('fd00::a', 53, [{ ip: 'fd00:1::2', port: 5353 }], { protocol: 'UDP', affinityMs: 10_800_000 }),
+    rule: testRule('fd00::a', 53, [target('fd00:1::2', 5353)], { protocol: 'UDP', affinityMs: 10_800_000 }),
     commands: `
       add set T sticky/10800/udp/fd00..a/53/fd00.1..2/5353 { type ipv6_addr; flags dynamic,timeout; timeout 10800s; size 65536; }
       add chain T sticky/10800/udp/fd00..a/53
@@ -75,13 +82,13 @@ const lines = (text: string) => text.trim().split(/\n\s*/);
 
 for (const [title, { rule: given, commands }] of Object.entries(golden)) {
   test(`commands: ${title}`, () => {
-    assert.deepEqual(renderChanges('T', [{ before: nothing, after: contents(given) }]), lines(commands));
+    assert.deepEqual(renderChanges(safe`T`, [{ before: nothing, after: contents(given) }]), lines(commands));
   });
 }
 
 test('one changed endpoint is one changed element', () => {
-  const change = { before: contents(rule([a, b])), after: contents(rule([a, { ...b, ip: '10.244.2.3' }])) };
-  assert.deepEqual(renderChanges('T', [change]), [
+  const change = { before: contents(rule([a, b])), after: contents(rule([a, target('10.244.2.3', 8080)])) };
+  assert.deepEqual(renderChanges(safe`T`, [change]), [
     'delete element T endpoints-tcp { 10.96.0.10 . 80 . 1 }',
     'add element T endpoints-tcp { 10.96.0.10 . 80 . 1 : 10.244.2.3 . 8080 }',
   ]);
@@ -89,12 +96,12 @@ test('one changed endpoint is one changed element', () => {
 
 test('what goes is taken back, but for the chains that others share', () => {
   const plain = { before: contents(rule([a])), after: nothing };
-  assert.deepEqual(renderChanges('T', [plain]), [
+  assert.deepEqual(renderChanges(safe`T`, [plain]), [
     'delete element T services { 10.96.0.10 . tcp . 80 }',
     'delete element T endpoints-tcp { 10.96.0.10 . 80 . 0 }',
   ]);
   const sticky = { before: contents(rule([a], { affinityMs: 1_000 })), after: nothing };
-  assert.deepEqual(renderChanges('T', [sticky]), [
+  assert.deepEqual(renderChanges(safe`T`, [sticky]), [
     'flush chain T sticky/1/tcp/10.96.0.10/80',
     'flush chain T sticky/1/tcp/10.96.0.10/80/10.244.1.2/8080',
     'delete element T services { 10.96.0.10 . tcp . 80 }',

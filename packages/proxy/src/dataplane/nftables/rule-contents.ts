@@ -1,61 +1,72 @@
+import { type SafeText, type Subnet, safe, safeInteger } from '@flotilla/base';
 import { type Contents, type Element, nothing } from '../../kernel-table/contents.js';
-import { widestRanges } from '../../plan/ip-address.js';
-import type { Rule, Target } from '../../plan/rule.js';
+import { familyOf, familyWords, isInCidr, widestRanges } from '../../plan/ip-address.js';
+import { protocolWords, type Rule, type Target } from '../../plan/rule.js';
 import { insideSlot } from './services-table.js';
-import { stickyContents } from './session-affinity.js';
+import { affinitySets, stickyContents } from './session-affinity.js';
 
-/**
- * What a rule is in the table of Services. Golden examples are in the test.
- * @param ip the family's word: `ip` or `ip6`
- */
-export function ruleContents(rule: Rule, ip: string): Contents {
+/** What a rule is in the table of Services. Golden examples are in the test. */
+export function ruleContents(rule: Rule): Contents {
   const key = frontendKey(rule);
   const inside = rule.insideTargets === rule.targets || sameTargets(rule.insideTargets, rule.targets) ? [] : rule.insideTargets;
   const answered =
     rule.affinityMs === undefined
-      ? [pick(rule, 'services', rule.targets, ip), pick(rule, 'services-inside', inside, ip)]
-      : [stickyContents(rule, key, ip, inside)];
+      ? [pick(rule, 'services', rule.targets), pick(rule, 'services-inside', inside)]
+      : [stickyContents(rule, key, inside)];
   const elements: Element[] = [];
-  if (rule.targets.length === 0) elements.push({ set: 'refused', key, value: refusal(rule, inside) });
-  if (rule.masquerade === 'everybody') elements.push({ set: 'masqueraded', key, value: 'goto masquerade-all' });
-  if (rule.masquerade === 'host') elements.push({ set: 'masqueraded', key, value: 'goto masquerade-host' });
-  if (rule.sourceRanges.length > 0) elements.push({ set: 'guarded', key });
-  for (const range of widestRanges(rule.sourceRanges, ip === 'ip' ? 'IPv4' : 'IPv6'))
-    elements.push({ set: `admitted-${rule.protocol.toLowerCase()}`, key: `${rule.address} . ${rule.port} . ${range}` });
-  for (const pod of rule.ownPods) elements.push({ set: 'hairpins', key: `${key} . ${pod} . ${pod}` });
+  if (rule.targets.length === 0) elements.push({ set: safe`refused`, key, value: refusal(rule, inside) });
+  if (rule.masquerade === 'everybody') elements.push({ set: safe`masqueraded`, key, value: safe`goto masquerade-all` });
+  if (rule.masquerade === 'host') elements.push({ set: safe`masqueraded`, key, value: safe`goto masquerade-host` });
+  if (rule.sourceRanges !== undefined) elements.push({ set: safe`guarded`, key });
+  for (const range of widestRanges(rule.sourceRanges ?? [], familyOf(rule.address)))
+    elements.push({ set: safe`admitted-${protocolWords[rule.protocol]}`, key: safe`${rule.address} . ${rule.port} . ${range}` });
+  for (const pod of rule.ownPods) elements.push({ set: safe`hairpins`, key: safe`${key} . ${pod} . ${pod}` });
   return {
     elements: [...answered.flatMap((part) => part.elements), ...elements],
     chains: answered.flatMap((part) => part.chains),
-    sets: answered.flatMap((part) => part.sets),
+    sets: [],
+    fallback: nothing,
   };
 }
 
-/** `10.96.0.17 . tcp . 80` */
-function frontendKey({ address, protocol, port }: Rule): string {
-  return `${address} . ${protocol.toLowerCase()} . ${port}`;
+/**
+ * What a rule needs in the table that other rules of its Service need too, by owner.
+ * @param serviceRange the table treats its addresses as cluster IPs; those of additional ServiceCIDRs are listed one by one
+ */
+export function sharedContents(rule: Rule, serviceRange: Subnet | undefined): readonly (readonly [string, Contents])[] {
+  const sets = affinitySets(rule).map((set) => [set.name, { ...nothing, sets: [set] }] as const);
+  if (rule.kind !== 'clusterIP' || (serviceRange !== undefined && isInCidr(rule.address, serviceRange))) return sets;
+  return [...sets, [`cluster IP ${rule.address}`, { ...nothing, elements: [{ set: safe`cluster-ips`, key: rule.address }] }]];
 }
 
-function refusal({ refusal: verdict }: Rule, inside: readonly Target[]): string {
-  if (verdict === 'reject') return 'goto refuse';
-  return inside.length > 0 ? 'goto drop-outsiders' : 'drop';
+/** `10.96.0.17 . tcp . 80` */
+function frontendKey({ address, protocol, port }: Rule): SafeText {
+  return safe`${address} . ${protocolWords[protocol]} . ${port}`;
+}
+
+function refusal({ refusal: verdict }: Rule, inside: readonly Target[]): SafeText {
+  if (verdict === 'reject') return safe`goto refuse`;
+  return inside.length > 0 ? safe`goto drop-outsiders` : safe`drop`;
 }
 
 /** Numbers the targets; the chain that all rules with as many targets share draws a number. */
-function pick(rule: Rule, map: 'services' | 'services-inside', targets: readonly Target[], ip: string): Contents {
+function pick(rule: Rule, map: 'services' | 'services-inside', targets: readonly Target[]): Contents {
   if (targets.length === 0) return nothing;
-  const protocol = rule.protocol.toLowerCase();
+  const ip = familyWords[familyOf(rule.address)].table;
+  const protocol = protocolWords[rule.protocol];
   const first = map === 'services' ? 0 : insideSlot;
-  const name = `pick-${protocol}${first === 0 ? '' : '-inside'}-${targets.length}`;
-  const draw = `numgen random mod ${targets.length}${first === 0 ? '' : ` offset ${first}`}`;
-  const set = `endpoints-${protocol}`;
+  const count = safeInteger(targets.length);
+  const name = safe`pick-${protocol}${first === 0 ? '' : '-inside'}-${count}`;
+  const draw = safe`numgen random mod ${count}${first === 0 ? '' : safe` offset ${safeInteger(first)}`}`;
+  const set = safe`endpoints-${protocol}`;
   const slots = targets.map(({ ip: address, port }, i) => ({
     set,
-    key: `${rule.address} . ${rule.port} . ${first + i}`,
-    value: `${address} . ${port}`,
+    key: safe`${rule.address} . ${rule.port} . ${safeInteger(first + i)}`,
+    value: safe`${address} . ${port}`,
   }));
   return {
-    elements: [{ set: map, key: frontendKey(rule), value: `goto ${name}` }, ...slots],
-    chains: [{ name, rules: [`dnat ${ip} to ${ip} daddr . ${protocol} dport . ${draw} map @${set}`], shared: true }],
+    elements: [{ set: safe`${map}`, key: frontendKey(rule), value: safe`goto ${name}` }, ...slots],
+    chains: [{ name, rules: [safe`dnat ${ip} to ${ip} daddr . ${protocol} dport . ${draw} map @${set}`], shared: true }],
     sets: [],
   };
 }

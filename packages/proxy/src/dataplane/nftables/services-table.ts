@@ -1,3 +1,4 @@
+import { joinSafe, type SafeText, type Subnet, safe } from '@flotilla/base';
 import { canaryChain } from '@flotilla/process';
 import { familyWords, type IpFamily } from '../../plan/ip-address.js';
 
@@ -13,8 +14,8 @@ export const insideSlot = 65_536;
 
 export interface ServicesTableOptions {
   /** Without it, nobody but the host itself counts as inside the cluster. */
-  readonly podRange: string | undefined;
-  readonly serviceRange: string | undefined;
+  readonly podRange: Subnet | undefined;
+  readonly serviceRange: Subnet | undefined;
 }
 
 /**
@@ -24,85 +25,91 @@ export interface ServicesTableOptions {
  *     services       10.96.0.17 . tcp . 80   → goto pick-tcp-3     (has three targets)
  *     endpoints-tcp  10.96.0.17 . 80 . 1     → 10.244.1.3 . 8080
  */
-export function renderServicesTable(family: IpFamily, { podRange, serviceRange }: ServicesTableOptions): string {
+export function renderServicesTable(family: IpFamily, { podRange, serviceRange }: ServicesTableOptions): SafeText {
   const { table: ip, address } = familyWords[family];
-  const frontend = `${address} . inet_proto . inet_service`;
-  const destination = `${ip} daddr . meta l4proto . th dport`;
+  const frontend = safe`${address} . inet_proto . inet_service`;
+  const destination = safe`${ip} daddr . meta l4proto . th dport`;
   // nft knows what a port is only after the protocol.
-  const original = `meta l4proto { tcp, udp, sctp } ct original ${ip} daddr . meta l4proto . ct original proto-dst`;
-  const ifRange = (range: string | undefined, line: string) => (range === undefined ? [] : [line]);
+  const original = safe`meta l4proto { tcp, udp, sctp } ct original ${ip} daddr . meta l4proto . ct original proto-dst`;
+  const ifRange = (range: Subnet | undefined, line: (range: Subnet) => SafeText) => (range === undefined ? [] : [line(range)]);
   const lines = [
-    `table ${ip} ${servicesTable} {`,
-    'comment "Services, by flotilla proxy"',
-    canaryChain,
-    `map services { type ${frontend} : verdict; }`,
-    `map services-inside { type ${frontend} : verdict; }`,
+    safe`table ${ip} ${servicesTable} {`,
+    safe`comment "Services, by flotilla proxy"`,
+    safe`${canaryChain}`,
+    safe`map services { type ${frontend} : verdict; }`,
+    safe`map services-inside { type ${frontend} : verdict; }`,
     // One a protocol: nft understands no maps to a port of any.
     ...protocols.map((protocol) => {
-      const target = `${ip} daddr . ${protocol} dport`;
-      return `map endpoints-${protocol} { typeof ${target} . numgen random mod 65536 : ${target}; }`;
+      const target = safe`${ip} daddr . ${protocol} dport`;
+      return safe`map endpoints-${protocol} { typeof ${target} . numgen random mod 65536 : ${target}; }`;
     }),
-    `map refused { type ${frontend} : verdict; }`,
-    `map masqueraded { type ${frontend} : verdict; }`,
-    `set guarded { type ${frontend}; }`,
+    safe`map refused { type ${frontend} : verdict; }`,
+    safe`map masqueraded { type ${frontend} : verdict; }`,
+    safe`set guarded { type ${frontend}; }`,
     // One per protocol. For `meta l4proto` in the key of an interval set, nft 1.0.6 emits a byte swap of a single byte, which current kernels
     // reject. `ip6 nexthdr` is no substitute: it stops at the first extension header.
-    ...protocols.map((protocol) => `set admitted-${protocol} { type ${address} . inet_service . ${address}; flags interval; }`),
-    `set hairpins { type ${frontend} . ${address} . ${address}; }`,
+    ...protocols.map(
+      (protocol) => safe`set admitted-${protocol} { type ${address} . inet_service . ${address}; flags interval; }`,
+    ),
+    safe`set cluster-ips { type ${address}; }`,
+    safe`set hairpins { type ${frontend} . ${address} . ${address}; }`,
 
     // Who is not answered. Before translation, while the destination is still the Service's.
-    'chain refuse { reject; }',
-    'chain drop-outsiders {',
-    'fib saddr type local return',
-    ...ifRange(podRange, `${ip} saddr ${podRange} return`),
-    'drop',
-    '}',
-    'chain source-ranges {',
-    ...protocols.map((protocol) => `${ip} daddr . ${protocol} dport . ${ip} saddr @admitted-${protocol} return`),
-    'drop',
-    '}',
-    'chain admission {',
-    `${destination} @guarded jump source-ranges`,
-    `${destination} vmap @refused`,
-    '}',
-    'chain admission-prerouting { type filter hook prerouting priority -110; ct state new jump admission; }',
-    'chain admission-output { type filter hook output priority -110; ct state new jump admission; }',
+    safe`chain refuse { reject; }`,
+    safe`chain drop-outsiders {`,
+    safe`fib saddr type local return`,
+    ...ifRange(podRange, (pods) => safe`${ip} saddr ${pods} return`),
+    safe`drop`,
+    safe`}`,
+    safe`chain source-ranges {`,
+    ...protocols.map((protocol) => safe`${ip} daddr . ${protocol} dport . ${ip} saddr @admitted-${protocol} return`),
+    safe`drop`,
+    safe`}`,
+    safe`chain admission {`,
+    safe`${destination} @guarded jump source-ranges`,
+    safe`${destination} vmap @refused`,
+    safe`}`,
+    safe`chain admission-prerouting { type filter hook prerouting priority -110; ct state new jump admission; }`,
+    safe`chain admission-output { type filter hook output priority -110; ct state new jump admission; }`,
 
     // Who answers.
-    'chain prerouting {',
-    'type nat hook prerouting priority -100;',
-    ...ifRange(podRange, `${ip} saddr ${podRange} ${destination} vmap @services-inside`),
-    `${destination} vmap @services`,
-    '}',
-    'chain output {',
-    'type nat hook output priority -100;',
-    `${destination} vmap @services-inside`,
-    `${destination} vmap @services`,
-    '}',
+    safe`chain prerouting {`,
+    safe`type nat hook prerouting priority -100;`,
+    ...ifRange(podRange, (pods) => safe`${ip} saddr ${pods} ${destination} vmap @services-inside`),
+    safe`${destination} vmap @services`,
+    safe`}`,
+    safe`chain output {`,
+    safe`type nat hook output priority -100;`,
+    safe`${destination} vmap @services-inside`,
+    safe`${destination} vmap @services`,
+    safe`}`,
 
-    // Service addresses that were not translated belong to nobody.
-    ...ifRange(
-      serviceRange,
-      `chain unknown-forward { type filter hook forward priority 0; ${ip} daddr ${serviceRange} reject; }
-chain unknown-output { type filter hook output priority 0; ${ip} daddr ${serviceRange} reject; }`,
-    ),
+    // Cluster IPs that were not translated have no such port, or belong to no Service.
+    safe`chain unknown {`,
+    safe`${ip} daddr @cluster-ips reject`,
+    ...ifRange(serviceRange, (services) => safe`${ip} daddr ${services} reject`),
+    safe`}`,
+    safe`chain unknown-forward { type filter hook forward priority 0; jump unknown; }`,
+    safe`chain unknown-output { type filter hook output priority 0; jump unknown; }`,
 
     // Whom the target sees. Answers have to come back through this host wherever the target could also reach the client directly.
-    'chain masquerade-all { masquerade fully-random; }',
-    'chain masquerade-host { fib saddr type local masquerade fully-random; }',
-    'chain postrouting {',
-    'type nat hook postrouting priority 100;',
-    'ct status & dnat == 0 return',
-    `${original} . ${ip} saddr . ${ip} daddr @hairpins goto masquerade-all`,
+    safe`chain masquerade-all { masquerade fully-random; }`,
+    safe`chain masquerade-host { fib saddr type local masquerade fully-random; }`,
+    // Without the pod CIDR, any client but the host may be a pod, whose address a network plugin needs for its policies.
+    podRange === undefined
+      ? safe`chain masquerade-non-pods { goto masquerade-host; }`
+      : safe`chain masquerade-non-pods { ${ip} saddr != ${podRange} goto masquerade-all; }`,
+    safe`chain postrouting {`,
+    safe`type nat hook postrouting priority 100;`,
+    safe`ct status & dnat == 0 return`,
+    safe`${original} . ${ip} saddr . ${ip} daddr @hairpins goto masquerade-all`,
     // The kubelet's own runtime gives each pod a link that leads to this host alone: such pods may see everybody.
-    `oifname "${podLinks}" return`,
-    `${original} vmap @masqueraded`,
-    ...ifRange(
-      serviceRange,
-      `ct original ${ip} daddr ${serviceRange}${podRange === undefined ? '' : ` ${ip} saddr != ${podRange}`} goto masquerade-all`,
-    ),
-    '}',
-    '}',
+    safe`oifname "${podLinks}" return`,
+    safe`${original} vmap @masqueraded`,
+    safe`ct original ${ip} daddr @cluster-ips goto masquerade-non-pods`,
+    ...ifRange(serviceRange, (services) => safe`ct original ${ip} daddr ${services} goto masquerade-non-pods`),
+    safe`}`,
+    safe`}`,
   ];
-  return lines.join('\n');
+  return joinSafe(lines, '\n');
 }

@@ -1,45 +1,70 @@
-import { type Chain, type Contents, chainName, type Element, type OwnSet } from '../../kernel-table/contents.js';
-import { familyWords } from '../../plan/ip-address.js';
-import { type Rule, type Target, targetKey } from '../../plan/rule.js';
+import { joinSafe, type SafeText, safe, safeInteger, safeName } from '@flotilla/base';
+import type { Chain, Contents, Element, OwnSet } from '../../kernel-table/contents.js';
+import { familyOf, familyWords } from '../../plan/ip-address.js';
+import { protocolWords, type Rule, type Target, targetKey } from '../../plan/rule.js';
 
 /**
- * Session affinity: each target has a set of the clients that it served, which the kernel fills and empties by itself, and a chain
- * that keeps it. A set lives as long as its target, whatever becomes of the others.
- * @param inside targets for clients inside the cluster, when they are others
+ * Each target has a set of the clients that it served, which the kernel fills and expires. All addresses of a Service port share it, and it
+ * lives as long as its target.
  */
-export function stickyContents(rule: Rule, key: string, ip: string, inside: readonly Target[]): Contents {
-  const seconds = Math.ceil((rule.affinityMs ?? 0) / 1_000);
-  // The time is part of the name, since a set's own cannot be changed.
-  const name = `sticky/${seconds}/${chainName(`${rule.protocol.toLowerCase()}/${rule.address}`)}/${rule.port}`;
-  const targets = new Map([...rule.targets, ...inside].map((target) => [targetKey(target), target]));
-  const nameOf = (target: Target) => `${name}/${chainName(target.ip)}/${target.port}`;
-  const address = ip === 'ip' ? familyWords.IPv4.address : familyWords.IPv6.address;
+export function affinitySets(rule: Rule): readonly OwnSet[] {
+  if (rule.affinityMs === undefined) return [];
+  const { address } = familyWords[familyOf(rule.address)];
+  const declaration = safe`type ${address}; flags dynamic,timeout; timeout ${secondsOf(rule)}s; size 65536;`;
+  return allTargets(rule).map((target) => ({ name: setName(rule, target), declaration }));
+}
+
+/**
+ * The chains that consult and update the `affinitySets`.
+ * @param inside targets for clients inside the cluster, if they differ
+ */
+export function stickyContents(rule: Rule, key: SafeText, inside: readonly Target[]): Contents {
+  const ip = familyWords[familyOf(rule.address)].table;
+  const name = prefixOf(rule, { ip: rule.address, port: rule.port });
+  const chainOf = (target: Target) => safe`${name}/${safeName(target.ip)}/${target.port}`;
   const elements: Element[] = [];
   const chains: Chain[] = [];
   for (const [map, chain, list] of [
-    ['services', name, rule.targets],
-    ['services-inside', `${name}/inside`, inside],
+    [safe`services`, name, rule.targets],
+    [safe`services-inside`, safe`${name}/inside`, inside],
   ] as const) {
     if (list.length === 0) continue;
-    elements.push({ set: map, key, value: `goto ${chain}` });
-    const draw = list.map((target, i) => `${i} : goto ${nameOf(target)}`).join(', ');
+    elements.push({ set: map, key, value: safe`goto ${chain}` });
+    const draw = list.map((target, i) => safe`${safeInteger(i)} : goto ${chainOf(target)}`);
     chains.push({
       name: chain,
       rules: [
-        ...list.map((target) => `${ip} saddr @${nameOf(target)} goto ${nameOf(target)}`),
-        `numgen random mod ${list.length} vmap { ${draw} }`,
+        ...list.map((target) => safe`${ip} saddr @${setName(rule, target)} goto ${chainOf(target)}`),
+        safe`numgen random mod ${safeInteger(list.length)} vmap { ${joinSafe(draw, ', ')} }`,
       ],
     });
   }
-  const sets: OwnSet[] = [];
-  for (const target of targets.values()) {
-    const own = nameOf(target);
-    const to = target.ip.includes(':') ? `[${target.ip}]:${target.port}` : `${target.ip}:${target.port}`;
-    sets.push({ name: own, declaration: `type ${address}; flags dynamic,timeout; timeout ${seconds}s; size 65536;` });
+  for (const target of allTargets(rule)) {
+    const to = ip === 'ip6' ? safe`[${target.ip}]:${target.port}` : safe`${target.ip}:${target.port}`;
     chains.push({
-      name: own,
-      rules: [`update @${own} { ${ip} saddr }`, `meta l4proto ${rule.protocol.toLowerCase()} dnat to ${to}`],
+      name: chainOf(target),
+      rules: [
+        safe`update @${setName(rule, target)} { ${ip} saddr }`,
+        safe`meta l4proto ${protocolWords[rule.protocol]} dnat to ${to}`,
+      ],
     });
   }
-  return { elements, chains, sets };
+  return { elements, chains, sets: [] };
+}
+
+function allTargets({ targets, insideTargets }: Rule): readonly Target[] {
+  return [...new Map([...targets, ...insideTargets].map((target) => [targetKey(target), target])).values()];
+}
+
+function setName(rule: Rule, target: Target): SafeText {
+  return safe`${prefixOf(rule, rule.clusterAddress)}/${safeName(target.ip)}/${target.port}`;
+}
+
+/** The timeout is part of the name, because that of an existing set cannot be changed. */
+function prefixOf(rule: Rule, { ip, port }: Target): SafeText {
+  return safe`sticky/${secondsOf(rule)}/${protocolWords[rule.protocol]}/${safeName(ip)}/${port}`;
+}
+
+function secondsOf({ affinityMs = 0 }: Rule): SafeText {
+  return safeInteger(Math.max(1, Math.ceil(affinityMs / 1_000)));
 }

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { silentLogger } from '@flotilla/base';
+import { CommandError } from '../../command.js';
 import { testRule } from '../../testing/data-plane-contract.js';
-import { parseFlows, staleFlows } from './stale-flows.js';
+import { target } from '../../testing/sockets.js';
+import { parseFlows, StaleFlows, staleFlows } from './stale-flows.js';
 
 const listed = `udp      17 28 src=10.244.1.3 dst=10.96.0.10 sport=4000 dport=53 src=10.244.1.2 dst=10.244.1.3 sport=5353 dport=4000 mark=0 use=1
 udp      17 119 src=10.244.1.3 dst=10.96.0.10 sport=4001 dport=53 src=10.244.1.9 dst=10.244.1.3 sport=5353 dport=4001 [ASSURED] mark=0 use=1
@@ -11,14 +14,37 @@ udp      17 9 src=192.0.2.7 dst=192.0.2.1 sport=4002 dport=123 src=192.0.2.1 dst
 `;
 
 test('flows to endpoints that are gone are stale, each once, and so are those from before there was a Service', () => {
-  const targets = [{ ip: '10.244.1.2', port: 5353 }];
+  const targets = [target('10.244.1.2', 5353)];
   const rules = [
     testRule('10.96.0.10', 53, targets, { protocol: 'UDP' }),
     testRule('192.0.2.1', 30_053, targets, { protocol: 'UDP' }),
     testRule('192.0.2.1', 123, [], { protocol: 'UDP' }),
   ];
   assert.deepEqual(staleFlows(parseFlows(listed), rules), [
-    { address: '10.96.0.10', port: 53, target: { ip: '10.244.1.9', port: 5353 } },
-    { address: '192.0.2.1', port: 30_053, target: { ip: '192.0.2.1', port: 30_053 } },
+    { address: '10.96.0.10', port: 53, target: target('10.244.1.9', 5353) },
+    { address: '192.0.2.1', port: 30_053, target: target('192.0.2.1', 30_053) },
   ]);
+});
+
+test('a flow that expires by itself does not stop the clean-up, and a failed clean-up is repeated', async () => {
+  const ran: string[] = [];
+  const failures = ['conntrack: Operation failed', 'conntrack: 0 flow entries have been deleted.'];
+  const flows = new StaleFlows({
+    log: silentLogger,
+    run: async (_program, args) => {
+      ran.push(args.slice(0, 5).join(' '));
+      if (args[0] === '-L') return args.includes('ipv4') ? listed : '';
+      const failure = failures.shift();
+      if (failure !== undefined) throw new CommandError(failure);
+      return '';
+    },
+  });
+  const rules = [
+    testRule('10.96.0.10', 53, [target('10.244.1.2', 5353)], { protocol: 'UDP' }),
+    testRule('192.0.2.1', 30_053, [target('10.244.1.2', 5353)], { protocol: 'UDP' }),
+    testRule('fd00::a', 53, [target('fd00::2', 5353)], { protocol: 'UDP' }),
+  ];
+  for (let sync = 0; sync < 3; sync++) await flows.end(rules);
+  const start = ['-L -f ipv4 -p udp', '-D -p udp --orig-dst 10.96.0.10'];
+  assert.deepEqual(ran, [...start, ...start, '-D -p udp --orig-dst 192.0.2.1', '-L -f ipv6 -p udp']);
 });

@@ -1,11 +1,12 @@
-import type { Logger } from '@flotilla/base';
-import type { RunCommand } from '../../command.js';
+import { errorMessage, type Ip, type Logger, type Port, parseIp, parsePort, safe } from '@flotilla/base';
+import { CommandError, type RunCommand } from '../../command.js';
+import { familyOf } from '../../plan/ip-address.js';
 import { type Rule, ruleKey, type Target, targetKey } from '../../plan/rule.js';
 
 /** A UDP flow as the kernel remembers it: sent to `address:port`, answered by `target`. */
 export interface Flow {
-  readonly address: string;
-  readonly port: number;
+  readonly address: Ip;
+  readonly port: Port;
   readonly target: Target;
 }
 
@@ -25,7 +26,7 @@ export class StaleFlows {
     this.#log = log;
   }
 
-  /** Ends the flows to endpoints that these rules do not know. @param flushes see `KernelTableDeps`: a flush leaves untranslated flows */
+  /** Ends the flows to endpoints that no longer serve. @param flushes see `KernelTableDeps`: a flush leaves untranslated flows */
   async end(rules: readonly Rule[], flushes = 0): Promise<void> {
     const udp = rules.filter(({ protocol }) => protocol === 'UDP');
     const unchanged =
@@ -34,19 +35,28 @@ export class StaleFlows {
     this.#flushes = flushes;
     if (unchanged || udp.length === 0 || !this.#available) return;
     try {
-      const listed = await this.#run('conntrack', ['-L', '-p', 'udp']);
-      for (const { address, port, target } of staleFlows(parseFlows(listed), udp)) {
-        const question = ['--orig-dst', address, '--orig-port-dst', String(port)];
-        const answer = ['--reply-src', target.ip, '--reply-port-src', String(target.port)];
-        await this.#run('conntrack', ['-D', '-p', 'udp', ...question, ...answer]);
+      for (const family of new Set(udp.map(({ address }) => (familyOf(address) === 'IPv4' ? 'ipv4' : 'ipv6')))) {
+        const listed = await this.#run('conntrack', ['-L', '-f', family, '-p', 'udp']);
+        for (const flow of staleFlows(parseFlows(listed), udp)) await this.#delete(flow);
       }
     } catch (error) {
-      this.#available = !(error instanceof Error && 'missing' in error && error.missing === true);
-      const detail = error instanceof Error ? error.message : String(error);
+      this.#available = !(error instanceof CommandError && error.missing);
+      this.#before = []; // so that the next sync tries again
       this.#log.warn(
-        { detail },
+        { detail: errorMessage(error) },
         'failed to delete conntrack entries, so UDP flows to removed endpoints last until they expire; check that conntrack is installed',
       );
+    }
+  }
+
+  async #delete({ address, port, target }: Flow): Promise<void> {
+    const original = ['--orig-dst', address, '--orig-port-dst', safe`${port}`] as const;
+    const reply = ['--reply-src', target.ip, '--reply-port-src', safe`${target.port}`] as const;
+    try {
+      await this.#run('conntrack', ['-D', '-p', 'udp', ...original, ...reply]);
+    } catch (error) {
+      // conntrack fails if the flow has expired since it was listed.
+      if (!errorMessage(error).includes(' 0 flow entries')) throw error;
     }
   }
 }
@@ -55,23 +65,23 @@ export class StaleFlows {
 export function parseFlows(text: string): readonly Flow[] {
   return text.split('\n').flatMap((line) => {
     const values = (name: string) => [...line.matchAll(new RegExp(` ${name}=(\\S+)`, 'g'))].map((match) => match[1] ?? '');
-    const [address] = values('dst');
-    const [port] = values('dport');
-    const [, ip] = values('src');
-    const [, targetPort] = values('sport');
+    const address = parseIp(values('dst')[0] ?? '');
+    const port = parsePort(Number(values('dport')[0]));
+    const ip = parseIp(values('src')[1] ?? '');
+    const targetPort = parsePort(Number(values('sport')[1]));
     if (address === undefined || port === undefined || ip === undefined || targetPort === undefined) return [];
-    return [{ address, port: Number(port), target: { ip, port: Number(targetPort) } }];
+    return [{ address, port, target: { ip, port: targetPort } }];
   });
 }
 
 /** Each kind of flow once. One that was never translated is stale as soon as there is somebody who answers. */
 export function staleFlows(flows: readonly Flow[], rules: readonly Rule[]): readonly Flow[] {
-  const known = new Map(rules.filter((rule) => rule.known.size > 0).map((rule) => [ruleKey(rule), rule.known]));
+  const serving = new Map(rules.filter((rule) => rule.serving.size > 0).map((rule) => [ruleKey(rule), rule.serving]));
   const stale = new Map<string, Flow>();
   for (const flow of flows) {
     const key = ruleKey({ ...flow, protocol: 'UDP' });
     const target = targetKey(flow.target);
-    if (known.get(key)?.has(target) === false) stale.set(`${key} ${target}`, flow);
+    if (serving.get(key)?.has(target) === false) stale.set(`${key} ${target}`, flow);
   }
   return [...stale.values()];
 }

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ManualClock, seededRandom } from '@flotilla/base';
+import { target } from '../../testing/sockets.js';
 import { TargetPicker } from './endpoint-picker.js';
 
-const targets = [1, 2, 3].map((n) => ({ ip: `10.244.1.${n}`, port: 80 }));
+const targets = [1, 2, 3].map((n) => target(`10.244.1.${n}`, 80));
 const none = new Set<string>();
 
 function picker(affinityMs?: number) {
@@ -40,7 +41,7 @@ test('with affinity a client stays, until it is quiet too long or its target goe
   assert.notDeepEqual(refused, first);
   assert.deepEqual(sticky.pick('a', none), refused, 'moved for good');
   sticky.update(
-    targets.filter((target) => target.ip !== refused.ip),
+    targets.filter(({ ip }) => ip !== refused.ip),
     10_000,
   );
   assert.notDeepEqual(sticky.pick('a', none), refused);

@@ -1,4 +1,4 @@
-import type { Ipv4Range } from '@flotilla/base';
+import { type Ipv4Range, subnetOf } from '@flotilla/base';
 import { claimPort } from '../../limits.js';
 import { firstAddress, isLoopback } from '../../plan/ip-address.js';
 import type { RouteTable } from '../../routes/route-table.js';
@@ -19,7 +19,7 @@ export interface UserspaceDeps extends ClaimDeps, Pick<PortDeps, 'allows'> {
  */
 export async function openUserspace(serviceRange: Ipv4Range, deps: UserspaceDeps, reason?: string): Promise<DataPlane> {
   const host = firstAddress(serviceRange);
-  if (!isLoopback(host)) await deps.routes.makeLocal(serviceRange.text);
+  if (!isLoopback(host)) await deps.routes.makeLocal(subnetOf(serviceRange.text));
   const claim = new RangeClaim({ host, port: claimPort }, deps, deps.onChanged);
   await claim.start();
   return new UserspaceDataPlane({ ...deps, claim, reason });

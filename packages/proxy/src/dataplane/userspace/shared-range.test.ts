@@ -7,6 +7,7 @@ import { systemClock } from '@flotilla/process';
 import type { Rule } from '../../plan/rule.js';
 import { SyncLoop } from '../../sync-loop.js';
 import { testRule } from '../../testing/data-plane-contract.js';
+import { target } from '../../testing/sockets.js';
 import { openUserspace } from './open-userspace.js';
 
 const deps = { clock: systemClock, random: seededRandom(1), log: silentLogger };
@@ -49,9 +50,9 @@ test('of two proxies on one machine one serves the Services, each its own node p
   backend.listen(0, '127.72.2.9');
   await once(backend, 'listening');
   t.after(() => backend.close());
-  const target = { ip: '127.72.2.9', port: (backend.address() as { port: number }).port };
-  const clusterIp = testRule('127.72.2.1', 18_080, [target]);
-  const nodePort = (address: string) => testRule(address, 30_080, [target], { kind: 'nodePort', masquerade: 'everybody' });
+  const pod = target('127.72.2.9', (backend.address() as { port: number }).port);
+  const clusterIp = testRule('127.72.2.1', 18_080, [pod]);
+  const nodePort = (address: string) => testRule(address, 30_080, [pod], { kind: 'nodePort', masquerade: 'everybody' });
 
   const first = await startProxy(t, [clusterIp, nodePort('127.72.2.11')]);
   const second = await startProxy(t, [clusterIp, nodePort('127.72.2.12')]);

@@ -5,6 +5,7 @@ import { type TestContext, test } from 'node:test';
 import { ManualClock, seededRandom, silentLogger } from '@flotilla/base';
 import { udpIdleMs } from '../../limits.js';
 import { testRule } from '../../testing/data-plane-contract.js';
+import { target } from '../../testing/sockets.js';
 import { UdpPort } from './udp-port.js';
 
 async function socketAt(t: TestContext, address: string) {
@@ -18,7 +19,7 @@ async function socketAt(t: TestContext, address: string) {
 test('a client that asked once and then only listens is not forgotten while answers come', async (t) => {
   const [client, server] = await Promise.all(['127.72.3.1', '127.72.3.2'].map((address) => socketAt(t, address)));
   const clock = new ManualClock();
-  const rule = testRule('127.72.3.3', 18_050, [{ ip: '127.72.3.2', port: server!.address().port }], { protocol: 'UDP' });
+  const rule = testRule('127.72.3.3', 18_050, [target('127.72.3.2', server!.address().port)], { protocol: 'UDP' });
   const port = new UdpPort(rule, { clock, random: seededRandom(1), log: silentLogger });
   t.after(() => port.close());
   await port.update(rule);

@@ -4,7 +4,7 @@ import { seededRandom, silentLogger } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
 import { targetKey } from '../../plan/rule.js';
 import { type ContractNetwork, testDataPlane, testRule } from '../../testing/data-plane-contract.js';
-import { Sockets } from '../../testing/sockets.js';
+import { Sockets, target } from '../../testing/sockets.js';
 import { UserspaceDataPlane } from './userspace.js';
 
 const service = '127.72.0.1';
@@ -35,7 +35,7 @@ test('targets take turns', async (t) => {
 test('a target that refuses is passed over', async (t) => {
   const { plane, servers, clients } = await start(t);
   const alive = await servers.serve(backend, 'alive');
-  await plane.apply([testRule(service, 18_022, [{ ip: backend, port: 1 }, alive])]);
+  await plane.apply([testRule(service, 18_022, [target(backend, 1), alive])]);
   for (let i = 0; i < 4; i++) assert.equal(await clients.ask(service, 18_022), 'alive');
 });
 
@@ -58,7 +58,7 @@ test('what cannot be served is reported, and the others work', async (t) => {
     testRule('203.0.113.1', 18_025, [fine]),
     testRule(service, 18_026, [fine]),
     testRule(service, 18_027, [fine], { protocol: 'SCTP' }),
-    testRule(fine.ip, fine.port, [fine], { kind: 'nodePort' }),
+    testRule(fine.ip, fine.port, [target(backend, 1)], { kind: 'nodePort' }),
   ]);
   assert.deepEqual(
     failures.map(({ rule, error }) => [rule.port, error.message]),
@@ -69,4 +69,21 @@ test('what cannot be served is reported, and the others work', async (t) => {
     ],
   );
   assert.equal(await clients.ask(service, 18_026), 'fine');
+});
+
+test('rules whose endpoints lead back to them are reported and not served', async (t) => {
+  const { plane, servers, clients } = await start(t);
+  const failures = await plane.apply([
+    testRule(service, 18_031, [target(service, 18_032)]),
+    testRule(service, 18_032, [target(service, 18_031)]),
+    testRule(service, 18_033, [target(service, 18_033)], { protocol: 'UDP' }),
+    testRule(service, 18_034, [target(service, 18_035)]),
+    testRule(service, 18_035, [await servers.serve(backend, 'fine')]),
+  ]);
+  assert.deepEqual(
+    failures.map(({ rule }) => rule.port),
+    [18_031, 18_032, 18_033],
+  );
+  await assert.rejects(clients.ask(service, 18_031), { code: 'ECONNREFUSED' });
+  assert.equal(await clients.ask(service, 18_034), 'fine');
 });

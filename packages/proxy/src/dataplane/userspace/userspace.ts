@@ -3,6 +3,7 @@ import { listenError } from '@flotilla/process';
 import { type Rule, ruleKey } from '../../plan/rule.js';
 import type { DataPlane, RuleFailure } from '../data-plane.js';
 import type { RangeClaim } from './range-claim.js';
+import { loopingRules } from './relay-loops.js';
 import type { PortDeps, RulePort } from './rule-port.js';
 import { TcpPort } from './tcp-port.js';
 import { UdpPort } from './udp-port.js';
@@ -38,12 +39,19 @@ export class UserspaceDataPlane implements DataPlane {
   async apply(rules: readonly Rule[]): Promise<readonly RuleFailure[]> {
     const mine = this.servesServiceRange ? rules : rules.filter(({ kind }) => kind === 'nodePort');
     const wanted = new Map(mine.map((rule) => [ruleKey(rule), rule]));
+    const failures: RuleFailure[] = [];
+    for (const rule of loopingRules(wanted)) {
+      wanted.delete(ruleKey(rule));
+      failures.push({
+        rule,
+        error: new Error(`an endpoint leads back to ${ruleKey(rule)}; endpoints must be pods or hosts, not Services`),
+      });
+    }
     for (const [key, port] of this.#ports) {
       if (wanted.has(key)) continue;
       this.#ports.delete(key);
       await port.close();
     }
-    const failures: RuleFailure[] = [];
     for (const [key, rule] of wanted) {
       try {
         await this.#port(key, rule).update(rule);

@@ -1,0 +1,84 @@
+import type { Service, ServicePort } from '@flotilla/api';
+import { type Ip, type Port, parseIp, parsePort, parseSubnet, type Subnet, subnetOf } from '@flotilla/base';
+import { familyOf, isInCidr, isUnspecified } from './ip-address.js';
+import type { RuleKind } from './rule.js';
+
+/** An address and port on which clients reach a Service. */
+export interface Frontend {
+  readonly kind: RuleKind;
+  readonly address: Ip;
+  readonly port: Port;
+}
+
+/** The validated addresses of a Service. */
+export interface ServiceAddresses {
+  readonly clusterIP: readonly Ip[];
+  readonly externalIP: readonly Ip[];
+  readonly loadBalancerIP: readonly Ip[];
+  /** Undefined if all clients are allowed. */
+  readonly sourceRanges: readonly Subnet[] | undefined;
+  /** Explains each address that was skipped. */
+  readonly problems: readonly string[];
+}
+
+const sourceRangesAnnotation = 'service.beta.kubernetes.io/load-balancer-source-ranges';
+
+/** @param nodeIps this node's addresses */
+export function serviceAddresses(service: Service, nodeIps: readonly Ip[]): ServiceAddresses {
+  const { spec, status } = service;
+  const problems: string[] = [];
+  const parseAll = (field: string, texts: readonly string[]) =>
+    texts.flatMap((text) => {
+      const ip = parseIp(text);
+      if (ip !== undefined && !isUnspecified(ip)) return [ip];
+      problems.push(`${field} ${JSON.stringify(text)} is not proxied: it must be the IP address of a host`);
+      return [];
+    });
+  const clusterIP = parseAll('cluster IP', spec.clusterIPs ?? [spec.clusterIP ?? '']);
+  const hasFamily = (ip: Ip) => clusterIP.some((own) => familyOf(own) === familyOf(ip));
+  const externalIps = parseAll('external IP', spec.externalIPs ?? []);
+  for (const ip of externalIps)
+    if (!hasFamily(ip)) problems.push(`external IP ${ip} is not proxied: the Service has no ${familyOf(ip)} cluster IP`);
+  // With ipMode Proxy, the load balancer delivers to the nodes' own addresses (KEP-1860).
+  const ingress = spec.type === 'LoadBalancer' ? (status?.loadBalancer?.ingress ?? []) : [];
+  const virtualIps = ingress.flatMap(({ ip = '', ipMode }) => (ip === '' || ipMode === 'Proxy' ? [] : [ip]));
+  const loadBalancerIP = parseAll('load balancer IP', virtualIps).filter(hasFamily);
+  const allowed = parseSourceRanges(service, problems);
+  // A node that holds the load balancer IP connects to it from that same IP.
+  const fromNode = loadBalancerIP
+    .filter((ip) => nodeIps.some((own) => familyOf(own) === familyOf(ip) && allowed?.some((range) => isInCidr(own, range))))
+    .map((ip) => subnetOf(`${ip}/${familyOf(ip) === 'IPv4' ? 32 : 128}`));
+  const sourceRanges = allowed && [...allowed, ...fromNode];
+  return { clusterIP, externalIP: externalIps.filter(hasFamily), loadBalancerIP, sourceRanges, problems };
+}
+
+/** An invalid range allows no client. */
+function parseSourceRanges({ spec, metadata }: Service, problems: string[]): readonly Subnet[] | undefined {
+  const { loadBalancerSourceRanges: listed = [] } = spec;
+  const given = listed.length > 0 ? listed : (metadata.annotations?.[sourceRangesAnnotation]?.split(',') ?? []);
+  const texts = given.map((range) => range.trim()).filter((range) => range !== '');
+  if (texts.length === 0) return undefined;
+  for (const text of texts)
+    if (parseSubnet(text) === undefined)
+      problems.push(`source range ${JSON.stringify(text)} allows no client: it must be a CIDR`);
+  return texts.flatMap((text) => parseSubnet(text) ?? []);
+}
+
+/** The frontends of one Service port in the family of one cluster IP. */
+export function frontendsOf(
+  addresses: ServiceAddresses,
+  clusterIp: Ip,
+  { port, nodePort }: ServicePort,
+  nodePortAddresses: readonly Ip[],
+): readonly Frontend[] {
+  const at = (kind: RuleKind, ips: readonly Ip[], number: Port | undefined): Frontend[] =>
+    number === undefined
+      ? []
+      : ips.filter((ip) => familyOf(ip) === familyOf(clusterIp)).map((address) => ({ kind, address, port: number }));
+  return [
+    ...at('clusterIP', [clusterIp], parsePort(port)),
+    ...at('externalIP', addresses.externalIP, parsePort(port)),
+    ...at('loadBalancerIP', addresses.loadBalancerIP, parsePort(port)),
+    ...at('nodePort', nodePortAddresses, parsePort(nodePort)),
+  ];
+}
