@@ -15,8 +15,11 @@ export const requestTimeoutMs = 12_000;
 
 export const dialTimeoutMs = 2_000;
 
-/** A silent connection is asked for a sign of life after this long, and given up after the same again. */
-export const pingIntervalMs = 5_000;
+/**
+ * A silent connection is pinged after 1 to 2 s, and given up after 5 to 6 s: soon enough for an API
+ * server to renew its lease through another member. Counting checks forgives a stall of this process.
+ */
+export const silence = { checkMs: 1_000, checksUntilPing: 2, checksUntilClose: 6 } as const;
 
 /** Delay between attempts to connect, and between retries of a request that was not executed. */
 export const reconnectBackoff = { baseMs: 20, maxMs: 1_000 };

@@ -2,7 +2,7 @@ import { type Cancel, type Clock, errorMessage } from '@flotilla/base';
 import { ByteReader, type ByteWriter, readWatchResponse, storeErrors, type WatchRequest, writeWatch } from '@flotilla/mvcc';
 import { WebSocket } from 'ws';
 import type { MemberConnection, MemberEvents, Outgoing, TlsMaterial } from '../failover/member-connection.js';
-import { answerBytesMax, dialTimeoutMs, pingIntervalMs } from '../limits.js';
+import { answerBytesMax, dialTimeoutMs, silence } from '../limits.js';
 import { type Frame, FrameBatch, frameTypes, nativePath, nativeProtocol, readError, readFrames, readHello } from './frames.js';
 
 export interface NativeRequest {
@@ -22,7 +22,7 @@ export class Connection implements MemberConnection<NativeRequest> {
   #takesTraces = false;
   #state: 'opening' | 'open' | 'closed' = 'opening';
   #flushDue = false;
-  #silent = false;
+  #silentChecks = 0;
   #timer: Cancel;
 
   constructor(endpoint: string, tls: TlsMaterial | undefined, clock: Clock, events: MemberEvents<Uint8Array>) {
@@ -87,7 +87,7 @@ export class Connection implements MemberConnection<NativeRequest> {
 
   #receive(data: Buffer): void {
     if (this.#state === 'closed') return;
-    this.#silent = false;
+    this.#silentChecks = 0;
     try {
       for (const frame of readFrames(data)) {
         if (this.#state === 'opening') this.#open(frame);
@@ -134,13 +134,13 @@ export class Connection implements MemberConnection<NativeRequest> {
 
   /** A host that vanished says nothing: neither data nor the end of the connection. */
   #watchSilence(): void {
-    this.#timer = this.#clock.after(pingIntervalMs, () => {
-      if (this.#silent) {
+    this.#timer = this.#clock.after(silence.checkMs, () => {
+      this.#silentChecks++;
+      if (this.#silentChecks >= silence.checksUntilClose) {
         this.#close('the member stopped responding');
         return;
       }
-      this.#silent = true;
-      this.#send(frameTypes.ping, 0);
+      if (this.#silentChecks === silence.checksUntilPing) this.#send(frameTypes.ping, 0);
       this.#watchSilence();
     });
   }
