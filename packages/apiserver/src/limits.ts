@@ -85,9 +85,17 @@ export const componentAnswerBytesMax = 10_240;
 export const authenticationInfoCheckMs = 60_000;
 export const expiredAuthorityGraceMs = 5 * 60_000;
 
-/** How often an API server renews its entry in the kubernetes Service, and how long the entry outlives it. */
-export const apiServerLeaseRenewMs = 10_000;
-export const apiServerLeaseTtlSeconds = 15;
+/**
+ * How often an API server renews its entry in the kubernetes Service, and how long the entry
+ * outlives it. Kubernetes has 10 s and 15 s. The difference covers a switch to another store member.
+ */
+export const apiServerLeaseRenewMs = 3_000;
+export const apiServerLeaseTtlSeconds = 10;
+export const apiServerLeaseRetryMs = 500;
+/** After its start or an outage of the store, a server gives the others this long to renew before it removes any. */
+export const apiServerRecoveryMs = 5_000;
+/** A stopping server keeps accepting connections this long after it has left the Service, until proxies have followed. */
+export const leavePropagationMs = 500;
 assert(apiServerLeaseTtlSeconds * 1_000 > apiServerLeaseRenewMs, 'an API server renews its lease before it expires');
 
 /** Timeout for connecting to a kubelet and receiving its response headers; the body may stream indefinitely. */
@@ -203,9 +211,11 @@ export const extensionTimeoutMs = 5_000;
 export const extensionDocumentBytesMax = 32 * 1024 * 1024;
 /** Resync period of the availability checks of extension API servers, as in Kubernetes. */
 export const extensionCheckPeriodMs = 30_000;
-/** Backoff after a failed check. */
+/** Endpoints that one check tries; Kubernetes makes as many attempts. */
+export const extensionCheckEndpointsMax = 5;
+/** Backoff after a failed check. It stays short, because no namespace can be deleted meanwhile. */
 export const extensionRetryMinMs = 200;
-export const extensionRetryMaxMs = 10_000;
+export const extensionRetryMaxMs = 3_000;
 /** Backoff between status updates by the API server's own controllers. */
 export const statusRetryMinMs = 50;
 export const statusRetryMaxMs = 30_000;

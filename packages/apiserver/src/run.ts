@@ -157,6 +157,7 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
         serviceCidr: flags.serviceClusterIpRange,
         clusterIp: firstServiceIp(flags.serviceClusterIpRange),
         port: server.port,
+        onLeaseLost: () => server.shedWatches(),
         signal,
       };
       const tasks = [keepKubernetesService(service)];

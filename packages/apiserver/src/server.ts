@@ -86,6 +86,8 @@ export interface ApiServer {
   markReady(): void;
   /** Fails `/readyz`, and keeps serving. */
   stopping(): void;
+  /** Makes clients resume their watches on new connections, which a load balancer sends to a ready server. */
+  shedWatches(): void;
   /** Fails `/readyz`, closes watches, lets requests in flight finish, and closes the port. */
   close(): Promise<void>;
 }
@@ -167,6 +169,10 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
     markReady: () => startup.markReady(),
     stopping: () => {
       startup.stopping = true;
+    },
+    shedWatches() {
+      http.goAway();
+      watches.endOpen();
     },
     async close() {
       startup.stopping = true;

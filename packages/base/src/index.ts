@@ -61,3 +61,4 @@ export {
   type TrustedList,
 } from './safe-text.js';
 export { verifiedSubject } from './verified-subject.js';
+export { Wakeup } from './wakeup.js';

@@ -1,9 +1,10 @@
 import type { APIService, APIServiceCondition } from '@flotilla/api';
-import { errorMessage, type Random } from '@flotilla/base';
+import { errorMessage, type Random, randomInt } from '@flotilla/base';
+import { extensionCheckEndpointsMax } from '../limits.js';
 import type { Registry } from '../requests/registry.js';
 import type { ExtensionClient } from './extension-client.js';
 import { type ExtensionDocuments, readDocuments } from './extension-documents.js';
-import { resolveService } from './resolve-service.js';
+import { serviceEndpoints } from './resolve-service.js';
 
 export type Availability = Omit<APIServiceCondition, 'lastTransitionTime'>;
 
@@ -25,16 +26,21 @@ export async function checkAvailability(
   before: ExtensionDocuments | undefined,
 ): Promise<Checked> {
   const { namespace = '', name = '', port = 443 } = spec.service ?? {};
-  const endpoint = await resolveService(registry, { namespace, name, port }, random);
-  if ('reason' in endpoint) return { condition: { type: 'Available', status: 'False', ...endpoint }, documents: undefined };
-  try {
-    const gv = { group: spec.group ?? '', version: spec.version ?? '' };
-    const documents = await readDocuments(client, endpoint, gv, before);
-    return { condition: passed, documents };
-  } catch (error) {
-    const message = errorMessage(error);
-    return { condition: { type: 'Available', status: 'False', reason: 'FailedDiscoveryCheck', message }, documents: undefined };
+  const endpoints = await serviceEndpoints(registry, { namespace, name, port });
+  if ('reason' in endpoints) return { condition: { type: 'Available', status: 'False', ...endpoints }, documents: undefined };
+  const gv = { group: spec.group ?? '', version: spec.version ?? '' };
+  const first = randomInt(random, 0, endpoints.length);
+  const failures: string[] = [];
+  // One endpoint that responds is enough: another may be on a host that was just lost.
+  for (const endpoint of [...endpoints.slice(first), ...endpoints.slice(0, first)].slice(0, extensionCheckEndpointsMax)) {
+    try {
+      return { condition: passed, documents: await readDocuments(client, endpoint, gv, before) };
+    } catch (error) {
+      failures.push(errorMessage(error));
+    }
   }
+  const [message = ''] = failures.sort();
+  return { condition: { type: 'Available', status: 'False', reason: 'FailedDiscoveryCheck', message }, documents: undefined };
 }
 
 const passed: Availability = { type: 'Available', status: 'True', reason: 'Passed', message: 'all checks passed' };

@@ -19,19 +19,25 @@ const definition = kinds.services as unknown as Definition; // declared with its
 
 /** One of the pods behind a service's port; the API server needs no route to cluster IPs. */
 export async function resolveService(registry: Registry, target: ServicePort, random: Random): Promise<Endpoint | Unreachable> {
+  const endpoints = await serviceEndpoints(registry, target);
+  return 'reason' in endpoints ? endpoints : pick(random, endpoints);
+}
+
+/** All ready endpoints of a service's port: at least one. */
+export async function serviceEndpoints(registry: Registry, target: ServicePort): Promise<readonly Endpoint[] | Unreachable> {
   const { namespace, name, port } = target;
   const service = (await registry.cached(definition)).get(namespace, name) as Service | undefined; // the definition's own kind
   const called = `service/${name} in ${JSON.stringify(namespace)}`;
   if (service === undefined) return { reason: 'ServiceNotFound', message: `${called} is not present` };
   const { externalName, type, ports = [] } = service.spec ?? {};
-  if (type === 'ExternalName' && externalName !== undefined) return { address: externalName, port };
+  if (type === 'ExternalName' && externalName !== undefined) return [{ address: externalName, port }];
   const found = ports.find((item) => item.port === port);
   if (found === undefined) return { reason: 'ServicePortError', message: `${called} is not listening on port ${port}` };
   const endpoints = await readyEndpoints(registry, namespace, name, found.name ?? '');
   if (endpoints === undefined) {
     return { reason: 'EndpointsNotFound', message: `cannot find endpointslices for ${called}` };
   }
-  if (endpoints.length > 0) return pick(random, endpoints);
+  if (endpoints.length > 0) return endpoints;
   const message = `endpointslices for ${called} have no addresses with port name ${JSON.stringify(found.name ?? '')}`;
   return { reason: 'MissingEndpoints', message };
 }

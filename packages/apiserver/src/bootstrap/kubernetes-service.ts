@@ -1,6 +1,12 @@
-import { type Definition, equalJson, hasReason, isRecord, kinds } from '@flotilla/api';
-import { type Clock, type Logger, sleep } from '@flotilla/base';
-import { apiServerLeaseRenewMs } from '../limits.js';
+import { type Definition, type EndpointSlice, equalJson, hasReason, isRecord, kinds } from '@flotilla/api';
+import { type Cancel, type Clock, type Logger, sleep, Wakeup } from '@flotilla/base';
+import {
+  apiServerLeaseRenewMs,
+  apiServerLeaseRetryMs,
+  apiServerLeaseTtlSeconds,
+  apiServerRecoveryMs,
+  leavePropagationMs,
+} from '../limits.js';
 import type { Registry } from '../requests/registry.js';
 import { apiServerUser } from '../requests/user-info.js';
 import type { MasterLeases } from './master-leases.js';
@@ -13,6 +19,8 @@ export interface KubernetesServiceOptions {
   readonly clusterIp: string;
   /** On which every API server listens. */
   readonly port: number;
+  /** Called once when the store has been out of reach for the lease's lifetime: this server's watches may be stale. */
+  readonly onLeaseLost?: () => void;
   readonly clock: Clock;
   readonly log: Logger;
   readonly signal: AbortSignal;
@@ -28,26 +36,64 @@ const writeOptions = { dryRun: false, fieldValidation: 'Strict', fieldManager: '
  */
 export async function keepKubernetesService(options: KubernetesServiceOptions): Promise<void> {
   const { leases, clock, log, signal } = options;
+  const wakeup = new Wakeup();
+  const watching = watchRemovals(options, wakeup.wake);
+  let renewedMs = Number.NEGATIVE_INFINITY;
+  let recoveredMs = 0;
+  let isFailing = false;
+  let cancelExpiry: Cancel | undefined;
+  const missedRenewal = () => clock.monotonicMs() - renewedMs > 2 * apiServerLeaseRenewMs;
   while (!signal.aborted) {
+    let pauseMs = apiServerLeaseRenewMs;
     try {
-      await leases.renew();
-      await reconcile(options);
+      const wasHeld = await leases.renew();
+      if (!wasHeld || missedRenewal()) recoveredMs = clock.monotonicMs() + apiServerRecoveryMs;
+      renewedMs = clock.monotonicMs();
+      cancelExpiry?.();
+      cancelExpiry = clock.after(apiServerLeaseTtlSeconds * 1_000, () => options.onLeaseLost?.());
+      const living = await leases.list();
+      // When quorum returns, all leases expire together, and their holders need a moment to renew them.
+      const recoveringMs = missedRenewal() ? apiServerRecoveryMs : recoveredMs - clock.monotonicMs();
+      if (recoveringMs > 0) pauseMs = Math.min(pauseMs, recoveringMs);
+      const kept = recoveringMs > 0 ? await listedAddresses(options) : [];
+      await reconcile(options, [...new Set([...living, ...kept])].sort());
+      isFailing = false;
     } catch (error) {
-      if (!signal.aborted) log.warn({ err: error }, 'failed to sync the kubernetes Service');
+      if (!signal.aborted && !isFailing) log.warn({ err: error }, 'failed to sync the kubernetes Service; retrying');
+      isFailing = true;
+      pauseMs = apiServerLeaseRetryMs;
     }
-    await sleep(clock, apiServerLeaseRenewMs, signal).catch(() => {});
+    await wakeup.pause(clock, pauseMs, signal);
   }
+  cancelExpiry?.();
+  await watching;
 }
 
 /** Takes this server out of the Service, at the start of a shutdown. */
 export async function leaveKubernetesService(options: KubernetesServiceOptions): Promise<void> {
   await options.leases.remove();
-  await reconcile(options);
+  const others = await options.leases.list();
+  await reconcile(options, others);
+  if (others.length > 0) await sleep(options.clock, leavePropagationMs);
 }
 
-async function reconcile(options: KubernetesServiceOptions): Promise<void> {
+async function watchRemovals({ leases, clock, log, signal }: KubernetesServiceOptions, onRemoved: () => void): Promise<void> {
+  while (!signal.aborted) {
+    await leases
+      .watchRemovals(onRemoved, signal)
+      .catch((error: unknown) => log.debug({ err: error }, 'the watch of API server leases ended; restarting it'));
+    await sleep(clock, apiServerLeaseRenewMs, signal).catch(() => {});
+  }
+}
+
+async function listedAddresses({ registry }: KubernetesServiceOptions): Promise<readonly string[]> {
+  const slices = await registry.cached(kinds.endpointSlices as unknown as Definition); // declared with its own object type
+  const slice = slices.get(namespace, name) as EndpointSlice | undefined;
+  return slice?.endpoints?.flatMap(({ addresses }) => addresses) ?? [];
+}
+
+async function reconcile(options: KubernetesServiceOptions, addresses: readonly string[]): Promise<void> {
   const { clusterIp, port } = options;
-  const addresses = await options.leases.list();
   await ensure(options, kinds.serviceCidrs, {
     apiVersion: 'networking.k8s.io/v1',
     kind: 'ServiceCIDR',

@@ -17,9 +17,9 @@ export class MasterLeases {
     this.#address = address;
   }
 
-  /** Says that this server lives, for another while. */
-  async renew(): Promise<void> {
-    if (this.#lease !== undefined && (await this.#store.leaseKeepAlive(this.#lease)) > 0) return;
+  /** Renews this server's lease. @returns false if it had none, or it had expired */
+  async renew(): Promise<boolean> {
+    if (this.#lease !== undefined && (await this.#store.leaseKeepAlive(this.#lease)) > 0) return true;
     const { id } = await this.#store.leaseGrant(apiServerLeaseTtlSeconds);
     const value = JSON.stringify({
       kind: 'Endpoints',
@@ -33,6 +33,20 @@ export class MasterLeases {
       lease: id,
     });
     this.#lease = id;
+    return false;
+  }
+
+  /** Calls `onRemoved` whenever a server's key disappears, until the signal aborts or the watch ends. */
+  async watchRemovals(onRemoved: () => void, signal: AbortSignal): Promise<void> {
+    const key = Buffer.from(this.#prefix + folder);
+    const watch = this.#store.watch({ key, rangeEnd: prefixEnd(key), filters: ['noput'] });
+    const cancel = () => watch.cancel();
+    signal.addEventListener('abort', cancel, { once: true });
+    try {
+      for await (const { events } of watch) if (events.length > 0) onRemoved();
+    } finally {
+      signal.removeEventListener('abort', cancel);
+    }
   }
 
   /** The addresses of the servers that live, sorted. */

@@ -54,6 +54,8 @@ export interface HttpServerOptions {
 export interface HttpServer {
   readonly address: string;
   readonly port: number;
+  /** Sends GOAWAY on every HTTP/2 connection. Requests in flight finish, and new connections are accepted. */
+  goAway(): void;
   /** Stops accepting connections, and resolves when the requests in flight have finished. */
   close(): Promise<void>;
 }
@@ -136,6 +138,7 @@ async function listen(app: FastifyInstance, options: HttpServerOptions, http2: H
   return {
     address: bound.address,
     port: bound.port,
+    goAway: () => http2.close(),
     async close() {
       const cancel = options.clock.after(shutdownDrainMs, () => {
         server.closeAllConnections();

@@ -79,10 +79,15 @@ export class WatchStreams {
     }
   }
 
-  /** Ends every watch cleanly, so that clients resume elsewhere; later ones end at once. */
+  /** Ends every open watch cleanly, so that its client resumes it. */
+  endOpen(): void {
+    for (const answer of this.#open) answer.close();
+  }
+
+  /** Ends every watch; later ones end at once. */
   close(): void {
     this.#closing = true;
-    for (const answer of this.#open) answer.close();
+    this.endOpen();
     this.#webSockets.close();
   }
 
