@@ -8,6 +8,7 @@ export { byNamespace, byNodeName, byOwnerUid, namespaceIndex, nodeNameIndex, own
 export { Informer, type InformerHandler, type InformerOptions } from './informer.js';
 export { InformerFactory } from './informer-factory.js';
 export { type ConnectionConfig, KubeconfigError, loadKubeconfig } from './kubeconfig.js';
+export { addonSliceLabel, afterLeavingService } from './leave-service.js';
 export { type IndexFunction, type ObjectReader, ObjectStore } from './object-store.js';
 export {
   type CallOptions,

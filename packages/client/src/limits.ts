@@ -40,3 +40,6 @@ export const pageAccessTtls = { tokenMs: 10_000, allowedMs: 10_000, deniedMs: 10
 /** The API must be unreachable for this long before it is logged: failing over to another server takes less. */
 export const unreachableWarnMs = 2_000;
 export const unreachableRepeatMs = 30_000;
+
+/** How long a stopping add-on waits to be removed from its Service, and then for proxies to follow. */
+export const leaving = { timeoutMs: 5_000, requestTimeoutMs: 2_000, pollMs: 100, propagationMs: 1_000 } as const;

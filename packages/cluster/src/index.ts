@@ -1,5 +1,6 @@
 export { addonsEverywhere, applyAddons, introduceAddons, put } from './addons/addons.js';
-export { applyObject, checkAppliedName, readManifests } from './addons/manifests.js';
+export { applyObject, checkAppliedName } from './addons/manifests.js';
+export { readManifests } from './addons/read-manifests.js';
 export { checkoutRoot, defaultStateDir, flotillaCommand, ownName } from './checkout.js';
 export { openCluster } from './cluster-client.js';
 export { inKubeconfig, isDue, readCertificates } from './pki/expiry.js';
@@ -18,6 +19,13 @@ export {
 } from './process-identity.js';
 export { shellQuote } from './shell-quote.js';
 export { hasAdminKubeconfig, isMachine, type SavedCluster, StateDir } from './state-dir.js';
+export {
+  type AddonName,
+  disabledAddonsKey,
+  disableFlagDescription,
+  parseDisabledAddons,
+  storedDisabledAddons,
+} from './topology/addon-names.js';
 export { parseCidr } from './topology/addresses.js';
 export {
   adminUrl,

@@ -1,12 +1,5 @@
-# What a cluster needs for cluster DNS. Two things differ from cluster to cluster and are filled in by `flotilla up`: the Service's
-# `clusterIP`, the tenth address of the Service CIDR and the kubelets' --cluster-dns, and the slice's `endpoints`, the hosts
-# that run `flotilla dns`.
-apiVersion: v1
-kind: ServiceAccount
-metadata:
-  name: coredns
-  namespace: kube-system
----
+# The objects of cluster DNS. Filled in for each cluster: the Service's `clusterIP`, which is the kubelets' --cluster-dns, and the slice's
+# `endpoints`. The RBAC names differ from CoreDNS's, so that installing or removing it leaves them alone.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -31,9 +24,6 @@ roleRef:
   kind: Role
   name: flotilla:dns-config
 subjects:
-  - kind: ServiceAccount
-    name: coredns
-    namespace: kube-system
   - apiGroup: rbac.authorization.k8s.io
     kind: User
     name: system:kube-dns
@@ -41,27 +31,24 @@ subjects:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
-  name: system:coredns
+  name: flotilla:dns
 rules:
   - apiGroups: [""]
     resources: [services, namespaces]
     verbs: [list, watch]
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
-    verbs: [list, watch]
+    verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
-  name: system:coredns
+  name: flotilla:dns
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
-  name: system:coredns
+  name: flotilla:dns
 subjects:
-  - kind: ServiceAccount
-    name: coredns
-    namespace: kube-system
   - apiGroup: rbac.authorization.k8s.io
     kind: User
     name: system:kube-dns

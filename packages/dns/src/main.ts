@@ -1,5 +1,5 @@
 import { isIPv6 } from 'node:net';
-import { ApiClient, InformerFactory, loadKubeconfig } from '@flotilla/client';
+import { ApiClient, afterLeavingService, InformerFactory, loadKubeconfig } from '@flotilla/client';
 import {
   booleanFlag,
   type DaemonContext,
@@ -55,9 +55,10 @@ export const daemon = defineDaemon<Options>({
 });
 
 async function run(options: Options, context: DaemonContext): Promise<void> {
-  const { clock, log, signal } = context;
+  const { clock, log, signal: stopping } = context;
   const config = readConfig(options);
   const client = await connect(options, context);
+  const signal = afterLeavingService(client, { service: 'kube-dns', addresses: options.bindAddress }, stopping);
   const factory = new InformerFactory(client);
   const { domain, podMode } = config;
   const cluster = watchCluster(factory, { domain, endpointPodNames: options.endpointPodNames }, podMode, clock);
@@ -84,7 +85,7 @@ async function run(options: Options, context: DaemonContext): Promise<void> {
     };
     const udp = await serveUdp(address, options.port, responder('udp'), log);
     const tcp = await serveTcp(address, options.port, responder('tcp'));
-    const health = { ...healthOf(synced), metrics: context.metrics, log };
+    const health = { ...healthOf(synced, stopping), metrics: context.metrics, log };
     servers.push(udp, tcp, await serveHealth({ address, port: options.healthzPort, ...health }));
   }
   const stopUpstreams = keepUpstreams(forwarder, config.upstreams, options.resolvConf, log); // after listening, so that the loop probe can arrive
@@ -114,8 +115,8 @@ async function connect(options: Options, { clock, random, log, metrics }: Daemon
   return new ApiClient({ connection, clock, random, log, userAgent: 'coredns', onAttempt: restClientMetrics(metrics) });
 }
 
-/** Adds CoreDNS's `/health` and `/ready` to the usual endpoints. The server is ready once its informers have synced. */
-function healthOf(synced: () => boolean): Pick<HealthOptions, 'checks' | 'pages'> {
+/** Adds CoreDNS's `/health` and `/ready` to the usual endpoints. The server is ready from the sync of its informers until it is told to stop. */
+function healthOf(synced: () => boolean, stopping: AbortSignal): Pick<HealthOptions, 'checks' | 'pages'> {
   return {
     checks: {
       informers: () => {
@@ -124,7 +125,7 @@ function healthOf(synced: () => boolean): Pick<HealthOptions, 'checks' | 'pages'
     },
     pages: {
       '/health': () => ({ code: 200, text: 'OK' }),
-      '/ready': () => (synced() ? { code: 200, text: 'OK' } : { code: 503, text: 'kubernetes' }),
+      '/ready': () => (synced() && !stopping.aborted ? { code: 200, text: 'OK' } : { code: 503, text: 'kubernetes' }),
     },
   };
 }

@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
 import { resourceTypes } from '@flotilla/api';
-import { ApiClient, InformerFactory, loadKubeconfig } from '@flotilla/client';
+import { ApiClient, afterLeavingService, InformerFactory, loadKubeconfig } from '@flotilla/client';
 import { EventRecorder } from '@flotilla/controller-kit';
 import {
   defineDaemon,
@@ -53,7 +53,7 @@ export const daemon = defineDaemon<Options>({
     integerFlag(command, 'healthz-port', 'port of the health and metrics server', 10_252, { min: 0, max: 65_535 });
     listFlag(command, 'publish-addresses', 'addresses to publish in the status of Ingresses and Gateways');
   },
-  async run(options, { clock, random, log, metrics, signal }) {
+  async run(options, { clock, random, log, metrics, signal: stopping }) {
     const connection = await loadKubeconfig(requiredFlag('kubeconfig', options.kubeconfig));
     const client = new ApiClient({
       connection,
@@ -63,6 +63,7 @@ export const daemon = defineDaemon<Options>({
       userAgent: 'flotilla-gateway',
       onAttempt: restClientMetrics(metrics),
     });
+    const signal = afterLeavingService(client, { service: 'gateway', addresses: [options.bindAddress] }, stopping);
     const factory = new InformerFactory(client);
     const optional = new InformerFactory(client);
     const ingresses = factory.informer(resourceTypes.ingresses);
@@ -148,7 +149,8 @@ export const daemon = defineDaemon<Options>({
       ...{ address: options.bindAddress, httpPort: options.httpPort, httpsPort: options.httpsPort, certificates, clock },
       tls: cert === undefined || key === undefined ? undefined : reloadingTls({ cert, key }, log),
     });
-    const health = await serveHealth({ address: options.bindAddress, port: options.healthzPort, checks: {}, metrics, log });
+    const checks = { shutdown: () => stopping.throwIfAborted() };
+    const health = await serveHealth({ address: options.bindAddress, port: options.healthzPort, checks, metrics, log });
     await watching;
     reload.stop();
     report.stop();

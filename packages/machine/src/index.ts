@@ -5,6 +5,7 @@ export { controlPlaneHosts } from './bootstrap/control-planes.js';
 export { type Discovery, discoverCluster } from './bootstrap/discover.js';
 export { discoverByFile } from './bootstrap/discover-by-file.js';
 export { dryRunReport } from './bootstrap/dry-run.js';
+export { withCurrentAddons } from './bootstrap/follow-addon-settings.js';
 export { removeHostsEntry } from './bootstrap/hosts-entry.js';
 export { apiServerAddresses, joinAsControlPlane } from './bootstrap/join-as-control-plane.js';
 export { joinAsNode } from './bootstrap/join-as-node.js';

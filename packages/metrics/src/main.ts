@@ -1,5 +1,5 @@
 import { resourceTypes } from '@flotilla/api';
-import { ApiClient, InformerFactory, loadKubeconfig } from '@flotilla/client';
+import { ApiClient, afterLeavingService, InformerFactory, loadKubeconfig } from '@flotilla/client';
 import { defineDaemon, durationFlag, integerFlag, listFlag, reloadingTls, restClientMetrics } from '@flotilla/process';
 import { type Options, readConfig } from './config.js';
 import { Scraper } from './scraper.js';
@@ -23,7 +23,7 @@ export const daemon = defineDaemon<Options>({
     durationFlag(command, 'metric-resolution', 'interval between scrapes of each kubelet', '15s');
   },
   async run(options, context) {
-    const { clock, random, log, metrics, signal } = context;
+    const { clock, random, log, metrics, signal: stopping } = context;
     const config = readConfig(options);
     const connection = await loadKubeconfig(config.kubeconfig);
     const client = new ApiClient({
@@ -34,6 +34,7 @@ export const daemon = defineDaemon<Options>({
       userAgent: 'metrics-server',
       onAttempt: restClientMetrics(metrics),
     });
+    const signal = afterLeavingService(client, { service: 'metrics-server', addresses: [options.bindAddress] }, stopping);
     const factory = new InformerFactory(client);
     const [nodes, pods] = [factory.informer(resourceTypes.nodes), factory.informer(resourceTypes.pods)];
     const scraper = new Scraper({
@@ -49,6 +50,7 @@ export const daemon = defineDaemon<Options>({
       port: options.securePort,
       tls: reloadingTls(config.tls, log),
       proxies: config.proxies,
+      stopping,
       source: {
         get ready() {
           return scraper.ready;

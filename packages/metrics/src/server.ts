@@ -21,6 +21,8 @@ export interface ServerOptions {
   /** Allowed common names of client certificates. If empty, any certificate from the CA is accepted. */
   readonly proxies: readonly string[];
   readonly source: Source;
+  /** Once it aborts, `/healthz` and `/readyz` fail. */
+  readonly stopping: AbortSignal;
   readonly log: Logger;
 }
 
@@ -30,7 +32,8 @@ const healthPaths: ReadonlySet<string | undefined> = new Set(['/healthz', '/live
  * Serves `metrics.k8s.io` to API servers, which have already authenticated and authorized the user. Health endpoints are public.
  * @returns a function that closes the server @throws ConfigError when the port cannot be bound
  */
-export async function serveMetrics({ address, port, tls, proxies, source, log }: ServerOptions): Promise<() => Promise<void>> {
+export async function serveMetrics(options: ServerOptions): Promise<() => Promise<void>> {
+  const { address, port, tls, proxies, source, stopping, log } = options;
   const server = createServer({ ...tls.current(), requestCert: true, rejectUnauthorized: false });
   tls.onChange((next) => server.setSecureContext(next));
   const app = createApp(server, {
@@ -53,10 +56,14 @@ export async function serveMetrics({ address, port, tls, proxies, source, log }:
   app.setNotFoundHandler(() => {
     throw statusErrors.notFoundPath();
   });
-  for (const path of ['/healthz', '/livez']) app.all(path, async () => ({ status: 'ok' }));
-  app.all('/readyz', (_request, reply) =>
-    source.ready ? reply.send({ status: 'ok' }) : reply.code(503).send({ status: 'no metrics to serve' }),
-  );
+  const health = () => (stopping.aborted ? 'shutting down' : 'ok');
+  const statuses = {
+    '/livez': () => 'ok',
+    '/healthz': health,
+    '/readyz': () => (source.ready ? health() : 'no metrics to serve'),
+  };
+  for (const [path, statusOf] of Object.entries(statuses))
+    app.all(path, (_request, reply) => reply.code(statusOf() === 'ok' ? 200 : 503).send({ status: statusOf() }));
   app.get('/apis/metrics.k8s.io', async () => apiGroup);
   app.get(`/apis/${apiVersion}`, async () => apiResources);
   for (const scope of ['', '/namespaces/:namespace'])

@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Cancel, Logger } from '@flotilla/base';
 import { flotillaCommand, isDue, readCertificates, type SavedCluster, type StateDir } from '@flotilla/cluster';
+import type { AddonManager } from '@flotilla/cluster/addon-manager';
 import { collectWhenQuiet, createLogger, leaveRoomForGroups, systemClock, systemRandom } from '@flotilla/process';
 import { keepCertificatesValid } from './certificate-renewal.js';
 import { startChecks } from './checks/index.js';
@@ -85,16 +86,31 @@ export async function runSupervisor(
   await supervisor.start(ending.signal).catch((error: unknown) => {
     if (!ending.signal.aborted) throw error;
   });
+  const addons = ending.signal.aborted ? undefined : await manageAddons(state, saved, log);
   await ended;
+  addons?.hurry();
   endRenewal();
   endRotation();
   endCollector();
   await supervisor.stop({ keepPods: keepPods?.() ?? false });
+  await addons?.stop();
   endJournal();
   await hosts?.end();
   control.close();
   rmSync(state.sockets, { recursive: true, force: true });
   log.info({}, 'all processes stopped');
+}
+
+/** Runs beside API servers, where hosts have their own networks. It is loaded late, because the API client is large. */
+async function manageAddons(state: StateDir, saved: SavedCluster, log: Logger): Promise<AddonManager | undefined> {
+  if (saved.cluster.dnsAddress === undefined || !saved.specs.some(({ component }) => component === 'apiserver')) return undefined;
+  try {
+    const { startAddonManager } = await import('@flotilla/cluster/addon-manager');
+    return await startAddonManager(saved, state.pki, { clock: systemClock, random: systemRandom, log });
+  } catch (error) {
+    log.error({ err: error }, 'failed to start the add-on manager; this host does not update the endpoints of add-ons');
+    return undefined;
+  }
 }
 
 /** Renews in a child process, because the X.509 library is large. Certificates outside the state directory are renewed by their creator. */

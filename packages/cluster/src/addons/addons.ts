@@ -1,82 +1,63 @@
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  type APIService,
-  type EndpointSlice,
-  type Endpoints,
-  hasReason,
-  type KubernetesObject,
-  type Service,
-} from '@flotilla/api';
+import type { APIService, EndpointSlice, IngressClass, KubernetesObject, Service, StorageClass } from '@flotilla/api';
 import { backoffMs, sleep } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { systemClock, systemRandom } from '@flotilla/process';
-import { checkoutRoot } from '../checkout.js';
 import { openCluster } from '../cluster-client.js';
+import { hasAddon } from '../topology/addon-names.js';
 import type { Cluster, Host } from '../topology/cluster.js';
-import { certificateNames, kubeconfigNames } from '../topology/credential-names.js';
-import { electedHosts, gatewayHosts, metricsHosts } from '../topology/processes.js';
-import { readManifests, typeOf } from './manifests.js';
+import { kubeconfigNames } from '../topology/credential-names.js';
+import { addonHosts } from '../topology/processes.js';
+import { type AddonService, addonObjects, addons, hasSelector, isClass, readCa, resourceTypeOf } from './catalog.js';
+import { endpointsOf, readyAddresses, sliceOf } from './endpoint-objects.js';
+import { find, lostRace, remove, write } from './objects.js';
 
 const retry = { baseMs: 500, maxMs: 5_000 } as const;
-const everywhere = ['controller-manager/manifests/local-storage.yaml', 'dashboard/manifests/dashboard.yaml'];
-/** For clusters whose hosts have networks of their own: there these processes run. */
-const ofProcesses = ['dns/manifests/kube-dns.yaml', 'metrics/manifests/metrics-server.yaml', 'gateway/manifests/gateway.yaml'];
-const ofCloud = 'cloud-controller-manager/manifests/rbac.yaml';
+const dashboardManifest = 'dashboard/manifests/dashboard.yaml';
+const cloudManifest = 'cloud-controller-manager/manifests/rbac.yaml';
 
-const classKinds = ['StorageClass', 'IngressClass'];
-
-/** Where the processes behind a Service run, by its name. */
+/** The hosts behind each add-on's Service, by the name of the Service. */
 type AddonHosts = Readonly<Record<string, readonly Host[]>>;
 
-function hostsOfAddons(cluster: Cluster): AddonHosts {
-  return { 'kube-dns': electedHosts(cluster), 'metrics-server': metricsHosts(cluster), gateway: gatewayHosts(cluster) };
-}
-
-/** Where each host of a control plane has all of them. */
+/** On machines, every control plane runs every add-on. */
 export function addonsEverywhere(controlPlanes: readonly Host[]): AddonHosts {
   return { 'kube-dns': controlPlanes, 'metrics-server': controlPlanes, gateway: controlPlanes };
 }
 
-/** What the manifests leave open, since it differs from cluster to cluster. */
-interface Particulars {
-  readonly dnsAddress: string | undefined;
-  readonly hosts: AddonHosts;
-  /** PEM. */
-  readonly authority: string;
-}
-
 /**
- * Makes the cluster's own services known to it: DNS, metrics for `kubectl top` and autoscalers, volumes for claims. Who may do what, the Services
- * that lead to the processes, the default storage class. @param pki the folder with the cluster's authority
+ * Creates or updates the objects of the built-in add-ons, and deletes those of disabled ones.
+ * Objects that the user's own add-on has taken over stay as they are.
+ * @param pki the directory with the cluster's CA
+ * @param hosts default: those of the cluster's topology
+ * @param onlyKinds updates only objects of these kinds, and deletes nothing
  */
 export async function applyAddons(
   client: ApiClient,
   cluster: Cluster,
   pki: string,
-  hosts: AddonHosts = hostsOfAddons(cluster),
+  hosts?: AddonHosts,
   onlyKinds?: readonly string[],
 ): Promise<void> {
-  const { dnsAddress } = cluster;
-  const authority = readFileSync(join(pki, `${certificateNames.ca}.crt`), 'utf8');
-  const particulars = { dnsAddress, hosts, authority };
-  const manifests = [
-    ...everywhere,
-    ...(dnsAddress === undefined ? [] : ofProcesses),
-    ...(cluster.hasCloudController === true ? [ofCloud] : []),
-  ];
-  for (const manifest of manifests) {
-    const objects = readManifests(join(checkoutRoot, 'packages', manifest));
-    if (await isReplaced(client, objects)) continue;
-    for (const object of objects.filter(({ kind }) => onlyKinds?.includes(kind) ?? true)) {
-      const complete = fillIn(object, particulars);
-      await put(client, complete);
-      if (complete.kind === 'EndpointSlice') await put(client, endpointsOf(complete as EndpointSlice));
+  const caPem = readCa(pki);
+  const isSelected = ({ kind }: KubernetesObject) => onlyKinds?.includes(kind) ?? true;
+  for (const manifest of [dashboardManifest, ...(cluster.hasCloudController === true ? [cloudManifest] : [])])
+    for (const object of addonObjects(manifest, cluster, caPem).filter(isSelected)) await put(client, object);
+  for (const { name, manifest, service } of addons) {
+    const objects = addonObjects(manifest, cluster, caPem);
+    if (!hasAddon(cluster, name)) {
+      if (cluster.disabledAddons?.includes(name) && onlyKinds === undefined) await uninstall(client, objects);
+      continue;
+    }
+    for (const object of (await notTakenOver(client, objects)).filter(isSelected)) {
+      if (object.kind === 'EndpointSlice' && service !== undefined) {
+        const members = hosts === undefined ? addonHosts(cluster, name) : (hosts[service.name] ?? []);
+        await putEndpoints(client, object as EndpointSlice, service, members);
+      } else await put(client, object);
     }
   }
 }
 
-/** The same for who cannot wait: tries until the API answers. */
+/** `applyAddons` for a host whose API server is still starting: retries until it succeeds. */
 export async function introduceAddons(cluster: Cluster, pki: string): Promise<void> {
   for (let failures = 0; ; failures++) {
     try {
@@ -89,81 +70,77 @@ export async function introduceAddons(cluster: Cluster, pki: string): Promise<vo
   }
 }
 
-/** Whole, not merged: ports of one number with two protocols cannot be told apart in a merge. Others may do the same at the same time. */
+/** Replaces the whole object, because a merge cannot tell apart two ports with one number. */
 export async function put(client: ApiClient, object: KubernetesObject): Promise<void> {
+  await retryLostRaces(async () => {
+    if (isClass(object) && (await client.resource(resourceTypeOf(object)).list()).items.length > 0) return;
+    // Read first: creating a Service that exists fails for its address, not for its name.
+    await write(client, object, await find(client, object));
+  });
+}
+
+async function retryLostRaces(attempt: () => Promise<void>): Promise<void> {
   for (;;) {
     try {
-      await putOnce(client, object);
-      return;
+      return await attempt();
     } catch (error) {
-      if (!hasReason(error, 'AlreadyExists', 'Conflict')) throw error;
+      if (!lostRace(error)) throw error;
     }
   }
 }
 
-async function putOnce(client: ApiClient, object: KubernetesObject): Promise<void> {
-  const resource = client.resource(typeOf(object));
-  // Asked first: a Service that is there already is refused for its address, not for its name.
-  const existing = await find(client, object);
-  if (classKinds.includes(object.kind) && (await resource.list()).items.length > 0) return; // which there are, and which is the default, is yours to say
-  if (existing === undefined) await resource.create(object);
-  else {
-    const { resourceVersion = '' } = existing.metadata;
-    await resource.update({ ...object, metadata: { ...object.metadata, resourceVersion } });
+/**
+ * Readiness is the add-on manager's to decide, so it is kept. If no host is ready, the cluster is
+ * starting, and all are listed so that each serves from its first moment.
+ */
+async function putEndpoints(
+  client: ApiClient,
+  template: EndpointSlice,
+  service: AddonService,
+  members: readonly Host[],
+): Promise<void> {
+  await retryLostRaces(async () => {
+    const current = await find(client, template);
+    const known = readyAddresses(current);
+    const addresses = members.map(({ address }) => address);
+    const ready = addresses.some((address) => known.has(address)) ? known : new Set(addresses);
+    const slice = sliceOf(template, service, members, ready);
+    await write(client, slice, current);
+    await put(client, endpointsOf(slice));
+  });
+}
+
+/** The objects of an add-on that the user's own has not taken over. */
+async function notTakenOver(client: ApiClient, objects: readonly KubernetesObject[]): Promise<readonly KubernetesObject[]> {
+  const taken = new Set<string>();
+  for (const object of objects) {
+    if (object.kind === 'Service' && hasSelector(await find(client, object as Service)))
+      for (const kind of ['Service', 'EndpointSlice', 'APIService']) taken.add(kind);
+    if (object.kind === 'APIService' && (await leadsElsewhere(client, object as APIService))) taken.add('APIService');
   }
+  return objects.filter(({ kind }) => !taken.has(kind));
 }
 
-/** Whether somebody runs pods of his own in the place of our process, such as upstream's metrics-server: its Service selects them. */
-async function isReplaced(client: ApiClient, objects: readonly KubernetesObject[]): Promise<boolean> {
-  const service = objects.find(({ kind }) => kind === 'Service');
-  const existing = service && ((await find(client, service)) as Service | undefined);
-  return Object.keys(existing?.spec.selector ?? {}).length > 0;
+async function leadsElsewhere(client: ApiClient, builtIn: APIService): Promise<boolean> {
+  const target = ({ spec: { service } }: APIService) => `${service?.namespace}/${service?.name}`;
+  const current = await find(client, builtIn);
+  return current !== undefined && target(current) !== target(builtIn);
 }
 
-async function find(client: ApiClient, object: KubernetesObject): Promise<KubernetesObject | undefined> {
-  const { name = '', namespace } = object.metadata;
-  try {
-    return await client.resource(typeOf(object)).get(name, { namespace });
-  } catch (error) {
-    if (hasReason(error, 'NotFound')) return undefined;
-    throw error;
+/** RBAC objects stay: existing local volumes need theirs to be deleted. */
+async function uninstall(client: ApiClient, objects: readonly KubernetesObject[]): Promise<void> {
+  const implementation = (object: KubernetesObject) =>
+    (object as StorageClass).provisioner ?? (object as IngressClass).spec?.controller;
+  for (const object of objects.filter(isClass)) {
+    const current = await find(client, object);
+    if (current !== undefined && implementation(current) === implementation(object)) await remove(client, current);
   }
-}
-
-/** The same addresses for clients of the older API, such as the Prometheus operator. No controller writes them for a Service without a selector. */
-function endpointsOf({ metadata: { name = '', namespace = '' }, endpoints, ports = [] }: EndpointSlice): Endpoints {
-  const addresses = endpoints.flatMap((endpoint) => endpoint.addresses.map((ip) => ({ ip })));
-  const subset = { addresses, ports: ports.map(({ port = 0, ...rest }) => ({ ...rest, port })) };
-  return {
-    apiVersion: 'v1',
-    kind: 'Endpoints',
-    metadata: { name, namespace, labels: { 'endpointslice.kubernetes.io/skip-mirror': 'true' } },
-    subsets: addresses.length === 0 ? [] : [subset],
-  };
-}
-
-function fillIn(object: KubernetesObject, { dnsAddress, hosts, authority }: Particulars): KubernetesObject {
-  const { name = '' } = object.metadata;
-  // The kind tells the type.
-  switch (object.kind) {
-    case 'Service':
-      return name === 'kube-dns'
-        ? ({ ...object, spec: { ...(object as Service).spec, clusterIP: dnsAddress } } as Service)
-        : object;
-    case 'APIService': {
-      const { spec } = object as APIService;
-      return { ...object, spec: { ...spec, caBundle: Buffer.from(authority).toString('base64') } } as APIService;
-    }
-    case 'EndpointSlice': {
-      const endpoints = (hosts[name] ?? []).map(({ address, name: nodeName }) => ({
-        addresses: [address],
-        conditions: { ready: true },
-        // A node prefers its own gateway, which then sees the client's address.
-        ...(name === 'gateway' && { nodeName, hints: { forNodes: [{ name: nodeName }] } }),
-      }));
-      return { ...object, endpoints } as KubernetesObject;
-    }
-    default:
-      return object;
+  const template = objects.find(({ kind }) => kind === 'EndpointSlice');
+  const slice = template && (await find(client, template));
+  if (slice === undefined) return; // not installed, so any Service of that name is the user's
+  for (const object of await notTakenOver(client, objects)) {
+    const current = ['Service', 'APIService'].includes(object.kind) ? await find(client, object) : undefined;
+    if (current !== undefined) await remove(client, current);
   }
+  await remove(client, slice);
 }

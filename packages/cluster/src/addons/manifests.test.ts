@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ConfigError } from '@flotilla/process';
-import { checkAppliedName, parseManifests, typeOf } from './manifests.js';
+import { checkAppliedName, typeOf } from './manifests.js';
+import { parseManifests } from './read-manifests.js';
 
 const map = 'apiVersion: v1\nkind: ConfigMap\n';
 

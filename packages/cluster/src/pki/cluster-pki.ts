@@ -7,6 +7,7 @@ import { ConfigError } from '@flotilla/process';
 import { addressAt, parseCidr } from '../topology/addresses.js';
 import { apiUrl, type Cluster, defaultDnsDomain, type Host } from '../topology/cluster.js';
 import { certificateNames, kubeconfigNames } from '../topology/credential-names.js';
+import { addonHosts } from '../topology/processes.js';
 import { inKubeconfig, isDue } from './expiry.js';
 import { kubeconfig, valueInKubeconfig } from './kubeconfig.js';
 import { writePrivate } from './write-private.js';
@@ -90,13 +91,14 @@ function clusterCertificates(cluster: Cluster): Named[] {
       [certificateNames.controllerManager(name), server(name, own)],
     );
   }
+  const metricsHosts = [...new Set([...cluster.controlPlanes, ...addonHosts(cluster, 'metrics')])];
   if (cluster.dnsAddress !== undefined)
     named.push(
       [
         certificateNames.metrics,
         server('metrics-server', [
           ...metricsServiceNames,
-          ...cluster.controlPlanes.flatMap(({ address, outside = address }) => [...new Set([address, outside])]),
+          ...metricsHosts.flatMap(({ address, outside = address }) => [...new Set([address, outside])]),
         ]),
       ],
       [certificateNames.metricsClient, client('system:metrics-server')],

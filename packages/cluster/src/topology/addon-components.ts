@@ -4,9 +4,12 @@ import { cert, key, numbered, storeMetricsPort } from './component-names.js';
 import { certificateNames, kubeconfigNames } from './credential-names.js';
 import { type Plan, type ProcessSpec, stages } from './process-spec.js';
 
-/** Cluster DNS, on hosts of control planes; pods reach it by a Service. */
+/** The ports on which the add-on manager probes the add-ons. */
+export const addonPorts = { dnsHealth: 9_153, gatewayHealth: 10_252, metrics: 4_443 } as const;
+
+/** Cluster DNS; pods reach it by a Service. */
 export function dns({ cluster, paths }: Plan, host: Host, index?: number): ProcessSpec {
-  const healthPort = 9_153;
+  const healthPort = addonPorts.dnsHealth;
   const address = `${host.address}:53`;
   const args = [
     `--kubeconfig=${join(paths.pki, kubeconfigNames.dns)}`,
@@ -20,12 +23,13 @@ export function dns({ cluster, paths }: Plan, host: Host, index?: number): Proce
 }
 
 /** Metrics for `kubectl top` and autoscalers, which API servers reach by a Service. */
-export function metrics({ paths }: Plan, host: Host): ProcessSpec {
-  const address = `${host.address}:4443`;
+export function metrics({ paths }: Plan, host: Host, index = 0): ProcessSpec {
+  const name = index === 0 ? 'metrics' : numbered('metrics', index); // scripts know the first by this name
+  const address = `${host.address}:${addonPorts.metrics}`;
   const args = [
     `--kubeconfig=${join(paths.pki, kubeconfigNames.metrics)}`,
     `--bind-address=${host.address}`,
-    '--secure-port=4443',
+    `--secure-port=${addonPorts.metrics}`,
     `--tls-cert-file=${cert(paths, certificateNames.metrics)}`,
     `--tls-private-key-file=${key(paths, certificateNames.metrics)}`,
     `--requestheader-client-ca-file=${cert(paths, certificateNames.frontProxyCa)}`,
@@ -35,12 +39,13 @@ export function metrics({ paths }: Plan, host: Host): ProcessSpec {
     `--kubelet-client-key=${key(paths, certificateNames.metricsClient)}`,
   ];
   const health = { url: `https://${address}`, path: '/livez' };
-  return { name: 'metrics', component: 'metrics', host: host.name, args, address, health, stage: stages.views };
+  return { name, component: 'metrics', host: host.name, args, address, health, stage: stages.views };
 }
 
-/** Ingress, on nodes; clients reach it by node ports. */
+/** Ingress; clients reach it by node ports. */
 export function gateway({ cluster, paths }: Plan, host: Host, index?: number): ProcessSpec {
-  const [port, healthPort] = [10_080, 10_252];
+  const port = 10_080;
+  const healthPort = addonPorts.gatewayHealth;
   const published =
     cluster.ingressAddresses ??
     (cluster.bridge === undefined ? cluster.nodes.map(({ address }) => address) : [anyNodeAddress(cluster)]);

@@ -1,3 +1,4 @@
+import type { AddonName } from './addon-names.js';
 import { addressAt, parseCidr } from './addresses.js';
 
 /** A host of the cluster, as certificates and flags know it. */
@@ -53,6 +54,8 @@ export interface Cluster {
   readonly bridge?: Host;
   /** Where pods find the cluster DNS. */
   readonly dnsAddress?: string;
+  /** Set by `--disable`. */
+  readonly disabledAddons?: readonly AddonName[];
   /** Where this machine's own programs reach Services of type LoadBalancer. */
   readonly loadBalancerAddresses?: readonly string[];
   /** `host:port` of the OpenTelemetry collector that hears what the cluster does, as this machine reaches it. */

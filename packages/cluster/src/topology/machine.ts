@@ -1,6 +1,7 @@
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { dns, gateway, metrics } from './addon-components.js';
+import { type AddonName, hasAddon } from './addon-names.js';
 import { addressAt, parseCidr } from './addresses.js';
 import type { Cluster, ExternalStore, Host } from './cluster.js';
 import {
@@ -43,6 +44,8 @@ export interface ClusterSettings {
   readonly storeHosts?: readonly string[];
   /** Addresses, ranges and CIDRs for LoadBalancer Services. */
   readonly loadBalancerAddresses?: readonly string[];
+  /** Set by `init --disable`. */
+  readonly disabledAddons?: readonly AddonName[];
 }
 
 /** One machine of a cluster whose machines come and go. It knows itself and the endpoint; the cluster knows the rest. */
@@ -94,6 +97,7 @@ export function clusterOf({ host, controlPlane, settings, bindPort = apiserverPo
     ...(clusterName !== undefined && { clusterName }),
     ...(dnsDomain !== undefined && { dnsDomain }),
     ...(settings.loadBalancerAddresses !== undefined && { hasCloudController: true }),
+    ...(settings.disabledAddons !== undefined && { disabledAddons: settings.disabledAddons }),
     name: 'flotilla',
     controlPlanes: controlPlane ? [host] : [],
     nodes: [host],
@@ -129,7 +133,12 @@ export function machineProcesses(machine: Machine, paths: StatePaths): ProcessSp
   const { virtualIp, loadBalancerAddresses: pool } = settings;
   const cloud = pool === undefined ? [] : [() => cloudControllerManager(plan, host, pool)];
   const balancer = virtualIp === undefined ? [] : [() => balancerOf(plan, host, virtualIp)];
-  const controlPlane = [apiserver, ...balancer, controllerManager, ...cloud, scheduler, dns, metrics, gateway];
+  const addons = [
+    ...(hasAddon(plan.cluster, 'dns') ? [dns] : []),
+    ...(hasAddon(plan.cluster, 'metrics') ? [metrics] : []),
+    ...(hasAddon(plan.cluster, 'gateway') ? [gateway] : []),
+  ];
+  const controlPlane = [apiserver, ...balancer, controllerManager, ...cloud, scheduler, ...addons];
   const parts = [
     ...(hasStoreMember(machine) ? [store] : []),
     ...(machine.controlPlane ? controlPlane : []),

@@ -1,26 +1,25 @@
 import { dashboard, dns, doors, gateway, metrics } from './addon-components.js';
+import { type AddonName, hasAddon } from './addon-names.js';
 import type { Cluster, Host } from './cluster.js';
 import { apiserver, controllerManager, kubelet, loadbalancer, proxy, scheduler, store } from './components.js';
 import { type OutsidePorts, outsideView } from './external-addresses.js';
 import type { ExtraArgs, Plan, ProcessSpec, StatePaths } from './process-spec.js';
 
-/** Schedulers and controller managers beyond two add standbys that nobody needs, and two servers know all names of a small cluster. */
-const electedReplicasMax = 2;
+/** Two replicas survive the loss of one host; more would only cost memory. */
+const replicasMax = 2;
 
-/** Where the metrics of all nodes are collected: what is lost with it is there again after half a minute. */
-export function metricsHosts({ controlPlanes }: Cluster): readonly Host[] {
-  return controlPlanes.slice(0, 1);
+/**
+ * The hosts of an add-on's processes: nodes for the gateway, control planes for the others. A local
+ * cluster with only one such host uses one of the other kind too. Elsewhere only nodes have routes
+ * to pods, and only control planes may hold the other add-ons' credentials.
+ */
+export function addonHosts(cluster: Cluster, name: AddonName): readonly Host[] {
+  if (name === 'local-storage' || !hasAddon(cluster, name)) return [];
+  const { controlPlanes, nodes, bridge } = cluster;
+  const [preferred, others] = name === 'gateway' ? [nodes, controlPlanes] : [controlPlanes, nodes];
+  return [...preferred, ...(bridge === undefined ? [] : others)].slice(0, replicasMax);
 }
 
-/** The nodes that let HTTP in by name. */
-export function gatewayHosts({ nodes }: Cluster): readonly Host[] {
-  return nodes.slice(0, electedReplicasMax);
-}
-
-/** The hosts of control planes that also run what there is twice at most. */
-export function electedHosts({ controlPlanes }: Cluster): readonly Host[] {
-  return controlPlanes.slice(0, electedReplicasMax);
-}
 /** What the load balancer's host serves beside the API. */
 const inside = { stats: 8_404, dashboard: 8_480 } as const;
 
@@ -93,7 +92,7 @@ export function hostProcesses(
 
 function planProcesses(plan: Plan): ProcessSpec[] {
   const { controlPlanes, nodes, externalStore } = plan.cluster;
-  const elected = electedHosts(plan.cluster);
+  const elected = controlPlanes.slice(0, replicasMax);
   return [
     ...(externalStore === undefined ? controlPlanes.map((host, i) => store(plan, host, i)) : []),
     ...controlPlanes.map((host, i) => apiserver(plan, host, i)),
@@ -101,7 +100,7 @@ function planProcesses(plan: Plan): ProcessSpec[] {
     ...(plan.dashboardAddress === '' ? [] : [dashboard(plan)]),
     ...elected.map((host, i) => controllerManager(plan, host, i)),
     ...elected.map((host, i) => scheduler(plan, host, i)),
-    ...(plan.cluster.dnsAddress === undefined ? [] : planAddons(plan)),
+    ...planAddons(plan),
     ...nodes.map((host, i) => kubelet(plan, host, i)),
     ...nodes.map((host, i) => proxy(plan, host, i)),
   ];
@@ -110,9 +109,9 @@ function planProcesses(plan: Plan): ProcessSpec[] {
 /** The cluster's own services, where hosts have networks of their own. */
 function planAddons(plan: Plan): ProcessSpec[] {
   return [
-    ...electedHosts(plan.cluster).map((host, i) => dns(plan, host, i)),
-    ...metricsHosts(plan.cluster).map((host) => metrics(plan, host)),
-    ...gatewayHosts(plan.cluster).map((host, i) => gateway(plan, host, i)),
+    ...addonHosts(plan.cluster, 'dns').map((host, i) => dns(plan, host, i)),
+    ...addonHosts(plan.cluster, 'metrics').map((host, i) => metrics(plan, host, i)),
+    ...addonHosts(plan.cluster, 'gateway').map((host, i) => gateway(plan, host, i)),
   ];
 }
 

@@ -8,10 +8,12 @@ import {
   type ClusterSettings,
   certificateNames,
   checkoutRoot,
+  disabledAddonsKey,
   dnsAddressOf,
   type ExternalStore,
   put,
   readManifests,
+  storedDisabledAddons,
   writePrivate,
 } from '@flotilla/cluster';
 import { ConfigError, systemClock } from '@flotilla/process';
@@ -66,6 +68,7 @@ export async function uploadSettings(client: ApiClient, settings: ClusterSetting
     KubeProxyConfiguration: proxyConfiguration,
     StoreHosts: storeHosts.join(','),
     LoadBalancerAddresses: loadBalancerAddresses.join(','),
+    [disabledAddonsKey]: (settings.disabledAddons ?? []).join(','),
     ...(virtualIp !== undefined && { VirtualIP: virtualIp }),
   };
   await applyObject(client, { apiVersion: 'v1', kind: 'ConfigMap', metadata: configMap, data } as ConfigMap);
@@ -80,6 +83,7 @@ export async function downloadSettings(client: ApiClient): Promise<ClusterSettin
   const list = (text = '') => text.split(',').filter((item) => item !== '');
   return parseSettings([ClusterConfiguration, KubeletConfiguration, KubeProxyConfiguration].join('\n---\n'), {
     ...(VirtualIP !== undefined && { virtualIp: VirtualIP }),
+    disabledAddons: storedDisabledAddons(map.data?.[disabledAddonsKey]),
     storeHosts: list(StoreHosts),
     loadBalancerAddresses: list(LoadBalancerAddresses),
   });

@@ -1,6 +1,13 @@
 import { isIP } from 'node:net';
 import { errorMessage, expandIpv4Pool } from '@flotilla/base';
-import { type ClusterSettings, defaultDnsDomain, type ExtraArgs, parseCidr, splitEndpoint } from '@flotilla/cluster';
+import {
+  type AddonName,
+  type ClusterSettings,
+  defaultDnsDomain,
+  type ExtraArgs,
+  parseCidr,
+  splitEndpoint,
+} from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { stringify } from 'yaml';
 import { argsAt, type KubeadmConfig, listAt, parseConfig, textAt } from './config-file.js';
@@ -21,6 +28,7 @@ export interface SettingsFlags {
   readonly serviceDnsDomain?: string;
   readonly storeHosts?: readonly string[];
   readonly loadBalancerAddresses?: readonly string[];
+  readonly disabledAddons?: readonly AddonName[];
 }
 
 /**
@@ -55,12 +63,13 @@ export function readSettings(
   const { virtualIp } = flags;
   if (virtualIp !== undefined && isIP(virtualIp) !== 4)
     throw new ConfigError(`--virtual-ip: "${virtualIp}" is not an IPv4 address`);
-  const { loadBalancerAddresses = [] } = flags;
+  const { loadBalancerAddresses = [], disabledAddons = [] } = flags;
   return {
     ...readStoreSettings(cluster, flags.storeHosts),
     ...(dnsDomain !== defaultDnsDomain && { dnsDomain }),
     ...(clusterName !== undefined && { clusterName }),
     ...(loadBalancerAddresses.length > 0 && { loadBalancerAddresses }),
+    ...(disabledAddons.length > 0 && { disabledAddons }),
     ...(proxy !== undefined && { proxyConfiguration: JSON.stringify(proxy) }),
     ...(virtualIp !== undefined && { virtualIp }),
     ...(kubelet !== undefined && { kubeletConfiguration: JSON.stringify(kubelet) }),

@@ -112,7 +112,7 @@ async function leave(state: StateDir, machine: Machine): Promise<void> {
         if (others.length === 0)
           return say("[reset] The cluster's data stays in the external store; delete it there before reusing the store");
         await client.resource<Node>(resourceTypes.nodes).delete(host.name);
-        await applyAddons(client, clusterOf(machine), state.pki, addonsEverywhere(others));
+        await applyAddons(client, clusterOf(machine), state.pki, addonsEverywhere(others), ['EndpointSlice']);
         return say(`[reset] Removed the node ${host.name} from the cluster`);
       }
       const members = new StoreMembers(await apiServerAddresses(client), state.pki);
@@ -120,7 +120,7 @@ async function leave(state: StateDir, machine: Machine): Promise<void> {
         const left = (await members.hosts()).filter(({ address }) => address !== host.address);
         if (left.length === 0) return;
         await client.resource<Node>(resourceTypes.nodes).delete(host.name);
-        await applyAddons(client, clusterOf(machine), state.pki, addonsEverywhere(left));
+        await applyAddons(client, clusterOf(machine), state.pki, addonsEverywhere(left), ['EndpointSlice']);
         await stopAllButStore(state); // while there is one: an API server that has lost its store waits for it
         await members.remove(host);
         say(`[reset] Removed the node ${host.name} and its store member from the cluster`);

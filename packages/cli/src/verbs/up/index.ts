@@ -39,6 +39,8 @@ export const up: Verb = {
       saved = await startCluster(options, state, progress);
       if (saved === undefined) return interruptedExitCode;
     } else {
+      if (options.disabledAddons !== undefined && options.disabledAddons.join() !== (saved.cluster.disabledAddons ?? []).join())
+        throw new ConfigError('--disable: the cluster is running with other add-ons; run "flotilla down" first');
       const finished = isMachine(saved) || existsSync(state.upFinished);
       console.log(finished ? 'The cluster is already up.' : 'The cluster is already up; finishing its setup.');
       if (!finished) await finishSetup(options, state, saved, progress, new AbortController().signal);

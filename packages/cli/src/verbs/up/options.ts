@@ -1,14 +1,17 @@
 import { accessSync, constants } from 'node:fs';
 import { resolve } from 'node:path';
 import {
+  type AddonName,
   type Cluster,
+  disableFlagDescription,
   type ExternalStore,
   type ExtraArgs,
   type Instance,
   localCluster,
   namespaceCluster,
+  parseDisabledAddons,
 } from '@flotilla/cluster';
-import { ConfigError } from '@flotilla/process';
+import { ConfigError, listFlag } from '@flotilla/process';
 import type { Command } from 'commander';
 import type { VerbOptions } from '../verb.js';
 import { dashboardPortOffset, slotDefaults } from './slots.js';
@@ -27,6 +30,8 @@ export interface UpOptions {
   readonly statsPort: number;
   /** Undefined: without. */
   readonly dashboardPort: number | undefined;
+  /** Undefined: as last time. */
+  readonly disabledAddons: readonly AddonName[] | undefined;
   readonly extraArgs: ExtraArgs;
   readonly timeoutMs: number;
 }
@@ -40,6 +45,7 @@ const loopbackRanges = ['clusterCidr', 'controlPlaneCidr', 'serviceClusterIpRang
 const flagName = (name: string) => `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 
 export function addUpOptions(command: Command): void {
+  listFlag(command, 'disable', disableFlagDescription);
   command
     .option('--bare', 'do not deploy the example application', false)
     .option('--nodes <count>', 'number of nodes', '3')
@@ -140,6 +146,7 @@ export function readUpOptions(flags: VerbOptions, instance?: Instance): UpOption
     apiPort: size.apiPort,
     statsPort: count('statsPort', 1, 65_535),
     dashboardPort: readDashboardPort(given, count),
+    disabledAddons: parseDisabledAddons(given['disable'] as readonly string[] | undefined), // a list flag
     extraArgs: readExtraArgs([
       ...(given['registries'] === undefined ? [] : [`kubelet:--registries=${readableFile(given['registries'])}`]),
       ...(given['componentArg'] as readonly string[]), // `collect` makes the list

@@ -14,7 +14,8 @@ export async function prepare(options: UpOptions, state: StateDir, progress: Pro
     throw new ConfigError(
       `${state.root} belongs to "flotilla init" or "join": this machine is part of a cluster; use another --state-dir, or run "flotilla reset" first`,
     );
-  const cluster = await chooseCluster(options, before);
+  const { disabledAddons = before?.cluster.disabledAddons ?? [] } = options;
+  const cluster = { ...(await chooseCluster(options, before)), ...(disabledAddons.length > 0 && { disabledAddons }) };
   // A new name, as for a copy that is to run beside its original, changes the published addresses and so the certificates.
   const renamed = before !== undefined && before.cluster.instance?.name !== cluster.instance?.name;
   const changed = before === undefined ? [] : changedFlags(before.cluster, cluster, renamed);

@@ -22,6 +22,7 @@ import {
   startService,
   stopService,
   withClient,
+  withCurrentAddons,
 } from '@flotilla/machine';
 import { ConfigError, progressPrefix, withProgress } from '@flotilla/process';
 import { stopProcesses } from '@flotilla/supervisor';
@@ -66,7 +67,8 @@ const apply: Verb = {
   options: addIgnorePreflightFlag,
   async run(_, options) {
     const { state, saved } = openMachine(options['stateDir']);
-    const { machine, storeHost } = saved;
+    const { storeHost } = saved;
+    const machine = saved.machine && (await withCurrentAddons(state, saved.machine, console.error));
     const { pki, data } = state;
     if (machine !== undefined) {
       // The kubelet that is being replaced may not have read the static pod directory.
@@ -90,7 +92,12 @@ async function upgradeAddons(machine: Machine, pki: string): Promise<void> {
   const client = await openCluster({ kubeconfig: join(pki, kubeconfigNames.admin), stateDir: '' });
   await withClient(client, async () => {
     const hosts = addonsEverywhere(await controlPlaneHosts(client, machine, pki));
-    await applyAddons(client, clusterOf(machine), pki, hosts, ['ClusterRole', 'EndpointSlice']);
+    await applyAddons(client, clusterOf(machine), pki, hosts, [
+      'ClusterRole',
+      'ClusterRoleBinding',
+      'APIService',
+      'EndpointSlice',
+    ]);
   });
 }
 

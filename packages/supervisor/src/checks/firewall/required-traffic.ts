@@ -21,7 +21,7 @@ export function needsOf(machine: Machine): Needs {
   const { host, controlPlane, settings, bindPort = 6443 } = machine;
   const hasVip = controlPlane && settings.virtualIp !== undefined;
   const tcp = [
-    ...(controlPlane ? [53, ...(hasStoreMember(machine) ? [2379, 2380] : []), 4443, bindPort, 10_080, 10_443] : []),
+    ...(controlPlane ? [53, ...(hasStoreMember(machine) ? [2379, 2380] : []), 4443, bindPort, 9153, 10_080, 10_252, 10_443] : []),
     10_250,
     ...(hasVip ? [splitEndpoint(settings.controlPlaneEndpoint).port] : []),
   ];

@@ -1,0 +1,248 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { type EndpointSlice, type KubernetesObject, resourceTypes } from '@flotilla/api';
+import { type Clock, silentLogger, sleep } from '@flotilla/base';
+import { ApiClient, afterLeavingService } from '@flotilla/client';
+import { FakeCluster } from '@flotilla/client/testing';
+import { systemClock, systemRandom } from '@flotilla/process';
+import { eventually } from '@flotilla/testing';
+import type { SavedCluster } from '../state-dir.js';
+import { namespaceCluster } from '../topology/cluster.js';
+import { clusterOf, type Machine } from '../topology/machine.js';
+import { manageAddons } from './addon-manager.js';
+import { resourceTypeOf } from './catalog.js';
+import { readyAddresses } from './endpoint-objects.js';
+import type { Health } from './health.js';
+
+const speed = 25;
+const clock: Clock = {
+  monotonicMs: () => systemClock.monotonicMs() * speed,
+  wallMs: () => systemClock.wallMs(),
+  after: (delayMs, fn) => systemClock.after(delayMs / speed, fn),
+};
+const local = namespaceCluster({
+  controlPlanes: 3,
+  nodes: 2,
+  apiPort: 6443,
+  outsideCidr: '127.10.0.0/15',
+  clusterCidr: '10.244.0.0/16',
+  serviceCidr: '10.96.0.0/16',
+});
+const first = '172.31.241.11';
+const second = '172.31.241.12';
+const namespace = 'kube-system';
+
+async function start(t: TestContext, saved: Pick<SavedCluster, 'cluster' | 'machine'> = { cluster: local }) {
+  const api = await FakeCluster.start();
+  const client = api.client();
+  const stops: (() => Promise<void>)[] = [];
+  t.after(async () => {
+    await Promise.all(stops.map((stop) => stop()));
+    await api.stop();
+  });
+  const connect = () => new ApiClient({ connection: { servers: [api.url] }, clock, random: systemRandom, log: silentLogger });
+  /** @returns what this manager's probes find, by address; `ready` unless set */
+  const addManager = () => {
+    const health = new Map<string, Health>();
+    const probe = async (_: unknown, { address }: { readonly address: string }) => health.get(address) ?? 'ready';
+    stops.push(manageAddons(connect(), saved, 'CA', { probe, close() {} }).stop);
+    return health;
+  };
+  const slices = client.resource(resourceTypes.endpointSlices);
+  const ready = async (name = 'kube-dns') => [...readyAddresses(await slices.get(name, { namespace }))];
+  const becomes = (wanted: readonly string[], name = 'kube-dns') =>
+    eventually(`${name} has the endpoints ${wanted}`, async () => assert.deepEqual(await ready(name), wanted));
+  const create = (object: object) =>
+    client.resource(resourceTypeOf(object as KubernetesObject)).create(object as KubernetesObject);
+  const sliceWrites = () => api.requests.filter((line) => /^PUT .*endpointslices\/kube-dns/.test(line)).length;
+  return { api, client, slices, connect, addManager, ready, becomes, create, sliceWrites };
+}
+
+function slice(name: string, addresses: readonly string[], metadata: object): EndpointSlice {
+  return {
+    apiVersion: 'discovery.k8s.io/v1',
+    kind: 'EndpointSlice',
+    metadata: { name, namespace, ...metadata },
+    addressType: 'IPv4',
+    endpoints: addresses.map((address) => ({ addresses: [address], conditions: { ready: true } })),
+  };
+}
+
+test('endpoints of a released cluster follow health in both APIs, and an idle manager sends no requests', async (t) => {
+  const { api, client, addManager, becomes, create } = await start(t);
+  await create(slice('metrics-server', [first], { labels: { 'kubernetes.io/service-name': 'metrics-server' } }));
+  const health = addManager();
+  await becomes([first, second], 'metrics-server');
+  await becomes(['172.31.241.21', '172.31.241.22'], 'gateway');
+  health.set(first, 'silent');
+  await becomes([second]);
+  await becomes([second], 'metrics-server');
+  await eventually('Endpoints follow', async () => {
+    const { subsets } = await client.resource(resourceTypes.endpoints).get('kube-dns', { namespace });
+    assert.deepEqual([subsets?.[0]?.addresses, subsets?.[0]?.notReadyAddresses], [[{ ip: second }], [{ ip: first }]]);
+  });
+  health.clear();
+  await becomes([first, second]);
+  await eventually('no request is sent for five probe periods', async () => {
+    const before = api.requests.length;
+    await sleep(clock, 10_000);
+    assert.deepEqual(api.requests.slice(before), []);
+  });
+});
+
+test('a starting process serves only while no other is ready, and the last ones stay if all are silent', async (t) => {
+  const { addManager, becomes, ready } = await start(t);
+  const health = addManager().set(first, 'starting');
+  await becomes([second]);
+  health.set(second, 'unready');
+  await becomes([first]);
+  health.set(first, 'silent').set(second, 'silent');
+  await sleep(clock, 10_000);
+  assert.deepEqual(await ready(), [first]);
+  health.set(first, 'closed');
+  await becomes([]);
+});
+
+test('probe results from the time without quorum remove nothing when it returns', async (t) => {
+  const { api, addManager, becomes, sliceWrites } = await start(t);
+  const health = addManager();
+  await becomes([first, second]);
+  const before = sliceWrites();
+  let refusals = 0;
+  health.set(second, 'silent');
+  api.fault = (request) => {
+    if (!request.includes('endpointslices/kube-dns')) return undefined;
+    if (++refusals < 3) return { code: 500, reason: 'InternalError', message: 'etcdserver: no leader' };
+    health.clear(); // the partition heals, and this read is the first to succeed
+    return undefined;
+  };
+  await eventually('quorum returns', () => assert.ok(refusals >= 3));
+  await sleep(clock, 10_000);
+  assert.equal(sliceWrites(), before);
+});
+
+test('managers that disagree about a host do not keep overwriting each other', async (t) => {
+  const { addManager, becomes, sliceWrites } = await start(t);
+  const health = addManager();
+  addManager();
+  await becomes([first, second]);
+  const before = sliceWrites();
+  const startMs = clock.monotonicMs();
+  health.set(second, 'silent');
+  await eventually('one removes it and the other restores it', () => assert.ok(sliceWrites() >= before + 2));
+  await sleep(clock, 20_000);
+  const disputes = Math.ceil((clock.monotonicMs() - startMs) / 30_000);
+  assert.ok(sliceWrites() - before <= 2 * disputes, `${sliceWrites() - before} writes`);
+  await becomes([first, second]);
+});
+
+test('deleted objects are restored, but no class beside one of the administrator', async (t) => {
+  const { client, addManager, becomes, create } = await start(t);
+  await create({
+    apiVersion: 'storage.k8s.io/v1',
+    kind: 'StorageClass',
+    metadata: { name: 'own' },
+    provisioner: 'example.com/x',
+  });
+  addManager();
+  const objects = [
+    { kind: 'Service', name: 'kube-dns', namespace },
+    { kind: 'EndpointSlice', name: 'gateway', namespace },
+    { kind: 'Endpoints', name: 'gateway', namespace },
+    { kind: 'APIService', name: 'v1beta1.metrics.k8s.io' },
+    { kind: 'ClusterRoleBinding', name: 'flotilla:dns' },
+    { kind: 'IngressClass', name: 'flotilla' },
+  ].map(({ kind, name, namespace }) => ({ name, namespace, api: client.resource(resourceTypeOf({ kind } as KubernetesObject)) }));
+  const allExist = () =>
+    eventually('all objects exist', () => Promise.all(objects.map(({ api, name, namespace }) => api.get(name, { namespace }))));
+  await allExist();
+  for (const { api, name, namespace } of objects) await api.delete(name, { namespace });
+  await allExist();
+  await becomes(['172.31.241.21', '172.31.241.22'], 'gateway');
+  assert.equal((await client.resource(resourceTypes.services).get('kube-dns', { namespace })).spec.clusterIP, '10.96.0.10');
+  const { items } = await client.resource(resourceTypes.storageClasses).list();
+  assert.deepEqual(
+    items.map(({ metadata }) => metadata.name),
+    ['own'],
+  );
+});
+
+test("the built-in DNS steps aside for the user's pods, and returns when they or the selector are gone", async (t) => {
+  const { client, slices, addManager, becomes, create } = await start(t);
+  addManager();
+  const select = (selector: object | null) =>
+    client.resource(resourceTypes.services).patch('kube-dns', { spec: { selector } }, { namespace, type: 'merge' });
+  const labels = {
+    'kubernetes.io/service-name': 'kube-dns',
+    'endpointslice.kubernetes.io/managed-by': 'endpointslice-controller.k8s.io',
+  };
+  const isGone = (name: string) =>
+    eventually(`${name} is gone`, () => assert.rejects(slices.get(name, { namespace }), /not found/));
+  const install = async () => {
+    await eventually('the Service has a selector', () => select({ 'k8s-app': 'kube-dns' }));
+    await create(slice('kube-dns-x', ['10.244.1.5'], { labels }));
+    await isGone('kube-dns');
+  };
+  await becomes([first, second]);
+  await install();
+  await slices.delete('kube-dns-x', { namespace });
+  await becomes([first, second]);
+  await install();
+  await select(null);
+  await becomes([first, second]);
+  await isGone('kube-dns-x');
+});
+
+test("on machines, add-ons run on the labelled Nodes and API servers' hosts, unless the cluster disables them", async (t) => {
+  const settings = { controlPlaneEndpoint: '10.0.0.1:6443', podSubnet: '10.244.0.0/16', serviceSubnet: '10.96.0.0/16' };
+  const machine: Machine = {
+    host: { name: 'cp1', address: '10.0.0.1' },
+    controlPlane: true,
+    settings: { ...settings, certSANs: [], extraArgs: {} },
+    runtime: 'builtin',
+    taints: [],
+    kubeletArgs: [],
+  };
+  const { client, slices, addManager, becomes, create } = await start(t, { cluster: clusterOf(machine), machine });
+  const data = { DisabledAddons: 'metrics,from-a-later-version' };
+  await create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'kubeadm-config', namespace }, data });
+  await create(slice('kubernetes', ['10.0.0.1'], { namespace: 'default' }));
+  const nodes = client.resource(resourceTypes.nodes);
+  await create({
+    apiVersion: 'v1',
+    kind: 'Node',
+    metadata: { name: 'cp2', labels: { 'node-role.kubernetes.io/control-plane': '' } },
+  });
+  await nodes.updateStatus({ ...(await nodes.get('cp2')), status: { addresses: [{ type: 'InternalIP', address: '10.0.0.2' }] } });
+  addManager();
+  await becomes(['10.0.0.1', '10.0.0.2']);
+  await nodes.delete('cp2');
+  await becomes(['10.0.0.1'], 'gateway');
+  await assert.rejects(slices.get('metrics-server', { namespace }), /not found/);
+  await assert.rejects(client.resource(resourceTypes.services).get('metrics-server', { namespace }), /not found/);
+});
+
+test('a stopping process serves until it has left its Service, but does not wait for an API that fails', async (t) => {
+  const { api, connect, addManager, becomes, ready } = await start(t);
+  const health = addManager();
+  await becomes([first, second]);
+  const stopper = api.client();
+  const stop = (client: ApiClient, address: string) => {
+    const stopping = new AbortController();
+    const left = afterLeavingService(client, { service: 'kube-dns', addresses: [address] }, stopping.signal);
+    stopping.abort();
+    return left;
+  };
+  const left = stop(stopper, first);
+  await sleep(clock, 5_000);
+  assert.equal(left.aborted, false);
+  health.set(first, 'unready');
+  await eventually('it has left', () => assert.ok(left.aborted));
+  assert.deepEqual(await ready(), [second]);
+
+  api.fault = () => ({ code: 500, reason: 'InternalError' });
+  const client = connect();
+  t.after(() => client.close());
+  const gaveUp = stop(client, second);
+  await eventually('it gives up', () => assert.ok(gaveUp.aborted));
+});

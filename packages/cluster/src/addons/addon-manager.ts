@@ -1,0 +1,75 @@
+import { join } from 'node:path';
+import type { EndpointSlice } from '@flotilla/api';
+import { ApiClient, type ApiClientOptions, InformerFactory, loadKubeconfig } from '@flotilla/client';
+import type { SavedCluster } from '../state-dir.js';
+import { kubeconfigNames } from '../topology/credential-names.js';
+import { addonObjects, addons, readCa } from './catalog.js';
+import { EndpointKeeper } from './endpoint-keeper.js';
+import { httpProber, type Prober } from './health.js';
+import { ObjectRestorer } from './object-restorer.js';
+import { fixedPlacement, machinePlacement } from './placement.js';
+
+export interface AddonManager {
+  /** Probes often from now on, because this host's processes are about to stop. */
+  hurry(): void;
+  stop(): Promise<void>;
+}
+
+/**
+ * Starts the add-on manager of a supervisor that runs API servers. It talks to them directly, so
+ * that it does not depend on a load balancer.
+ */
+export async function startAddonManager(
+  saved: SavedCluster,
+  pki: string,
+  context: Pick<ApiClientOptions, 'clock' | 'random' | 'log'>,
+): Promise<AddonManager> {
+  const servers = saved.specs.filter(({ component }) => component === 'apiserver').map(({ address }) => `https://${address}`);
+  const connection = await loadKubeconfig(join(pki, kubeconfigNames.admin), { servers });
+  const client = new ApiClient({ ...context, connection, userAgent: 'flotilla-addon-manager' });
+  const caPem = readCa(pki);
+  return manageAddons(client, saved, caPem, httpProber(caPem));
+}
+
+/** Restores the add-ons' objects and keeps their endpoints current. `stop` closes the client and the prober. */
+export function manageAddons(
+  client: ApiClient,
+  { cluster, machine }: Pick<SavedCluster, 'cluster' | 'machine'>,
+  caPem: string,
+  prober: Prober,
+): AddonManager {
+  const informers = new InformerFactory(client);
+  const placement = machine === undefined ? fixedPlacement(cluster) : machinePlacement(cluster, informers);
+  const restorers: ObjectRestorer[] = [];
+  const keepers: EndpointKeeper[] = [];
+  for (const { name, manifest, service } of addons) {
+    const objects = addonObjects(manifest, cluster, caPem);
+    const template = objects.find((object): object is EndpointSlice => object.kind === 'EndpointSlice');
+    const others = objects.filter((object) => object !== template);
+    restorers.push(new ObjectRestorer(client, informers, others, () => placement.isEnabled(name)));
+    if (service === undefined || template === undefined) continue;
+    const members = () => (placement.isEnabled(name) ? placement.membersOf(name) : []);
+    keepers.push(new EndpointKeeper({ client, informers, prober, service, template, members }));
+  }
+
+  const stopping = new AbortController();
+  const { signal } = stopping;
+  const loops = async () => {
+    await informers.synced(signal);
+    await Promise.all([...restorers, ...keepers].map((loop) => loop.run(signal)));
+  };
+  const running = Promise.all([informers.run(signal), loops()]).catch((error: unknown) => {
+    if (!signal.aborted) client.log.error({ err: error }, 'the add-on manager failed; restart the supervisor to resume it');
+  });
+  return {
+    hurry() {
+      for (const keeper of keepers) keeper.hurry();
+    },
+    async stop() {
+      stopping.abort(new Error('the add-on manager is stopping'));
+      prober.close();
+      await client.close();
+      await running;
+    },
+  };
+}

@@ -1,0 +1,98 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type APIService, type KubernetesObject, type ResourceType, resourceTypes, type Service } from '@flotilla/api';
+import { defined } from '@flotilla/base';
+import { checkoutRoot } from '../checkout.js';
+import { addonPorts } from '../topology/addon-components.js';
+import type { AddonName } from '../topology/addon-names.js';
+import type { Cluster } from '../topology/cluster.js';
+import { certificateNames } from '../topology/credential-names.js';
+import { readManifests } from './read-manifests.js';
+
+export const addonNamespace = 'kube-system';
+
+/** The Service in front of an add-on's processes, and how their health is probed. */
+export interface AddonService {
+  readonly name: string;
+  readonly healthPort: number;
+  /** The name in the serving certificate. Without it, probes use plain HTTP. */
+  readonly serverName?: string;
+  readonly readyPath: string;
+  /** A process that passes only this probe gets traffic while no other one is ready. */
+  readonly startingPath?: string;
+  /** A node prefers its own process, which then sees the client's address. */
+  readonly prefersOwnNode?: boolean;
+}
+
+export interface Addon {
+  readonly name: AddonName;
+  /** Relative to `packages/`. */
+  readonly manifest: string;
+  readonly service?: AddonService;
+}
+
+export const addons: readonly Addon[] = [
+  { name: 'local-storage', manifest: 'controller-manager/manifests/local-storage.yaml' },
+  {
+    name: 'dns',
+    manifest: 'dns/manifests/kube-dns.yaml',
+    service: { name: 'kube-dns', healthPort: addonPorts.dnsHealth, readyPath: '/ready' },
+  },
+  {
+    name: 'metrics',
+    manifest: 'metrics/manifests/metrics-server.yaml',
+    service: {
+      name: 'metrics-server',
+      healthPort: addonPorts.metrics,
+      serverName: `metrics-server.${addonNamespace}.svc`,
+      readyPath: '/readyz',
+      // Until its second scrape it has no samples, but discovery and namespace deletion need it.
+      startingPath: '/healthz',
+    },
+  },
+  {
+    name: 'gateway',
+    manifest: 'gateway/manifests/gateway.yaml',
+    service: { name: 'gateway', healthPort: addonPorts.gatewayHealth, readyPath: '/readyz', prefersOwnNode: true },
+  },
+];
+
+/** The cluster's CA certificate, in PEM. */
+export function readCa(pki: string): string {
+  return readFileSync(join(pki, `${certificateNames.ca}.crt`), 'utf8');
+}
+
+/** The objects of a manifest below `packages/`, with the values that differ between clusters. */
+export function addonObjects(manifest: string, { dnsAddress }: Cluster, caPem: string): readonly KubernetesObject[] {
+  return readManifests(join(checkoutRoot, 'packages', manifest)).map((object) => {
+    if (object.kind === 'APIService') return withCaBundle(object as APIService, caPem);
+    if (object.kind !== 'Service' || object.metadata.name !== 'kube-dns') return object;
+    return { ...object, spec: { ...(object as Service).spec, clusterIP: dnsAddress } };
+  });
+}
+
+/**
+ * The annotation makes `kubectl apply` of upstream's APIService remove the CA bundle, which is
+ * invalid beside its `insecureSkipTLSVerify`.
+ */
+function withCaBundle(object: APIService, caPem: string): APIService {
+  const applied = { ...object, spec: { ...object.spec, caBundle: Buffer.from(caPem).toString('base64') } };
+  const annotations = { 'kubectl.kubernetes.io/last-applied-configuration': JSON.stringify(applied) };
+  return { ...applied, metadata: { ...applied.metadata, annotations } };
+}
+
+/** A Service with a selector belongs to pods that the user runs in place of the built-in add-on. */
+export function hasSelector(service: Service | undefined): boolean {
+  return Object.keys(service?.spec.selector ?? {}).length > 0;
+}
+
+/** The administrator decides which classes exist, so a built-in one is created only if there is no other. */
+export function isClass({ kind }: KubernetesObject): boolean {
+  return kind === 'StorageClass' || kind === 'IngressClass';
+}
+
+/** Unlike `typeOf`, this does not load the schemas of all kinds. */
+export function resourceTypeOf({ kind }: KubernetesObject): ResourceType<KubernetesObject> {
+  const type = Object.values(resourceTypes).find((one) => one.kind === kind);
+  return defined(type, `${kind} is a built-in kind`) as ResourceType<KubernetesObject>;
+}

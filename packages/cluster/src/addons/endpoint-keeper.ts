@@ -1,0 +1,191 @@
+import { type EndpointSlice, type Endpoints, type Persisted, resourceTypes, type Service } from '@flotilla/api';
+import { errorMessage, sleep, Wakeup } from '@flotilla/base';
+import type { ApiClient, Informer, InformerFactory } from '@flotilla/client';
+import { type AddonService, addonNamespace, hasSelector } from './catalog.js';
+import { endpointsOf, isSameEndpoints, isSameSlice, type Member, readyAddresses, sliceOf } from './endpoint-objects.js';
+import { chooseReady, type Health, type Prober } from './health.js';
+import { overruledMs, probePeriodMs, readTimeoutMs, replacementGoneMs, syncRetryMs, writeTimeoutMs } from './limits.js';
+import { MemberProbes } from './member-probes.js';
+import { find, lostRace, remove, write } from './objects.js';
+
+export interface EndpointKeeperOptions {
+  readonly client: ApiClient;
+  readonly informers: InformerFactory;
+  readonly prober: Prober;
+  readonly service: AddonService;
+  /** The EndpointSlice of the add-on's manifest. */
+  readonly template: EndpointSlice;
+  /** The hosts that run the add-on; none if it is disabled. */
+  members(): readonly Member[];
+}
+
+const sliceController = 'endpointslice-controller.k8s.io';
+
+/**
+ * Keeps the endpoints of one add-on in line with the health of its processes.
+ *
+ * Every control plane runs one, without a leader, so no failover delays it. An endpoint changes
+ * only if a probe that started after a quorum read confirms it, and the write is conditional on
+ * that read. Results from the time without quorum therefore never remove an endpoint.
+ */
+export class EndpointKeeper {
+  readonly #options: EndpointKeeperOptions;
+  readonly #key: string;
+  readonly #services: Informer<Service>;
+  readonly #slices: Informer<EndpointSlice>;
+  readonly #endpoints: Informer<Endpoints>;
+  readonly #wakeup = new Wakeup();
+  readonly #probes: MemberProbes;
+  /** When this keeper removed each endpoint that it has not reached since. */
+  readonly #removedAtMs = new Map<string, number>();
+  #withoutPodsSinceMs: number | undefined;
+
+  constructor(options: EndpointKeeperOptions) {
+    const { client, informers, prober, service } = options;
+    this.#options = options;
+    this.#key = `${addonNamespace}/${service.name}`;
+    this.#services = informers.informer(resourceTypes.services, { namespace: addonNamespace });
+    this.#slices = informers.informer(resourceTypes.endpointSlices, { namespace: addonNamespace });
+    this.#endpoints = informers.informer(resourceTypes.endpoints, { namespace: addonNamespace });
+    this.#probes = new MemberProbes((member) => prober.probe(service, member), client.clock, this.#wakeup.wake);
+    const { wake } = this.#wakeup;
+    this.#services.addHandler({ added: wake, updated: wake, deleted: wake });
+    this.#slices.addHandler({ added: wake, updated: wake, deleted: wake });
+    this.#endpoints.addHandler({ deleted: wake });
+  }
+
+  hurry(): void {
+    this.#probes.hurry();
+  }
+
+  /** Runs until the signal aborts. The informers must have synced. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { clock, log } = this.#options.client;
+    let lastFailure = '';
+    while (!signal.aborted) {
+      try {
+        await this.#sync();
+        lastFailure = '';
+        await this.#wakeup.pause(clock, probePeriodMs, signal);
+      } catch (error) {
+        const failure = errorMessage(error);
+        if (!lostRace(error) && failure !== lastFailure && !signal.aborted)
+          log.warn({ service: this.#key, error: failure }, 'failed to update the endpoints of an add-on; retrying');
+        await sleep(clock, failure === lastFailure ? probePeriodMs : syncRetryMs, signal).catch(() => {});
+        lastFailure = failure;
+      }
+    }
+    this.#probes.follow([]);
+  }
+
+  async #sync(): Promise<void> {
+    const members = this.#options.members();
+    const isServing = members.length > 0 && !this.#isReplaced();
+    this.#probes.follow(isServing ? members : []);
+    if (members.length === 0) return;
+    if (!isServing) return this.#stepAside();
+    await this.#syncSlice(members);
+    // With a selector, the other objects belong to the endpoint controllers.
+    if (hasSelector(this.#services.get(this.#key))) return;
+    await this.#syncEndpoints();
+    await this.#removeLeftoverSlices();
+  }
+
+  /** Whether the user's own pods are behind the Service, or were a moment ago. */
+  #isReplaced(): boolean {
+    const isSelecting = hasSelector(this.#services.get(this.#key));
+    if (!isSelecting || this.#podSlices().some(({ endpoints }) => (endpoints ?? []).length > 0)) {
+      this.#withoutPodsSinceMs = undefined;
+      return isSelecting;
+    }
+    const nowMs = this.#options.client.clock.monotonicMs();
+    this.#withoutPodsSinceMs ??= nowMs;
+    return this.#slices.get(this.#key) === undefined && nowMs - this.#withoutPodsSinceMs < replacementGoneMs;
+  }
+
+  /** The slices that the EndpointSlice controller wrote for the Service. */
+  #podSlices(): readonly Persisted<EndpointSlice>[] {
+    return this.#slices
+      .list()
+      .filter(
+        ({ metadata: { labels = {} } }) =>
+          labels['kubernetes.io/service-name'] === this.#options.service.name &&
+          labels['endpointslice.kubernetes.io/managed-by'] === sliceController,
+      );
+  }
+
+  async #stepAside(): Promise<void> {
+    const { client } = this.#options;
+    const slice = this.#slices.get(this.#key);
+    if (slice === undefined) return;
+    await remove(client, slice, AbortSignal.timeout(writeTimeoutMs));
+    client.log.info({ service: this.#key }, 'the Service selects pods; the built-in add-on no longer serves it');
+  }
+
+  /** The EndpointSlice controller leaves its slices behind when a Service loses its selector. */
+  async #removeLeftoverSlices(): Promise<void> {
+    const { client, template } = this.#options;
+    const leftovers = this.#podSlices();
+    if (leftovers.length === 0) return;
+    // The cache may not show the selector yet.
+    if (hasSelector(await this.#read<Service>({ apiVersion: 'v1', kind: 'Service', metadata: template.metadata, spec: {} })))
+      return;
+    for (const slice of leftovers) await remove(client, slice, AbortSignal.timeout(writeTimeoutMs));
+  }
+
+  async #syncSlice(members: readonly Member[]): Promise<void> {
+    const { client, template, service } = this.#options;
+    const cached = this.#slices.get(this.#key);
+    if (isSameSlice(cached, sliceOf(template, service, members, this.#chooseReady(members, readyAddresses(cached))))) return;
+
+    const current = await this.#read(template);
+    const before = readyAddresses(current);
+    const proposed = this.#chooseReady(members, before);
+    const changing = members.filter(({ address }) => current === undefined || proposed.has(address) !== before.has(address));
+    await Promise.all(changing.map((member) => this.#probes.refresh(member)));
+    const confirmed = this.#chooseReady(members, before);
+    const isReady = (member: Member) => (changing.includes(member) ? confirmed : before).has(member.address);
+    const ready = new Set(members.filter(isReady).map(({ address }) => address));
+    const wanted = sliceOf(template, service, members, ready);
+    if (isSameSlice(current, wanted)) return;
+
+    await write(client, wanted, current, AbortSignal.timeout(writeTimeoutMs));
+    for (const address of before) if (!ready.has(address)) this.#removedAtMs.set(address, client.clock.monotonicMs());
+    const health = Object.fromEntries(members.map(({ address }) => [address, this.#probes.healthOf(address)]));
+    client.log.info({ service: this.#key, ready: [...ready], health }, 'updated the endpoints of an add-on');
+  }
+
+  async #syncEndpoints(): Promise<void> {
+    const { client, template } = this.#options;
+    const cached = this.#slices.get(this.#key);
+    if (cached === undefined || isSameEndpoints(this.#endpoints.get(this.#key), endpointsOf(cached))) return;
+    const current = await this.#read(endpointsOf(cached));
+    const slice = await this.#read(template);
+    if (slice === undefined || isSameEndpoints(current, endpointsOf(slice))) return;
+    await write(client, endpointsOf(slice), current, AbortSignal.timeout(writeTimeoutMs));
+  }
+
+  #chooseReady(members: readonly Member[], before: ReadonlySet<string>): ReadonlySet<string> {
+    return chooseReady(new Map(members.map(({ address }) => [address, this.#verdictOn(address, before)])), before);
+  }
+
+  /** Abstains for a while if another keeper has restored an endpoint that this one cannot reach. */
+  #verdictOn(address: string, before: ReadonlySet<string>): Health | undefined {
+    const health = this.#probes.healthOf(address);
+    if (health !== 'closed' && health !== 'silent') this.#removedAtMs.delete(address);
+    const sinceRemovalMs = this.#options.client.clock.monotonicMs() - (this.#removedAtMs.get(address) ?? -Infinity);
+    return before.has(address) && sinceRemovalMs < overruledMs ? undefined : health;
+  }
+
+  /** A quorum read. If the API server does not respond, the next request goes to another one. */
+  async #read<T extends EndpointSlice | Endpoints | Service>(object: T): Promise<Persisted<T> | undefined> {
+    const { client } = this.#options;
+    const { server } = client.transport;
+    try {
+      return await find(client, object, AbortSignal.timeout(readTimeoutMs));
+    } catch (error) {
+      client.transport.failed(server);
+      throw error;
+    }
+  }
+}

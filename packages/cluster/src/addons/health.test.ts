@@ -1,0 +1,25 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { test } from 'node:test';
+import { httpProber } from './health.js';
+
+test('a probe tells apart a ready, a starting, a stopping and a stopped process', async (t) => {
+  const passing = new Set(['/readyz', '/healthz']);
+  const server = createServer(({ url = '' }, response) => response.writeHead(passing.has(url) ? 200 : 503).end());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const prober = httpProber('');
+  t.after(() => prober.close());
+  const { port: healthPort } = server.address() as AddressInfo;
+  const probe = () =>
+    prober.probe({ name: 'x', healthPort, readyPath: '/readyz', startingPath: '/healthz' }, { address: '127.0.0.1' });
+
+  assert.equal(await probe(), 'ready');
+  passing.delete('/readyz');
+  assert.equal(await probe(), 'starting');
+  passing.clear();
+  assert.equal(await probe(), 'unready');
+  server.close().closeAllConnections();
+  assert.equal(await probe(), 'closed');
+});

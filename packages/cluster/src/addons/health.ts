@@ -1,0 +1,62 @@
+import { Agent as HttpAgent, get as httpGet } from 'node:http';
+import { Agent as HttpsAgent, get as httpsGet } from 'node:https';
+import type { AddonService } from './catalog.js';
+import type { Member } from './endpoint-objects.js';
+import { probeTimeoutMs } from './limits.js';
+
+/**
+ * The result of one probe.
+ * - `starting`: the process can serve, but a ready one is better.
+ * - `unready`: it responds that it wants no traffic.
+ * - `closed`: the connection was refused or reset.
+ * - `silent`: there was no response in time, or no route.
+ */
+export type Health = 'ready' | 'starting' | 'unready' | 'closed' | 'silent';
+
+export interface Prober {
+  /** Never rejects. */
+  probe(service: AddonService, member: Member): Promise<Health>;
+  close(): void;
+}
+
+/** Probes over connections that are kept alive. */
+export function httpProber(caPem: string): Prober {
+  const plain = new HttpAgent({ keepAlive: true });
+  const secure = new HttpsAgent({ keepAlive: true, ca: caPem });
+  const passes = ({ healthPort: port, serverName: servername }: AddonService, { address, outside }: Member, path: string) =>
+    new Promise<boolean>((resolve, reject) => {
+      const target = { host: outside ?? address, port, path, signal: AbortSignal.timeout(probeTimeoutMs) };
+      const request =
+        servername === undefined ? httpGet({ ...target, agent: plain }) : httpsGet({ ...target, agent: secure, servername });
+      request.on('error', reject);
+      request.on('response', (response) => resolve(response.resume().statusCode === 200));
+    });
+  return {
+    async probe(service, member) {
+      try {
+        if (await passes(service, member, service.readyPath)) return 'ready';
+        const { startingPath } = service;
+        return startingPath !== undefined && (await passes(service, member, startingPath)) ? 'starting' : 'unready';
+      } catch (error) {
+        const { code } = error as NodeJS.ErrnoException; // requests fail with nothing else
+        return code === 'ECONNREFUSED' || code === 'ECONNRESET' ? 'closed' : 'silent';
+      }
+    },
+    close() {
+      plain.destroy();
+      secure.destroy();
+    },
+  };
+}
+
+/**
+ * Decides which endpoints get traffic. One without a result keeps its state. If none passes, so do
+ * the silent ones: the fault may be the prober's own, and their traffic has nowhere else to go.
+ * @param before the addresses that are ready now
+ */
+export function chooseReady(health: ReadonlyMap<string, Health | undefined>, before: ReadonlySet<string>): ReadonlySet<string> {
+  const having = (wanted: Health | undefined) => [...health].filter(([, one]) => one === wanted).map(([address]) => address);
+  const kept = (wanted: Health | undefined) => having(wanted).filter((address) => before.has(address));
+  const best = [having('ready'), having('starting'), kept('silent')].find((addresses) => addresses.length > 0) ?? [];
+  return new Set([...best, ...kept(undefined)]);
+}

@@ -1,0 +1,65 @@
+import { type Clock, Wakeup } from '@flotilla/base';
+import type { Member } from './endpoint-objects.js';
+import type { Health } from './health.js';
+import { probePeriodMs, shutdownProbePeriodMs } from './limits.js';
+
+interface Probed {
+  readonly stop: AbortController;
+  readonly wakeup: Wakeup;
+  health: Health | undefined;
+}
+
+/** Probes each host of one add-on in a loop of its own, so that a silent host delays no other. */
+export class MemberProbes {
+  readonly #probe: (member: Member) => Promise<Health>;
+  readonly #clock: Clock;
+  readonly #onResult: () => void;
+  readonly #byAddress = new Map<string, Probed>();
+  #periodMs = probePeriodMs;
+
+  constructor(probe: (member: Member) => Promise<Health>, clock: Clock, onResult: () => void) {
+    this.#probe = probe;
+    this.#clock = clock;
+    this.#onResult = onResult;
+  }
+
+  /** The latest result, if there is one. */
+  healthOf(address: string): Health | undefined {
+    return this.#byAddress.get(address)?.health;
+  }
+
+  /** Starts and stops loops until exactly these hosts are probed. */
+  follow(members: readonly Member[]): void {
+    for (const [address, { stop }] of this.#byAddress) {
+      if (members.some((member) => member.address === address)) continue;
+      stop.abort();
+      this.#byAddress.delete(address);
+    }
+    for (const member of members.filter(({ address }) => !this.#byAddress.has(address))) {
+      const probed: Probed = { stop: new AbortController(), wakeup: new Wakeup(), health: undefined };
+      this.#byAddress.set(member.address, probed);
+      void this.#run(member, probed);
+    }
+  }
+
+  /** Probes a host now, outside its loop. */
+  async refresh(member: Member): Promise<void> {
+    const health = await this.#probe(member);
+    const probed = this.#byAddress.get(member.address);
+    if (probed !== undefined) probed.health = health;
+  }
+
+  /** Probes often from now on. */
+  hurry(): void {
+    this.#periodMs = shutdownProbePeriodMs;
+    for (const { wakeup } of this.#byAddress.values()) wakeup.wake();
+  }
+
+  async #run(member: Member, { stop: { signal }, wakeup }: Probed): Promise<void> {
+    while (!signal.aborted) {
+      await this.refresh(member);
+      this.#onResult();
+      await wakeup.pause(this.#clock, this.#periodMs, signal);
+    }
+  }
+}

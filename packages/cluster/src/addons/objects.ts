@@ -1,0 +1,48 @@
+import { hasReason, type KubernetesObject, type Persisted } from '@flotilla/api';
+import type { ApiClient } from '@flotilla/client';
+import { resourceTypeOf } from './catalog.js';
+
+/** Reads the stored version of an object. */
+export async function find<T extends KubernetesObject>(
+  client: ApiClient,
+  object: T,
+  signal?: AbortSignal,
+): Promise<Persisted<T> | undefined> {
+  const { name = '', namespace } = object.metadata;
+  try {
+    return (await client.resource(resourceTypeOf(object)).get(name, { namespace, signal })) as Persisted<T>; // of the same kind
+  } catch (error) {
+    if (hasReason(error, 'NotFound')) return undefined;
+    throw error;
+  }
+}
+
+/** Creates an object, or replaces the version that was read. @throws StatusError if another writer came first */
+export async function write(
+  client: ApiClient,
+  object: KubernetesObject,
+  current: Persisted | undefined,
+  signal?: AbortSignal,
+): Promise<void> {
+  const resource = client.resource(resourceTypeOf(object));
+  if (current === undefined) {
+    await resource.create(object, { signal });
+    return;
+  }
+  const { resourceVersion } = current.metadata;
+  await resource.update({ ...object, metadata: { ...object.metadata, resourceVersion } }, { signal });
+}
+
+/** Deletes an object, unless it is gone or has been recreated since it was read. */
+export async function remove(client: ApiClient, object: Persisted, signal?: AbortSignal): Promise<void> {
+  const { name, namespace, uid } = object.metadata;
+  try {
+    await client.resource(resourceTypeOf(object)).delete(name, { namespace, preconditions: { uid }, signal });
+  } catch (error) {
+    if (!hasReason(error, 'NotFound', 'Conflict')) throw error;
+  }
+}
+
+export function lostRace(error: unknown): boolean {
+  return hasReason(error, 'AlreadyExists', 'Conflict');
+}
