@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { eventually, fileRequires, longRun, program } from '@flotilla/testing';
 import { TestMachines } from './harness/machines.js';
+import { podClientObjects, readResults, unsteadyProbes } from './harness/pod-client.js';
 import { machineHosts } from './harness/requirements.js';
 
 const { after, before, describe, test } = fileRequires(longRun, machineHosts, program('ssh', 'sshd', 'curl', 'pidof'));
@@ -163,6 +164,19 @@ vrrp_instance api {
     );
   });
 
+  /** Waits until the latest `count` requests of each kind have succeeded. */
+  const clientSucceeds = (count: number, sinceMs: number) =>
+    until('a client in a pod sees no errors', async () =>
+      assert.deepEqual(unsteadyProbes(readResults(directory, ['n2'], sinceMs), ['n2'], count), []),
+    );
+
+  test('a client in a pod uses DNS, a Service, the Ingress, the API and metrics', async () => {
+    const items = podClientObjects('default', ['n2'], directory);
+    const file = write('client.json', JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
+    await until('the client is applied', () => kubectl('apply', '--server-side', '--validate=false', '-f', file));
+    await clientSucceeds(1, 0);
+  });
+
   test('it survives the loss of one of each, with the active ones lost together', async () => {
     await until('a write before', () => kubectl('annotate', '--overwrite', 'service', 'hello', 'written=before'));
     const storeLeader = await until('the store has a leader', async () => {
@@ -190,5 +204,21 @@ vrrp_instance api {
       const pod = /hello-\w+-\w+/.exec(await curl(`http://${serviceIp}/`))?.[0];
       assert.ok(pod !== undefined && !old.includes(pod), pod);
     });
+  });
+
+  test('the lost control plane leaves every Service, so the client recovers and a namespace can be deleted', async () => {
+    const jsonpath = '{.items[*].endpoints[?(@.conditions.ready==true)].addresses[0]}';
+    const selector = 'kubernetes.io/service-name in (kubernetes,kube-dns,gateway,metrics-server)';
+    await until('each of the four Services has the two other control planes', async () => {
+      const ready = (await kubectl('get', 'endpointslices', '-A', '-l', selector, `-o=jsonpath=${jsonpath}`)).split(' ');
+      assert.deepEqual([ready.length, new Set(ready).size], [8, 2], ready.join());
+    });
+    await clientSucceeds(5, Date.now());
+    const namespace = write(
+      'namespace.json',
+      JSON.stringify({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'brief' } }),
+    );
+    await until('a namespace is created', () => kubectl('apply', '--validate=false', '-f', namespace));
+    await until('it is deleted', () => kubectl('delete', '--ignore-not-found', '--timeout=10s', '-f', namespace));
   });
 });

@@ -4,6 +4,7 @@ import { benchChurn } from './churn.js';
 import { benchCluster } from './cluster/bench-cluster.js';
 import { benchDns } from './dns/bench-dns.js';
 import { benchGateway } from './gateway/bench-gateway.js';
+import { benchHostLoss } from './host-loss/bench-host-loss.js';
 import { benchLimits } from './limits.js';
 import { benchNetwork } from './network/bench-network.js';
 import { benchNode } from './node/bench-node.js';
@@ -19,6 +20,7 @@ const benchmarks = [
   benchCluster,
   benchDns,
   benchGateway,
+  benchHostLoss,
   benchLimits,
   benchNetwork,
   benchNode,
@@ -29,7 +31,9 @@ const benchmarks = [
   benchVersus,
 ];
 
-const program = new Command('pnpm bench').description('Each benchmark prints a table; only "limits" fails on a slow result.');
+const program = new Command('pnpm bench').description(
+  'Each benchmark prints a table; only "limits" and "host-loss" fail on a slow result.',
+);
 for (const benchmark of benchmarks) program.addCommand(benchmark);
 process.setMaxListeners(0); // every server of every round adds an exit handler
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1)); // exit handlers stop what was started

@@ -78,14 +78,14 @@ async function unsettledObjects({ client, version }: Workload): Promise<string[]
     ...jobs.filter(({ status }) => !has('Complete', status)).map(({ metadata }) => `${metadata.name} is not complete`),
     ...(jobs.length === version ? [] : [`there are ${jobs.length} Jobs, not ${version}`]),
     ...active.filter(({ status }) => !has('Ready', status)).map(({ metadata }) => `pod ${metadata.name} is not Ready`),
-    ...(roles === 'ledger ledger sender sender vault web web' ? [] : [`the active pods are: ${roles}`]),
+    ...(roles === 'client client ledger ledger sender sender vault web web' ? [] : [`the active pods are: ${roles}`]),
   ];
 }
 
 /** Shell commands that print nothing on a node without pods. */
 const leftovers = {
   // Not containerd's shims: killed while it starts one, containerd loses track of it, and CRI cannot reach it.
-  process: "ps -N -p 1 -o args= | grep -E '[s]oak-agent|^(/bin/)?sleep (3|infinity)$'",
+  process: "ps -N -p 1 -o args= | grep -E '[s]oak-agent|[p]od-client|^(/bin/)?sleep (3|infinity)$'",
   directory: 'find /var/lib/flotilla/data/kubelet/pods /var/lib/flotilla/data/kubelet/volumes -mindepth 1 -maxdepth 1',
   mount: "findmnt -lno TARGET | grep -E '^/var/lib/flotilla/.*/(pods|containers|sandboxes)/|^/run/netns/cni-'",
   link: 'ip -o link show type veth | grep -v eth0@',

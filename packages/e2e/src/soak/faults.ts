@@ -3,6 +3,7 @@ import { controlPlanes, type HostName, hosts, nodes, type SoakCluster } from './
 
 export interface Fault {
   readonly description: string;
+  readonly hosts: readonly HostName[];
   readonly seconds: number;
   inject(cluster: SoakCluster): Promise<unknown>;
   /** Absent where the cluster must recover unaided. */
@@ -40,6 +41,7 @@ const faultKinds: readonly ((random: Random) => Fault)[] = [
     const [host, name] = pickProcess(random);
     return {
       description: `kill ${name} on ${host}`,
+      hosts: [host],
       seconds: 0,
       inject: (cluster) => cluster.shell(host, `flotilla lab kill ${name}`),
     };
@@ -48,6 +50,7 @@ const faultKinds: readonly ((random: Random) => Fault)[] = [
     const [host, name] = pickProcess(random);
     return {
       description: `pause ${name} on ${host}`,
+      hosts: [host],
       seconds: pickSeconds(random),
       inject: (cluster) => cluster.shell(host, `flotilla lab pause ${name}`),
       undo: (cluster) => cluster.shell(host, 'flotilla lab undo'),
@@ -57,6 +60,7 @@ const faultKinds: readonly ((random: Random) => Fault)[] = [
     const side = [...new Set([pickHost(random), pick(random, hosts)])];
     return {
       description: `partition ${side.join(' and ')} from the rest`,
+      hosts: side,
       seconds: pickSeconds(random),
       inject: ({ machines }) => machines.split(...side),
       undo: ({ machines }) => machines.split(),
@@ -66,6 +70,7 @@ const faultKinds: readonly ((random: Random) => Fault)[] = [
     const host = pickHost(random);
     return {
       description: `fill the disk of ${host}`,
+      hosts: [host],
       seconds: randomInt(random, 5, 25),
       inject: (cluster) => cluster.shell(host, '! head -c 2G /dev/zero >/var/lib/filler'),
       undo: (cluster) => cluster.shell(host, 'rm /var/lib/filler'),
@@ -75,6 +80,7 @@ const faultKinds: readonly ((random: Random) => Fault)[] = [
     const withKubelet = random.next() < 0.5;
     return {
       description: `kill containerd${withKubelet ? ' and its kubelet' : ''}`,
+      hosts: ['containerd'],
       seconds: randomInt(random, 1, 15),
       inject: (cluster) =>
         cluster.shell(
@@ -88,6 +94,7 @@ const faultKinds: readonly ((random: Random) => Fault)[] = [
     const host = pickHost(random);
     return {
       description: `reboot ${host}`,
+      hosts: [host],
       seconds: pickSeconds(random),
       inject: ({ machines }) => machines.reboot(host),
       async undo(cluster) {

@@ -2,12 +2,16 @@ import assert from 'node:assert/strict';
 import { eventually, fileRequires, isolatedNetwork, longRun, program } from '@flotilla/testing';
 import { machineHosts } from '../harness/requirements.js';
 import { type Check, deniedPackets, duplicateIdentities, leaks, lostWrites, notConverged } from './checks.js';
+import { longInterruptions } from './interruptions.js';
 import { namespace } from './objects.js';
 import { cleanUp, soak } from './soak.js';
 import { SoakCluster } from './soak-cluster.js';
 import { Workload } from './workload.js';
 
 const { after, before, describe, test } = fileRequires(longRun, machineHosts, isolatedNetwork, program('containerd'));
+
+/** In place of the limit on interruptions, which only `pnpm soak` checks. */
+const hangMs = 120_000;
 
 describe('a short soak, then a planted fault for each check', () => {
   let cluster: SoakCluster;
@@ -25,7 +29,20 @@ describe('a short soak, then a planted fault for each check', () => {
     eventually(`${check.name} reports it`, async () => assert.match((await check(workload)).join('\n'), violation), 60_000, 500);
 
   test('one fault of each kind violates nothing', async (t) => {
-    assert.deepEqual(await soak(workload, 512, 1.25, (line) => t.diagnostic(line)), []);
+    assert.deepEqual(await soak(workload, 512, 1.25, (line) => t.diagnostic(line), hangMs), []);
+  });
+
+  test('an interruption that outlasts a fault is caught', async () => {
+    const nowMs = Date.now();
+    workload.faults.splice(0, Infinity, {
+      description: 'planted',
+      hosts: ['cp1'],
+      startedMs: nowMs,
+      injectedMs: nowMs,
+      undoneMs: nowMs,
+    });
+    await kubectl('delete', 'ingress', 'clients', '--ignore-not-found');
+    await reports(longInterruptions(1_000), /ingress from builtin failed \d+ s after "planted": Error: status 404/);
   });
 
   test('a lost write is caught, in the API and in a volume', async () => {

@@ -1,8 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage, randomInt, seededRandom } from '@flotilla/base';
+import { interruptionLimitMs, podClientObjects } from '../harness/pod-client.js';
 import { type Check, deniedPackets, duplicateIdentities, leaks, lostWrites, notConverged } from './checks.js';
 import { faultSequence } from './faults.js';
+import { clientsFailing, describeInterruptions, longInterruptions } from './interruptions.js';
 import { namespace, soakObjects } from './objects.js';
+import { nodes } from './soak-cluster.js';
 import type { Workload } from './workload.js';
 
 /** A node keeps its disk-pressure taint for five minutes, and the backoff of a DaemonSet whose pods it rejected can add as much. */
@@ -21,16 +24,26 @@ async function settle(check: Check, workload: Workload, withinMs: number): Promi
   }
 }
 
-/** Runs the workload under faults, waits for convergence, and checks the evidence. @returns the violations */
+async function converge(workload: Workload): Promise<readonly string[]> {
+  const problems = await settle(notConverged, workload, convergenceMs);
+  return problems.length > 0 ? problems : settle(clientsFailing, workload, cleanupMs);
+}
+
+/**
+ * Runs the workload under faults, waits for convergence, and checks the evidence.
+ * @param limitMs how long a fault may interrupt the client pods
+ * @returns the violations
+ */
 export async function soak(
   workload: Workload,
   seed: number,
   minutes: number,
   log: (line: string) => void,
+  limitMs = interruptionLimitMs,
 ): Promise<readonly string[]> {
   const { cluster } = workload;
-  await cluster.apply(soakObjects(cluster.witness));
-  const atStart = await settle(notConverged, workload, convergenceMs);
+  await cluster.apply([...soakObjects(cluster.witness), ...podClientObjects(namespace, nodes, cluster.witness)]);
+  const atStart = await converge(workload);
   if (atStart.length > 0) return atStart;
   const random = seededRandom(seed);
   // Counted from the plan, so that a seed injects the same faults on a slow machine.
@@ -43,17 +56,22 @@ export async function soak(
       remainingSeconds -= fault.seconds + gapSeconds;
       await workload.change();
       log(fault.seconds === 0 ? fault.description : `${fault.description} for ${fault.seconds} s`);
+      const startedMs = Date.now();
       await fault.inject(cluster);
+      const injectedMs = Date.now();
       await sleep(fault.seconds * 1_000);
       await fault.undo?.(cluster);
+      workload.faults.push({ description: fault.description, hosts: fault.hosts, startedMs, injectedMs, undoneMs: Date.now() });
       await sleep(gapSeconds * 1_000);
     }
   } finally {
     await workload.stop();
   }
   log('waiting for convergence');
-  const problems = [...(await settle(notConverged, workload, convergenceMs))];
-  for (const check of [lostWrites, duplicateIdentities, deniedPackets]) problems.push(...(await settle(check, workload, 0)));
+  const problems = [...(await converge(workload))];
+  for (const line of describeInterruptions(workload)) log(line);
+  for (const check of [lostWrites, duplicateIdentities, deniedPackets, longInterruptions(limitMs)])
+    problems.push(...(await settle(check, workload, 0)));
   return problems;
 }
 

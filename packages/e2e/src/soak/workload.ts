@@ -10,6 +10,15 @@ import { type HostName, nodes, type SoakCluster } from './soak-cluster.js';
 const pauseMs = 250;
 const requestTimeoutMs = 5_000;
 
+/** A fault that has happened, with wall-clock times. */
+export interface InjectedFault {
+  readonly description: string;
+  readonly hosts: readonly HostName[];
+  readonly startedMs: number;
+  readonly injectedMs: number;
+  readonly undoneMs: number;
+}
+
 /** The cluster's users: they write to the API and to the ledgers, roll out versions and start Jobs, and record what was acknowledged. */
 export class Workload {
   readonly cluster: SoakCluster;
@@ -19,6 +28,7 @@ export class Workload {
     port,
     acknowledged: [],
   }));
+  readonly faults: InjectedFault[] = [];
   /** The latest version of the web Deployment, and the number of Jobs. */
   version = 0;
   #stopped = false;
