@@ -8,6 +8,7 @@ import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
 import { apiVersionOf, definitions, type EndpointSlice, type Event, type KubernetesObject, kinds } from '@flotilla/api';
 import { silentLogger } from '@flotilla/base';
+import { addonSliceLabel } from '@flotilla/client';
 import { FakeCluster, testClock, testRandom } from '@flotilla/client/testing';
 import { createMetrics, type DaemonContext } from '@flotilla/process';
 import { eventually, program, requires } from '@flotilla/testing';
@@ -51,7 +52,7 @@ async function setUp(context: TestContext) {
   await eventually('it is ready', async () => (await page('/ready').catch(() => '')) === 'OK');
   const create = (kind: 'services' | 'namespaces', name: string, spec: object) =>
     cluster.storage.create(kinds[kind], kind === 'services' ? 'default' : '', { metadata: { name }, spec });
-  return { address, create, page, storage: cluster.storage };
+  return { address, create, page, storage: cluster.storage, stop, running };
 }
 
 test('a new Service is found', async (context) => {
@@ -166,4 +167,21 @@ test('dig over UDP and TCP', requires(program('dig')), async (context) => {
     assert.match(answer, /\ncluster\.local\.\s+30\s+IN\s+SOA\s+ns\.dns\.cluster\.local\. hostmaster\.cluster\.local\. /);
     assert.doesNotMatch(answer, /WARNING: recursion|malformed|extra bytes/i);
   }
+});
+
+test('a stopping server fails its readiness probe, and responds until it has left its Service', async (context) => {
+  const { address, page, storage, stop, running } = await setUp(context);
+  storage.create(kinds.endpointSlices, 'kube-system', {
+    metadata: { name: 'kube-dns', labels: { [addonSliceLabel.name]: addonSliceLabel.value } },
+    addressType: 'IPv4',
+    // The API rejects this server's loopback address; it leaves once the other one has had time to take over.
+    endpoints: [{ addresses: ['192.0.2.53'] }],
+  });
+  const resolver = new Resolver();
+  resolver.setServers([`${address}:${port}`]);
+  stop.abort();
+  const [readiness, records] = await Promise.all([page('/ready'), resolver.resolve4('www.example.com')]);
+  assert.notEqual(readiness, 'OK');
+  assert.deepEqual(records, ['192.0.2.1']);
+  await running;
 });

@@ -80,3 +80,9 @@ test('ranges that are none are refused, whatever the hosts are made of', () => {
   for (const flag of ['--cluster-cidr', '--service-cluster-ip-range', '--outside-cidr'])
     assert.throws(() => read(`${flag}=10.0.0.1/16`), { message: '10.0.0.1/16 has host bits set; use the network address' }, flag);
 });
+
+test('--disable may be repeated, and its absence keeps the previous choice', () => {
+  assert.equal(read().disabledAddons, undefined);
+  assert.deepEqual(read('--disable=metrics', '--disable=gateway,dns').disabledAddons, ['dns', 'gateway', 'metrics']);
+  assert.throws(() => read('--disable=dashboard'), /--disable: want "none" or a list of/);
+});
