@@ -50,23 +50,27 @@ export const alwaysWritten: Readonly<Record<string, string>> = {
   V2HorizontalPodAutoscalerStatus: 'currentMetrics',
 };
 
-/** By model: required members that are absent all the same until somebody sets them, for they are pointers or have `omitempty` in Go. */
+/** By model: required fields that are pointers in Go, and so are absent until they are set. */
 export const requiredPointers: Readonly<Record<string, string>> = {
   CapacityRequestPolicyRange: 'min',
-  ContainerRestartRule: 'action',
-  ContainerRestartRuleOnExitCodes: 'operator',
-  CounterSet: 'counters',
   DaemonSetSpec: 'selector',
   DeploymentSpec: 'selector',
-  DeviceCounterConsumption: 'counters',
   HTTPIngressPath: 'pathType',
   IPAddressSpec: 'parentRef',
   MutatingWebhook: 'sideEffects',
-  ParentReference: 'name resource',
-  PodCertificateProjection: 'keyType signerName',
   ReplicaSetSpec: 'selector',
   ScaleIOPersistentVolumeSource: 'secretRef',
   ScaleIOVolumeSource: 'secretRef',
   StatefulSetSpec: 'selector',
   ValidatingWebhook: 'sideEffects',
+};
+
+/** By model: required fields that have `omitempty` in Go, and so are absent if they are zero. */
+export const requiredOmitempty: Readonly<Record<string, string>> = {
+  ContainerRestartRule: 'action',
+  ContainerRestartRuleOnExitCodes: 'operator',
+  CounterSet: 'counters',
+  DeviceCounterConsumption: 'counters',
+  ParentReference: 'name resource',
+  PodCertificateProjection: 'keyType signerName',
 };

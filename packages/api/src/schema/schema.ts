@@ -1,6 +1,6 @@
 import { assert, defined } from '@flotilla/base';
 import { schemasJson } from '../generated/schemas.js';
-import { alwaysWritten, requiredPointers } from './always-written.js';
+import { alwaysWritten, requiredOmitempty, requiredPointers } from './always-written.js';
 import { keptZeros } from './kept-zeros.js';
 
 /**
@@ -78,7 +78,7 @@ const looseSchemas: ReadonlySet<string> = new Set(
 
 function writtenBy(model: string, fields: ReadonlyMap<string, Schema>, required: readonly string[]): [string, Schema][] {
   const names = new Set([...required, ...(alwaysWritten[model]?.split(' ') ?? [])]);
-  for (const name of requiredPointers[model]?.split(' ') ?? []) names.delete(name);
+  for (const name of [requiredPointers, requiredOmitempty].flatMap((table) => table[model]?.split(' ') ?? [])) names.delete(name);
   if (['apiVersion', 'kind', 'metadata'].every((name) => fields.has(name))) {
     for (const name of ['metadata', 'spec', 'status']) if (fields.get(name)?.type === 'ref') names.add(name);
   }
@@ -90,6 +90,7 @@ const nullable: ReadonlySet<string> = new Set(['list', 'map', 'bytes', 'time', '
 
 function omittable(model: string, fields: ReadonlyMap<string, Schema>, required: readonly string[]): ReadonlySet<string> {
   const written = new Set([...required, ...[keptZeros, alwaysWritten].flatMap((names) => names[model]?.split(' ') ?? [])]);
+  for (const name of requiredOmitempty[model]?.split(' ') ?? []) written.delete(name);
   const names = [...fields].filter(([name, { type }]) => !written.has(name) && !neverZero.has(type)).map(([name]) => name);
   return new Set(names);
 }

@@ -6,6 +6,7 @@ import type { Exchange } from './exchange.js';
 import { duplicateFields, fieldsOf, scanJson } from './json-scan.js';
 import { jsonType, protobufType, yamlType } from './negotiation.js';
 import { parseYaml } from './parse-yaml.js';
+import { loadProtobuf } from './protobuf/load.js';
 import { readBody } from './read-body.js';
 
 /** A decoded body and what its parser noticed, such as duplicate fields. */
@@ -124,11 +125,12 @@ function parse(bytes: Buffer, type: string, wanted: string): Body {
 }
 
 async function parseProtobuf(bytes: Buffer, wanted: string, model: string): Promise<Body> {
-  const { decodeProtobuf, openEnvelope } = await import('./protobuf/decode-protobuf.js'); // its tables are only for Go clients
+  const { decodeProtobuf, openEnvelope } = await loadProtobuf();
   try {
     const envelope = openEnvelope(bytes);
-    // A body of another kind keeps what it says of itself, and is refused for that.
-    if (envelope.kind !== wanted) return { value: { apiVersion: envelope.apiVersion, kind: envelope.kind }, problems: [] };
+    const { apiVersion, kind } = envelope;
+    // The caller rejects another kind, with the same error as for JSON.
+    if (kind !== '' && kind !== wanted) return { value: { apiVersion, kind }, problems: [] };
     const value = decodeProtobuf(envelope, model);
     checkObjects(countObjects(value));
     return { value, problems: [] };

@@ -2,123 +2,127 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { definitions, modelSchema, type Schema } from '@flotilla/api';
 import { WireError } from '@flotilla/protobuf';
-import { decodeProtobuf, openEnvelope } from './decode-protobuf.js';
-import { messageOf } from './messages.js';
+import { bodyDepthMax } from '../../limits.js';
+import { double, field, integer, protobufBody, requestModels, sampleOf } from '../../testing/protobuf-samples.js';
+import { decodeProtobuf } from './decode-protobuf.js';
+import { openEnvelope } from './envelope.js';
+import { type Message, messageOf } from './messages.js';
 
-/** A field of bytes: a nested message, or text. */
-function field(number: number, content: string | Buffer | readonly Buffer[]): Buffer {
-  const bytes = typeof content === 'string' ? Buffer.from(content) : Buffer.isBuffer(content) ? content : Buffer.concat(content);
-  return Buffer.concat([varint(number * 8 + 2), varint(bytes.length), bytes]);
-}
+const decode = (model: string, ...raw: Buffer[]) => decodeProtobuf(openEnvelope(protobufBody('', '', ...raw)), model);
 
-function integer(number: number, value: number): Buffer {
-  return Buffer.concat([varint(number * 8), varint(value)]);
-}
-
-function varint(value: number): Buffer {
-  const bytes: number[] = [];
-  let rest = BigInt.asUintN(64, BigInt(value));
-  for (; rest > 0x7fn; rest >>= 7n) bytes.push(Number(rest & 0x7fn) | 0x80);
-  return Buffer.from([...bytes, Number(rest)]);
-}
-
-function body(apiVersion: string, kind: string, ...raw: Buffer[]): Buffer {
-  return Buffer.concat([
-    Buffer.from('k8s\0'),
-    field(1, [field(1, apiVersion), field(2, kind)]),
-    field(2, raw),
-    field(3, ''),
-    field(4, ''),
-  ]);
-}
-
-const decode = (bytes: Buffer, model: string) => decodeProtobuf(openEnvelope(bytes), model);
-
-test('a Deployment as a Go client sends it', () => {
-  const metadata = field(1, [field(1, 'web'), field(2, ''), field(8, ''), field(11, [field(1, 'app'), field(2, 'web')])]);
-  const probe = field(10, [
-    field(1, field(2, [field(1, '/ok'), field(2, [integer(1, 1), integer(2, 0), field(3, 'http')])])),
-    integer(2, 0),
-  ]);
-  const limits = field(8, field(1, [field(1, 'cpu'), field(2, field(1, '100m'))]));
-  const container = field(2, [field(1, 'c'), field(2, 'image'), limits, probe, integer(16, 0)]);
-  const podSpec = field(2, [container, integer(4, 0), field(6, '')]);
-  const volume = field(1, [field(1, 'v'), field(2, field(2, [field(1, '')]))]);
-  const spec = field(2, [
-    integer(1, 0),
-    field(3, field(2, [volume, ...[podSpec].map((item) => item.subarray(2))])),
-    integer(5, 0),
-  ]);
-  const decoded = decode(body('apps/v1', 'Deployment', metadata, spec), 'Deployment');
-  assert.equal(decoded['kind'], 'Deployment');
-  assert.deepEqual(decoded['metadata'], { name: 'web', labels: { app: 'web' } });
-  const { replicas, minReadySeconds } = decoded['spec'] as Record<string, unknown>;
-  assert.deepEqual([replicas, minReadySeconds], [0, undefined], 'a zero counts where Go has a pointer, and nowhere else');
-});
-
-test('embedded messages, numbers or strings, quantities, times, bytes and negative numbers', () => {
-  const handler = field(1, field(2, [field(1, '/ok'), field(2, [integer(1, 1), field(3, 'http')])]));
-  assert.deepEqual(decode(body('v1', 'Probe', handler, integer(4, 5)), 'Probe'), {
-    apiVersion: 'v1',
-    kind: 'Probe',
-    httpGet: { path: '/ok', port: 'http' },
-    periodSeconds: 5,
-  });
-  const secret = decode(body('v1', 'Secret', field(2, [field(1, 'k'), field(2, Buffer.from([0, 255]))])), 'Secret');
-  assert.deepEqual(secret['data'], { k: 'AP8=' });
-  const lease = decode(
-    body('v1', 'LeaseSpec', integer(2, -1), field(4, [integer(1, 1_700_000_000), integer(2, 500_000_000)])),
-    'LeaseSpec',
-  );
-  assert.deepEqual([lease['leaseDurationSeconds'], lease['renewTime']], [-1, '2023-11-14T22:13:20.500000Z']);
-  const review = field(2, [field(1, ''), field(6, [field(1, 'scopes'), field(2, [field(1, 'a'), field(1, 'b')])])]);
-  assert.ok('spec' in decode(body('authorization.k8s.io/v1', 'SubjectAccessReview', review), 'SubjectAccessReview'));
-});
-
-test('what is unknown is skipped, what is broken is refused', () => {
-  const unknown = Buffer.concat([integer(900, 1), field(901, 'x'), Buffer.from([0xa5, 0x38, 1, 2, 3, 4])]);
-  assert.deepEqual(decode(body('v1', 'ConfigMap', field(1, field(1, 'a')), unknown), 'ConfigMap')['metadata'], { name: 'a' });
-  const whole = body('v1', 'ConfigMap', field(1, field(1, 'a')));
-  assert.throws(() => decode(whole.subarray(0, 27), 'ConfigMap'), WireError);
-  for (let length = 4; length < whole.length; length++) {
-    for (const byte of [0x00, 0x0f, 0x80, 0xff]) {
-      const broken = Buffer.concat([whole.subarray(0, length), Buffer.from([byte]), whole.subarray(length + 1)]);
-      try {
-        decode(broken, 'ConfigMap');
-      } catch (error) {
-        assert.ok(error instanceof WireError, `byte ${length}: ${String(error)}`);
-      }
-    }
-  }
-  assert.throws(() => decode(whole, 'JSONSchemaProps'), WireError);
-});
-
-test('every kind that can be created has a protobuf form, down to the last model', () => {
+test('every field of every request body has a field number of its own', () => {
   const seen = new Set<string>();
+  const namesOf = ({ fields }: Message): string[] =>
+    [...fields.values()].flatMap((entry) => ('fields' in entry ? namesOf(entry) : [entry.name]));
+  const innermost = (schema: Schema): Schema => ('of' in schema ? innermost(schema.of) : schema);
   const visit = (model: string) => {
     if (seen.has(model)) return;
     seen.add(model);
+    const names = namesOf(messageOf(model) ?? { fields: new Map() });
     const { fields } = modelSchema(model);
-    const message = messageOf(model);
-    const names = new Set(message === undefined ? [] : namesOf(message));
+    // The envelope carries the type of a top-level object.
+    const isTyped = fields.has('metadata') || model === 'DeleteOptions';
     for (const [name, schema] of fields) {
-      if (name !== 'apiVersion' && name !== 'kind') assert.ok(names.has(name), `${model}.${name} has a field number`);
+      if (isTyped && (name === 'apiVersion' || name === 'kind')) continue;
+      assert.ok(names.includes(name), `${model}.${name} needs a unique number in *-field-numbers.ts`);
       const inner = innermost(schema);
       if (inner.type === 'ref') visit(inner.model);
     }
   };
-  // Clients send CustomResourceDefinitions as JSON: their schemas hold JSON.
-  const others = definitions.filter(({ group }) => group !== 'apiextensions.k8s.io');
-  for (const definition of others) visit(definition.model);
-  for (const model of ['DeleteOptions', 'Scale', 'Eviction', 'Binding', 'TokenRequest', 'TokenReview', 'SelfSubjectAccessReview'])
-    visit(model);
-  assert.ok(seen.size > 150);
+  const subresourceKinds = definitions.flatMap(({ kind, subresources }) => subresources.filter((one) => one.kind !== kind));
+  for (const { kind } of subresourceKinds) assert.ok(kind.endsWith('Options') || requestModels.includes(kind), kind);
+  for (const model of requestModels) visit(model);
+  assert.ok(seen.size > 400);
 });
 
-function innermost(schema: Schema): Schema {
-  return schema.type === 'list' || schema.type === 'map' ? innermost(schema.of) : schema;
+for (const filling of ['set', 'zero'] as const) {
+  test(`every request body with every field ${filling} decodes to the JSON of a Go client`, () => {
+    for (const model of requestModels) {
+      const { wire, json } = sampleOf(model, filling);
+      assert.deepEqual(decode(model, wire), json, model);
+    }
+  });
 }
 
-function namesOf(message: NonNullable<ReturnType<typeof messageOf>>): string[] {
-  return [...message.fields.values()].flatMap((entry) => ('fields' in entry ? namesOf(entry) : [entry.name]));
-}
+test('a zero is kept for a pointer or an IntOrString, and dropped for an omitempty field', () => {
+  const zero = [integer(1, 0), integer(2, 0), field(3)];
+  const strategy = field(4, field(1), field(2, field(1, ...zero)));
+  assert.deepEqual(decode('DeploymentSpec', integer(1, 0), strategy, integer(5, 0), integer(7, 0)), {
+    replicas: 0,
+    strategy: { rollingUpdate: { maxUnavailable: 0 } },
+  });
+  assert.deepEqual(decode('PodDisruptionBudgetSpec', field(1, ...zero)), { minAvailable: 0 });
+  assert.deepEqual(decode('PersistentVolumeClaimSpec', field(3), field(5)), { storageClassName: '' });
+  assert.deepEqual(decode('ContainerRestartRule', field(1)), {}, 'required, yet omitempty');
+  assert.deepEqual(decode('HTTPIngressPath', field(1), field(3)), { pathType: '' });
+});
+
+test('fields of an embedded struct are inlined', () => {
+  const handler = field(1, field(2, field(1, '/ok'), field(2, integer(1, 1), field(3, 'http'))));
+  assert.deepEqual(decode('Probe', handler, integer(4, 5)), { httpGet: { path: '/ok', port: 'http' }, periodSeconds: 5 });
+});
+
+test('a MicroTime keeps its microseconds, and the zero time is unset', () => {
+  const renewTime = (...parts: Buffer[]) => decode('LeaseSpec', field(4, ...parts))['renewTime'];
+  assert.equal(renewTime(integer(1, 1_700_000_000), integer(2, 123_456_789)), '2023-11-14T22:13:20.123456Z');
+  assert.equal(renewTime(integer(1, 0), integer(2, 0)), '1970-01-01T00:00:00.000000Z');
+  assert.equal(renewTime(integer(1, 0), integer(2, -1_000)), '1969-12-31T23:59:59.999999Z');
+  assert.equal(renewTime(integer(1, -62_135_596_800)), undefined);
+  assert.throws(() => renewTime(integer(1, 2n ** 62n)), WireError);
+});
+
+test('the unions of a JSON schema decode to their alternatives', () => {
+  const text = field(5, 'string');
+  const schema = decode(
+    'JSONSchemaProps',
+    field(8, field(1, 'false')),
+    field(20, field(1, '0')),
+    field(20),
+    field(24, field(2, text), field(2, text)),
+    field(30, integer(1, 1)),
+    field(32, field(1, 'a'), field(2, field(2, 'b'))),
+  );
+  assert.deepEqual(schema, {
+    default: false,
+    enum: [0, null],
+    items: [{ type: 'string' }, { type: 'string' }],
+    additionalProperties: true,
+    dependencies: { a: ['b'] },
+  });
+  assert.throws(() => decode('JSONSchemaProps', double(9, Number.NaN)), WireError);
+});
+
+test('accepts what other protobuf encoders write: packed integers and split messages', () => {
+  assert.deepEqual(decode('PodSecurityContext', field(4, Buffer.from([1, 0, 2])), integer(4, 3)), {
+    supplementalGroups: [1, 0, 2, 3],
+  });
+  const parts = [field(1, field(1, 'a'), field(2, 'b')), field(1, field(2), field(3, 'c'))];
+  assert.deepEqual(decode('ConfigMap', ...parts), { metadata: { name: 'a', namespace: 'c' } });
+  assert.deepEqual(decode('ScaleSpec', integer(1, 2 ** 32 - 1)), { replicas: -1 });
+});
+
+test('limits the nesting of schemas and of raw JSON', () => {
+  let schema = field(5, 'string');
+  for (let level = 0; level < bodyDepthMax; level++) schema = field(28, schema);
+  assert.throws(() => decode('JSONSchemaProps', schema), /exceeded max depth/);
+  const json = '['.repeat(bodyDepthMax) + ']'.repeat(bodyDepthMax);
+  assert.throws(() => decode('ControllerRevision', field(2, field(1, json))), /exceeded max depth/);
+});
+
+test('skips unknown fields, and rejects corrupt input with a WireError', () => {
+  const unknown = [integer(900, 1), field(901, 'x'), Buffer.from([0xa5, 0x38, 1, 2, 3, 4])];
+  assert.deepEqual(decode('ConfigMap', field(1, field(1, 'a')), ...unknown), { metadata: { name: 'a' } });
+  const whole = protobufBody('v1', 'Lease', sampleOf('Lease', 'set').wire);
+  assert.throws(() => openEnvelope(whole.subarray(0, 27)), WireError);
+  for (let at = 4; at < whole.length; at++) {
+    for (const byte of [0x00, 0x0f, 0x80, 0xff]) {
+      const broken = Buffer.from(whole).fill(byte, at, at + 1);
+      try {
+        decodeProtobuf(openEnvelope(broken), 'Lease');
+      } catch (error) {
+        assert.ok(error instanceof WireError, `byte ${at}: ${String(error)}`);
+      }
+    }
+  }
+  assert.throws(() => decode('com.example.v1.Widget'), /no protobuf encoding/);
+});

@@ -1,208 +1,147 @@
-import { microTimeText, parseJson, type Schema, setMember, timeText, wholeNumber } from '@flotilla/api';
+import { isRecord, setMember } from '@flotilla/api';
 import { WireError, WireReader, wireTypes } from '@flotilla/protobuf';
-import { bodyDepthMax } from '../../limits.js';
-import { type Message, type MessageField, messageOf } from './messages.js';
+import { checkDepth, readInt32, readIntOrString, readQuantity, readRawJson, readTime } from './decode-wrappers.js';
+import type { Envelope } from './envelope.js';
+import { type FieldType, type Message, type MessageField, messageOf, type SchemaUnion } from './messages.js';
 
-const magic = Buffer.from('k8s\0');
-
-/** What a protobuf body says of itself before its object is looked at. */
-export interface Envelope {
-  readonly apiVersion: string;
-  readonly kind: string;
-  readonly raw: Buffer;
-}
+type Fields = Record<string, unknown>;
 
 /**
- * Opens Kubernetes' envelope: four magic bytes and a `runtime.Unknown`.
+ * Decodes an object into the JSON that a Go client would send for it. Unknown fields are skipped.
  * @throws WireError
  */
-export function openEnvelope(body: Buffer): Envelope {
-  if (!body.subarray(0, magic.length).equals(magic)) {
-    throw new WireError('provided data does not appear to be a protobuf message, expected prefix [107 56 115 0]');
-  }
-  const envelope = { apiVersion: '', kind: '', raw: Buffer.alloc(0) };
-  const reader = new WireReader(body.subarray(magic.length));
-  while (reader.next()) {
-    if (reader.number === 1) {
-      const typeMeta = new WireReader(reader.bytes());
-      while (typeMeta.next()) {
-        if (typeMeta.number === 1) envelope.apiVersion = typeMeta.text();
-        else if (typeMeta.number === 2) envelope.kind = typeMeta.text();
-        else typeMeta.skip();
-      }
-    } else if (reader.number === 2) envelope.raw = Buffer.from(reader.bytes());
-    else reader.skip();
-  }
-  return envelope;
+export function decodeProtobuf({ apiVersion, kind, raw }: Envelope, model: string): Fields {
+  const typeMeta = { ...(apiVersion !== '' && { apiVersion }), ...(kind !== '' && { kind }) };
+  return readModel(typeMeta, raw, model, 1);
 }
 
-/**
- * The object of an envelope as JSON would have it: Go clients send what they write in this form.
- * @param model of the object's schema
- * @throws WireError
- */
-export function decodeProtobuf(envelope: Envelope, model: string): Record<string, unknown> {
+/** @param depth the nesting of the object in JSON */
+function readModel(target: Fields, bytes: Buffer, model: string, depth: number): Fields {
   const message = messageOf(model);
-  if (message === undefined) throw new WireError(`no protobuf encoding of ${model} is known`);
-  const { apiVersion, kind, raw } = envelope;
-  return { apiVersion, kind, ...decodeMessage(raw, message, 0) };
-}
-
-function decodeMessage(bytes: Buffer, message: Message, depth: number): Record<string, unknown> {
-  const target: Record<string, unknown> = {};
-  readInto(target, bytes, message, depth);
+  if (message === undefined) throw new WireError(`${model} has no protobuf encoding; send it as JSON`);
+  checkDepth(depth);
+  readMessage(target, bytes, message, depth);
   return target;
 }
 
-function readInto(target: Record<string, unknown>, bytes: Buffer, message: Message, depth: number): void {
-  if (depth > bodyDepthMax) throw new WireError(`exceeded max depth of ${bodyDepthMax}`);
+function readMessage(target: Fields, bytes: Buffer, message: Message, depth: number): void {
   const reader = new WireReader(bytes);
   while (reader.next()) {
     const field = message.fields.get(reader.number);
     if (field === undefined) reader.skip();
-    else if ('fields' in field) readInto(target, reader.bytes(), field, depth + 1);
-    else readField(target, reader, field, depth);
+    else if ('fields' in field) readMessage(target, reader.bytes(), field, depth);
+    else readField(target, reader, field, depth + 1);
   }
 }
 
-function readField(
-  target: Record<string, unknown>,
-  reader: WireReader,
-  { name, schema, keepsZero }: MessageField,
-  depth: number,
-): void {
-  if (schema.type === 'list') {
-    const list = (target[name] ?? []) as unknown[]; // only ever set here
-    list.push(readValue(reader, schema.of, depth));
-    target[name] = list;
-    return;
+/** If a field occurs again, lists and maps grow, messages merge, and a scalar is replaced. */
+function readField(target: Fields, reader: WireReader, { name, type, omitsZero }: MessageField, depth: number): void {
+  const before = target[name];
+  if (type.type === 'list') {
+    target[name] = readItems(Array.isArray(before) ? before : [], reader, type.of, depth + 1);
+  } else if (type.type === 'map') {
+    target[name] = readEntry(isRecord(before) ? before : {}, reader.bytes(), type.of, depth + 1);
+  } else if (type.type === 'ref') {
+    target[name] = readModel(isRecord(before) ? before : {}, reader.bytes(), type.model, depth);
+  } else {
+    const value = readValue(reader, type, depth);
+    const isUnset = value === null || (omitsZero && (value === '' || value === 0 || value === false));
+    if (!isUnset) target[name] = value;
+    else if (before !== undefined) delete target[name];
   }
-  if (schema.type === 'map') {
-    const map = (target[name] ?? {}) as Record<string, unknown>; // only ever set here
-    readEntry(map, reader, schema.of, depth);
-    target[name] = map;
-    return;
-  }
-  const value = readValue(reader, schema, depth);
-  if (value === undefined || (!keepsZero && (value === '' || value === 0 || value === false))) return;
-  target[name] = value;
 }
 
-function readEntry(map: Record<string, unknown>, reader: WireReader, of: Schema, depth: number): void {
-  const entry = new WireReader(reader.bytes());
-  let key = '';
-  let value = emptyValue(of);
-  while (entry.next()) {
-    if (entry.number === 1) key = entry.text();
-    else if (entry.number === 2)
-      value = of.type === 'list' ? readItems(entry.bytes(), of.of, depth) : readValue(entry, of, depth);
-    else entry.skip();
-  }
-  setMember(map, key, value);
+/** Go sends one item per field, but other encoders may pack integers. */
+function readItems(list: unknown[], reader: WireReader, of: FieldType, depth: number): unknown[] {
+  const isPacked = reader.type === wireTypes.bytes && (of.type === 'int32' || of.type === 'int64');
+  if (isPacked) for (const item of reader.integers()) list.push(item);
+  else list.push(readValue(reader, of, depth));
+  return list;
 }
 
-/** A list as a map's value is a message of its own, whose field 1 repeats. */
-function readItems(bytes: Buffer, of: Schema, depth: number): readonly unknown[] {
-  const items: unknown[] = [];
+function readEntry(map: Fields, bytes: Buffer, of: FieldType, depth: number): Fields {
   const reader = new WireReader(bytes);
+  let key = '';
+  let value: unknown = null; // like JSON's null, it becomes the zero value of the type
   while (reader.next()) {
-    if (reader.number === 1) items.push(readValue(reader, of, depth));
+    if (reader.number === 1) key = reader.text();
+    else if (reader.number === 2) value = readValue(reader, of, depth);
     else reader.skip();
   }
-  return items;
+  setMember(map, key, value);
+  return map;
 }
 
-/** Of an entry whose value is left out because it is zero. */
-function emptyValue(schema: Schema): unknown {
-  return schema.type === 'string' || schema.type === 'bytes' ? '' : schema.type === 'list' ? [] : undefined;
-}
-
-function readValue(reader: WireReader, schema: Schema, depth: number): unknown {
-  switch (schema.type) {
-    case 'ref': {
-      const message = messageOf(schema.model);
-      if (message !== undefined) return decodeMessage(reader.bytes(), message, depth + 1);
-      reader.skip();
-      return undefined;
-    }
+function readValue(reader: WireReader, type: FieldType, depth: number): unknown {
+  switch (type.type) {
+    case 'ref':
+      return readModel({}, reader.bytes(), type.model, depth);
     case 'string':
       return reader.text();
     case 'bytes':
       return reader.bytes().toString('base64');
     case 'int32':
-      return reader.integer();
+      return readInt32(reader);
     case 'int64':
-      return wholeNumber(reader.exactInteger());
+      return reader.safeInteger();
     case 'boolean':
       return reader.integer() !== 0;
     case 'double':
-      return reader.double();
+      return readDouble(reader);
     case 'time':
     case 'micro-time':
-      return readTime(reader.bytes(), schema.type);
+      return readTime(reader.bytes(), type.type);
     case 'quantity':
       return readQuantity(reader.bytes());
     case 'int-or-string':
       return readIntOrString(reader.bytes());
     case 'any':
-      return readRaw(reader.bytes());
+      return readRawJson(reader.bytes(), depth - 1);
+    case 'empty':
+      reader.bytes();
+      return {};
+    case 'list':
+      return readWrappedList(reader.bytes(), type.of, depth);
+    case 'schema-or-list':
+    case 'schema-or-bool':
+    case 'schema-or-names':
+      return readSchemaUnion(reader.bytes(), type.type, depth);
     default:
-      reader.skip();
-      return undefined;
+      throw new WireError(`a ${type.type} has no protobuf encoding here`);
   }
 }
 
-/** Seconds and nanoseconds since the epoch; an empty message is no time at all. */
-function readTime(bytes: Buffer, type: 'time' | 'micro-time'): string | undefined {
-  if (bytes.length === 0) return undefined;
-  const reader = new WireReader(bytes);
-  let wallMs = 0;
-  while (reader.next()) {
-    if (reader.number === 1) wallMs += reader.integer() * 1_000;
-    else if (reader.number === 2) wallMs += reader.integer() / 1e6;
-    else reader.skip();
-  }
-  // Go's zero time, the year 1, stands for none.
-  if (wallMs <= -62_135_596_800_000) return undefined;
-  if (Math.abs(wallMs) > 8.64e15) throw new WireError('time out of range');
-  return type === 'time' ? timeText(wallMs) : microTimeText(wallMs);
+function readDouble(reader: WireReader): number {
+  const value = reader.double();
+  if (!Number.isFinite(value)) throw new WireError(`unsupported value: ${value}`);
+  return value;
 }
 
-function readQuantity(bytes: Buffer): string {
+/** A list that is a map's value is a message whose field 1 repeats. */
+function readWrappedList(bytes: Buffer, of: FieldType, depth: number): unknown[] {
+  const items: unknown[] = [];
   const reader = new WireReader(bytes);
-  let text = '';
   while (reader.next()) {
-    if (reader.number === 1) text = reader.text();
+    if (reader.number === 1) readItems(items, reader, of, depth + 1);
     else reader.skip();
   }
-  return text === '' ? '0' : text;
+  return items;
 }
 
-function readIntOrString(bytes: Buffer): number | string {
+/** A schema takes precedence over the boolean, and a list over the schema. */
+function readSchemaUnion(bytes: Buffer, union: SchemaUnion, depth: number): unknown {
   const reader = new WireReader(bytes);
-  let isText = false;
-  let number = 0;
-  let text = '';
+  const schemaNumber = union === 'schema-or-bool' ? 2 : 1;
+  const items: unknown[] = [];
+  let schema: Fields | undefined;
+  let allows = false;
   while (reader.next()) {
-    if (reader.number === 1) isText = reader.integer() === 1;
-    else if (reader.number === 2) number = reader.integer();
-    else if (reader.number === 3) text = reader.text();
-    else reader.skip();
+    if (reader.number === schemaNumber) schema = readModel(schema ?? {}, reader.bytes(), 'JSONSchemaProps', depth);
+    else if (reader.number > 2) reader.skip();
+    else if (union === 'schema-or-bool') allows = reader.integer() !== 0;
+    else if (union === 'schema-or-names') items.push(reader.text());
+    else items.push(readModel({}, reader.bytes(), 'JSONSchemaProps', depth + 1));
   }
-  return isText ? text : number;
-}
-
-/** A RawExtension or FieldsV1: JSON in field 1. */
-function readRaw(bytes: Buffer): unknown {
-  const reader = new WireReader(bytes);
-  let raw = '';
-  while (reader.next()) {
-    if (reader.number === 1 && reader.type === wireTypes.bytes) raw = reader.text();
-    else reader.skip();
-  }
-  try {
-    return raw === '' ? undefined : parseJson(raw);
-  } catch {
-    throw new WireError('a raw extension is not JSON');
-  }
+  if (union === 'schema-or-bool') return schema ?? allows;
+  return items.length > 0 ? items : (schema ?? null);
 }

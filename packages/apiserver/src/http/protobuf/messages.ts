@@ -2,40 +2,74 @@ import { modelSchema, type Schema } from '@flotilla/api';
 import { clusterFieldNumbers } from './cluster-field-numbers.js';
 import { coreFieldNumbers } from './core-field-numbers.js';
 import { deviceFieldNumbers } from './device-field-numbers.js';
+import { extensionFieldNumbers } from './extension-field-numbers.js';
 import { metaFieldNumbers } from './meta-field-numbers.js';
 import { workloadFieldNumbers } from './workload-field-numbers.js';
 
-/** One field of a message, with where it goes in the object. */
+/** A JSON schema or an alternative. JSON tells them apart by type, protobuf by field number. */
+export type SchemaUnion = 'schema-or-list' | 'schema-or-bool' | 'schema-or-names';
+
+/** The type of a field in protobuf. `empty` is a message without fields. */
+export type FieldType =
+  | Exclude<Schema, { readonly type: 'list' | 'map' }>
+  | { readonly type: 'list' | 'map'; readonly of: FieldType }
+  | { readonly type: SchemaUnion | 'empty' };
+
 export interface MessageField {
   readonly name: string;
-  readonly schema: Schema;
-  /** Zero and the empty string are values; elsewhere they mean that the field is not set. */
-  readonly keepsZero: boolean;
+  readonly type: FieldType;
+  /**
+   * Whether Go's JSON omits the zero value. Go's protobuf sends it for every field that is not a
+   * pointer, so there it means "unset".
+   */
+  readonly omitsZero: boolean;
 }
 
-/** By field number. A nested message's members belong to the enclosing object, as Go's embedded structs do in JSON. */
+/** The fields by number. Those of a nested `Message` (an embedded struct) are inlined in JSON. */
 export interface Message {
   readonly fields: ReadonlyMap<number, MessageField | Message>;
 }
 
-let texts: Map<string, string> | undefined;
-const messages = new Map<string, Message | undefined>();
+/** Fields that the models describe only as arbitrary JSON. */
+const exactTypes: ReadonlyMap<string, FieldType> = new Map<string, FieldType>([
+  ['JSONSchemaProps.items', { type: 'schema-or-list' }],
+  ['JSONSchemaProps.additionalItems', { type: 'schema-or-bool' }],
+  ['JSONSchemaProps.additionalProperties', { type: 'schema-or-bool' }],
+  ['JSONSchemaProps.dependencies', { type: 'map', of: { type: 'schema-or-names' } }],
+  ['CustomResourceSubresources.status', { type: 'empty' }],
+]);
+
+const tables = [
+  coreFieldNumbers,
+  metaFieldNumbers,
+  workloadFieldNumbers,
+  clusterFieldNumbers,
+  deviceFieldNumbers,
+  extensionFieldNumbers,
+];
+
+let rows: Map<string, string> | undefined;
+const messages = new Map<string, Message>();
 
 /**
- * How a model is laid out on the wire, from a table of lines such as `Probe httpGet=1.2 periodSeconds=4 …`: `1.2` is field
- * 2 of the embedded message 1, and `!` marks a field that keeps its zero. A line that starts with a space continues the last.
- * @returns undefined for a model without protobuf encoding
+ * Returns the protobuf layout of a model, or undefined if it has none, as for a custom resource.
+ *
+ * The tables have a row per model, such as `Probe httpGet=1.2 periodSeconds=4`, where `1.2` is
+ * field 2 of the embedded message 1. An indented line continues the row. The numbers are those of
+ * Kubernetes' `generated.proto` files; types and zero values come from the model.
  */
 export function messageOf(model: string): Message | undefined {
-  if (messages.has(model)) return messages.get(model);
-  texts ??= readTables([coreFieldNumbers, metaFieldNumbers, workloadFieldNumbers, clusterFieldNumbers, deviceFieldNumbers]);
-  const text = texts.get(model);
-  const message = text === undefined ? undefined : readMessage(model, text);
+  const known = messages.get(model);
+  if (known !== undefined) return known;
+  rows ??= readRows();
+  const row = rows.get(model);
+  if (row === undefined) return undefined;
+  const message = readMessage(model, row);
   messages.set(model, message);
   return message;
 }
 
-function readTables(tables: readonly string[]): Map<string, string> {
+function readRows(): Map<string, string> {
   const found = new Map<string, string>();
   for (const line of tables.join('').replaceAll('\n  ', ' ').split('\n')) {
     const space = line.indexOf(' ');
@@ -48,14 +82,14 @@ interface Draft {
   readonly fields: Map<number, MessageField | Draft>;
 }
 
-function readMessage(model: string, text: string): Message {
-  const { fields: schemas } = modelSchema(model);
+function readMessage(model: string, row: string): Message {
+  const { fields: schemas, omittable } = modelSchema(model);
   const message: Draft = { fields: new Map() };
-  for (const entry of text.split(' ')) {
+  for (const entry of row.split(' ')) {
     const [name = '', path = ''] = entry.split('=');
-    const schema = schemas.get(name);
-    if (schema === undefined) continue;
-    const numbers = path.replace('!', '').split('.').map(Number);
+    const type = exactTypes.get(`${model}.${name}`) ?? schemas.get(name);
+    if (type === undefined) continue;
+    const numbers = path.split('.').map(Number);
     const last = numbers.pop() ?? 0;
     let target = message;
     for (const number of numbers) {
@@ -64,7 +98,7 @@ function readMessage(model: string, text: string): Message {
       target.fields.set(number, embedded);
       target = embedded;
     }
-    target.fields.set(last, { name, schema, keepsZero: path.endsWith('!') });
+    target.fields.set(last, { name, type, omitsZero: omittable.has(name) });
   }
   return message;
 }

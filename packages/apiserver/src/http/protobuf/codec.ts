@@ -1,0 +1,2 @@
+export { decodeProtobuf } from './decode-protobuf.js';
+export { openEnvelope } from './envelope.js';

@@ -1,0 +1,28 @@
+import { bytes, Message, one, text, WireError } from '@flotilla/protobuf';
+
+const magic = Buffer.from('k8s\0');
+
+const typeMeta = new Message({ apiVersion: text(1), kind: text(2) });
+/** Kubernetes' `runtime.Unknown`. */
+const unknown = new Message({ typeMeta: one(1, typeMeta), raw: bytes(2) });
+
+/** An encoded object with its type. An empty `apiVersion` or `kind` defaults to the URL's. */
+export interface Envelope {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly raw: Buffer;
+}
+
+/**
+ * Opens Kubernetes' envelope: four magic bytes and a `runtime.Unknown`.
+ * @throws WireError
+ */
+export function openEnvelope(body: Buffer): Envelope {
+  if (body.length === 0) throw new WireError('empty data');
+  if (!body.subarray(0, magic.length).equals(magic)) {
+    throw new WireError('provided data does not appear to be a protobuf message, expected prefix [107 56 115 0]');
+  }
+  if (body.length === magic.length) throw new WireError('empty body');
+  const { typeMeta: type, raw } = unknown.decode(body.subarray(magic.length));
+  return { apiVersion: type?.apiVersion ?? '', kind: type?.kind ?? '', raw: Buffer.from(raw) };
+}
