@@ -5,6 +5,7 @@ const allowed = {
   base: [],
   testing: [],
   protobuf: [],
+  yaml: [],
   api: ['base', 'protobuf'],
   cel: ['base', 'api'],
   raft: ['base'],
@@ -58,6 +59,9 @@ const allowed = {
   cli: ['base', 'api', 'client', 'cluster', 'images', 'machine', 'process', 'runtimes', 'supervisor', 'why'],
 };
 
+/** Packages that all others may import. */
+const shared = ['testing', 'yaml'];
+
 const packageRules = Object.entries(allowed).map(([name, others]) => ({
   name: `layers-${name}`,
   severity: 'error',
@@ -69,7 +73,7 @@ const packageRules = Object.entries(allowed).map(([name, others]) => ({
   },
   to: {
     path: '^packages/',
-    pathNot: `^packages/(${[name, 'testing', ...others].join('|')})/`,
+    pathNot: `^packages/(${[name, ...shared, ...others].join('|')})/`,
   },
 }));
 
@@ -184,6 +188,13 @@ module.exports = {
       comment: 'production code does not import its simulation',
       from: { pathNot: '^packages/store/src/simulation/' },
       to: { path: '^packages/store/src/simulation/' },
+    },
+    {
+      name: 'one-yaml-module',
+      severity: 'error',
+      comment: "only @flotilla/yaml imports a YAML library, so that all YAML follows Kubernetes' rules; tests may cross-check",
+      from: { path: '^packages/', pathNot: '^packages/(yaml|e2e|bench)/|\\.test\\.ts$|/testing/' },
+      to: { path: '(^|/)node_modules/(js-)?yaml/' },
     },
     {
       name: 'no-cycles',

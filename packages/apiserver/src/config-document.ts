@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { isRecord } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
-import { parseDocument } from 'yaml';
+import { parseConfig, plainValue, YamlError } from '@flotilla/yaml';
 
 /**
  * One object of a configuration file, read member by member. What nobody asked for is a mistake of whoever wrote the
@@ -41,6 +41,10 @@ export class ConfigNode {
   }
 
   flag(name: string): boolean | undefined {
+    // The file is parsed without a schema, so `yes` and `no` are still strings.
+    const word = this.#take(name);
+    const meaning = typeof word === 'string' && !/^(true|false)$/i.test(word) ? plainValue(word) : undefined;
+    if (typeof meaning === 'boolean') return meaning;
     return this.#typed(name, 'true or false', (value) => typeof value === 'boolean') as boolean | undefined; // checked right here
   }
 
@@ -108,18 +112,24 @@ export function readConfigDocument(path: string, kind: string, apiVersions: read
 
 /** Reads a YAML or JSON file that holds a mapping. @throws ConfigError */
 export function readConfigMapping(path: string, wanted = 'a mapping'): ConfigNode {
-  const document = parseDocument(readConfigText(path), { version: '1.2' });
-  const [error] = document.errors;
-  if (error !== undefined) throw new ConfigError(`${path}: ${error.message}`);
-  const value: unknown = document.toJS({ maxAliasCount: 0 });
+  let value: unknown;
+  try {
+    value = parseConfig(readConfigBytes(path), { isStringField: () => true });
+  } catch (error) {
+    throw error instanceof YamlError ? new ConfigError(`${path}: ${error.message}`) : error;
+  }
   if (!isRecord(value)) throw new ConfigError(`${path}: want ${wanted}`);
   return new ConfigNode(value, `${path}:`);
 }
 
 /** @throws ConfigError in the words of `open` */
 export function readConfigText(path: string): string {
+  return readConfigBytes(path).toString('utf8');
+}
+
+function readConfigBytes(path: string): Buffer {
   try {
-    return readFileSync(path, 'utf8');
+    return readFileSync(path);
   } catch (error) {
     const missing = error instanceof Error && 'code' in error && error.code === 'ENOENT';
     throw new ConfigError(`open ${path}: ${missing ? 'no such file or directory' : errorMessage(error)}`);

@@ -8,10 +8,6 @@ export const lingerMs = 500;
 export const bodyDepthMax = 512;
 /** Nested objects per body, more than the store could hold. Each can be three bytes long yet take microseconds to default and validate. */
 export const bodyObjectsMax = 250_000;
-/** Values that YAML aliases may expand a small body to, as in Kubernetes. A larger body may have one per character. */
-export const yamlValuesMin = 400_000;
-/** Largest YAML body for which all duplicate keys are reported: about 50 ms of work. */
-export const yamlDuplicatesBytesMax = 64 * 1024;
 
 /** Request line plus headers; more gets 431. Fits a token, a selector and a continue token. */
 export const headerBytesMax = 64 * 1024;

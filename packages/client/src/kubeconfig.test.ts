@@ -11,7 +11,7 @@ import { ApiClient, KubeconfigError, loadKubeconfig } from './index.js';
 const folders: string[] = [];
 after(() => Promise.all(folders.map((folder) => rm(folder, { recursive: true }))));
 
-async function written(text: string): Promise<string> {
+async function written(text: string | Buffer): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'kubeconfig-'));
   folders.push(folder);
   await writeFile(join(folder, 'ca.crt'), 'CA');
@@ -56,8 +56,18 @@ test('reads data and files relative to the kubeconfig', async () => {
   });
 });
 
+test('reads UTF-16, YAML 1.1 booleans, and names that earlier versions wrote without quotes', async () => {
+  const text = good
+    .replaceAll('there', 'no')
+    .replace('secret', '0123')
+    .replace('certificate-authority: ca.crt', 'insecure-skip-tls-verify: yes');
+  const path = await written(Buffer.from(`\ufeff${text.replaceAll('\n', '\r\n')}`, 'utf16le'));
+  const { token, insecureSkipTlsVerify } = await loadKubeconfig(path, { context: 'no' });
+  assert.deepEqual({ token, insecureSkipTlsVerify }, { token: '0123', insecureSkipTlsVerify: true });
+});
+
 for (const [what, text, message] of [
-  ['no YAML', '{{{', /^kubeconfig .*\/config is not YAML: .* at line 1, column 4$/],
+  ['no YAML', '{{{', /^kubeconfig .*\/config is not YAML: yaml: line 1: unexpected end/],
   ['nothing', '', /is not a kubeconfig/],
   ['no context', 'kind: Config', /no current-context/],
   ['an unknown context', 'current-context: x', /context "x" does not exist/],

@@ -53,17 +53,17 @@ type Fields = Record<string, unknown>;
  * @throws KubeconfigError
  */
 export async function loadKubeconfig(path: string, options: KubeconfigOptions = {}): Promise<ConnectionConfig> {
-  let text: string;
+  let bytes: Buffer;
   try {
-    text = await readFile(path, 'utf8');
+    bytes = await readFile(path);
   } catch (error) {
     throw new KubeconfigError(`cannot read kubeconfig: ${errorMessage(error)}`);
   }
   let config: unknown;
   try {
-    config = await parseYaml(text);
+    config = await parseYaml(bytes);
   } catch (error) {
-    throw new KubeconfigError(`kubeconfig ${path} is not YAML: ${firstLine(error)}`);
+    throw new KubeconfigError(`kubeconfig ${path} is not YAML: ${errorMessage(error)}`);
   }
   if (!isFields(config)) throw new KubeconfigError(`${path} is not a kubeconfig`);
   const { context, servers, anonymous = false } = options;
@@ -71,12 +71,12 @@ export async function loadKubeconfig(path: string, options: KubeconfigOptions = 
 }
 
 /** JSON is YAML as well, and needs no parser that would have to be loaded first. */
-async function parseYaml(text: string): Promise<unknown> {
+async function parseYaml(bytes: Buffer): Promise<unknown> {
   try {
-    return JSON.parse(text);
+    return JSON.parse(bytes.toString('utf8'));
   } catch {
-    const { parse } = await import('./yaml.js');
-    return parse(text);
+    const { parseConfig } = await import('@flotilla/yaml');
+    return parseConfig(bytes, { allowsDuplicates: true });
   }
 }
 
@@ -141,11 +141,6 @@ async function read(path: string): Promise<string> {
   } catch (error) {
     throw new KubeconfigError(`cannot read a file that the kubeconfig refers to: ${errorMessage(error)}`);
   }
-}
-
-/** The YAML reader shows the place in further lines; the first one names it. */
-function firstLine(error: unknown): string {
-  return errorMessage(error).replace(/:?\n.*$/s, '');
 }
 
 function isFields(value: unknown): value is Fields {

@@ -24,10 +24,10 @@ export async function applyConfigFile(
   ownKind?: string,
   component?: ComponentConfig,
 ): Promise<AppliedConfig> {
-  const mapping = await readMapping(path);
+  const mapping = await readMapping(command, path, ownKind);
   const origins = new Map<string, string>();
   const set = (flag: string, field: string, value: unknown) => {
-    const option = command.options.find((candidate) => candidate.long === `--${flag}` || candidate.attributeName() === flag);
+    const option = optionOf(command, flag);
     if (option === undefined) throw new ConfigError(`${path}: unknown field "${field}"`);
     if (command.getOptionValueSource(option.attributeName()) === 'cli') return;
     command.setOptionValueWithSource(option.attributeName(), parseValue(option, value, `${path}: ${field}`), 'config');
@@ -48,14 +48,21 @@ export async function applyConfigFile(
   return { ignored: translated.ignored.map(({ setting, reason }) => ({ setting: `${path}: ${setting}`, reason })), origins };
 }
 
-async function readMapping(path: string): Promise<Record<string, unknown>> {
+function optionOf(command: Command, flag: string): Option | undefined {
+  return command.options.find((candidate) => candidate.long === `--${flag}` || candidate.attributeName() === flag);
+}
+
+async function readMapping(command: Command, path: string, ownKind: string | undefined): Promise<Record<string, unknown>> {
   // Only now: loading it takes longer than starting most daemons, and few are started with a file.
-  const {
-    default: { parse },
-  } = await import('yaml');
+  const { parseConfig } = await import('@flotilla/yaml');
   let document: unknown;
   try {
-    document = parse(readFileSync(path, 'utf8'), { maxAliasCount: 100 });
+    const bytes = readFileSync(path);
+    document = parseConfig(bytes);
+    const isComponentConfig = ownKind !== undefined && (document as { readonly kind?: unknown } | null)?.kind === ownKind;
+    // In a file of flags, `yes` is true only for a boolean flag.
+    const isStringField = ([flag = '']: readonly string[]) => optionOf(command, flag)?.flags.endsWith('[boolean]') !== true;
+    if (!isComponentConfig) document = parseConfig(bytes, { isStringField });
   } catch (error) {
     throw new ConfigError(`--config ${path}: ${errorMessage(error)}`);
   }

@@ -25,10 +25,8 @@ export function tracingConfiguration(members: Members): TracingConfiguration {
 /** A file with a `TracingConfiguration`. @throws ConfigError in Kubernetes' words */
 export async function readTracingFile(file: string): Promise<TracingConfiguration> {
   if (!existsSync(file)) throw new ConfigError(`tracing-config-file ${file} does not exist`);
-  const {
-    default: { parse }, // the bundle has no other
-  } = await import('yaml'); // few are started with a file
-  const read = () => decoded(membersOf(parse(readFileSync(file, 'utf8'))));
+  const { parseConfig } = await import('@flotilla/yaml'); // few are started with a file
+  const read = () => decoded(membersOf(parseConfig(readFileSync(file))));
   const configuration = explained('failed to read tracing config', read);
   return explained('failed to validate tracing configuration', () => validated(configuration));
 }

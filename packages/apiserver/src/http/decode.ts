@@ -1,11 +1,11 @@
 import { isRecord, jsonTypeName, parseJson, StatusError, statusErrors } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
+import { decodeText, parseYaml } from '@flotilla/yaml';
 import { bodyDepthMax, bodyObjectsMax } from '../limits.js';
 import type { BodyField } from '../requests/registry.js';
 import type { Exchange } from './exchange.js';
 import { duplicateFields, fieldsOf, scanJson } from './json-scan.js';
 import { jsonType, protobufType, yamlType } from './negotiation.js';
-import { parseYaml } from './parse-yaml.js';
 import { loadProtobuf } from './protobuf/load.js';
 import { readBody } from './read-body.js';
 
@@ -113,15 +113,17 @@ function mediaTypeOf(exchange: Exchange): string {
 }
 
 const utf8 = new TextDecoder('utf-8', { fatal: true });
+const notUtf8 = 'the body is not valid UTF-8';
 
 function parse(bytes: Buffer, type: string, wanted: string): Body {
+  if (type === yamlType) return readYaml(bytes, wanted);
   let text: string;
   try {
     text = utf8.decode(bytes);
   } catch {
-    throw unrecognized(bytes, wanted, 'the body is not valid UTF-8');
+    throw unrecognized(bytes, wanted, notUtf8);
   }
-  return type === yamlType ? readYaml(text, bytes, wanted) : readJson(text, bytes, wanted);
+  return readJson(text, bytes, wanted);
 }
 
 async function parseProtobuf(bytes: Buffer, wanted: string, model: string): Promise<Body> {
@@ -177,29 +179,21 @@ function countMembers(value: unknown): number {
   return count;
 }
 
-function readYaml(text: string, bytes: Buffer, wanted: string): Body {
-  if (yamlDepthExceeds(text)) throw unrecognized(bytes, wanted, `yaml: exceeded max depth of ${bodyDepthMax}`);
+function readYaml(bytes: Buffer, wanted: string): Body {
+  let document: ReturnType<typeof parseYaml>;
   try {
-    const body = parseYaml(text);
-    checkObjects(countObjects(body.value));
-    return body;
+    document = parseYaml(decodeText(bytes, { fatal: true }));
   } catch (error) {
-    if (error instanceof StatusError) throw error;
-    const why = error instanceof Error ? (error.message.split('\n')[0] ?? '') : String(error);
-    throw unrecognized(bytes, wanted, `yaml: ${why}`);
+    throw unrecognized(bytes, wanted, error instanceof TypeError ? notUtf8 : errorMessage(error));
   }
-}
-
-/** Every level takes an opening bracket or one more column of indentation, or a dash, on its line: an upper bound, without parsing. */
-function yamlDepthExceeds(text: string): boolean {
-  let flow = 0;
-  for (let i = 0; i < text.length; i++) {
-    const code = text.charCodeAt(i);
-    if (code === 0x5b || code === 0x7b) flow += 1;
-    else if (code === 0x5d || code === 0x7d) flow = Math.max(0, flow - 1);
-    if (flow > bodyDepthMax) return true;
-  }
-  return text.split('\n').some((line) => (/^[ \-?:]*/.exec(line)?.[0].length ?? 0) > 2 * bodyDepthMax);
+  const { value, duplicates, hasMore } = document;
+  checkObjects(countObjects(value));
+  const lines = duplicates.map(({ message }) => message);
+  const problems = [
+    ...(lines.length > 0 ? [['yaml: unmarshal errors:', ...lines].join('\n  ')] : []),
+    ...(hasMore ? ['only the first YAML document is used; send one object per request'] : []),
+  ];
+  return { value, problems };
 }
 
 function unrecognized(bytes: Buffer, wanted: string, why: string): Error {

@@ -15,7 +15,7 @@ import {
   tableOf,
 } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
-import { stringify } from 'yaml';
+import { stringifyYaml } from '@flotilla/yaml';
 import { gzipBytesMin, lingerMs } from '../limits.js';
 import type { ListAnswer, ObjectAnswer } from '../requests/registry.js';
 import { drained } from './drained.js';
@@ -95,13 +95,8 @@ export function includeObjectOf(exchange: Exchange): 'None' | 'Metadata' | 'Obje
 /** Answers with any value, as JSON or YAML. */
 export async function respondValue(exchange: Exchange, code: number, value: unknown, rendering: Rendering): Promise<void> {
   if (rendering.format === 'yaml' && exchange.audit?.wantsResponse === true) exchange.audit.responseText(jsonText(value));
-  const text = rendering.format === 'yaml' ? yamlText(value) : jsonText(value, wantsPretty(exchange) ? 2 : 0);
+  const text = rendering.format === 'yaml' ? stringifyYaml(value) : jsonText(value, wantsPretty(exchange) ? 2 : 0);
   return sendBytes(exchange, code, rendering.contentType, Buffer.from(text));
-}
-
-/** As Kubernetes writes it: YAML 1.1, in the order of the members' names. */
-function yamlText(value: unknown): string {
-  return stringify(value, { version: '1.1', aliasDuplicateObjects: false, sortMapEntries: true, indentSeq: false });
 }
 
 /** The one place where a failure becomes bytes. `error` may be anything that was thrown. */
@@ -126,7 +121,7 @@ function wantsYaml(exchange: Exchange): boolean {
 
 /** Writes a Status; used too where there is no exchange yet, such as for a path that cannot be decoded. */
 export function sendStatus(response: Response, failure: StatusError, { headOnly = false, asYaml = false } = {}): void {
-  const bytes = Buffer.from(asYaml ? yamlText(failure.status) : `${JSON.stringify(failure.status)}\n`);
+  const bytes = Buffer.from(asYaml ? stringifyYaml(failure.status) : `${JSON.stringify(failure.status)}\n`);
   const { retryAfterSeconds = 0 } = failure.details ?? {};
   if (retryAfterSeconds > 0) response.setHeader('retry-after', String(retryAfterSeconds));
   // A body that was refused halfway would be taken for the next request; HTTP/2 keeps them apart.

@@ -129,6 +129,14 @@ test('a YAML body, a HEAD, warnings and an audit id', async () => {
   assert.deepEqual([head.code, head.text], [200, '']);
 });
 
+test('a YAML body may be UTF-16, and a second document gets a warning', async () => {
+  const body = Buffer.from('\ufeffmetadata: {name: utf-16}\r\nimmutable: yes\r\n---\r\nkind: Pod\r\n', 'utf16le');
+  const headers = { 'content-type': 'application/yaml' };
+  const reply = await server.call(`${configMaps}?dryRun=All`, { method: 'POST', body, headers });
+  assert.equal(reply.json.immutable, true, reply.text);
+  assert.match(String(reply.headers['warning']), /only the first YAML document/);
+});
+
 test('what could not be shown to the client is not done', async () => {
   const refused = await server.call(configMaps, { method: 'POST', body: configMap('unseen'), headers: { accept: 'text/plain' } });
   assert.equal(refused.code, 406);

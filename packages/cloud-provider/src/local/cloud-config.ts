@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { isRecord } from '@flotilla/api';
 import { errorMessage, isIpv4 } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
-import { parse } from 'yaml';
+import { parseTextDocuments } from '@flotilla/yaml';
 
 const fields = ['internalIP', 'externalIP', 'instanceType', 'zone', 'region', 'state'] as const;
 
@@ -19,11 +19,14 @@ export function readCloudConfig(path: string | undefined): CloudConfig {
   if (path === undefined) return { instances: undefined };
   try {
     // Every scalar stays a string: a zone may be called 01.
-    const file: unknown = parse(readFileSync(path, 'utf8'), { schema: 'failsafe' });
+    const [file, ...others] = parseTextDocuments(readFileSync(path));
+    if (others.length > 0) throw new Error('the file has multiple documents; keep one');
     const { instances } = mapping(file, 'the file', ['instances']);
     const entries = Object.entries(mapping(instances, 'instances'));
     return {
-      instances: new Map(entries.map(([name, value]) => [name, readInstance(value === '' ? {} : value, `instances.${name}`)])),
+      instances: new Map(
+        entries.map(([name, value]) => [name, readInstance(value === null || value === '' ? {} : value, `instances.${name}`)]),
+      ),
     };
   } catch (error) {
     throw new ConfigError(`--cloud-config ${path}: ${errorMessage(error)}`);
@@ -38,7 +41,8 @@ function mapping(value: unknown, where: string, known?: readonly string[]): Read
 }
 
 function readInstance(value: unknown, where: string): Instance {
-  const entries = Object.entries(mapping(value, where, fields)).map(([field, text]) => {
+  const entries = Object.entries(mapping(value, where, fields)).map(([field, given]) => {
+    const text = given ?? '';
     if (typeof text !== 'string') throw new Error(`${where}.${field} must be a string`);
     if (field.endsWith('IP') && !isIpv4(text)) throw new Error(`${where}.${field}: "${text}" is not an IPv4 address`);
     if (field === 'state' && text !== 'running' && text !== 'shutdown')

@@ -6,10 +6,12 @@ const tokens = /"(?:[^"\\]|\\.)*"|\S/g;
  * names beside them. Undefined: there is none.
  */
 export function jsonCommentProblem(text: string): string | undefined {
+  if (!/^\s*\{\s*["/]/.test(text)) return undefined;
   const inside: string[] = [];
   let last = '';
   for (const { 0: token, index } of text.matchAll(tokens)) {
-    if (token === '/') return `json: offset ${index + 1}: invalid character '/' ${expected(last, inside.at(-1))}`;
+    const isComment = token === '/' && /^[\s"{[,]\/[/*]/.test(text.slice(index - 1, index + 2));
+    if (isComment) return `json: offset ${index + 1}: invalid character '/' ${expected(last, inside.at(-1))}`;
     if (token === '{' || token === '[') inside.push(token);
     if (token === '}' || token === ']') inside.pop();
     last = token;

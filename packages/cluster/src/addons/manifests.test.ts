@@ -65,3 +65,13 @@ test('what is applied has a name', () => {
       'Name: "", Namespace: "default"\nfrom server for: "f": resource name may not be empty',
   });
 });
+
+test('reads YAML 1.1 as kubectl does, and warns of a duplicate key', () => {
+  const warnings: string[] = [];
+  const text = '{apiVersion: apps/v1, kind: A, kind: B, mode: 0400, flag: no, <<: {url: http://a/b}}';
+  assert.deepEqual(
+    parseManifests(text, 'f', (warning) => warnings.push(warning)),
+    [{ apiVersion: 'apps/v1', kind: 'B', mode: 256, flag: false, url: 'http://a/b', metadata: {} }],
+  );
+  assert.deepEqual(warnings, ['f: line 1: key "kind" already set in map; the last value is used']);
+});

@@ -1,44 +1,43 @@
 import { readFileSync } from 'node:fs';
-import { isRecord, type KubernetesObject, reviveWhole } from '@flotilla/api';
+import { isRecord, type KubernetesObject } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
-import { parseAllDocuments } from 'yaml';
+import { decodeText, parseManifestDocuments, type YamlDocument } from '@flotilla/yaml';
 import { jsonCommentProblem } from './json-comment.js';
 
 /**
  * Reads every document of a YAML or JSON file; `-` is standard input. Lists are taken apart.
  * @throws ConfigError in kubectl's words
  */
-export function readManifests(path: string): KubernetesObject[] {
+export function readManifests(path: string, warn?: (warning: string) => void): KubernetesObject[] {
   let text: string;
   try {
-    text = readFileSync(path === '-' ? 0 : path, 'utf8');
+    text = decodeText(readFileSync(path === '-' ? 0 : path));
   } catch (error) {
     const isMissing = error instanceof Error && 'code' in error && error.code === 'ENOENT';
     throw new ConfigError(isMissing ? `the path "${path}" does not exist` : `error reading ${path}: ${errorMessage(error)}`);
   }
-  return parseManifests(text, path === '-' ? 'STDIN' : path);
+  return parseManifests(text, path === '-' ? 'STDIN' : path, warn);
 }
 
-/** @param path where the text is from */
-export function parseManifests(text: string, path: string): KubernetesObject[] {
-  const comment = /^\s*\{/.test(text) && !isJson(text) ? jsonCommentProblem(text) : undefined;
+/**
+ * @param path where the text is from
+ * @param warn is told of input that kubectl would drop or change silently
+ */
+export function parseManifests(text: string, path: string, warn?: (warning: string) => void): KubernetesObject[] {
+  const comment = jsonCommentProblem(text);
   if (comment !== undefined) throw new ConfigError(`error parsing ${path}: ${comment}`);
-  return parseAllDocuments(text, { intAsBigInt: true }).flatMap((document) => {
-    const problem = document.errors[0];
-    if (problem !== undefined) throw new ConfigError(`error parsing ${path}: error converting YAML to JSON: ${problem.message}`);
-    const value: unknown = document.toJS({ maxAliasCount: 100, reviver: reviveWhole });
-    return value === null ? [] : flatten(value, path);
-  });
-}
-
-function isJson(text: string): boolean {
+  let documents: readonly YamlDocument[];
   try {
-    JSON.parse(text);
-    return true;
-  } catch {
-    return false;
+    documents = parseManifestDocuments(text);
+  } catch (error) {
+    throw new ConfigError(`error parsing ${path}: error converting YAML to JSON: ${errorMessage(error)}`);
   }
+  if (text.includes('\ufffd')) warn?.(`${path}: bytes that are not UTF-8 are read as U+FFFD; save the file as UTF-8`);
+  return documents.flatMap(({ value, duplicates }) => {
+    for (const { message, isMerged } of duplicates) if (!isMerged) warn?.(`${path}: ${message}; the last value is used`);
+    return flatten(value, path);
+  });
 }
 
 function flatten(value: unknown, path: string): KubernetesObject[] {

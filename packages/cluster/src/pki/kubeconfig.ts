@@ -1,5 +1,5 @@
 import type { KeyPair } from '@flotilla/pki';
-import { stringify } from 'yaml';
+import { stringifyYaml } from '@flotilla/yaml';
 
 export interface KubeconfigInput {
   readonly serverUrl: string;
@@ -34,7 +34,7 @@ export function kubeconfig({
     contexts: [{ name: context, context: { cluster, user: userName } }],
     'current-context': context,
   };
-  return json ? `${JSON.stringify(config, null, 2)}\n` : stringify(config, { lineWidth: 0 });
+  return json ? `${JSON.stringify(config, null, 2)}\n` : stringifyYaml(config, { sortKeys: false });
 }
 
 /** What a kubeconfig that was written here says at `key`, such as `server`; '' when it does not. */

@@ -58,3 +58,12 @@ test('conflicts are the fields that both sides changed differently', () => {
   ];
   for (const [patch, base, latest, conflicts] of cases) assert.deepEqual(conflictsOf(patch, base, latest), conflicts);
 });
+
+test('the editor writes and reads YAML 1.1', async () => {
+  const base = { ...version('7', 'web:1', 0), data: { debug: 'no', mode: 420 } };
+  const shown = await objectText(base);
+  assert.match(shown, /debug: "no"/);
+  const call = async (_path: string, { body }: Call = {}) => body;
+  const result = await applyEdit({ path: '/pod', base, text: shown.replace('420', '0400'), dryRun: true }, call as typeof api);
+  assert.deepEqual('after' in result && result.after, { data: { mode: 256 }, metadata: { resourceVersion: '7' } });
+});

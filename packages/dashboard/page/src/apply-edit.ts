@@ -1,4 +1,3 @@
-import { reviveWhole } from '@flotilla/api';
 import { ApiError, type api, type KubeObject } from './api.js';
 import { conflictsOf, mergePatch, withResourceVersion } from './merge-patch.js';
 import { objectText } from './object-text.js';
@@ -25,8 +24,14 @@ export type EditResult =
  * @throws ApiError, or an Error for invalid YAML
  */
 export async function applyEdit({ path, base, text, dryRun }: Edit, call: typeof api): Promise<EditResult> {
-  const yaml = await import('yaml');
-  const parse = (source: string): unknown => yaml.parse(source, reviveWhole, { intAsBigInt: true });
+  const { parseManifestDocuments } = await import('@flotilla/yaml');
+  const parse = (source: string): unknown => {
+    const [first, ...others] = parseManifestDocuments(source);
+    if (others.length > 0) throw new Error('The text must be one YAML document.');
+    const duplicate = first?.duplicates.find(({ isMerged }) => !isMerged);
+    if (duplicate !== undefined) throw new Error(`Remove the duplicate key: ${duplicate.message}.`);
+    return first?.value;
+  };
   const original = parse(await objectText(base));
   const edited = parse(text);
   if (typeof edited !== 'object' || edited === null || Array.isArray(edited))

@@ -6,9 +6,9 @@ const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
 export async function objectText({ apiVersion, kind, metadata, ...rest }: KubeObject): Promise<string> {
   const { managedFields: _, generation: _generation, ...shown } = metadata;
   const { [lastApplied]: _applied, ...annotations } = metadata.annotations ?? {};
-  const { stringify } = await import('yaml');
+  const { stringifyYaml } = await import('@flotilla/yaml');
   const readable = { ...shown, ...(metadata.annotations !== undefined && { annotations }) };
-  return stringify({ apiVersion, kind, metadata: readable, ...rest }, { lineWidth: 0 });
+  return stringifyYaml({ apiVersion, kind, metadata: readable, ...rest }, { sortKeys: false });
 }
 
 /** The same for diffs: without the resourceVersion, which changes with everything else. */

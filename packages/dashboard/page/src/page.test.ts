@@ -214,7 +214,9 @@ test('the editor marks syntax errors, unknown fields and wrong types, and knows 
     'one: Expected integer, found string',
     'constructor: Unknown field "constructor"',
   ]);
-  assert.match(lint('labels:\n\ta: b').join(), /Tabs are not allowed/);
+  assert.match(lint('labels:\n\ta: b').join(), /tab characters must not be used/);
+  assert.deepEqual(lint('labels: {a: no}\nlist:\n- <<: {count: 0400}'), ['no: Expected string, found boolean']);
+  assert.deepEqual(lint('labels:\nlabels: {}'), ['labels: {}: Duplicate key']);
   assert.deepEqual(
     fieldsAt(kind, ['list']).map(({ path }) => path),
     ['port', 'count'],

@@ -1,4 +1,4 @@
-import { isMap, isNode, isScalar, isSeq, parseDocument } from 'yaml';
+import { isMergeKey, parseTrees, parseYaml, scalarValue, YamlError, type YamlNode } from '@flotilla/yaml';
 import { type KindSchema, resolve, type Schema } from './schema.js';
 
 interface Problem {
@@ -9,23 +9,33 @@ interface Problem {
 
 /** Syntax errors, unknown fields and values of the wrong type. Everything else is left to the API server's dry run. */
 export function lintYaml(text: string, kind: KindSchema | undefined): readonly Problem[] {
-  const { errors, contents } = parseDocument(text, { prettyErrors: false });
-  const clamp = (offset: number) => Math.min(offset, text.length);
-  if (errors.length > 0) return errors.map(({ pos, message }) => ({ from: clamp(pos[0]), to: clamp(pos[1]), message }));
-  return kind === undefined ? [] : check(kind, contents, kind.root);
+  const rest = (from: number, message: string) => {
+    const start = Math.min(from, text.length);
+    return { from: start, to: start + text.slice(start).search(/[\r\n]|$/), message };
+  };
+  try {
+    const duplicates = parseYaml(text).duplicates.filter(({ isMerged }) => !isMerged);
+    if (duplicates.length > 0) return duplicates.map(({ offset }) => rest(offset, 'Duplicate key'));
+    const [root] = parseTrees(text);
+    return kind === undefined || root === undefined ? [] : check(kind, root, kind.root);
+  } catch (error) {
+    if (!(error instanceof YamlError)) throw error;
+    return [rest(error.offset, error.reason)];
+  }
 }
 
-function at(node: unknown, message: string): readonly Problem[] {
-  return isNode(node) && node.range ? [{ from: node.range[0], to: node.range[1], message }] : [];
+function at({ start, end }: YamlNode, message: string): readonly Problem[] {
+  return [{ from: start, to: end, message }];
 }
 
-function typeOf(node: unknown): string | undefined {
-  if (isMap(node) || isSeq(node)) return isMap(node) ? 'object' : 'array';
-  if (!isScalar(node) || node.value === null) return undefined;
-  return Number.isInteger(node.value) ? 'integer' : typeof node.value;
+function typeOf(node: YamlNode): string | undefined {
+  if (node.kind !== 'scalar') return node.kind === 'mapping' ? 'object' : 'array';
+  const value = scalarValue(node) ?? undefined;
+  if (value === undefined) return undefined;
+  return Number.isInteger(value) || typeof value === 'bigint' ? 'integer' : typeof value;
 }
 
-function check(kind: KindSchema, node: unknown, reference: Schema | undefined): readonly Problem[] {
+function check(kind: KindSchema, node: YamlNode, reference: Schema | undefined): readonly Problem[] {
   const schema = resolve(kind.schemas, reference);
   const found = typeOf(node);
   if (schema === undefined || found === undefined) return [];
@@ -33,11 +43,12 @@ function check(kind: KindSchema, node: unknown, reference: Schema | undefined): 
   const acceptsNumbers = type === 'number' || schema.format === 'int-or-string' || reference?.$ref?.endsWith('.Quantity');
   if (type !== found && !(acceptsNumbers && ['integer', 'number'].includes(found)))
     return at(node, `Expected ${type}, found ${found}`);
-  if (isSeq(node)) return node.items.flatMap((item) => check(kind, item, schema.items));
-  if (!isMap(node)) return [];
+  if (node.kind === 'sequence') return node.items.flatMap((item) => check(kind, item, schema.items));
+  if (node.kind !== 'mapping') return [];
   const isClosed = properties !== undefined && !additionalProperties && schema['x-kubernetes-preserve-unknown-fields'] !== true;
-  return node.items.flatMap(({ key, value }) => {
-    const name = String(isScalar(key) ? key.value : key);
+  return node.entries.flatMap(([key, value]) => {
+    if (isMergeKey(key)) return (value.kind === 'sequence' ? value.items : [value]).flatMap((one) => check(kind, one, reference));
+    const name = key.kind === 'scalar' ? String(scalarValue(key)) : '';
     if (properties !== undefined && Object.hasOwn(properties, name)) return check(kind, value, properties[name]);
     if (isClosed) return at(key, `Unknown field "${name}"`);
     return check(kind, value, typeof additionalProperties === 'object' ? additionalProperties : undefined);

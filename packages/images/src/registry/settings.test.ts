@@ -27,7 +27,7 @@ const wrong = {
   '- a': 'must have one entry for each registry',
   'a.io: http://b': '"a.io" must be a mapping with the fields mirrors, insecure or ca',
   'a.io: { mirrors: [b.io] }': '"a.io": "mirrors" must be a list of URLs that begin with http:// or https://',
-  'a.io: { insecure: yes }': '"a.io": "insecure" must be true or false',
+  'a.io: { insecure: maybe }': '"a.io": "insecure" must be true or false',
   'a.io: { mirror: [] }': '"a.io": "mirror" is an unknown field; use mirrors, insecure or ca',
 };
 

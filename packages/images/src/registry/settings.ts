@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { ConfigError, errorMessage } from '@flotilla/base';
-import { parse } from 'yaml';
+import { parseConfig } from '@flotilla/yaml';
 import type { Credentials } from '../credentials/credentials.js';
 
 /** How one registry is reached. */
@@ -29,7 +29,7 @@ export interface RegistrySettings {
 export async function readRegistryHosts(path: string): Promise<Readonly<Record<string, RegistryHostSettings>>> {
   let value: unknown;
   try {
-    value = parse(await readFile(path, 'utf8'));
+    value = parseConfig(await readFile(path));
   } catch (error) {
     throw new ConfigError(`registries: ${path}: ${errorMessage(error)}`);
   }

@@ -5,10 +5,8 @@ import { configApiVersion, configKind } from './kubelet-configuration.js';
 
 /** The members of a `KubeletConfiguration`; none for a file that holds flags, which are read by then. @throws ConfigError */
 export async function readConfigurationFile(file: string): Promise<Readonly<Record<string, unknown>>> {
-  const {
-    default: { parse }, // the bundle has no other
-  } = await import('yaml'); // few are started with a file
-  const document: unknown = parse(readFileSync(file, 'utf8')); // it has been read before, to look for flags
+  const { parseConfig } = await import('@flotilla/yaml'); // few are started with a file
+  const document: unknown = parseConfig(readFileSync(file)); // it has been read before, to look for flags
   if (!isRecord(document) || document['kind'] === undefined) return {};
   const { kind, apiVersion, ...members } = document;
   if (kind !== configKind || apiVersion !== configApiVersion) {

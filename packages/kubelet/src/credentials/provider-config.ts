@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { isRecord } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { ConfigError, parseDuration } from '@flotilla/process';
-import { parse } from 'yaml';
+import { parseConfig } from '@flotilla/yaml';
 
 export interface ProviderConfig {
   readonly program: string;
@@ -20,7 +20,7 @@ export async function readProviderConfigs(path: string, binDir: string): Promise
     const names = (await stat(path)).isDirectory() ? (await readdir(path)).filter((name) => /\.(json|ya?ml)$/.test(name)) : [''];
     const providers: ProviderConfig[] = [];
     for (const name of names.sort()) {
-      const value: unknown = parse(await readFile(join(path, name), 'utf8'));
+      const value: unknown = parseConfig(await readFile(join(path, name)));
       if (!isRecord(value) || value['kind'] !== 'CredentialProviderConfig' || !Array.isArray(value['providers']))
         throw new Error(`${name || 'the file'} must be a CredentialProviderConfig with a list of providers`);
       providers.push(...value['providers'].map((provider) => readProvider(provider, binDir)));

@@ -2,6 +2,7 @@ import { type FSWatcher, readdirSync, readFileSync, statSync, watch } from 'node
 import { dirname, join } from 'node:path';
 import type { Pod } from '@flotilla/api';
 import { type Cancel, type Clock, errorMessage, type Logger } from '@flotilla/base';
+import { decodeText } from '@flotilla/yaml';
 import { manifestSettleMs } from '../limits.js';
 import { podKey } from '../pod-model/pod-state.js';
 import { apiTime } from '../status/api-time.js';
@@ -103,7 +104,7 @@ export class ManifestDirectory {
     const before = this.#known.get(file);
     let text = '';
     try {
-      text = readFileSync(file, 'utf8');
+      text = decodeText(readFileSync(file));
       return [[file, before?.text === text ? before : { text, pod: this.#parse(file, text) }]];
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException; // fs errors carry a code

@@ -34,7 +34,7 @@ test('a manifest becomes a pod of its node: complete, bound, and known by a hash
 test('a manifest that no node can run says why', () => {
   const spec = (more: string) => `${web}  ${more}\n`;
   const cases: [string, RegExp][] = [
-    ['kind: Pod\nspec: {containers: [', /Flow sequence/],
+    ['kind: Pod\nspec: {containers: [', /within a flow collection/],
     ['[1, 2]', /not an object/],
     ['{apiVersion: apps/v1, kind: Deployment}', /does not match the expected API version/],
     ['{kind: Pod, spec: {containers: []}}', /name is needed/],
@@ -45,4 +45,11 @@ test('a manifest that no node can run says why', () => {
     [spec('volumes: [{name: v, persistentVolumeClaim: {claimName: c}}]'), /may not reference persistentvolumeclaims/],
   ];
   for (const [text, message] of cases) assert.throws(() => readManifest(text, origin), message, text);
+});
+
+test('reads YAML 1.1, but keeps an unquoted word in a string field with a warning', () => {
+  const text = `${web}  hostNetwork: yes\n  hostname: no\n  securityContext: {fsGroup: 0400}\n`;
+  const { pod, warnings } = readManifest(text, origin);
+  assert.deepEqual([pod.spec.hostNetwork, pod.spec.hostname, pod.spec.securityContext?.fsGroup], [true, 'no', 256]);
+  assert.deepEqual(warnings, ['spec.hostname: Kubernetes does not read no as a string; quote it']);
 });

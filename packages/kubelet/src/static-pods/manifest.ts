@@ -1,17 +1,7 @@
 import { createHash } from 'node:crypto';
-import {
-  applyDefaults,
-  checkCreate,
-  type Draft,
-  decodeObject,
-  jsonText,
-  kinds,
-  type Pod,
-  prepareForCreate,
-  reviveWhole,
-} from '@flotilla/api';
-import { parse } from 'yaml';
+import { applyDefaults, checkCreate, type Draft, decodeObject, jsonText, kinds, type Pod, prepareForCreate } from '@flotilla/api';
 import { apiReferenceOf } from './api-references.js';
+import { parsePodYaml } from './pod-yaml.js';
 
 export interface ManifestOrigin {
   readonly file: string;
@@ -32,12 +22,9 @@ export interface Manifest {
  * @param text YAML or JSON @throws Error saying what is wrong with it
  */
 export function readManifest(text: string, { file, nodeName, seenAt }: ManifestOrigin): Manifest {
-  const {
-    object,
-    warnings: unknown,
-    disabledFields = [],
-  } = decodeObject(kinds.pods, parse(text, reviveWhole, { maxAliasCount: 100, intAsBigInt: true }));
-  const warnings = [...unknown, ...disabledFields];
+  const parsed = parsePodYaml(text);
+  const { object, warnings: unknown, disabledFields = [] } = decodeObject(kinds.pods, parsed.value);
+  const warnings = [...parsed.warnings, ...unknown, ...disabledFields];
   const pod = object as Draft<Pod>; // the definition says so
   const { metadata = {}, spec = {} } = pod;
   if ((metadata.name ?? '') === '') throw new Error('invalid pod: name is needed for the pod');

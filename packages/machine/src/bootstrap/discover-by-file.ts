@@ -1,17 +1,20 @@
 import { readFileSync } from 'node:fs';
+import { isRecord } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { loadKubeconfig } from '@flotilla/client';
 import { ConfigError } from '@flotilla/process';
-import { parse } from 'yaml';
+import { decodeText, parseConfig } from '@flotilla/yaml';
 import { type ClusterInfo, parseClusterInfo } from '../joining/cluster-info.js';
 
 /** Reads the server and CA from a kubeconfig, and its user's token if it has one. @throws ConfigError */
 export async function discoverByFile(path: string): Promise<{ readonly info: ClusterInfo; readonly token: string | undefined }> {
   try {
     if (/^https?:\/\//.test(path)) throw new Error('URLs are not supported; download the file and name its path');
-    const kubeconfig = readFileSync(path, 'utf8');
+    const kubeconfig = decodeText(readFileSync(path));
     // The kubeconfig in the cluster-info ConfigMap has no context.
-    if (!parse(kubeconfig)?.['current-context']) return { info: parseClusterInfo({ kubeconfig }, path), token: undefined };
+    const config = parseConfig(kubeconfig, { allowsDuplicates: true });
+    if (!isRecord(config) || !config['current-context'])
+      return { info: parseClusterInfo({ kubeconfig }, path), token: undefined };
     const {
       servers: [server],
       ca,

@@ -17,7 +17,7 @@ import {
   writePrivate,
 } from '@flotilla/cluster';
 import { ConfigError, systemClock } from '@flotilla/process';
-import { stringify } from 'yaml';
+import { stringifyYaml } from '@flotilla/yaml';
 import {
   generateToken,
   nodeTokenGroup,
@@ -94,9 +94,9 @@ export async function openForMachines(client: ApiClient, settings: ClusterSettin
   for (const object of readManifests(manifest)) await put(client, object);
   const authority = readFileSync(join(pki, `${certificateNames.ca}.crt`)).toString('base64');
   const cluster = { server: `https://${settings.controlPlaneEndpoint}`, 'certificate-authority-data': authority };
-  const kubeconfig = stringify(
+  const kubeconfig = stringifyYaml(
     { apiVersion: 'v1', kind: 'Config', clusters: [{ name: '', cluster }], contexts: [], users: [], preferences: {} },
-    { lineWidth: 0 },
+    { sortKeys: false },
   );
   await applyObject(client, { apiVersion: 'v1', kind: 'ConfigMap', metadata: infoMap, data: { kubeconfig } } as ConfigMap);
   const kubelet = kubeletSettings(dnsAddressOf(settings), settings.dnsDomain);

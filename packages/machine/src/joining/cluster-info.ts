@@ -1,6 +1,6 @@
 import { createHash, createHmac, timingSafeEqual, X509Certificate } from 'node:crypto';
 import { ConfigError } from '@flotilla/process';
-import { parse } from 'yaml';
+import { parseConfig } from '@flotilla/yaml';
 import type { BootstrapToken } from './bootstrap-token.js';
 
 /** What `kube-public/cluster-info` tells anybody: where the API is, and its authority. */
@@ -64,7 +64,7 @@ export function parseClusterInfo(
   { kubeconfig = '' }: Readonly<Record<string, string>>,
   source = 'kube-public/cluster-info',
 ): ClusterInfo {
-  const config = parse(kubeconfig) as {
+  const config = parseConfig(kubeconfig, { allowsDuplicates: true }) as {
     readonly clusters?: readonly { readonly cluster?: Readonly<Record<string, string | undefined>> }[];
   } | null; // of whoever makes the cluster
   const { server, 'certificate-authority-data': authority } = config?.clusters?.[0]?.cluster ?? {};

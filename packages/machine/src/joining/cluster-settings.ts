@@ -9,7 +9,7 @@ import {
   splitEndpoint,
 } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
-import { stringify } from 'yaml';
+import { stringifyYaml } from '@flotilla/yaml';
 import { argsAt, type KubeadmConfig, listAt, parseConfig, textAt } from './config-file.js';
 import { readStoreSettings } from './external-store.js';
 
@@ -133,7 +133,7 @@ export function writeSettings(settings: ClusterSettings): string {
       ...(argsOf(component).length > 0 && { extraArgs: argsOf(component) }),
     },
   ]);
-  return stringify({
+  return stringifyYaml({
     apiVersion: 'kubeadm.k8s.io/v1beta4',
     kind: 'ClusterConfiguration',
     kubernetesVersion,

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { isRecord } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
-import { parseAllDocuments } from 'yaml';
+import { decodeText, parseConfigDocuments } from '@flotilla/yaml';
 import { type ConfigPart, checkFields } from './config-fields.js';
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -30,7 +30,7 @@ const parts: Readonly<Record<string, ConfigPart>> = {
 export function readConfigFile(path: string): KubeadmConfig {
   let text: string;
   try {
-    text = readFileSync(path, 'utf8');
+    text = decodeText(readFileSync(path));
   } catch (error) {
     throw new ConfigError(`--config: ${errorMessage(error)}`);
   }
@@ -41,11 +41,7 @@ export function readConfigFile(path: string): KubeadmConfig {
 export function parseConfig(text: string, path: string, warn?: (warning: string) => void): KubeadmConfig {
   const seen = new Set<string>();
   const config: { -readonly [Part in keyof KubeadmConfig]: KubeadmConfig[Part] } = { cluster: {}, init: {}, join: {} };
-  for (const document of parseAllDocuments(text)) {
-    const [problem] = document.errors;
-    if (problem !== undefined) throw new ConfigError(`${path}: ${problem.message}`);
-    const value: unknown = document.toJS({ maxAliasCount: 100 });
-    if (value === null) continue;
+  for (const value of readDocuments(text, path)) {
     if (!isRecord(value)) throw new ConfigError(`${path}: want documents with apiVersion and kind`);
     const part = partOf(value, path);
     if (seen.has(part)) throw new ConfigError(`${path}: there are two documents of kind ${String(value['kind'])}; merge them`);
@@ -54,6 +50,14 @@ export function parseConfig(text: string, path: string, warn?: (warning: string)
     config[part] = value;
   }
   return config;
+}
+
+function readDocuments(text: string, path: string): readonly unknown[] {
+  try {
+    return parseConfigDocuments(text);
+  } catch (error) {
+    throw new ConfigError(`${path}: ${errorMessage(error)}`);
+  }
 }
 
 function partOf({ apiVersion, kind }: Fields, path: string): keyof KubeadmConfig {

@@ -1,12 +1,12 @@
 import { defaultDnsDomain, staticPodPath } from '@flotilla/cluster';
-import { stringify } from 'yaml';
+import { stringifyYaml } from '@flotilla/yaml';
 
 /**
  * The `KubeletConfiguration` with which a kubelet of Kubernetes' own joins, as kubeadm makes it. Its certificate is the cluster's: the API server
  * talks to no kubelet that anybody else vouches for.
  */
 export function kubeletSettings(dnsAddress: string, clusterDomain = defaultDnsDomain): string {
-  return stringify({
+  return stringifyYaml({
     apiVersion: 'kubelet.config.k8s.io/v1beta1',
     kind: 'KubeletConfiguration',
     authentication: {

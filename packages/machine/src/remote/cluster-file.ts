@@ -1,8 +1,9 @@
 import { isIP } from 'node:net';
 import { homedir } from 'node:os';
 import { isRecord } from '@flotilla/api';
+import { errorMessage } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
-import { parseAllDocuments, visit } from 'yaml';
+import { parseTextDocuments } from '@flotilla/yaml';
 import { listAt, textAt } from '../joining/config-file.js';
 import { checkDocument } from '../joining/field-rules.js';
 import { clusterFields } from './cluster-fields.js';
@@ -61,23 +62,15 @@ export function parseClusterFile(text: string, path: string): ClusterFile {
 
 /** Every scalar but null keeps its text: YAML would read the password 012345 as the number 12345. */
 function readDocuments(text: string, path: string): readonly Fields[] {
-  return [...parseAllDocuments(text, { merge: true })].flatMap((document) => {
-    const [problem] = [...document.errors, ...document.warnings];
-    if (problem !== undefined) throw new ConfigError(`${path}: ${problem.message.split('\n')[0]?.replace(/:$/, '')}`);
-    visit(document, {
-      Scalar(_key, node) {
-        if (typeof node.value === 'number' || typeof node.value === 'boolean') node.value = node.source;
-      },
-    });
-    let value: unknown;
-    try {
-      value = document.toJS({ maxAliasCount: 1_000 });
-    } catch (error) {
-      throw new ConfigError(`${path}: ${error instanceof Error ? error.message : error}; quote a value that starts with *`);
-    }
-    if (value !== null && !isRecord(value)) throw new ConfigError(`${path}: want a document of kind Cluster with a spec`);
-    return value === null ? [] : [value];
-  });
+  let documents: readonly unknown[];
+  try {
+    documents = parseTextDocuments(text);
+  } catch (error) {
+    const reason = errorMessage(error);
+    throw new ConfigError(`${path}: ${reason}${reason.includes('alias') ? '; quote a value that starts with *' : ''}`);
+  }
+  if (!documents.every(isRecord)) throw new ConfigError(`${path}: want a document of kind Cluster with a spec`);
+  return documents;
 }
 
 function readRoles(file: Fields) {

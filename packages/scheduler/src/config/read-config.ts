@@ -45,13 +45,11 @@ export const defaultConfig: SchedulerConfig = {
 /** @param file may also hold flags alone, which are read by then @throws ConfigError naming the file and what is wrong in it */
 export async function readSchedulerConfig(file: string | undefined): Promise<SchedulerConfig> {
   if (file === undefined) return defaultConfig;
-  const {
-    default: { parse }, // the bundle has no other
-  } = await import('yaml'); // few are started with a file
+  const { parseConfig } = await import('@flotilla/yaml'); // few are started with a file
   const fail = (problem: string) => new ConfigError(`--config ${file}: ${problem}`);
   let given: GivenConfig | null;
   try {
-    given = parse(readFileSync(file, 'utf8'));
+    given = parseConfig(readFileSync(file)) as GivenConfig | null; // its fields are checked where they are used
   } catch (error) {
     throw fail(errorMessage(error));
   }

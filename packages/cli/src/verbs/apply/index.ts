@@ -17,7 +17,7 @@ export const apply: Verb = {
     const client = await openCluster(options);
     try {
       const path = String(options['filename']);
-      const objects = readManifests(path);
+      const objects = readManifests(path, (warning) => console.error(`Warning: ${warning}`));
       if (objects.length === 0) throw new ConfigError('no objects passed to apply');
       const resourceOf = resourceMapper(client);
       for (const object of objects) {

@@ -4,6 +4,7 @@ import { errorMessage } from '@flotilla/base';
 import { shellQuote, writePrivate } from '@flotilla/cluster';
 import { createCluster, parseClusterFile, sampleConfig } from '@flotilla/machine';
 import { ConfigError } from '@flotilla/process';
+import { decodeText } from '@flotilla/yaml';
 import type { Verb, VerbGroup } from '../verb.js';
 
 const cluster: Verb = {
@@ -17,7 +18,7 @@ const cluster: Verb = {
     const path = String(options['filename']);
     let text: string;
     try {
-      text = readFileSync(path, 'utf8');
+      text = decodeText(readFileSync(path));
     } catch (error) {
       throw new ConfigError(`--filename: ${errorMessage(error)}`);
     }

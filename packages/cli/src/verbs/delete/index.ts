@@ -20,7 +20,7 @@ export const deleteVerb: Verb = {
     try {
       if (options['filename'] !== undefined) {
         const path = String(options['filename']);
-        const objects = readManifests(path);
+        const objects = readManifests(path, (warning) => console.error(`Warning: ${warning}`));
         if (objects.length === 0) console.log('No resources found');
         const resourceOf = resourceMapper(client);
         for (const object of objects) {

@@ -1,8 +1,8 @@
 import { jsonText, type PartialObjectMetadata, type Table } from '@flotilla/api';
 import { type ApiClient, resourcePath, type ServedResource } from '@flotilla/client';
 import { openCluster } from '@flotilla/cluster';
+import { stringifyYaml } from '@flotilla/yaml';
 import { Option } from 'commander';
-import { stringify } from 'yaml';
 import { displayName, findResources } from '../../resources.js';
 import { renderColumns } from '../columns.js';
 import { addKubeconfigFlag } from '../kubeconfig-flag.js';
@@ -40,7 +40,7 @@ export const get: Verb = {
         const text = await show(client, resource, name, options, resources.length > 1);
         if (text !== '') texts.push(text);
       }
-      if (texts.length > 0) console.log(texts.join('\n\n'));
+      if (texts.length > 0) console.log(texts.join(options.output === 'yaml' ? '\n---\n' : '\n\n'));
       else
         console.error(
           options.allNamespaces ? 'No resources found' : `No resources found in ${namespaceOf(client, options)} namespace.`,
@@ -67,7 +67,7 @@ async function show(
   const query = { labelSelector: options.selector };
   if (options.output === 'json' || options.output === 'yaml') {
     const value = await client.request<object>({ method: 'GET', path, query });
-    return options.output === 'json' ? jsonText(value, 4) : stringify(value).trimEnd();
+    return options.output === 'json' ? jsonText(value, 4) : stringifyYaml(value).replace(/\n$/, '');
   }
   const table = await client.request<Table>({ method: 'GET', path, query, headers: { accept: tableAccept } });
   return renderTable(table, resource, options, several);

@@ -1,0 +1,18 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { Command } from 'commander';
+import { applyConfigFile } from './config-file.js';
+import { booleanFlag } from './flags.js';
+
+test('in a file of flags, yes is true for a boolean flag and text for the others', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'config-'));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const path = join(folder, 'flags.yaml');
+  writeFileSync(path, '\ufeffverbose: yes\r\nzone: yes\r\n', 'utf16le');
+  const command = booleanFlag(new Command(), 'verbose', '').option('--zone <zone>');
+  await applyConfigFile(command, path);
+  assert.deepEqual(command.opts(), { verbose: true, zone: 'yes' });
+});

@@ -1,0 +1,9 @@
+export { type ConfigOptions, parseConfig, parseConfigDocuments, parseTextDocuments } from './config.js';
+export { parseManifestDocuments } from './manifests.js';
+export { parseYaml } from './parse.js';
+export { isStringInYaml12, plainValue } from './scalars.js';
+export { stringifyYaml } from './stringify.js';
+export { parseTrees, type YamlNode } from './tree.js';
+export { type DuplicateKey, isMergeKey, type ReadOptions, scalarValue, type YamlDocument } from './values.js';
+export { YamlError } from './yaml-error.js';
+export { decodeText } from './yaml-text.js';

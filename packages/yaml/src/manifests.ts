@@ -1,0 +1,81 @@
+import { depthMax } from './limits.js';
+import { parseDocuments, withLineFeeds } from './parse.js';
+import type { ReadOptions, YamlDocument } from './values.js';
+import { YamlError } from './yaml-error.js';
+import { decodeText, type Source } from './yaml-text.js';
+
+/**
+ * Parses a file as `kubectl apply -f` does: YAML documents between `---` lines, or JSON objects one
+ * after another. Empty documents are skipped.
+ * @throws YamlError
+ */
+export function parseManifestDocuments(source: Source, options: ReadOptions = {}): readonly YamlDocument[] {
+  const text = decodeText(source);
+  const json = leadingJson(text);
+  const rest = text.slice(json.end);
+  if (json.objects.length > 1 && rest.trim() !== '') {
+    throw new YamlError('want another JSON object', text, json.end + rest.search(/\S/));
+  }
+  // The JSON is replaced by its line breaks, so that errors name the line of the file.
+  const yaml = text.slice(0, json.end).replace(/[^\n]+/g, '') + rest;
+  const documents = [
+    ...json.objects.flatMap((object) => parseDocuments(object)),
+    ...parseDocuments(withLineFeeds(withPlainSeparators(yaml)), options),
+  ];
+  return documents.filter(({ value }) => value !== null);
+}
+
+/** kubectl splits at every line that starts with `---`, and allows only a comment after it. */
+function withPlainSeparators(text: string): string {
+  return text.replace(/(?<=^|\n)---([^\r\n]*)/g, (_, after: string, offset: number) => {
+    if (!/^\s*(?:#|$)/.test(after)) throw new YamlError(`invalid Yaml document separator: ${after.trim()}`, text, offset);
+    return '---';
+  });
+}
+
+/** Returns the JSON objects at the start of the text, and where the last one ends. */
+function leadingJson(text: string): { readonly objects: readonly string[]; readonly end: number } {
+  const objects: string[] = [];
+  let end = 0;
+  for (let next = jsonObjectAt(text, end); next !== undefined; next = jsonObjectAt(text, end)) {
+    objects.push(next.yaml);
+    end = next.end;
+  }
+  return { objects, end };
+}
+
+/** @returns the object as YAML, which keeps large integers exact, or undefined if it is not JSON */
+function jsonObjectAt(text: string, start: number): { readonly yaml: string; readonly end: number } | undefined {
+  const tokens = /\\.|["{}[\]]/gs;
+  tokens.lastIndex = start;
+  let depth = 0;
+  let inString = false;
+  for (let match = tokens.exec(text); match !== null; match = tokens.exec(text)) {
+    const [token] = match;
+    if (depth === 0 && (token !== '{' || text.slice(start, match.index).trim() !== '')) return undefined;
+    if (token === '"') inString = !inString;
+    if (inString) continue;
+    if (token === '{' || token === '[') depth += 1;
+    if (token === '}' || token === ']') depth -= 1;
+    if (depth > depthMax) return undefined;
+    if (depth > 0) continue;
+    const json = text.slice(start, tokens.lastIndex);
+    // YAML wants a key's colon on the same line.
+    return isJson(json) ? { yaml: json.replace(/"\s+:/g, keepInString), end: tokens.lastIndex } : undefined;
+  }
+  return undefined;
+}
+
+/** A JSON string cannot hold a line break, so a match with one is outside all strings. */
+function keepInString(match: string): string {
+  return /[\r\n]/.test(match) ? '":' : match;
+}
+
+function isJson(text: string): boolean {
+  try {
+    JSON.parse(text);
+    return true;
+  } catch {
+    return false;
+  }
+}

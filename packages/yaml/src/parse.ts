@@ -1,0 +1,28 @@
+import { parseTrees } from './tree.js';
+import { type ReadOptions, ValueReader, type YamlDocument } from './values.js';
+import { decodeText, type Source } from './yaml-text.js';
+
+/**
+ * Parses every document of a YAML stream, including the empty ones.
+ * @throws YamlError
+ */
+export function parseDocuments(text: string, options: ReadOptions = {}): readonly YamlDocument[] {
+  const reader = new ValueReader(text, options);
+  return parseTrees(text).map((tree) => reader.read(tree));
+}
+
+/** In YAML 1.1, U+0085 is a line break. */
+export function withLineFeeds(text: string): string {
+  return text.replaceAll('\x85', '\n');
+}
+
+/**
+ * Parses the first document, as the API server reads a request body.
+ * @returns `hasMore` if further documents have content, which Kubernetes ignores
+ * @throws YamlError
+ */
+export function parseYaml(source: Source): YamlDocument & { readonly hasMore: boolean } {
+  const text = withLineFeeds(decodeText(source));
+  const [first = { value: null, duplicates: [] }, ...others] = parseDocuments(text, { addsFinalBreak: false });
+  return { ...first, hasMore: others.some(({ value }) => value !== null) };
+}

@@ -1,0 +1,179 @@
+import { floatKeyText, isInteger, plainValue, type ScalarValue } from './scalars.js';
+import type { ScalarNode, YamlNode } from './tree.js';
+import { lineFinder, YamlError } from './yaml-error.js';
+
+export interface ReadOptions {
+  /**
+   * Decides whether an unquoted boolean or number stays a string.
+   * @param path the keys from the root to the value, without list indexes
+   */
+  readonly keepsText?: (path: readonly string[], text: string) => boolean;
+  /** Keys keep their text: `on` does not become `true`. */
+  readonly textKeys?: boolean;
+  /** A mapping's own keys override merged ones. In Kubernetes, whichever comes later does. */
+  readonly ownKeysWin?: boolean;
+  /** Rejects a scalar with any tag but `!!str`. Kubernetes ignores an unknown tag. */
+  readonly rejectsTags?: boolean;
+  /** False: a block scalar that ends the text without a line break gets none. kubectl adds one. */
+  readonly addsFinalBreak?: boolean;
+}
+
+export interface DuplicateKey {
+  /** As in Kubernetes: `line 4: key "a" already set in map`. */
+  readonly message: string;
+  /** One of the two came from a merge key. Strict decoding in Kubernetes rejects that too. */
+  readonly isMerged: boolean;
+  readonly offset: number;
+}
+
+export interface YamlDocument {
+  /** JSON, with a bigint for a large integer. It is null for an empty document. */
+  readonly value: unknown;
+  /** Keys that were set again. The last value is kept. */
+  readonly duplicates: readonly DuplicateKey[];
+}
+
+const standardTag = 'tag:yaml.org,2002:';
+
+export function isMergeKey(node: YamlNode): boolean {
+  return node.kind === 'scalar' && node.text === '<<' && (node.tag === '?' || node.tag === `${standardTag}merge`);
+}
+
+/** Returns undefined if the text does not match an explicit tag. */
+export function scalarValue({ tag, text }: ScalarNode): ScalarValue | undefined {
+  if (tag === '?') return plainValue(text);
+  if (!tag.startsWith(standardTag)) return text;
+  const value = plainValue(text);
+  const isNumber = typeof value === 'number' || typeof value === 'bigint';
+  switch (tag.slice(standardTag.length)) {
+    case 'null':
+      return value === null ? null : undefined;
+    case 'bool':
+      return typeof value === 'boolean' ? value : undefined;
+    case 'int':
+      return isNumber && isInteger(text) ? value : undefined;
+    case 'float':
+      return isNumber ? value : undefined;
+    case 'binary':
+      return base64Text(text.replace(/[\r\n]/g, ''));
+    default:
+      return text;
+  }
+}
+
+function base64Text(text: string): string | undefined {
+  if (text.length % 4 !== 0 || !/^[A-Za-z\d+/]*={0,2}$/.test(text)) return undefined;
+  const bytes = Uint8Array.from(atob(text), (character) => character.charCodeAt(0));
+  return new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes);
+}
+
+type Mapping = Extract<YamlNode, { readonly kind: 'mapping' }>;
+type Fields = Record<string, unknown>;
+
+/** Converts the trees of one text to JSON values. An alias becomes a copy. */
+export class ValueReader {
+  readonly #text: string;
+  readonly #options: ReadOptions;
+  readonly #path: string[] = [];
+  #duplicates: DuplicateKey[] = [];
+  #lineOf: ((offset: number) => number) | undefined;
+
+  constructor(text: string, options: ReadOptions) {
+    this.#text = text;
+    this.#options = options;
+  }
+
+  /** @throws YamlError for what JSON cannot hold, such as `.inf` or a null key */
+  read(root: YamlNode): YamlDocument {
+    this.#duplicates = [];
+    return { value: this.#value(root), duplicates: this.#duplicates };
+  }
+
+  #value(node: YamlNode): unknown {
+    if (node.kind === 'sequence') return node.items.map((item) => this.#value(item));
+    if (node.kind === 'mapping') return this.#fill({}, node, undefined);
+    const value = this.#scalar(node);
+    if (typeof value === 'string') return this.#isUnfinishedBlock(node) ? value.replace(/\n$/, '') : value;
+    if (value === null) return null;
+    if (node.tag === '?' && this.#options.keepsText?.(this.#path, node.text) === true) return node.text;
+    if (typeof value === 'number' && !Number.isFinite(value)) throw this.#error(`JSON cannot hold ${node.text}; quote it`, node);
+    return value;
+  }
+
+  #isUnfinishedBlock({ start, end, text: content }: ScalarNode): boolean {
+    const text = this.#text;
+    if (this.#options.addsFinalBreak !== false || end < text.length || !/[|>]/.test(text[start] ?? '')) return false;
+    const lastLine = text.slice(text.lastIndexOf('\n') + 1).trim();
+    return lastLine !== '' && content.trimEnd().endsWith(lastLine);
+  }
+
+  #scalar(node: ScalarNode): ScalarValue {
+    const { tag, text } = node;
+    const isTagged = tag === '!' ? this.#text[node.start] === '!' : tag !== '?';
+    if (this.#options.rejectsTags === true && isTagged && tag !== `${standardTag}str`) {
+      throw this.#error('Unresolved tag; quote a value that starts with !', node);
+    }
+    const value = scalarValue(node);
+    if (value !== undefined) return value;
+    throw this.#error(`cannot decode ${JSON.stringify(text.slice(0, 40))} as a ${tag.replace(standardTag, '!!')}`, node);
+  }
+
+  /** @param merged the keys that `target` has from merges; undefined unless `node` is being merged */
+  #fill(target: Fields, node: Mapping, merged: Set<string> | undefined): Fields {
+    let mergedKeys = merged;
+    const entries = this.#options.ownKeysWin === true ? mergesFirst(node) : node.entries;
+    for (const [key, value] of entries) {
+      if (isMergeKey(key)) {
+        mergedKeys ??= new Set();
+        for (const source of this.#mergeSources(value)) this.#fill(target, source, mergedKeys);
+        continue;
+      }
+      const name = this.#name(key);
+      this.#path.push(name);
+      const member = this.#value(value);
+      this.#path.pop();
+      const wasMerged = mergedKeys?.delete(name) === true;
+      if (Object.hasOwn(target, name)) this.#noteDuplicate(name, key, value, wasMerged || merged !== undefined);
+      merged?.add(name);
+      if (name === '__proto__') {
+        Object.defineProperty(target, name, { value: member, enumerable: true, writable: true, configurable: true });
+      } else target[name] = member;
+    }
+    return target;
+  }
+
+  /** In the order in which they are applied: the first of a list overrides the others. */
+  #mergeSources(node: YamlNode): readonly Mapping[] {
+    const sources = node.kind === 'sequence' ? node.items.toReversed() : [node];
+    const mappings = sources.filter((source) => source.kind === 'mapping');
+    if (mappings.length < sources.length) throw this.#error('map merge requires map or sequence of maps as the value', node);
+    return mappings;
+  }
+
+  #name(key: YamlNode): string {
+    if (key.kind !== 'scalar') throw this.#error(`invalid map key: a ${key.kind}; quote a value that starts with {{`, key);
+    const value = this.#scalar(key);
+    if (typeof value === 'string') return value;
+    if (this.#options.textKeys === true) return key.text;
+    if (value === null) throw this.#error('invalid map key: null; quote it', key);
+    if (typeof value === 'boolean') return String(value);
+    if (!isInteger(key.text)) return floatKeyText(Number(value));
+    if (value >= 2 ** 63) throw this.#error('invalid map key: an integer beyond 64 bits; quote it', key);
+    return String(value);
+  }
+
+  #noteDuplicate(name: string, key: YamlNode, value: YamlNode, isMerged: boolean): void {
+    this.#lineOf ??= lineFinder(this.#text);
+    const shown = key.kind === 'scalar' && typeof scalarValue(key) === 'string' ? JSON.stringify(name) : name;
+    const message = `line ${this.#lineOf(value.start)}: key ${shown} already set in map`;
+    this.#duplicates.push({ message, isMerged, offset: key.start });
+  }
+
+  #error(reason: string, node: YamlNode): YamlError {
+    return new YamlError(reason, this.#text, node.start);
+  }
+}
+
+function mergesFirst({ entries }: Mapping): Mapping['entries'] {
+  return [...entries.filter(([key]) => isMergeKey(key)).reverse(), ...entries.filter(([key]) => !isMergeKey(key))];
+}
