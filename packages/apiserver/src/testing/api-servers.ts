@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import { seededRandom, silentLogger } from '@flotilla/base';
-import { createMetrics, type ReloadingTls, reloadingTls, systemClock, tlsPolicy } from '@flotilla/process';
+import { createMetrics, parseFeatureGates, type ReloadingTls, reloadingTls, systemClock, tlsPolicy } from '@flotilla/process';
 import { Command } from 'commander';
 import { keepPolicyStatuses } from '../admission/policies/policy-status.js';
 import { Aggregation } from '../aggregation/aggregation.js';
@@ -8,6 +8,7 @@ import type { ProxyClient } from '../aggregation/extension-client.js';
 import { openAudit } from '../audit/audit.js';
 import { readAuthentication, tokenIssuer } from '../auth/authentication.js';
 import { authorization } from '../auth/authorization.js';
+import type { Authorizer } from '../auth/authorizers/authorizer.js';
 import { tokenRequestHandler } from '../auth/token-request.js';
 import { keepAuthenticationInfo } from '../bootstrap/authentication-info.js';
 import { ensureDefaults } from '../bootstrap/ensure.js';
@@ -73,6 +74,7 @@ class ProxyIdentity implements ProxyClient {
 export class TestServer {
   readonly registries: Registries;
   readonly server: ApiServer;
+  readonly authorizer: Authorizer;
   readonly #stop: AbortController;
   readonly #kubelets: KubeletClient;
   readonly proxyIdentity: ProxyIdentity;
@@ -83,7 +85,9 @@ export class TestServer {
     stop: AbortController,
     kubelets: KubeletClient,
     proxyIdentity: ProxyIdentity,
+    authorizer: Authorizer,
   ) {
+    this.authorizer = authorizer;
     this.registries = registries;
     this.server = server;
     this.#stop = stop;
@@ -100,7 +104,10 @@ export class TestServer {
     const stop = new AbortController();
     setMaxListeners(0, stop.signal);
     const tools = { clock: systemClock, random: seededRandom(3), log: silentLogger };
-    const flags = testFlags(more);
+    // The daemon framework parses this flag, not the server's own table.
+    const gatesFlag = '--feature-gates=';
+    const gates = more.filter((flag) => flag.startsWith(gatesFlag)).map((flag) => flag.slice(gatesFlag.length));
+    const flags = testFlags(more.filter((flag) => !flag.startsWith(gatesFlag)));
     const tracer = await tracerOf(flags, tools);
     const webhooks = new WebhookClient(tools.clock, tools.random);
     stop.signal.addEventListener('abort', () => void webhooks.close());
@@ -150,7 +157,7 @@ export class TestServer {
       audit: openAudit(flags, { ...tools, metrics }),
       storeCheckMs: { health: flags.etcdHealthcheckTimeout, readiness: flags.etcdReadycheckTimeout },
       tlsPolicy: tlsPolicy(flags),
-      runtimeConfig: new RuntimeConfig(),
+      runtimeConfig: new RuntimeConfig([], parseFeatureGates(gates)),
       requestTimeoutMs: flags.requestTimeout,
       http2: http2Limits(flags),
       readsInFlightMax: flags.maxRequestsInflight,
@@ -172,7 +179,7 @@ export class TestServer {
     complete();
     server.markReady();
     stop.signal.addEventListener('abort', () => void tracer?.close());
-    return new TestServer(registries, server, stop, kubelets, proxyIdentity);
+    return new TestServer(registries, server, stop, kubelets, proxyIdentity, authorizer);
   }
 
   get url(): string {

@@ -1,0 +1,119 @@
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import { eventually } from '@flotilla/testing';
+import { createFixture, type Identity } from '../testing/access/fixture.js';
+import { TestServer } from '../testing/api-servers.js';
+import { patchOf, WebhookServer } from '../testing/webhook-server.js';
+
+const all = { apiGroups: ['*'], resources: ['*'] };
+const identities: readonly Identity[] = [
+  { user: 'owner', rule: { ...all, verbs: ['*'] }, namespace: 'one' },
+  { user: 'watcher', rule: { ...all, verbs: ['list', 'watch'] }, namespace: undefined },
+  { user: 'named', rule: { ...all, verbs: ['list', 'watch'], resourceNames: ['one'] }, namespace: 'one' },
+  { user: 'updater', rule: { ...all, verbs: ['update', 'patch'] }, namespace: 'one' },
+  { user: 'getter', rule: { ...all, verbs: ['get'] }, namespace: 'one' },
+];
+const one = '/api/v1/namespaces/one';
+
+let server: TestServer;
+before(async () => {
+  server = await TestServer.start();
+  await createFixture((path, request) => server.call(path, request), identities);
+});
+after(() => server.close());
+
+function send(user: string, method: string, target: string, body?: object, headers: object = {}) {
+  return server.call('', { method, target, body, headers: { 'impersonate-user': user, ...headers } });
+}
+
+const codes: readonly (readonly [user: string, method: string, target: string, code: number])[] = [
+  ['owner', 'GET', `${one}/namespaces`, 404],
+  ['owner', 'DELETE', `${one}/namespaces/two`, 404],
+  ['owner', 'GET', `${one}%2Fnamespaces%2Ftwo`, 404],
+  ['owner', 'GET', '/apis/access.example.com/v1/namespaces/one', 404],
+  ['owner', 'GET', `${one}/pods/one/log/more`, 404],
+  ['owner', 'GET', `${one}/secrets//one`, 404],
+  ['owner', 'GET', `${one}/secrets/a%252Fb`, 400],
+  ['owner', 'PROPFIND', `${one}/pods/one/proxy/x`, 405],
+  ['owner', 'GET', `${one}/secrets/one/`, 200],
+  ['owner', 'GET', one, 200],
+  // Authorization comes before routing.
+  ['named', 'DELETE', `${one}/namespaces/two`, 403],
+  ['watcher', 'DELETE', '/api/v1/watch/nodes/one/proxy/x', 404],
+  ['watcher', 'DELETE', '/api/v1/watch/nodes/one', 405],
+  ['watcher', 'GET', '/api/v1/watch/namespaces/one/pods/one/log', 404],
+  ['watcher', 'GET', '/api/v1/namespaces//secrets', 200],
+  ['named', 'GET', '/api/v1/watch/namespaces/one/secrets/one?fieldSelector=type%3DOpaque', 400],
+  ['named', 'GET', `${one}/secrets?fieldSelector=metadata.name%3Done`, 200],
+  ['named', 'GET', `${one}/secrets?fieldSelector=type!%3Dx%5C,metadata.name%3Done`, 403],
+];
+
+for (const [user, method, target, code] of codes) {
+  test(`${method} ${target} as ${user} gets ${code}`, async () => {
+    const reply = await send(user, method, target);
+    assert.equal(reply.code, code, reply.text);
+  });
+}
+
+test('a PUT or apply that creates its object needs the verb create', async () => {
+  const endpoints = (name: string) => ({ apiVersion: 'v1', kind: 'Endpoints', metadata: { name } });
+  const apply = { 'content-type': 'application/apply-patch+yaml' };
+  assert.equal((await send('updater', 'PUT', `${one}/endpoints/one`, endpoints('one'))).code, 200);
+  const put = await send('updater', 'PUT', `${one}/endpoints/new`, endpoints('new'));
+  assert.match(put.json.message, /"new" is forbidden: User "updater" cannot create resource "endpoints"/);
+  assert.equal((await send('updater', 'PATCH', `${one}/endpoints/new?fieldManager=m`, endpoints('new'), apply)).code, 403);
+  assert.equal((await send('owner', 'PUT', `${one}/endpoints/new`, endpoints('new'))).code, 201);
+});
+
+function annotate(value: string | null, to = server) {
+  return to.call('/api/v1/namespaces/kube-system', {
+    method: 'PATCH',
+    body: { metadata: { annotations: { 'legacy.flotilla.local/exec-with-get': value } } },
+    headers: { 'content-type': 'application/merge-patch+json' },
+  });
+}
+
+test('exec, attach and port-forward need create, unless the cluster keeps exec-with-get', async () => {
+  // The pod is absent, so 404 means that the request was authorized.
+  const open = (user: string, subresource = 'exec') => send(user, 'GET', `${one}/pods/absent/${subresource}`);
+  for (const subresource of ['exec', 'attach', 'portforward']) {
+    assert.match((await open('getter', subresource)).json.message, new RegExp(`cannot create resource "pods/${subresource}"`));
+    assert.equal((await open('owner', subresource)).code, 404);
+  }
+  await annotate('true');
+  await eventually(async () => assert.equal((await open('getter')).code, 404));
+  assert.match(String((await open('getter')).headers['warning']), /keeps a behavior of an earlier release/);
+  assert.equal((await open('owner')).headers['warning'], undefined);
+  await annotate(null);
+  await eventually(async () => assert.equal((await open('getter')).code, 403));
+});
+
+for (const enabled of [true, false]) {
+  test(`AuthorizePodWebsocketUpgradeCreatePermission=${enabled} overrides the cluster's setting`, async (t) => {
+    const gated = await TestServer.start(`--feature-gates=AuthorizePodWebsocketUpgradeCreatePermission=${enabled}`);
+    t.after(() => gated.close());
+    await annotate(enabled ? 'true' : null, gated);
+    await createFixture((path, request) => gated.call(path, request), identities.slice(-1));
+    const { code } = await gated.call(`${one}/pods/absent/exec`, { headers: { 'impersonate-user': 'getter' } });
+    assert.equal(code, enabled ? 403 : 404);
+  });
+}
+
+test('a webhook cannot rename the object that a PUT creates', async (t) => {
+  const hook = await WebhookServer.start();
+  t.after(() => hook.close());
+  hook.reset(() => patchOf({ op: 'replace', path: '/metadata/name', value: 'other' }));
+  const webhook = {
+    name: 'rename.example.com',
+    rules: [{ operations: ['CREATE'], apiGroups: [''], apiVersions: ['v1'], resources: ['endpoints'] }],
+    clientConfig: hook.client(),
+    sideEffects: 'None',
+    admissionReviewVersions: ['v1'],
+  };
+  const configurations = '/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations';
+  await server.call(configurations, { method: 'POST', body: { metadata: { name: 'rename' }, webhooks: [webhook] } });
+  await server.call(configurations); // a list waits for the cache that admission reads
+  const { json } = await send('owner', 'PUT', `${one}/endpoints/wanted`, { metadata: { name: 'wanted' } });
+  assert.equal(json.message, 'the name of the object (other) does not match the name on the URL (wanted)');
+  await server.call(`${configurations}/rename`, { method: 'DELETE' });
+});

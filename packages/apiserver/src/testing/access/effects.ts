@@ -1,0 +1,125 @@
+import { isRecord } from '@flotilla/api';
+import { type KeyValue, type KeyValueStore, prefixEnd } from '@flotilla/store-client';
+import type { Attributes } from '../../auth/authorizers/authorizer.js';
+import { servedDefinitions } from '../../crd/served-definitions.js';
+import { resourceOfKey } from '../../storage/encryption/resource-of-key.js';
+import { keyBytes, keyText } from '../../storage/keys.js';
+import type { Loose } from '../registries.js';
+import { sampleResources } from './resources.js';
+
+/** Something that a request did, as observed outside the router. */
+export interface Effect {
+  readonly kind: 'read' | 'create' | 'change' | 'delete' | 'kubelet';
+  readonly group: string;
+  readonly plural: string;
+  readonly namespace: string;
+  readonly name: string;
+  /** One of them must have been authorized. */
+  readonly verbs: readonly string[];
+  /** Undefined: the object itself or any part of it. */
+  readonly subresources?: readonly string[];
+}
+
+const deleteVerbs = ['delete', 'deletecollection'];
+const verbsOfMethod: Readonly<Record<string, readonly string[]>> = {
+  GET: ['get', 'list', 'watch'],
+  HEAD: ['get'],
+  POST: ['create'],
+  PUT: ['update'],
+  PATCH: ['patch'],
+  DELETE: deleteVerbs,
+  OPTIONS: [''],
+};
+
+/** Whether an authorization that was granted covers the effect. */
+export function covers(granted: Attributes, effect: Effect): boolean {
+  const isNamespace = effect.group === '' && effect.plural === 'namespaces';
+  return (
+    granted.isResourceRequest &&
+    effect.verbs.includes(granted.verb) &&
+    granted.apiGroup === effect.group &&
+    granted.resource === effect.plural &&
+    (effect.subresources?.includes(granted.subresource) ?? true) &&
+    (granted.namespace === '' || granted.namespace === (isNamespace ? effect.name : effect.namespace)) &&
+    (granted.name === '' || granted.name === effect.name)
+  );
+}
+
+/** The objects in a response: one object, a list, or watch events. */
+export function readsOf(method: string, responseText: string): readonly Effect[] {
+  const documents: Loose[] = responseText.split('\n').flatMap((line) => (line.startsWith('{') ? [JSON.parse(line)] : []));
+  return documents.flatMap((document) => {
+    const isEvent = isRecord(document.object);
+    const isList = Array.isArray(document.items);
+    const top = isEvent ? document.object : document;
+    const kind = top.kind === 'Scale' ? 'Deployment' : top.kind.replace(/List$/, '');
+    const resource = sampleResources.find((candidate) => candidate.kind === kind);
+    if (resource === undefined) return [];
+    const { group, plural } = resource;
+    const verbs = method !== 'GET' ? (verbsOfMethod[method] ?? []) : [isEvent ? 'watch' : isList ? 'list' : 'get'];
+    const objects: Loose[] = isList ? document.items : [top];
+    return objects.map(
+      ({ metadata: { namespace = '', name } }): Effect => ({ kind: 'read', group, plural, namespace, name, verbs }),
+    );
+  });
+}
+
+/** A request that the kubelet of the node `one` or `two` received. */
+export function kubeletEffect(node: string, method: string, url: string): Effect {
+  const [, namespace, pod] = /^\/containerLogs\/([^/]+)\/([^/]+)/.exec(url) ?? [];
+  const verbs = method === 'GET' ? ['get'] : (verbsOfMethod[method] ?? []);
+  return namespace === undefined || pod === undefined
+    ? { kind: 'kubelet', group: '', plural: 'nodes', namespace: '', name: node, verbs, subresources: ['proxy'] }
+    : { kind: 'kubelet', group: '', plural: 'pods', namespace, name: pod, verbs, subresources: ['log'] };
+}
+
+const resourceOf = resourceOfKey('/registry', servedDefinitions);
+
+/** Finds what was written to a store, and undoes it. */
+export class StoreChanges {
+  readonly #store: KeyValueStore;
+  #before: ReadonlyMap<string, KeyValue> = new Map();
+  #revision = 0;
+
+  constructor(store: KeyValueStore) {
+    this.#store = store;
+  }
+
+  /** Takes the store's present content as the state to return to. */
+  async mark(): Promise<void> {
+    this.#before = await this.#read();
+  }
+
+  async undo(): Promise<readonly Effect[]> {
+    if ((await this.#store.range({ key: keyBytes('/') })).revision === this.#revision) return [];
+    const after = await this.#read();
+    const effects: Effect[] = [];
+    for (const key of new Set([...this.#before.keys(), ...after.keys()])) {
+      const old = this.#before.get(key);
+      if (old?.modRevision === after.get(key)?.modRevision) continue;
+      effects.push(writeEffect(key, old === undefined ? 'create' : after.has(key) ? 'change' : 'delete'));
+      if (old === undefined) await this.#store.deleteRange({ key: keyBytes(key) });
+      else await this.#store.put({ key: old.key, value: old.value });
+    }
+    await this.mark();
+    return effects;
+  }
+
+  async #read(): Promise<ReadonlyMap<string, KeyValue>> {
+    const key = keyBytes('/registry/');
+    const { kvs, revision } = await this.#store.range({ key, rangeEnd: prefixEnd(key) });
+    this.#revision = revision;
+    // The server updates APIServices in the background.
+    return new Map(kvs.map((kv) => [keyText(kv.key), kv] as const).filter(([text]) => !text.includes('/apiservices/')));
+  }
+}
+
+function writeEffect(key: string, kind: 'create' | 'change' | 'delete'): Effect {
+  const { group = '', plural = key } = resourceOf(key) ?? {};
+  const namespaced = sampleResources.some((one) => one.group === group && one.plural === plural && one.namespaced);
+  const [name = '', parent = ''] = key.split('/').reverse();
+  const target = { kind, group, plural, namespace: namespaced ? parent : '', name };
+  // A delete of an object with finalizers or a grace period only marks it.
+  if (kind === 'change') return { ...target, verbs: ['update', 'patch', ...deleteVerbs] };
+  return { ...target, verbs: kind === 'create' ? ['create'] : deleteVerbs, subresources: [''] };
+}
