@@ -3,6 +3,7 @@ import { askPeer } from '@flotilla/apiserver/internal/testing/ask.js';
 import { seededRandom } from '@flotilla/base';
 import { Command } from 'commander';
 import { integerOption } from '../options.js';
+import { access } from './access/compare-access.js';
 import type { Comparison } from './comparison.js';
 import { definitions } from './definitions/compare-definitions.js';
 import { edits } from './edits/compare-random-edits.js';
@@ -53,4 +54,5 @@ await new Command('pnpm compare')
   .addCommand(commandOf('edits', edits))
   .addCommand(commandOf('definitions', definitions))
   .addCommand(commandOf('rules', rules))
+  .addCommand(commandOf('access', access))
   .parseAsync();
