@@ -1,4 +1,5 @@
 import { type Definition, pathSegmentProblems, statusErrors, type Verb } from '@flotilla/api';
+import type { Exchange } from '../http/exchange.js';
 import type { PathShape, RequestInfo } from '../http/request-info.js';
 
 /** The part of a kind or review that determines its routes. */
@@ -16,13 +17,16 @@ const methodsOfShape: Readonly<Record<PathShape, readonly string[]>> = {
 /** Only the `proxy` subresources take these methods, and a path below them. */
 const proxyMethods: readonly string[] = ['GET', 'HEAD', 'OPTIONS', 'POST', 'PUT', 'PATCH', 'DELETE'];
 
+/** Their backends would execute a dry run for real. */
+const connectSubresources: ReadonlySet<string> = new Set(['exec', 'attach', 'portforward', 'proxy']);
+
 /**
  * Checks that the method and path are a route of the resource. After it, the verb, namespace, name
  * and subresource that were authorized describe everything that the handler does.
  * @throws StatusError 404 for a path that the resource does not have, 405 for such a method, and
- * 400 for a name that cannot be part of a storage key
+ * 400 for a name that cannot be part of a storage key, and for a dry run of a connection
  */
-export function checkRoute(method: string, info: RequestInfo, resource: Routable): void {
+export function checkRoute({ method, info, query }: Pick<Exchange, 'method' | 'info' | 'query'>, resource: Routable): void {
   const { shape, verb } = info;
   if (shape === undefined || !fitsScope(info, resource)) throw statusErrors.notFoundPath();
   const verbs = verbsOf(info, resource);
@@ -34,11 +38,15 @@ export function checkRoute(method: string, info: RequestInfo, resource: Routable
     const isServed = methodsOfShape[shape].includes(method) && verbs.some((served) => served === verb);
     if (!isServed || writesAllNamespaces) throw statusErrors.methodNotAllowed();
   }
+  if (connectSubresources.has(info.subresource) && query.has('dryRun')) throw statusErrors.badRequest('dryRun is not supported');
   checkKeySegment('Name', info.name);
   checkKeySegment('Namespace', info.namespace);
 }
 
-function fitsScope({ shape, namespace, isBelowNamespace }: RequestInfo, { group, plural, namespaced }: Routable): boolean {
+function fitsScope({ shape, namespace, isBelowNamespace }: RequestInfo, resource: Routable): boolean {
+  const { group, plural, namespaced, schema } = resource;
+  // As in Kubernetes, only a custom resource can be watched by name across all namespaces.
+  if (shape === 'watch-object' && namespaced && namespace === '') return schema !== undefined;
   // Without a namespace, or with an empty one as in `namespaces//pods`, there is only the collection.
   if (namespaced) return namespace === '' ? shape === 'collection' || shape === 'watch-collection' : isBelowNamespace;
   // A RoleBinding must reach no cluster-scoped object but its own Namespace.

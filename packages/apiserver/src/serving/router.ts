@@ -60,7 +60,7 @@ export class Router {
 
   async #routeKind(exchange: Exchange, definition: Definition): Promise<void> {
     const { info } = exchange;
-    checkRoute(exchange.method, info, definition);
+    checkRoute(exchange, definition);
     exchange.known = true;
     this.#options.metrics.started(info);
     const handler = info.apiGroup === '' ? this.#options.handlers.get(`${info.resource}/${info.subresource}`) : undefined;
@@ -78,7 +78,7 @@ export class Router {
   async #routeReview(exchange: Exchange, review: Review): Promise<void> {
     const { info } = exchange;
     if (info.shape !== 'collection' || review.namespaced !== (info.namespace !== '')) throw statusErrors.notFoundPath();
-    checkRoute(exchange.method, info, { ...review, verbs: reviewVerbs, subresources: [] });
+    checkRoute(exchange, { ...review, verbs: reviewVerbs, subresources: [] });
     exchange.known = true;
     refuseUpgrade(exchange);
     const rendering = negotiateObject(exchange.header('accept'));

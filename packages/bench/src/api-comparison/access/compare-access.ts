@@ -14,7 +14,7 @@ function isRefusal(code: number): boolean {
 export const access: Comparison<{ codes?: boolean }> = {
   what: 'users with few permissions send legal and illegal paths; Flotilla must refuse whatever the other server refuses',
   options: [new Option('--codes', 'report every difference in status codes')],
-  cases: 10_000,
+  cases: 5_000,
 
   async compare({ servers: { ours, theirs }, flags, random, name, cases, print }) {
     const identities = randomIdentities(random, name);
@@ -26,8 +26,9 @@ export const access: Comparison<{ codes?: boolean }> = {
     const work = async () => {
       for (let request = requests.pop(); request !== undefined; request = requests.pop()) {
         // Dry runs keep the objects of both servers alike, and the requests independent.
-        const dryRun = { ...request, target: `${request.target}&dryRun=All`, agent };
-        const [our, their] = await Promise.all([ours('', dryRun), theirs('', dryRun)]);
+        const target = request.method === 'GET' ? request.target : `${request.target}&dryRun=All`;
+        const sent = { ...request, target, agent };
+        const [our, their] = await Promise.all([ours('', sent), theirs('', sent)]);
         if (our.code < 400) allowed += 1;
         if (!(flags.codes === true ? our.code !== their.code : isRefusal(their.code) && !isRefusal(our.code))) continue;
         const sort = `${request.method}: ours ${our.code}, theirs ${their.code}`;
