@@ -135,6 +135,7 @@ export {
   labelSelectorText,
   matchesLabelSelector,
 } from './selectors/label-selector.js';
+export { matchesRequiredNodes, matchesTerm } from './selectors/node-selector.js';
 export { parseLabelSelector, SelectorError } from './selectors/parse-label-selector.js';
 export { matchesRequirements, type Requirement } from './selectors/requirement.js';
 export {

@@ -1,3 +1,4 @@
+export { matchesRequiredNodes, matchesTerm } from '@flotilla/api';
 export { type ConditionLike, microTimestamp, timestamp, withCondition, withoutZeroes } from './condition.js';
 export { type ControllerOptions, done, isNamespaceTerminating, type ReconcileResult, runController } from './controller.js';
 export { ControllerBuilder, type Runnable, together } from './controller-builder.js';
@@ -15,7 +16,6 @@ export { LeaderElector, type LeaderElectorOptions, LeadershipLostError } from '.
 export { type LeaseLock, leaseLock } from './lease-lock.js';
 export { type ManagerContext, managerContext, runWhenSynced } from './manager.js';
 export { findVolume, isMeantFor, isReachableFrom, mismatchOf } from './match-volume.js';
-export { matchesRequiredNodes, matchesTerm } from './node-selector.js';
 export { controllerOf, controllerReference, isControlledBy } from './owner-references.js';
 export { msUntilAvailable, podCondition, podIsActive, podIsAvailable, podIsReady, podIsTerminal } from './pod-state.js';
 export { changed, matching, only, type Predicate } from './predicates.js';

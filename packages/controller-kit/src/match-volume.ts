@@ -1,13 +1,13 @@
 import {
   compareQuantities,
   matchesLabelSelector,
+  matchesTerm,
   type Node,
   type Persisted,
   type PersistentVolume,
   type PersistentVolumeClaim,
   storageClassOf,
 } from '@flotilla/api';
-import { matchesTerm } from './node-selector.js';
 
 type Claim = Persisted<PersistentVolumeClaim>;
 type Volume = Persisted<PersistentVolume>;

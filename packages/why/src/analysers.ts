@@ -7,7 +7,9 @@ import {
 } from '@flotilla/api';
 import { type Analysis, type Finding, group } from './finding.js';
 import { analyseClaim } from './infrastructure/claim.js';
+import { dnsProblems } from './infrastructure/dns.js';
 import { analyseNode } from './infrastructure/node.js';
+import { storeProblems } from './infrastructure/store.js';
 import { analyseWebhooks } from './infrastructure/webhook.js';
 import { analyseAutoscaler } from './kinds/autoscaler.js';
 import { analyseNamespace, stuckFinalizers } from './kinds/deletion.js';
@@ -81,8 +83,10 @@ const judgingOwners: readonly string[] = [
 
 /** Everything that is wrong, grouped by root cause. @param namespace all without it */
 export function analyseCluster(view: View, namespace?: string): readonly Finding[] {
-  return group(
-    analysers
+  const shared = namespace === undefined ? [...storeProblems(view), ...dnsProblems(view)] : [];
+  return group([
+    ...shared,
+    ...analysers
       .filter(({ type }) => namespace === undefined || type.namespaced)
       .flatMap(({ type }) =>
         (view.list(type, namespace) ?? []).flatMap((object) =>
@@ -91,5 +95,11 @@ export function analyseCluster(view: View, namespace?: string): readonly Finding
             : analyseObject(view, type, object).findings,
         ),
       ),
-  );
+  ]);
+}
+
+/** The problems of the store, DNS and the nodes. It reads no pods, so it is quick on a large cluster. */
+export function analyseInfrastructure(view: View): readonly Finding[] {
+  const nodes = (view.list(types.nodes) ?? []).flatMap((node) => analyseNode(view, node).findings);
+  return group([...storeProblems(view), ...dnsProblems(view), ...nodes]);
 }

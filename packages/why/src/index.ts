@@ -7,7 +7,7 @@ import { diagnose } from './report.js';
 export type { Finding, Fix, ObjectRef } from './finding.js';
 export type { NodePlacement } from './placement.js';
 export { renderReport, type Told } from './render.js';
-export { diagnose, diagnoseCluster, diagnoseConnection, type Report } from './report.js';
+export { diagnose, diagnoseCluster, diagnoseConnection, diagnoseInfrastructure, type Report } from './report.js';
 
 /** The kinds that have an analyser of their own, by plural. */
 export const explainedKinds: readonly string[] = analysers.map(({ type }) => type.plural);

@@ -13,3 +13,7 @@ export const recoveredSeconds = 60;
 export const listedMax = 8;
 /** Ports that are remembered as open. */
 export const openPortsMax = 10_000;
+/** Until a node's disk usage counts as unknown. Every report reads it, so a lost node must not delay them for long. */
+export const diskTimeoutMs = 2_000;
+/** A disk is full when less than both of these is available. */
+export const fullDisk = { bytes: 256 * 1024 * 1024, fraction: 0.02 };

@@ -1,13 +1,15 @@
-import { apiVersionOf, type Persisted, type Pod, type ResourceNames } from '@flotilla/api';
+import { apiVersionOf, type Persisted, type Pod, type ResourceNames, StatusError } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
-import { analyseCluster, analyseObject } from './analysers.js';
+import { analyseCluster, analyseInfrastructure, analyseObject } from './analysers.js';
 import { analyseConnection } from './connection.js';
-import { type Analysis, type ObjectRef, refOf } from './finding.js';
+import { type Analysis, type Finding, type ObjectRef, refOf } from './finding.js';
+import { storeQuorumProblems } from './infrastructure/store.js';
 import type { Backend } from './kinds/backend.js';
 import { type NodePlacement, placementOf } from './placement.js';
 import { Snapshot, type SnapshotOptions } from './snapshot.js';
 import { count } from './text.js';
+import type { View } from './view.js';
 
 /** What `flotilla why -o json` prints and the dashboard renders. */
 export interface Report extends Analysis {
@@ -53,7 +55,28 @@ export async function diagnoseCluster(
   { namespace, openPorts }: Pick<SnapshotOptions, 'openPorts'> & { readonly namespace?: string | undefined } = {},
 ): Promise<Report> {
   const snapshot = new Snapshot(client, { openPorts, allNamespaces: namespace === undefined });
-  const findings = await snapshot.settle((view) => analyseCluster(view, namespace));
+  return clusterReport(snapshot, (view) => analyseCluster(view, namespace), namespace);
+}
+
+/** What is wrong with the store, DNS and the nodes. @throws as `diagnoseCluster` */
+export function diagnoseInfrastructure(client: ApiClient): Promise<Report> {
+  return clusterReport(new Snapshot(client), analyseInfrastructure, undefined);
+}
+
+async function clusterReport(
+  snapshot: Snapshot,
+  analyse: (view: View) => readonly Finding[],
+  namespace: string | undefined,
+): Promise<Report> {
+  let findings: readonly Finding[];
+  try {
+    findings = await snapshot.settle(analyse);
+  } catch (error) {
+    // Without quorum, the API server still reports the health of the store's members.
+    const fatal = error instanceof StatusError && error.code >= 500 ? await snapshot.settle(storeQuorumProblems) : [];
+    if (fatal.length === 0) throw error;
+    return { summary: 'Nothing else can be checked until the store has quorum.', findings: fatal, skipped: [] };
+  }
   const scope =
     snapshot.skipped.size > 0
       ? ' in the resources that you may read'

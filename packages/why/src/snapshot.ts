@@ -2,14 +2,15 @@ import {
   apiVersionOf,
   hasReason,
   type KubernetesObject,
+  type Node,
   type Persisted,
   type Pod,
   type ResourceType,
   StatusError,
 } from '@flotilla/api';
 import { type ApiClient, resourcePath } from '@flotilla/client';
-import { logBytesMax, logLinesMax, openPortsMax, podRequestsMax, podRequestTimeoutMs } from './limits.js';
-import type { View } from './view.js';
+import { diskTimeoutMs, logBytesMax, logLinesMax, openPortsMax, podRequestsMax, podRequestTimeoutMs } from './limits.js';
+import type { Disk, View } from './view.js';
 
 export interface SnapshotOptions {
   /** List each kind once for all namespaces. */
@@ -40,7 +41,7 @@ export class Snapshot implements View {
   readonly #options: SnapshotOptions;
   readonly #loaded = new Map<string, unknown>();
   readonly #missing = new Map<string, () => Promise<unknown>>();
-  readonly #podRequests = { log: 0, port: 0 };
+  readonly #podRequests = { log: 0, port: 0, disk: 0 };
 
   constructor(client: ApiClient, options: SnapshotOptions = {}) {
     this.#client = client;
@@ -101,6 +102,18 @@ export class Snapshot implements View {
       if (openPorts !== undefined && openPorts.size >= openPortsMax) openPorts.clear();
       if (isOpen === true) openPorts?.add(key);
       return isOpen;
+    });
+  }
+
+  disk({ metadata }: Persisted<Node>): Disk | undefined {
+    return this.#need(`disk ${metadata.name}`, async () => {
+      if (this.#podRequests.disk++ >= podRequestsMax) return undefined;
+      const path = `/api/v1/nodes/${metadata.name}/proxy/stats/summary`;
+      // The user may lack access to nodes/proxy. The node's DiskPressure condition is checked anyway.
+      const summary = await this.#client
+        .request<{ readonly node?: { readonly fs?: Disk } }>({ method: 'GET', path, signal: AbortSignal.timeout(diskTimeoutMs) })
+        .catch(() => undefined);
+      return summary?.node?.fs;
     });
   }
 

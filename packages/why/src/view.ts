@@ -1,4 +1,12 @@
-import { type Event, type KubernetesObject, type Persisted, type Pod, type ResourceType, resourceTypes } from '@flotilla/api';
+import {
+  type Event,
+  type KubernetesObject,
+  type Node,
+  type Persisted,
+  type Pod,
+  type ResourceType,
+  resourceTypes,
+} from '@flotilla/api';
 
 /**
  * What analysers know about the cluster. Every method returns undefined for "unknown": not loaded yet, or forbidden for this user.
@@ -18,6 +26,13 @@ export interface View {
   log(pod: Persisted<Pod>, container: string, previous: boolean): readonly string[] | undefined;
   /** Whether the pod accepts TCP connections on the port. */
   listens(pod: Persisted<Pod>, port: number): boolean | undefined;
+  /** The file system of the kubelet's directory. */
+  disk(node: Persisted<Node>): Disk | undefined;
+}
+
+export interface Disk {
+  readonly availableBytes: number;
+  readonly capacityBytes: number;
 }
 
 function eventTime({ series, lastTimestamp, eventTime: first, metadata }: Event): string {

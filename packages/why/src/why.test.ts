@@ -1,34 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { kinds, type Persisted, type ResourceNames, resourceTypes, statusErrors } from '@flotilla/api';
+import { kinds, type Persisted, resourceTypes, statusErrors } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { FakeCluster } from '@flotilla/client/testing';
 import { analyseCluster, analyseObject } from './analysers.js';
 import { diagnoseCluster, renderReport, why } from './index.js';
 import { blockingPolicies } from './network-policies.js';
+import { ago, make, ready, viewOf } from './testing/objects.js';
 import { kubectl, nearMiss } from './text.js';
 import type { View } from './view.js';
 
-const now = '2026-01-01T10:00:00Z';
-const ago = (seconds: number) => new Date(Date.parse(now) - seconds * 1_000).toISOString();
-
-function make(kind: string, name: string, rest: object = {}, metadata: object = {}): Persisted {
-  const namespace = ['Node', 'Namespace'].includes(kind) ? {} : { namespace: 'default' };
-  return {
-    apiVersion: 'v1',
-    kind,
-    metadata: { name, uid: name, resourceVersion: '1', creationTimestamp: ago(600), ...namespace, ...metadata },
-    ...rest,
-  } as Persisted;
-}
-
-function viewOf(objects: readonly Persisted[], overrides: Partial<View> = {}): View {
-  const list = ({ kind }: ResourceNames) => objects.filter((one) => one.kind === kind);
-  const get = (type: ResourceNames, _: string, name: string) => list(type).find(({ metadata }) => metadata.name === name) ?? null;
-  return { nowMs: Date.parse(now), list, get, log: () => [], listens: () => undefined, ...overrides } as View;
-}
-
-const ready = (status: string) => ({ conditions: [{ type: 'Ready', status }] });
 const node = make('Node', 'n', { status: ready('True') });
 const owner = (kind: string, name: string) => ({
   ownerReferences: [{ apiVersion: 'v1', kind, name, uid: name, controller: true }],

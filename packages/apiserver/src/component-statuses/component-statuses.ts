@@ -10,27 +10,31 @@ export interface ProbeResult {
   readonly error?: string;
   /** Nobody has answered. */
   readonly absent?: true;
+  readonly annotations?: Readonly<Record<string, string>>;
 }
 
 /** Asks one component. Never rejects: that a component does not answer is the answer. */
 export type ComponentProbe = (signal: AbortSignal) => Promise<ProbeResult>;
 
+type Probes = ReadonlyMap<string, ComponentProbe>;
+
 /** `kubectl get componentstatuses`: how the components of the control plane are at this moment, each by name. */
-export function componentStatuses(probes: ReadonlyMap<string, ComponentProbe>): ComputedResource {
+export function componentStatuses(source: Probes | (() => Promise<Probes>)): ComputedResource {
+  const probes = async () => (typeof source === 'function' ? source() : source);
   return {
     async get(name, signal) {
-      const probe = probes.get(name);
+      const probe = (await probes()).get(name);
       return probe === undefined ? undefined : statusOf(name, await probe(signal));
     },
-    list: (signal) => Promise.all([...probes].map(async ([name, probe]) => statusOf(name, await probe(signal)))),
+    list: async (signal) => Promise.all([...(await probes())].map(async ([name, probe]) => statusOf(name, await probe(signal)))),
   };
 }
 
-function statusOf(name: string, { healthy, message = '', error = '' }: ProbeResult): ComponentStatus {
+function statusOf(name: string, { healthy, message = '', error = '', annotations }: ProbeResult): ComponentStatus {
   return {
     kind: 'ComponentStatus',
     apiVersion: 'v1',
-    metadata: { name },
+    metadata: { name, ...(annotations && { annotations }) },
     conditions: [
       {
         type: 'Healthy',

@@ -7,6 +7,7 @@ import type { ApiServerFlags } from '../config.js';
 import { componentAnswerBytesMax, componentProbeTimeoutMs } from '../limits.js';
 import { openStore } from '../store-connection.js';
 import type { ComponentProbe, ProbeResult } from './component-statuses.js';
+import { memberLister, type StoreTarget, storeTargets } from './store-members.js';
 
 /** The ports on which Kubernetes' components are healthy, unless their flags say otherwise. */
 const controllerManagerPort = 10_257;
@@ -21,17 +22,22 @@ export function componentProbes(
   flags: ApiServerFlags,
   context: DaemonContext,
   servers: () => Promise<readonly string[]>,
-): ReadonlyMap<string, ComponentProbe> {
+): () => Promise<ReadonlyMap<string, ComponentProbe>> {
   const { bindAddress } = flags;
   const host = bindAddress === '0.0.0.0' || bindAddress === '::' ? '127.0.0.1' : bindAddress;
-  return new Map<string, ComponentProbe>([
-    ['controller-manager', nearestProbe(host, servers, controllerManagerPort)],
-    ...flags.etcdServers.map((endpoint, index): [string, ComponentProbe] => [
-      `etcd-${index}`,
-      storeProbe(() => openStore({ ...flags, etcdServers: [endpoint] }, context), flags.etcdPrefix),
-    ]),
-    ['scheduler', nearestProbe(host, servers, schedulerPort)],
-  ]);
+  const members = memberLister(flags, context.log);
+  const probeOf = ({ endpoint, annotations }: StoreTarget): ComponentProbe => {
+    const probe = storeProbe(() => openStore({ ...flags, etcdServers: [endpoint] }, context), flags.etcdPrefix);
+    return async (signal) => ({ ...(await probe(signal)), annotations });
+  };
+  return async () => {
+    const targets = storeTargets(flags.etcdServers, await members(), flags.advertiseAddress ?? bindAddress);
+    return new Map<string, ComponentProbe>([
+      ['controller-manager', nearestProbe(host, servers, controllerManagerPort)],
+      ...targets.map((target, index): [string, ComponentProbe] => [`etcd-${index}`, probeOf(target)]),
+      ['scheduler', nearestProbe(host, servers, schedulerPort)],
+    ]);
+  };
 }
 
 /** As `healthProbe` of this host; when nobody is there, of the first other one where somebody is. */

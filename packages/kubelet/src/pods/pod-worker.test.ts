@@ -369,6 +369,11 @@ test('a pod whose volume stays mounted has ended all the same, and leaves the AP
   const before = tries();
   await until(() => tries() > before + 1);
   assert.notEqual(subject.pod('short'), undefined);
+  await until(() =>
+    /"FailedUnmount".*target is busy/.test(
+      JSON.stringify(subject.api.storage.list(kinds.events, 'default'), ['reason', 'message']),
+    ),
+  );
   driver.failures.clear();
   await until(() => subject.pod('short') === undefined);
 });

@@ -111,8 +111,18 @@ export class VolumeManager {
 
   /** Gives back what other nodes may want, once nothing of the pod runs any more: the pod itself may stay. Idempotent. */
   async release(pod: Pod): Promise<void> {
-    await releaseSubPaths(this.podDir(pod)); // they keep their volumes busy
-    await this.#options.csi.tearDown(this.podDir(pod));
+    await this.#reportingFailure(pod, releaseSubPaths(this.podDir(pod))); // they keep their volumes busy
+    await this.#reportingFailure(pod, this.#options.csi.tearDown(this.podDir(pod)));
+  }
+
+  /** Kubernetes only logs this, and the pod stays Terminating without a visible reason. */
+  async #reportingFailure(pod: Pod, unmounting: Promise<void>): Promise<void> {
+    try {
+      await unmounting;
+    } catch (error) {
+      this.#options.events.record(pod, 'Warning', 'FailedUnmount', errorMessage(error));
+      throw error;
+    }
   }
 
   /** Removes the pod's volumes and logs. @throws Error when something is still mounted there: nothing is deleted below a mount */
@@ -121,7 +131,7 @@ export class VolumeManager {
     this.#options.claims.forget(pod);
     this.#options.forgetTokens(pod);
     await this.release(pod);
-    if (this.#options.canMount) await unmountBelow(dir);
+    if (this.#options.canMount) await this.#reportingFailure(pod, unmountBelow(dir));
     for (const given of this.#given) if (given.startsWith(dir)) this.#given.delete(given);
     await this.#options.logs.remove(pod);
     await removeTree(dir);

@@ -1,18 +1,19 @@
-import type { Node, Persisted } from '@flotilla/api';
+import { type Node, type Persisted, resourceTypes } from '@flotilla/api';
 import { type Analysis, type Finding, finding } from '../finding.js';
+import { fullDisk } from '../limits.js';
 import { kubectl } from '../text.js';
 import { conditionOf, type View } from '../view.js';
+import { dnsRedundancy } from './dns.js';
 
 const pressures: Readonly<Record<string, string>> = {
   MemoryPressure: 'Move pods to other nodes, or set memory limits on the largest.',
-  DiskPressure: 'Free disk space on the node: unused images, logs and emptyDir volumes.',
   PIDPressure: 'Find the pod that starts too many processes.',
   NetworkUnavailable: "Check the node's pod network.",
 };
 
-export function analyseNode(_view: View, node: Persisted<Node>): Analysis {
+export function analyseNode(view: View, node: Persisted<Node>): Analysis {
   const { name } = node.metadata;
-  const down = nodeDown(node);
+  const down = nodeDown(view, node);
   const findings = Object.entries(pressures).flatMap(([reason, fix]) => {
     const condition = conditionOf(node, reason, 'True');
     return condition === undefined
@@ -28,12 +29,54 @@ export function analyseNode(_view: View, node: Persisted<Node>): Analysis {
   }
   return {
     summary: `Node ${name} is ${conditionOf(node, 'Ready', 'True') ? 'Ready' : 'NotReady'}.`,
-    findings: [...down, ...findings],
+    findings: [...down, ...diskFull(view, node), ...findings],
   };
 }
 
+/** A local cluster evicts nothing for disk space and so has no DiskPressure; its usage is read directly. */
+function diskFull(view: View, node: Persisted<Node>): readonly Finding[] {
+  const { name } = node.metadata;
+  const pressure = conditionOf(node, 'DiskPressure', 'True');
+  const disk = isReady(node) ? view.disk(node) : undefined;
+  const isFull = disk !== undefined && disk.availableBytes < Math.min(fullDisk.bytes, fullDisk.fraction * disk.capacityBytes);
+  if (!isFull && pressure === undefined) return [];
+  const mebibytes = (bytes: number) => `${Math.floor(bytes / 2 ** 20)}Mi`;
+  return [
+    finding(node, {
+      reason: pressure === undefined ? 'DiskFull' : 'DiskPressure',
+      cause: isFull ? `The disk of node ${name} is full` : `Node ${name} has DiskPressure: its disk is nearly full`,
+      evidence: [
+        disk && `${mebibytes(disk.availableBytes)} of ${mebibytes(disk.capacityBytes)} are available.`,
+        pressure?.message,
+        pressure === undefined
+          ? 'Image pulls, logs and writes to volumes fail.'
+          : 'The node evicts pods and accepts no new ones.',
+      ],
+      fix: 'Free disk space on the node: unused images, logs and emptyDir volumes.',
+    }),
+  ];
+}
+
+function isReady(node: Node): boolean {
+  return conditionOf(node, 'Ready', 'True') !== undefined;
+}
+
+function isControlPlane({ metadata }: Node): boolean {
+  return metadata.labels?.['node-role.kubernetes.io/control-plane'] !== undefined;
+}
+
+/** How many nodes of the same role are left, and what the loss of another would cost. */
+function redundancy(view: View, lost: Node): string | undefined {
+  const peers = view.list(resourceTypes.nodes)?.filter((node) => isControlPlane(node) === isControlPlane(lost));
+  if (peers === undefined) return undefined;
+  const left = peers.filter(isReady);
+  const tally = `${left.length} of ${peers.length} ${isControlPlane(lost) ? 'control planes' : 'worker nodes'} are Ready.`;
+  if (left.length !== 1) return tally;
+  return `${tally} If ${left[0]?.metadata.name} is lost too, ${isControlPlane(lost) ? 'the API stops' : 'no worker is left to run pods'}.`;
+}
+
 /** What takes the node's pods down with it. */
-export function nodeDown(node: Persisted<Node>): readonly Finding[] {
+export function nodeDown(view: View, node: Persisted<Node>): readonly Finding[] {
   const { name } = node.metadata;
   const ready = node.status?.conditions?.find(({ type }) => type === 'Ready');
   if (ready?.status === 'True') return [];
@@ -44,7 +87,11 @@ export function nodeDown(node: Persisted<Node>): readonly Finding[] {
       cause: isSilent
         ? `Node ${name} is unreachable: its kubelet sends no heartbeats`
         : `Node ${name} is not ready: ${ready.message}`,
-      evidence: [ready?.lastTransitionTime && `Ready is ${ready.status} since ${ready.lastTransitionTime}.`],
+      evidence: [
+        ready?.lastTransitionTime && `Ready is ${ready.status} since ${ready.lastTransitionTime}.`,
+        redundancy(view, node),
+        isControlPlane(node) ? dnsRedundancy(view) : undefined,
+      ],
       fix: isSilent
         ? 'Check that the host is up, its kubelet runs, and it can reach the API server.'
         : "Check the kubelet's log on that host.",

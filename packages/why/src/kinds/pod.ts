@@ -1,6 +1,7 @@
 import { type Persisted, type Pod, resourceTypes } from '@flotilla/api';
 import { type Analysis, type Finding, finding, via } from '../finding.js';
 import { nodeDown } from '../infrastructure/node.js';
+import { failingUnmount } from '../infrastructure/volume.js';
 import { containerProblems } from '../pods/containers.js';
 import { missingReferences } from '../pods/references.js';
 import { schedulingProblems } from '../pods/scheduling.js';
@@ -20,6 +21,8 @@ export function analysePod(view: View, pod: Persisted<Pod>): Analysis {
 
 function problemsOf(view: View, pod: Persisted<Pod>): readonly Finding[] {
   const { metadata, spec, status } = pod;
+  const unmount = failingUnmount(view, pod);
+  if (unmount.length > 0) return unmount;
   if (status?.phase === 'Succeeded') return [];
   if (status?.phase === 'Failed') return status.reason === undefined ? containerProblems(view, pod) : [failed(view, pod)];
   if (!spec.nodeName) return metadata.deletionTimestamp === undefined ? schedulingProblems(view, pod) : [];
@@ -28,7 +31,7 @@ function problemsOf(view: View, pod: Persisted<Pod>): readonly Finding[] {
     const cause = `Pod ${metadata.name} is bound to node "${spec.nodeName}", which does not exist`;
     return [finding(pod, { reason: 'MissingNode', cause, fix: 'Correct or remove nodeName in the pod spec.' })];
   }
-  const down = node === undefined ? [] : nodeDown(node);
+  const down = node === undefined ? [] : nodeDown(view, node);
   if (down.length > 0) return via(pod, down);
   if (metadata.deletionTimestamp !== undefined) return [];
   const isWaiting = status?.phase !== 'Running' || status.containerStatuses?.some(({ state }) => state?.waiting !== undefined);

@@ -12,6 +12,7 @@ import {
 import { type Finding, finding, refBeside, via } from '../finding.js';
 import { claimProblems } from '../infrastructure/claim.js';
 import { analyseNode } from '../infrastructure/node.js';
+import { strandedVolumes } from '../infrastructure/volume.js';
 import { patienceSeconds } from '../limits.js';
 import { didYouMean, flag, kubectl, listText, patchCommand } from '../text.js';
 import { conditionOf, namesOf, secondsSince, type View } from '../view.js';
@@ -39,6 +40,8 @@ export function schedulingProblems(view: View, pod: Persisted<Pod>): readonly Fi
     cause === undefined ? [] : [finding(pod, { ...cause, scope: workloadScope(view, pod) })];
   const message = conditionOf(pod, 'PodScheduled', 'False')?.message;
   if (message === undefined || (pod.spec.schedulingGates ?? []).length > 0) return report(notAttempted(view, pod));
+  const stranded = strandedVolumes(view, pod);
+  if (stranded.length > 0) return stranded;
   const nodes = view.list(resourceTypes.nodes) ?? [];
   const selected = nodes.filter(({ metadata }) =>
     Object.entries(pod.spec.nodeSelector ?? {}).every(([key, value]) => metadata.labels?.[key] === value),

@@ -1,7 +1,13 @@
-import { isMachine, StateDir } from '@flotilla/cluster';
+import { errorMessage } from '@flotilla/base';
+import type { ApiClient } from '@flotilla/client';
+import { hasAdminKubeconfig, isMachine, openCluster, StateDir } from '@flotilla/cluster';
+import { systemClock } from '@flotilla/process';
 import { ControlClient, type ProcessStatus, warningText } from '@flotilla/supervisor';
 import { renderColumns } from '../columns.js';
 import type { Verb } from '../verb.js';
+
+/** Enough to probe a store member and a node that do not respond. */
+const diagnosisMs = 10_000;
 
 export const status: Verb = {
   name: 'status',
@@ -16,6 +22,7 @@ export const status: Verb = {
     if (options['output'] === 'json') console.log(JSON.stringify({ processes, checks }, null, 2));
     else if (processes.length === 0) console.log(`No cluster in ${state.root}; create one with "flotilla up".`);
     else console.log(renderColumns(processes.map(row)));
+    if (running !== undefined && options['output'] !== 'json') await printClusterProblems(state);
     const warnings = warningText(state, checks);
     if (warnings !== undefined && options['output'] !== 'json') console.error(warnings);
     if (running === undefined && processes.length > 0) {
@@ -28,6 +35,30 @@ export const status: Verb = {
     return running !== undefined && processes.every(({ healthy }) => healthy) ? 0 : 1;
   },
 };
+
+/** Prints what `flotilla why` finds in the store, DNS and the nodes. These may be on other machines. */
+async function printClusterProblems(state: StateDir): Promise<void> {
+  const saved = state.load();
+  if (saved === undefined || !hasAdminKubeconfig(saved)) return;
+  const { diagnoseInfrastructure, renderReport } = await import('@flotilla/why');
+  let client: ApiClient | undefined;
+  let isLate = false;
+  const cancel = systemClock.after(diagnosisMs, () => {
+    isLate = true;
+    void client?.close();
+  });
+  try {
+    client = await openCluster({ stateDir: state.root });
+    const report = await diagnoseInfrastructure(client);
+    if (report.findings.length > 0) console.error(['', ...renderReport(report)].join('\n'));
+  } catch (error) {
+    const reason = isLate ? `the API did not respond within ${diagnosisMs / 1_000} s` : errorMessage(error);
+    console.error(`\nThe store, DNS and the nodes were not checked: ${reason}`);
+  } finally {
+    cancel();
+    await client?.close();
+  }
+}
 
 function stopped(state: StateDir): ProcessStatus[] {
   return (state.load()?.specs ?? []).map(({ name, component, host, address }) => {

@@ -1,11 +1,5 @@
-import {
-  matchesRequirements,
-  type Node,
-  type NodeSelectorRequirement,
-  type NodeSelectorTerm,
-  type Pod,
-  type Requirement,
-} from '@flotilla/api';
+import type { Node, NodeSelectorRequirement, NodeSelectorTerm, Pod } from '../generated/types.js';
+import { matchesRequirements, type Requirement } from './requirement.js';
 
 const operators: Readonly<Record<string, Requirement['operator']>> = {
   In: 'in',

@@ -1,0 +1,83 @@
+import { readFile } from 'node:fs/promises';
+import { errorMessage, type Logger } from '@flotilla/base';
+import { Agent, requestWith } from '@flotilla/http';
+import type { ApiServerFlags } from '../config.js';
+import { componentProbeTimeoutMs } from '../limits.js';
+
+/** As etcd's JSON gateway returns it. */
+export interface Member {
+  /** Absent until the member has started. */
+  readonly name?: string;
+  readonly peerURLs?: readonly string[];
+  readonly clientURLs?: readonly string[];
+  readonly isLearner?: boolean;
+}
+
+export interface StoreTarget {
+  readonly endpoint: string;
+  /** Tell `flotilla why` which member this is, and how many vote. */
+  readonly annotations: Readonly<Record<string, string>>;
+}
+
+type StoreFlags = Pick<ApiServerFlags, 'etcdServers' | 'etcdCafile' | 'etcdCertfile' | 'etcdKeyfile'>;
+
+/** Returns a function that lists the store's members. If no endpoint responds, it returns the last list. */
+export function memberLister(flags: StoreFlags, log: Logger): () => Promise<readonly Member[]> {
+  let known: readonly Member[] = [];
+  return async () => {
+    try {
+      known = await listMembers(flags);
+    } catch (error) {
+      log.debug({ reason: errorMessage(error) }, 'failed to list the store members');
+    }
+    return known;
+  };
+}
+
+async function listMembers({ etcdServers, etcdCafile, etcdCertfile, etcdKeyfile }: StoreFlags): Promise<readonly Member[]> {
+  const [ca, cert, key] = await Promise.all([etcdCafile, etcdCertfile, etcdKeyfile].map((path) => path && readFile(path)));
+  const agent = new Agent({ connect: { ca, cert, key, timeout: componentProbeTimeoutMs } });
+  const signal = AbortSignal.timeout(componentProbeTimeoutMs);
+  const listAt = async (origin: string) => {
+    const { body } = await requestWith(agent, { origin, path: '/v3/cluster/member/list', method: 'POST', body: '{}', signal });
+    const { members } = (await body.json()) as { readonly members?: readonly Member[] }; // the gateway's format
+    if (!Array.isArray(members)) throw new Error(`${origin} returned no members`);
+    return members;
+  };
+  try {
+    return await Promise.any(etcdServers.map(listAt));
+  } finally {
+    await agent.destroy();
+  }
+}
+
+/**
+ * The endpoints to probe: those of `--etcd-servers`. In a stacked topology that flag names only the
+ * member on this host, so the other voting members are added.
+ */
+export function storeTargets(
+  configured: readonly string[],
+  members: readonly Member[],
+  ownAddress: string,
+): readonly StoreTarget[] {
+  const voters = members.filter(({ isLearner }) => isLearner !== true);
+  const memberAt = (endpoint: string) =>
+    members.find(({ clientURLs = [] }) => clientURLs.includes(endpoint)) ??
+    members.find(({ peerURLs = [] }) => peerURLs.some((url) => hostOf(url) === hostOf(endpoint)));
+  const [first = ''] = configured;
+  const own = configured.length === 1 && hostOf(first) === ownAddress ? memberAt(first) : undefined;
+  const others = own === undefined ? [] : voters.flatMap((member) => (member === own ? [] : (member.clientURLs?.[0] ?? [])));
+  return [...configured, ...others].map((endpoint) => {
+    const name = memberAt(endpoint)?.name;
+    const annotations = {
+      'flotilla.local/store-endpoint': endpoint,
+      ...(name && { 'flotilla.local/store-member': name }),
+      ...(voters.length > 0 && { 'flotilla.local/store-voters': String(voters.length) }),
+    };
+    return { endpoint, annotations };
+  });
+}
+
+function hostOf(url: string): string {
+  return URL.canParse(url) ? new URL(url).hostname : url;
+}

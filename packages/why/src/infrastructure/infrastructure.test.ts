@@ -1,0 +1,123 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type Persisted, StatusError } from '@flotilla/api';
+import type { ApiClient } from '@flotilla/client';
+import { analyseCluster } from '../analysers.js';
+import { diagnoseCluster } from '../report.js';
+import { ago, make, ready, viewOf } from '../testing/objects.js';
+import type { View } from '../view.js';
+
+/** Each finding as its cause and evidence. */
+function report(objects: readonly Persisted[], overrides: Partial<View> = {}): string {
+  return analyseCluster(viewOf(objects, overrides))
+    .map(({ cause, evidence }) => [cause, ...evidence].join(' | '))
+    .join('\n');
+}
+
+function members(...healthy: readonly boolean[]): Persisted[] {
+  return healthy.map((isHealthy, index) => {
+    const conditions = [{ type: 'Healthy', status: isHealthy ? 'True' : 'False', error: 'timed out' }];
+    const annotations = {
+      'flotilla.local/store-endpoint': `https://192.0.2.${index + 1}:2379`,
+      'flotilla.local/store-member': `cp${index + 1}`,
+    };
+    return make('ComponentStatus', `etcd-${index}`, { conditions }, { annotations });
+  });
+}
+
+function slice(service: string, ...hosts: readonly number[]): Persisted {
+  const endpoints = hosts.map((host) => ({ addresses: [`192.0.2.${host}`] }));
+  return make('EndpointSlice', service, { endpoints }, { labels: { 'kubernetes.io/service-name': service } });
+}
+
+const dns = make('Service', 'kube-dns', { spec: {} }, { namespace: 'kube-system' });
+const node = (name: string, status = 'True', spec = {}) => make('Node', name, { spec, status: ready(status) });
+const event = (uid: string, reason: string, age: number) =>
+  make('Event', reason, { involvedObject: { uid }, type: 'Warning', reason, message: 'details', lastTimestamp: ago(age) });
+
+test('names a lost control plane, and what one more loss would cost', () => {
+  assert.equal(report([...members(true, true, true), slice('kubernetes', 1, 2, 3)]), '');
+  assert.match(
+    report([...members(true, false, true), slice('kubernetes', 1, 3), dns, slice('kube-dns', 1)]),
+    /^The control plane of store member cp2 \(192\.0\.2\.2\) is down.* 2 of 3 store members .* loses quorum.*192\.0\.2\.1 is lost too, cluster DNS stops/,
+  );
+});
+
+test('tells a lost store member from a lost API server', () => {
+  assert.match(
+    report([...members(true, false, true, true, true), slice('kubernetes', 9)]),
+    /^Store member cp2 .* loss of 1 more member/,
+  );
+  assert.match(
+    report([...members(true, true), slice('kubernetes', 1)]),
+    /^The API server beside store member cp2 .* the API stops\.$/,
+  );
+});
+
+test('reports a store without quorum when other requests fail', async () => {
+  const request = async ({ path }: { path: string }) => {
+    if (path !== '/api/v1/componentstatuses') throw new StatusError(500, 'InternalError', 'etcdserver: no leader');
+    return { items: members(false, false, false) };
+  };
+  const { findings } = await diagnoseCluster({ clock: { wallMs: () => 0 }, request } as unknown as ApiClient);
+  assert.match(findings[0]?.cause ?? '', /^The store has no quorum/);
+});
+
+test('a lost node names the last one that is left', () => {
+  assert.match(report([node('a', 'Unknown'), node('b')]), /1 of 2 worker nodes are Ready\. If b is lost too/);
+});
+
+test('names missing or unavailable cluster DNS once, and accepts a replacement', () => {
+  const at = (address: string) =>
+    make('Node', 'n', { status: { ...ready('True'), addresses: [{ type: 'InternalIP', address }] } });
+  assert.match(report([at('192.0.2.1')]), /^Cluster DNS is missing: Service kube-dns/);
+  assert.equal(report([at('127.0.0.2')]), '');
+  assert.match(report([dns]), /^Cluster DNS is down[^\n]*$/);
+  const replacement = make('Service', 'coredns', { spec: { ports: [{ port: 53, protocol: 'UDP' }] } });
+  assert.equal(report([at('192.0.2.1'), replacement, slice('coredns', 1)]), '');
+});
+
+test('names a rejected DNS snippet until a later version is applied', () => {
+  const objects = [
+    dns,
+    slice('kube-dns', 1),
+    make('ConfigMap', 'coredns-custom'),
+    event('coredns-custom', 'SnippetRejected', 20),
+  ];
+  assert.equal(report(objects), 'Cluster DNS rejected part of ConfigMap coredns-custom: details');
+  assert.equal(report([...objects, event('coredns-custom', 'Applied', 10)]), '');
+});
+
+test('names a full disk without a DiskPressure condition', () => {
+  const withAvailable = (availableBytes: number) =>
+    report([node('n')], { disk: () => ({ availableBytes, capacityBytes: 2 ** 40 }) });
+  assert.match(withAvailable(4_096), /^The disk of node n is full \| 0Mi of 1048576Mi/);
+  assert.equal(withAvailable(2 ** 30), '');
+});
+
+test('names the failing unmount of a terminating pod, also after it has finished', () => {
+  for (const phase of ['Running', 'Succeeded']) {
+    const pod = make('Pod', 'p', { spec: { nodeName: 'n', containers: [] }, status: { phase } }, { deletionTimestamp: ago(5) });
+    assert.match(
+      report([node('n'), pod, event('p', 'FailedUnmount', 1)]),
+      /^Pod p cannot be deleted: node n fails to unmount .* details/,
+    );
+  }
+});
+
+test('names the drained, lost or deleted node of the volume that a pod waits for', () => {
+  const nodeSelectorTerms = [{ matchFields: [{ key: 'metadata.name', operator: 'In', values: ['a'] }] }];
+  const objects = [
+    node('b'),
+    make('PersistentVolume', 'pv', { spec: { nodeAffinity: { required: { nodeSelectorTerms } } } }),
+    make('PersistentVolumeClaim', 'data', { spec: { volumeName: 'pv' }, status: { phase: 'Bound' } }),
+    make('Pod', 'p', {
+      spec: { containers: [], volumes: [{ name: 'v', persistentVolumeClaim: { claimName: 'data' } }] },
+      status: { conditions: [{ type: 'PodScheduled', status: 'False', message: '0/2 nodes are available' }] },
+    }),
+  ];
+  assert.match(report([...objects, node('a', 'True', { unschedulable: true })]), /Volume pv is on node a, which is drained/);
+  assert.match(report([...objects, node('a', 'Unknown')]), /Volume pv is on node a, which is not Ready/);
+  assert.match(report(objects), /Volume pv is on a node that is no longer in the cluster/);
+  assert.match(report([...objects, node('a')]), /^No node can run pod p/);
+});

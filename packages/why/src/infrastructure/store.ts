@@ -1,0 +1,82 @@
+import { type ComponentStatus, type Persisted, resourceTypes } from '@flotilla/api';
+import { type Finding, finding } from '../finding.js';
+import { count, listText } from '../text.js';
+import type { View } from '../view.js';
+import { dnsRedundancy } from './dns.js';
+import { readyAddresses } from './endpoints.js';
+
+interface Member {
+  readonly status: Persisted<ComponentStatus>;
+  /** Such as `store-2 (10.0.0.12)`. */
+  readonly title: string;
+  readonly address: string;
+  /** Undefined if the member is healthy. */
+  readonly error: string | undefined;
+}
+
+function membersOf(view: View): readonly Member[] {
+  const statuses = (view.list(resourceTypes.componentStatuses) ?? []).filter(({ metadata }) => metadata.name.startsWith('etcd-'));
+  return statuses.map((status) => {
+    const { name, annotations = {} } = status.metadata;
+    const address = /\/\/\[?(.*?)\]?(:\d+)?\/?$/.exec(annotations['flotilla.local/store-endpoint'] ?? '')?.[1] ?? '';
+    const failed = status.conditions?.find((condition) => condition.type === 'Healthy' && condition.status !== 'True');
+    const title = `${annotations['flotilla.local/store-member'] ?? name}${address === '' ? '' : ` (${address})`}`;
+    return { status, title, address, error: failed && (failed.error ?? failed.message ?? 'unhealthy') };
+  });
+}
+
+/** The probe is a quorum read, so one healthy member proves that the store works. */
+export function storeQuorumProblems(view: View): readonly Finding[] {
+  const members = membersOf(view);
+  const [first] = members;
+  if (first === undefined || members.some(({ error }) => error === undefined)) return [];
+  return [
+    finding(first.status, {
+      reason: 'NoQuorum',
+      cause: 'The store has no quorum: the API server can read from none of its members',
+      evidence: [...members.map(({ title, error }) => `${title}: ${error}`), 'Pods keep running, but nothing can change.'],
+      fix: 'Start or reconnect a majority of the members. If they are gone for good, restore a snapshot.',
+      command: 'flotilla status',
+    }),
+  ];
+}
+
+/** Store members that are down, and API servers beside them. */
+export function storeProblems(view: View): readonly Finding[] {
+  const members = membersOf(view);
+  // If every probe failed although the API works, the probes timed out on a busy host.
+  if (members.length < 2 || members.every(({ error }) => error !== undefined)) return [];
+  const apiServers = readyAddresses(view, 'default', 'kubernetes') ?? [];
+  const isStacked = apiServers.length > 0 && apiServers.every((one) => members.some(({ address }) => address === one));
+  return members.flatMap(({ status, title, address, error }) => {
+    const lacksApiServer = isStacked && !apiServers.includes(address);
+    if (error === undefined && !lacksApiServer) return [];
+    const apiCost = apiServers.length === 1 ? ` If ${apiServers[0]} is lost too, the API stops.` : '';
+    const apiTally = lacksApiServer ? `${apiServers.length} of ${members.length} API servers are ready.${apiCost}` : undefined;
+    if (error === undefined) {
+      const cause = `The API server beside store member ${title} is not ready`;
+      const fix = 'Start it, or check its log on that host.';
+      return finding(status, { reason: 'ApiServerDown', cause, evidence: [apiTally], fix, command: 'flotilla status' });
+    }
+    return finding(status, {
+      reason: lacksApiServer ? 'ControlPlaneDown' : 'StoreMemberDown',
+      cause: lacksApiServer
+        ? `The control plane of store member ${title} is down or cut off`
+        : `Store member ${title} is down or cut off`,
+      evidence: [quorumCost(members), apiTally, lacksApiServer ? dnsRedundancy(view) : undefined, `Probe: ${error}`],
+      fix: 'Start or reconnect that host before any other maintenance. If it is gone for good, replace the member.',
+      command: 'flotilla status',
+    });
+  });
+}
+
+/** @returns undefined if the endpoints are not exactly the voting members, as behind a proxy */
+function quorumCost(members: readonly Member[]): string | undefined {
+  const voters = members[0]?.status.metadata.annotations?.['flotilla.local/store-voters'];
+  if (voters !== undefined && Number(voters) !== members.length) return undefined;
+  const healthy = members.filter(({ error }) => error === undefined);
+  const spare = healthy.length - (Math.floor(members.length / 2) + 1);
+  const tally = `${healthy.length} of ${members.length} store members are healthy.`;
+  if (spare > 0) return `${tally} The store survives the loss of ${count(spare, 'more member')}.`;
+  return `${tally} If one more is lost, the store loses quorum and the API stops: ${listText(healthy.map(({ title }) => title))}.`;
+}

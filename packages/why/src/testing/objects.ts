@@ -1,0 +1,31 @@
+import type { Persisted, ResourceNames } from '@flotilla/api';
+import type { View } from '../view.js';
+
+const now = '2026-01-01T10:00:00Z';
+export const ago = (seconds: number) => new Date(Date.parse(now) - seconds * 1_000).toISOString();
+
+export function make(kind: string, name: string, rest: object = {}, metadata: object = {}): Persisted {
+  const namespace = ['Node', 'Namespace'].includes(kind) ? {} : { namespace: 'default' };
+  return {
+    apiVersion: 'v1',
+    kind,
+    metadata: { name, uid: name, resourceVersion: '1', creationTimestamp: ago(600), ...namespace, ...metadata },
+    ...rest,
+  } as Persisted;
+}
+
+export function viewOf(objects: readonly Persisted[], overrides: Partial<View> = {}): View {
+  const list = ({ kind }: ResourceNames) => objects.filter((one) => one.kind === kind);
+  const get = (type: ResourceNames, _: string, name: string) => list(type).find(({ metadata }) => metadata.name === name) ?? null;
+  return {
+    nowMs: Date.parse(now),
+    list,
+    get,
+    log: () => [],
+    listens: () => undefined,
+    disk: () => undefined,
+    ...overrides,
+  } as View;
+}
+
+export const ready = (status: string) => ({ conditions: [{ type: 'Ready', status }] });
