@@ -1,3 +1,4 @@
+import { StatusError } from '@flotilla/api';
 import { clockHint } from '@flotilla/base';
 
 /**
@@ -15,6 +16,11 @@ export class ConnectionError extends Error {
     this.server = server;
     this.sent = sent;
   }
+}
+
+/** Whether an idempotent request may succeed when repeated: the server was unreachable, busy or failing. */
+export function isTransientError(error: unknown): boolean {
+  return error instanceof ConnectionError || (error instanceof StatusError && (error.code === 429 || error.code >= 500));
 }
 
 function describe(cause: unknown): string {

@@ -2,7 +2,7 @@ export type { ResourceNames, ResourceType } from '@flotilla/api';
 export { type AccessTtls, DelegatedAccess } from './access/delegated-access.js';
 export { openPageAccess, pageAccess } from './access/page-access.js';
 export { ApiClient, type ApiClientOptions } from './api-client.js';
-export { ConnectionError } from './connection-error.js';
+export { ConnectionError, isTransientError } from './connection-error.js';
 export { type Discovery, discover, discoverVersion, type ServedResource } from './discovery.js';
 export { byNamespace, byNodeName, byOwnerUid, namespaceIndex, nodeNameIndex, ownerUidIndex } from './indexes.js';
 export { Informer, type InformerHandler, type InformerOptions } from './informer.js';

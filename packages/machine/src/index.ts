@@ -66,3 +66,4 @@ export { storeChecks } from './preflight/store-checks.js';
 export { parseClusterFile } from './remote/cluster-file.js';
 export { createCluster } from './remote/create-cluster.js';
 export { sampleConfig } from './remote/sample-config.js';
+export { retryWhileBusy } from './wait-for.js';

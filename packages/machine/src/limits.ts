@@ -1,5 +1,7 @@
 /** An endpoint that takes longer does not answer. */
 export const discoveryTimeoutMs = 5_000;
+/** An endpoint that accepts connections is there, and may take this long for a TLS handshake or a response. */
+export const slowDiscoveryTimeoutMs = 60_000;
 /** A token that was just made is signed with after a moment; one that is not by now has ended, or never was. */
 export const signatureWaitMs = 5_000;
 /** Controllers decide on certificates and members catch up within seconds; a busy machine takes longer. */

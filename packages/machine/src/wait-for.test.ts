@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Reached, waitFor } from './wait-for.js';
+import { StatusError } from '@flotilla/api';
+import { type Reached, retryWhileBusy, waitFor } from './wait-for.js';
 
 /** Waits, in simulated time and with a timeout of two minutes, for something that takes ten. */
 function wait(milestoneAt: (minute: number) => number) {
@@ -31,4 +32,15 @@ test('going in circles is no progress', async (t) => {
     wait((minute) => minute % 2),
     /timed out waiting for the node/,
   );
+});
+
+test('a step is repeated while the API is overloaded, but not after a rejection', async () => {
+  const errors = [new StatusError(504, 'Timeout', 'request timed out'), new StatusError(403, 'Forbidden', 'no access')];
+  const step = async () => {
+    const error = errors.shift();
+    if (error !== undefined) throw error;
+    return 'stored';
+  };
+  await assert.rejects(retryWhileBusy('store it', step), /no access/);
+  assert.equal(await retryWhileBusy('store it', step), 'stored');
 });

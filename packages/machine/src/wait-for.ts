@@ -1,6 +1,8 @@
 import { type Clock, errorMessage, sleep } from '@flotilla/base';
+import { isTransientError } from '@flotilla/client';
 import { ConfigError, progressPrinter, systemClock } from '@flotilla/process';
-import { pollMs, pollMsMax, waitMsMax } from './limits.js';
+import { ProgressDeadline } from '@flotilla/supervisor';
+import { controlPlaneWaitMs, pollMs, pollMsMax, waitMsMax } from './limits.js';
 
 /** Reports a state that was reached. One that was not reported before counts as progress. */
 export type Reached = (milestone: string) => void;
@@ -17,13 +19,8 @@ export async function waitFor<T>(
   attempt: (reached: Reached) => Promise<T | undefined>,
   clock: Clock = systemClock,
 ): Promise<T> {
-  const startMs = clock.monotonicMs();
-  let deadlineMs = startMs + withinMs;
-  const milestones = new Set<string>();
-  const reached: Reached = (milestone) => {
-    if (!milestones.has(milestone)) deadlineMs = Math.min(clock.monotonicMs() + withinMs, startMs + waitMsMax);
-    milestones.add(milestone);
-  };
+  const deadline = new ProgressDeadline(clock, withinMs, waitMsMax);
+  const reached: Reached = (milestone) => deadline.reached(milestone);
   const printProgress = progressPrinter(clock);
   let why = '';
   for (;;) {
@@ -37,9 +34,25 @@ export async function waitFor<T>(
       why = `: ${errorMessage(error)}`;
       current = why;
     }
-    if (clock.monotonicMs() > deadlineMs) throw new ConfigError(`timed out waiting for ${what}${why}`);
+    if (deadline.hasExpired) throw new ConfigError(`timed out waiting for ${what}${why}`);
     printProgress(`Waiting for ${what}${current}`);
     // On a slow machine, polling must leave the CPU to what it waits for.
     await sleep(clock, Math.min(pollMsMax, pollMs + 3 * (clock.monotonicMs() - attemptStartMs)));
   }
+}
+
+/**
+ * Runs an idempotent step, and repeats it while the API is unreachable or overloaded.
+ * @param what completes "waiting for the API server to …"
+ * @throws ConfigError if that lasts; any other error of the step
+ */
+export async function retryWhileBusy<T>(what: string, step: () => Promise<T>, clock: Clock = systemClock): Promise<T> {
+  const attempt = async () => {
+    const [outcome] = await Promise.allSettled([step()]);
+    if (outcome.status === 'rejected' && isTransientError(outcome.reason)) throw outcome.reason;
+    return outcome;
+  };
+  const outcome = await waitFor(`the API server to ${what}`, controlPlaneWaitMs, attempt, clock);
+  if (outcome.status === 'rejected') throw outcome.reason;
+  return outcome.value;
 }

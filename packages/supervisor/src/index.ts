@@ -7,6 +7,7 @@ export { ensureOciRuntime } from './checks/oci-runtime.js';
 export { ControlClient } from './control/control-client.js';
 export { lastLogLine } from './control/last-log-line.js';
 export { spawnSupervisor } from './control/spawn-supervisor.js';
+export { ProgressDeadline, processCause, processMilestones } from './control/startup.js';
 export { stopProcesses } from './control/stop-processes.js';
 export { printWarnings, warningLines, warningText } from './control/warnings.js';
 export { Internet } from './hosts/egress.js';

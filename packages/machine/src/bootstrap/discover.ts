@@ -1,9 +1,9 @@
 import { errorMessage, sleep } from '@flotilla/base';
-import { ConfigError, systemClock } from '@flotilla/process';
+import { ConfigError, connectTcp, systemClock, withProgress } from '@flotilla/process';
 import { Agent, request } from 'undici';
 import type { BootstrapToken } from '../joining/bootstrap-token.js';
 import { type ClusterInfo, signatureBy, verifyClusterInfo } from '../joining/cluster-info.js';
-import { discoveryTimeoutMs, pollMs, signatureWaitMs } from '../limits.js';
+import { discoveryTimeoutMs, pollMs, signatureWaitMs, slowDiscoveryTimeoutMs } from '../limits.js';
 
 const path = '/api/v1/namespaces/kube-public/configmaps/cluster-info';
 
@@ -24,14 +24,19 @@ interface Answer {
  * @throws ConfigError when nobody answers, the token is not known, or the answer is not to be trusted
  */
 export async function discoverCluster(endpoint: string, token: BootstrapToken, pins: readonly string[]): Promise<Discovery> {
+  await checkListening(endpoint);
   const agent = new Agent({
-    connect: { rejectUnauthorized: false, timeout: discoveryTimeoutMs },
-    headersTimeout: discoveryTimeoutMs,
+    connect: { rejectUnauthorized: false, timeout: slowDiscoveryTimeoutMs },
+    headersTimeout: slowDiscoveryTimeoutMs,
   });
-  const deadlineMs = systemClock.monotonicMs() + signatureWaitMs;
+  let deadlineMs: number | undefined;
   try {
     for (;;) {
-      const { data, clusterMs } = await readClusterInfo(endpoint, agent);
+      const { data, clusterMs } = await withProgress(
+        () => `Waiting for a response from ${endpoint}`,
+        readClusterInfo(endpoint, agent),
+      );
+      deadlineMs ??= systemClock.monotonicMs() + signatureWaitMs;
       if (signatureBy(token, data) !== undefined) return { info: verifyClusterInfo(data, token, pins), clusterMs };
       if (systemClock.monotonicMs() > deadlineMs)
         throw new ConfigError(
@@ -45,6 +50,23 @@ export async function discoverCluster(endpoint: string, token: BootstrapToken, p
   }
 }
 
+/** Tells a wrong address or a firewall, which should fail quickly, from a slow server. */
+async function checkListening(endpoint: string): Promise<void> {
+  const { hostname, port } = new URL(`https://${endpoint}`);
+  const address = { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port || 443) };
+  try {
+    (await connectTcp(address, discoveryTimeoutMs, systemClock)).destroy();
+  } catch (error) {
+    throw unreachable(endpoint, error);
+  }
+}
+
+function unreachable(endpoint: string, error: unknown): ConfigError {
+  return new ConfigError(
+    `cannot reach an API server at ${endpoint}: ${errorMessage(error)}; check the address, and that firewalls allow TCP port ${endpoint.split(':').at(-1)}`,
+  );
+}
+
 async function readClusterInfo(endpoint: string, dispatcher: Agent): Promise<Answer> {
   const url = `https://${endpoint}${path}`;
   let code: number;
@@ -56,9 +78,7 @@ async function readClusterInfo(endpoint: string, dispatcher: Agent): Promise<Ans
     date = String(response.headers['date']);
     text = await response.body.text();
   } catch (error) {
-    throw new ConfigError(
-      `cannot reach an API server at ${endpoint}: ${errorMessage(error)}; check the address, and that firewalls allow TCP port ${endpoint.split(':').at(-1)}`,
-    );
+    throw unreachable(endpoint, error);
   }
   if (code === 200) {
     const { data = {} } = JSON.parse(text) as { readonly data?: Readonly<Record<string, string>> }; // a ConfigMap

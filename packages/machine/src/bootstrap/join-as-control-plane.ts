@@ -14,11 +14,12 @@ import {
   type StateDir,
 } from '@flotilla/cluster';
 import { systemClock } from '@flotilla/process';
+import { retryWhileBusy } from '../wait-for.js';
 import { connect, connectAsAdmin, withClient } from './api-clients.js';
 import { configureMachine } from './configure-machine.js';
 import { controlPlaneHosts } from './control-planes.js';
 import { downloadCertificates, markControlPlane } from './publish-cluster-config.js';
-import { controlPlaneReady, nodeReady } from './readiness.js';
+import { controlPlaneReady, nodeReady, observe, withReasons } from './readiness.js';
 import { startService } from './service.js';
 import { StoreMembers } from './store-members.js';
 
@@ -55,7 +56,7 @@ export async function joinAsControlPlane(
     try {
       await start({ ...machine, member: { name: host.name, initialCluster: await members.expect(host), state: 'existing' } });
       say('[etcd] Waiting for the new store member to catch up');
-      await members.promote(host);
+      await withReasons(state, () => members.promote(host, (reached) => observe(state, reached)));
     } finally {
       await members.close();
     }
@@ -63,8 +64,8 @@ export async function joinAsControlPlane(
   await withClient(connectAsAdmin(pki), async (client) => {
     await controlPlaneReady(state, client);
     await nodeReady(state, client, host.name);
-    await markControlPlane(client, host.name, taints);
-    await applyAddonsOnAllControlPlanes(client, machine, pki);
+    await retryWhileBusy('label this node', () => markControlPlane(client, host.name, taints));
+    await retryWhileBusy('apply the add-ons', () => applyAddonsOnAllControlPlanes(client, machine, pki));
   });
   say(
     `\nThis machine has joined the cluster as the control plane ${host.name}. To use the cluster from here:\n\n  export KUBECONFIG=${state.kubeconfig}`,

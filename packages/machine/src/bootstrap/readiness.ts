@@ -1,15 +1,13 @@
 import { type Node, resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
-import { cpuSeconds, type Host, type StateDir } from '@flotilla/cluster';
+import type { Host, StateDir } from '@flotilla/cluster';
 import { ConfigError, connectTcp, systemClock } from '@flotilla/process';
-import { ControlClient, lastLogLine, type ProcessStatus } from '@flotilla/supervisor';
+import { ControlClient, lastLogLine, type ProcessStatus, processCause, processMilestones } from '@flotilla/supervisor';
 import { controlPlaneWaitMs, discoveryTimeoutMs, nodeWaitMs } from '../limits.js';
 import { type Reached, waitFor } from '../wait-for.js';
 
 /** A process that died this often will not mend itself. */
 const hopelessRestarts = 6;
-/** More than a process that only retries uses within a timeout. */
-const workingCpuSeconds = 5;
 
 /** Waits until the API server of this machine is ready. @throws ConfigError with the last words of what keeps failing */
 export async function controlPlaneReady(state: StateDir, client: ApiClient): Promise<void> {
@@ -57,18 +55,16 @@ export async function storeListens(state: StateDir, { address }: Host): Promise<
 }
 
 /** Reports the progress of this machine's processes. @throws ConfigError if one keeps failing */
-async function observe(state: StateDir, reached: Reached): Promise<readonly ProcessStatus[] | undefined> {
+export async function observe(state: StateDir, reached: Reached): Promise<readonly ProcessStatus[] | undefined> {
   const processes = await new ControlClient(state).processes();
   const hopeless = processes?.find(({ restarts, healthy }) => restarts >= hopelessRestarts && !healthy);
   if (hopeless !== undefined) throw new ConfigError(`${hopeless.name} keeps failing: ${lastLogLine(state, hopeless.name)}`);
-  // Until a process responds, the CPU time that it uses is the only sign that it is still starting.
-  for (const { name, healthy, pid } of processes ?? [])
-    reached(`${name} ${healthy ? 'healthy' : Math.floor(cpuSeconds(pid) / workingCpuSeconds)}`);
+  for (const milestone of processMilestones(processes ?? [])) reached(milestone);
   return processes;
 }
 
-/** What did not come up in time is told with what it said last, and that nothing is lost. */
-async function withReasons(state: StateDir, wait: () => Promise<unknown>): Promise<void> {
+/** Adds the unhealthy processes and how to resume to a failed wait. The last line names the cause. */
+export async function withReasons(state: StateDir, wait: () => Promise<unknown>): Promise<void> {
   try {
     await wait();
   } catch (error) {
@@ -80,6 +76,7 @@ async function withReasons(state: StateDir, wait: () => Promise<unknown>): Promi
         error.message,
         ...sick,
         `Logs are in ${state.logs}. Run the same command again to resume, or "flotilla reset" to start over.`,
+        `Cause: ${processCause(state, processes) ?? error.message}`,
       ].join('\n'),
     );
   }

@@ -3,7 +3,7 @@ import type { ApiClient } from '@flotilla/client';
 import type { KeyPair } from '@flotilla/pki';
 import { ConfigError } from '@flotilla/process';
 import { certificateWaitMs } from '../limits.js';
-import { waitFor } from '../wait-for.js';
+import { retryWhileBusy, waitFor } from '../wait-for.js';
 
 export interface Wanted {
   readonly commonName: string;
@@ -38,23 +38,28 @@ export async function requestCertificate(client: ApiClient, wanted: Wanted): Pro
   const { request, key } = await askForCertificate(wanted);
   const { signerName, usages } = wanted;
   const requests = client.resource<CertificateSigningRequest>(resourceTypes.certificateSigningRequests);
-  const { metadata } = await requests.create({
-    apiVersion: 'certificates.k8s.io/v1',
-    kind: 'CertificateSigningRequest',
-    metadata: { generateName: 'node-csr-' },
-    spec: { request: Buffer.from(request).toString('base64'), signerName, usages },
-  });
+  const { metadata } = await retryWhileBusy('accept the certificate request', () =>
+    requests.create({
+      apiVersion: 'certificates.k8s.io/v1',
+      kind: 'CertificateSigningRequest',
+      metadata: { generateName: 'node-csr-' },
+      spec: { request: Buffer.from(request).toString('base64'), signerName, usages },
+    }),
+  );
   const cert = await waitFor(
     `the certificate of ${wanted.commonName} (check "kubectl get csr ${metadata.name}")`,
     certificateWaitMs,
-    async () => {
+    async (reached) => {
       const { status } = await requests.get(metadata.name);
       const refusal = status?.conditions?.find(({ type }) => type === 'Denied' || type === 'Failed');
       if (refusal !== undefined)
         throw new ConfigError(
           `the cluster rejected the certificate request of ${wanted.commonName}: ${refusal.message || refusal.reason}`,
         );
-      return status?.certificate === undefined ? undefined : Buffer.from(status.certificate, 'base64').toString();
+      if (status?.certificate !== undefined) return Buffer.from(status.certificate, 'base64').toString();
+      const missing = status?.conditions?.some(({ type }) => type === 'Approved') ? 'signed' : 'approved';
+      reached(missing);
+      throw new Error(`the controller manager has not ${missing} the request`);
     },
   );
   return { cert, key };

@@ -5,7 +5,7 @@ import { certificateNames, type Host, storePeerUrl } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { Agent, request } from 'undici';
 import { promotionWaitMs } from '../limits.js';
-import { waitFor } from '../wait-for.js';
+import { type Reached, waitFor } from '../wait-for.js';
 
 const clientPort = 2379;
 
@@ -79,9 +79,14 @@ export class StoreMembers {
     }
   }
 
-  /** Lets the member on a host vote, once it has caught up. @throws ConfigError when it does not */
-  async promote({ address }: Host): Promise<void> {
-    await waitFor('the new store member to catch up', promotionWaitMs, async () => {
+  /**
+   * Lets the member on a host vote, once it has caught up.
+   * @param observe reports the new member's progress
+   * @throws ConfigError when it does not
+   */
+  async promote({ address }: Host, observe?: (reached: Reached) => Promise<unknown>): Promise<void> {
+    await waitFor('the new store member to catch up', promotionWaitMs, async (reached) => {
+      await observe?.(reached);
       const member = (await this.list()).find(({ peerURLs }) => peerURLs.includes(storePeerUrl(address)));
       if (member === undefined)
         throw new ConfigError(`the store no longer has a member at ${address}; run "flotilla reset" here and join again`);

@@ -14,3 +14,31 @@ export function lastLogLine(state: StateDir, name: string): string {
   if (plain !== undefined) return plain;
   return lines.at(-1) ?? 'the log is empty';
 }
+
+/** The fields of a log record that describe a problem. */
+interface LogRecord {
+  readonly level?: string;
+  readonly msg?: string;
+  readonly err?: { readonly message?: string };
+  readonly error?: string;
+  readonly reason?: string;
+}
+
+/** The latest error or warning at the end of a process's log, as one line of text. */
+export function lastProblem(state: StateDir, name: string): string | undefined {
+  const file = join(state.logs, `${name}.log`);
+  if (!existsSync(file)) return undefined;
+  const lines = readFileSync(file, 'utf8').trimEnd().split('\n').slice(-lastLines);
+  const problem = lines.map(problemIn).findLast((text) => text !== undefined);
+  return problem?.replace(/\p{Cc}+/gu, ' ');
+}
+
+function problemIn(line: string): string | undefined {
+  if (line.startsWith('Error: ')) return line.slice('Error: '.length);
+  try {
+    const { level, msg, err, error, reason }: LogRecord = JSON.parse(line);
+    return level === 'error' || level === 'warn' ? [msg, err?.message ?? error ?? reason].filter(Boolean).join(': ') : undefined;
+  } catch {
+    return undefined; // not a log record
+  }
+}

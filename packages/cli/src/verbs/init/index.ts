@@ -39,6 +39,7 @@ import {
   readSettings,
   readTokens,
   refuseOtherCluster,
+  retryWhileBusy,
   runChecks,
   type SettingsFlags,
   startService,
@@ -140,23 +141,27 @@ export const init: Verb = {
       say('[wait-control-plane] Waiting for the API server');
       await controlPlaneReady(state, client);
       const { settings, host, taints } = machine;
-      await uploadSettings(client, settings);
+      await retryWhileBusy('store the configuration', () => uploadSettings(client, settings));
       say('[upload-config] Storing the configuration used in ConfigMap "kubeadm-config" in the "kube-system" Namespace');
       if (uploadsCerts) {
-        await uploadCertificates(client, pki, key, settings.externalStore);
+        await retryWhileBusy('store the certificates', () => uploadCertificates(client, pki, key, settings.externalStore));
         say('[upload-certs] Storing the certificates in Secret "kubeadm-certs" in the "kube-system" Namespace');
       }
       await nodeReady(state, client, host.name);
-      await markControlPlane(client, host.name, taints);
+      await retryWhileBusy('label this node', () => markControlPlane(client, host.name, taints));
       say(
         `[mark-control-plane] The node ${host.name} is a control plane${taints.length > 0 ? `, with the taints [${taints.join(' ')}]` : ''}`,
       );
-      await openForMachines(client, settings, pki);
-      const [usable = ''] = await Promise.all(tokens.map(({ token, options: given }) => createToken(client, token, given)));
+      await retryWhileBusy('store the rules for joining', () => openForMachines(client, settings, pki));
+      const [usable = ''] = await Promise.all(
+        tokens.map(({ token, options: given }) => retryWhileBusy('store a token', () => createToken(client, token, given))),
+      );
       say(
         '[bootstrap-token] Configured RBAC rules so that machines can join with a token and get their certificates automatically',
       );
-      await applyAddons(client, cluster, pki, addonsEverywhere(await controlPlaneHosts(client, machine, pki)));
+      await retryWhileBusy('apply the add-ons', async () =>
+        applyAddons(client, cluster, pki, addonsEverywhere(await controlPlaneHosts(client, machine, pki))),
+      );
       const except = settings.disabledAddons === undefined ? '' : ` (disabled: ${settings.disabledAddons.join(', ')})`;
       say(`[addons] Applied essential addons: cluster DNS, metrics, ingress, volumes${except}`);
       const authority = readFileSync(join(pki, `${certificateNames.ca}.crt`), 'utf8');

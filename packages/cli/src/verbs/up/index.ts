@@ -20,7 +20,7 @@ import { Progress } from './progress.js';
 import { signInLink } from './sign-in-link.js';
 import { chooseInstance } from './slots.js';
 import { summary } from './summary.js';
-import type { WaitContext } from './wait.js';
+import { retrying, startupDeadline, type WaitContext } from './wait.js';
 
 const interruptedExitCode = 130;
 
@@ -104,12 +104,12 @@ async function finishSetup(
   const context: WaitContext = {
     state,
     control: new ControlClient(state),
-    deadlineMs: systemClock.monotonicMs() + options.timeoutMs,
+    deadline: startupDeadline(options.timeoutMs),
     signal,
   };
   const client = await bringUp(context, cluster, progress);
   try {
-    await applyAddons(client, cluster, state.pki);
+    await retrying('the add-ons to be applied', context, () => applyAddons(client, cluster, state.pki));
     await nodesReady(context, client, cluster, progress);
     if (!options.bare) await runExample(context, client, cluster, progress);
     if (specs.some(({ component }) => component === 'dashboard')) await pageReady(context);

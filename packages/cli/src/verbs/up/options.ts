@@ -33,7 +33,8 @@ export interface UpOptions {
   /** Undefined: as last time. */
   readonly disabledAddons: readonly AddonName[] | undefined;
   readonly extraArgs: ExtraArgs;
-  readonly timeoutMs: number;
+  /** Undefined: wait for as long as there is progress. */
+  readonly timeoutMs: number | undefined;
 }
 
 type HostKind = 'namespaces' | 'loopback';
@@ -86,7 +87,7 @@ export function addUpOptions(command: Command): void {
       collect,
       [],
     )
-    .option('--timeout <seconds>', 'give up after this long', '120');
+    .option('--timeout <seconds>', 'give up after this long (default: after 120 s without progress)');
 }
 
 /** @throws ConfigError for a number or range that makes no cluster */
@@ -151,7 +152,7 @@ export function readUpOptions(flags: VerbOptions, instance?: Instance): UpOption
       ...(given['registries'] === undefined ? [] : [`kubelet:--registries=${readableFile(given['registries'])}`]),
       ...(given['componentArg'] as readonly string[]), // `collect` makes the list
     ]),
-    timeoutMs: count('timeout', 1, 3_600) * 1_000,
+    timeoutMs: given['timeout'] === undefined ? undefined : count('timeout', 1, 3_600) * 1_000,
   };
 }
 

@@ -3,10 +3,10 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { ConfigError } from '@flotilla/base';
+import { ConfigError, ManualClock } from '@flotilla/base';
 import { StateDir } from '@flotilla/cluster';
-import { ControlClient } from '@flotilla/supervisor';
-import { until } from './wait.js';
+import { ControlClient, ProgressDeadline } from '@flotilla/supervisor';
+import { startupDeadline, until } from './wait.js';
 
 test('waiting ends at once when the supervisor has ended, with its last words and not those of an earlier run', async (t) => {
   const state = new StateDir(mkdtempSync(join(tmpdir(), 'flotilla-wait-')));
@@ -20,7 +20,7 @@ test('waiting ends at once when the supervisor has ended, with its last words an
     `Error: of long ago\n${'{"msg":"started"}\n'.repeat(20)}{"msg":"all processes stopped"}\n`,
   );
   const control = new ControlClient(state);
-  const context = { state, control, deadlineMs: Number.POSITIVE_INFINITY, signal: new AbortController().signal };
+  const context = { state, control, deadline: startupDeadline(undefined), signal: new AbortController().signal };
   await assert.rejects(
     until('what never comes', context, async () => undefined),
     (error) => {
@@ -32,4 +32,23 @@ test('waiting ends at once when the supervisor has ended, with its last words an
       return true;
     },
   );
+});
+
+test('waiting continues while processes become healthy, and the last line names the one that does not', async () => {
+  const state = new StateDir(mkdtempSync(join(tmpdir(), 'flotilla-wait-')));
+  mkdirSync(state.logs);
+  writeFileSync(join(state.logs, 'proxy.log'), '{"level":"error","msg":"failed to sync","error":"nft is missing"}\n');
+  const clock = new ManualClock();
+  const processes = async () => {
+    clock.advance(100_000);
+    const status = (name: string, healthy: boolean) => ({ name, healthy, pid: 0, restarts: 0 });
+    return [status('store', clock.monotonicMs() > 100_000), status('proxy', false)];
+  };
+  const control = { processes } as unknown as ControlClient;
+  const deadline = new ProgressDeadline(clock, 50_000, 1_000_000);
+  await assert.rejects(
+    until('the nodes', { state, control, deadline, signal: new AbortController().signal }, async () => undefined),
+    /timed out waiting for the nodes\n.*\nCause: proxy is not healthy: failed to sync: nft is missing$/s,
+  );
+  assert.equal(clock.monotonicMs(), 400_000, 'two checks with progress, one without, and one for the error');
 });

@@ -1,19 +1,34 @@
-import { sleep } from '@flotilla/base';
-import type { StateDir } from '@flotilla/cluster';
-import { ConfigError, systemClock } from '@flotilla/process';
-import { type ControlClient, lastLogLine } from '@flotilla/supervisor';
+import { errorMessage, sleep } from '@flotilla/base';
+import { isTransientError } from '@flotilla/client';
+import { openCluster, type StateDir } from '@flotilla/cluster';
+import { ConfigError, progressPrinter, systemClock } from '@flotilla/process';
+import { type ControlClient, lastLogLine, ProgressDeadline, processCause, processMilestones } from '@flotilla/supervisor';
 
 const pollMs = 100;
 /** Looking for a failing process probes all of them, which would slow their start if it were done at every poll. */
 const failureCheckMs = 2_000;
 /** A process that has crashed this often during startup will not recover. */
 const hopelessRestarts = 4;
+/** Without `--timeout`: how long to wait without progress, and in total. */
+const stalledMs = 120_000;
+const waitMsMax = 30 * 60_000;
+/** A step that takes longer prints what it waits for. */
+const quietMs = 30_000;
+/** How long the diagnosis may delay the error. */
+const diagnosisMs = 10_000;
 
 export interface WaitContext {
   readonly state: StateDir;
   readonly control: ControlClient;
-  readonly deadlineMs: number;
+  readonly deadline: ProgressDeadline;
   readonly signal: AbortSignal;
+  /** Returns more states that count as progress, besides those of the processes. */
+  readonly observe?: () => Promise<readonly string[]>;
+}
+
+/** @param timeoutMs the value of `--timeout`, which progress does not extend */
+export function startupDeadline(timeoutMs: number | undefined): ProgressDeadline {
+  return new ProgressDeadline(systemClock, timeoutMs ?? stalledMs, timeoutMs ?? waitMsMax);
 }
 
 /**
@@ -23,7 +38,10 @@ export interface WaitContext {
  */
 export async function until<T>(what: string, context: WaitContext, attempt: () => Promise<T | undefined>): Promise<T> {
   let why = '';
-  let checkedMs = systemClock.monotonicMs();
+  const startMs = systemClock.monotonicMs();
+  let checkedMs = startMs;
+  const printProgress = progressPrinter(systemClock);
+  context.deadline.reached(what);
   for (;;) {
     try {
       const answer = await attempt();
@@ -31,32 +49,64 @@ export async function until<T>(what: string, context: WaitContext, attempt: () =
     } catch (error) {
       why = error instanceof Error ? `: ${error.message}` : '';
     }
-    if (systemClock.monotonicMs() > context.deadlineMs)
-      throw new ConfigError(await explain(`timed out waiting for ${what}${why}`, context));
     if (systemClock.monotonicMs() - checkedMs >= failureCheckMs) {
-      await failOnHopeless(context);
+      await checkProgress(context);
       checkedMs = systemClock.monotonicMs();
     }
+    if (context.deadline.hasExpired) throw new ConfigError(await explain(`timed out waiting for ${what}${why}`, context));
+    if (systemClock.monotonicMs() - startMs > quietMs) printProgress(`Waiting for ${what}${why}`);
     await sleep(systemClock, pollMs, context.signal);
   }
 }
 
-async function failOnHopeless(context: WaitContext): Promise<void> {
+/** Runs an idempotent step, and repeats it while the API is unreachable or overloaded. @throws as `until`; any other error of the step */
+export async function retrying(what: string, context: WaitContext, step: () => Promise<unknown>): Promise<void> {
+  const outcome = await until(what, context, async () => {
+    const [settled] = await Promise.allSettled([step()]);
+    if (settled.status === 'rejected' && isTransientError(settled.reason)) throw settled.reason;
+    return settled;
+  });
+  if (outcome.status === 'rejected') throw outcome.reason;
+}
+
+async function checkProgress(context: WaitContext): Promise<void> {
   const processes = await context.control.processes();
   if (processes === undefined && context.state.loadSupervisor() === undefined)
     throw new ConfigError(
       `the supervisor exited; was the cluster stopped by another command?\n  ${lastLogLine(context.state, 'supervisor')}`,
     );
+  // A failed request shows no progress, and the wait itself reports what is wrong.
+  const observed = (await context.observe?.().catch(() => undefined)) ?? [];
+  for (const milestone of [...processMilestones(processes ?? []), ...observed]) context.deadline.reached(milestone);
   const hopeless = processes?.find(({ restarts, healthy }) => restarts >= hopelessRestarts && !healthy);
   if (hopeless === undefined) return;
   throw new ConfigError(`${hopeless.name} keeps failing: ${lastLogLine(context.state, hopeless.name)}`);
 }
 
+/** The last line names the cause. */
 async function explain(text: string, context: WaitContext): Promise<string> {
   const processes = await context.control.processes();
-  if (processes === undefined) return `${text}\n  supervisor: ${lastLogLine(context.state, 'supervisor')}`;
+  if (processes === undefined)
+    return `${text}\nCause: the supervisor does not respond: ${lastLogLine(context.state, 'supervisor')}`;
   const unhealthy = processes
     .filter(({ healthy }) => !healthy)
     .map(({ name }) => `  ${name}: ${lastLogLine(context.state, name)}`);
-  return [text, ...unhealthy, `  logs: ${context.state.logs}`].join('\n');
+  const cause =
+    processCause(context.state, processes) ?? (await diagnosedCause(context)) ?? `${text}, although every process is healthy`;
+  return [text, ...unhealthy, `  logs: ${context.state.logs}`, `Cause: ${cause}`].join('\n');
+}
+
+/** The first finding of `flotilla why`. */
+async function diagnosedCause({ state }: WaitContext): Promise<string | undefined> {
+  const { diagnoseCluster } = await import('@flotilla/why');
+  const client = await openCluster({ stateDir: state.root });
+  const cancel = systemClock.after(diagnosisMs, () => void client.close());
+  try {
+    return (await diagnoseCluster(client)).findings[0]?.cause.replace(/\p{Cc}+/gu, ' ');
+  } catch (error) {
+    return `the API does not respond: ${errorMessage(error)}`;
+  } finally {
+    cancel();
+    await client.close();
+  }
 }

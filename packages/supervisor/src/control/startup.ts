@@ -1,0 +1,71 @@
+// What `up`, `init` and `join` share while they wait for processes to start.
+import { readFileSync } from 'node:fs';
+import type { Clock } from '@flotilla/base';
+import { cpuSeconds, type StateDir } from '@flotilla/cluster';
+import type { ProcessStatus } from '../supervisor.js';
+import { lastProblem } from './last-log-line.js';
+
+/** More than a process that only retries uses within a timeout. */
+const workingSeconds = 5;
+
+/** A deadline that moves whenever there is progress. */
+export class ProgressDeadline {
+  readonly #clock: Clock;
+  readonly #withinMs: number;
+  readonly #latestMs: number;
+  readonly #milestones = new Set<string>();
+  #atMs: number;
+
+  /**
+   * @param withinMs how long to wait without progress
+   * @param maxMs how long to wait at most; the same value gives a fixed deadline
+   */
+  constructor(clock: Clock, withinMs: number, maxMs: number) {
+    this.#clock = clock;
+    this.#withinMs = withinMs;
+    this.#latestMs = clock.monotonicMs() + maxMs;
+    this.#atMs = clock.monotonicMs() + withinMs;
+  }
+
+  get hasExpired(): boolean {
+    return this.#clock.monotonicMs() > this.#atMs;
+  }
+
+  /** Reports a state. One that was not reported before counts as progress. */
+  reached(milestone: string): void {
+    if (this.#milestones.has(milestone)) return;
+    this.#milestones.add(milestone);
+    this.#atMs = Math.min(this.#clock.monotonicMs() + this.#withinMs, this.#latestMs);
+  }
+}
+
+/** Until a process responds, the time that it runs or waits for a CPU is the only sign that it is still starting. */
+export function processMilestones(processes: readonly ProcessStatus[]): readonly string[] {
+  return processes.map(({ name, healthy, pid }) =>
+    healthy ? `${name} healthy` : `${name} ${Math.floor((cpuSeconds(pid) + runQueueSeconds(pid)) / workingSeconds)}`,
+  );
+}
+
+/** @returns 0 if the process is gone, or the kernel keeps no scheduler statistics */
+function runQueueSeconds(pid: number): number {
+  try {
+    return Number(readFileSync(`/proc/${pid}/schedstat`, 'utf8').split(' ')[1] ?? 0) / 1e9;
+  } catch {
+    return 0;
+  }
+}
+
+/**
+ * Names the process that most likely holds up the others: the one that restarted most, or else the
+ * first unhealthy one in start order.
+ * @returns undefined if all are healthy
+ */
+export function processCause(state: StateDir, processes: readonly ProcessStatus[]): string | undefined {
+  const [worst] = processes.filter(({ healthy }) => !healthy).sort((a, b) => b.restarts - a.restarts);
+  if (worst === undefined) return undefined;
+  const { name, restarts, paused } = worst;
+  if (paused) return `${name} is paused`;
+  const problem = lastProblem(state, name);
+  const condition = restarts > 0 ? `keeps exiting (${restarts} restarts)` : 'is not healthy';
+  return problem === undefined ? `${name} ${condition}, and has logged no error` : `${name} ${condition}: ${problem}`;
+}
