@@ -93,7 +93,7 @@ test('causes that only conditions and status show', () => {
       make('Node', 'n', {
         status: { conditions: [...ready('True').conditions, ...condition('DiskPressure', 'True').conditions] },
       }),
-      'Node n has DiskPressure',
+      'Node n has DiskPressure: its disk is nearly full',
     ],
     [
       make('ResourceQuota', 'q', { status: { hard: { pods: '2', secrets: '0' }, used: { pods: '2' } } }),
