@@ -11,7 +11,7 @@ patchedDependencies:
     hash: 9868e308cae0725c2828c803b82005ad7457d6feb853133724bd5491f7a514ef
     path: packages/images/patches/tar-stream.patch
   undici@7.30.2:
-    hash: c11fe38049797c58647bbbad15954b813e2a08deb8fc909cd8c4f840bd0933f1
+    hash: 130ff830afd9cb2ed930dc3057fd258504da4643a31f2b3bda58cf395e9fbb5e
     path: packages/http/patches/undici.patch
 
 importers:
@@ -105,7 +105,7 @@ importers:
         version: 15.1.3
       undici:
         specifier: 7.30.2
-        version: 7.30.2(patch_hash=c11fe38049797c58647bbbad15954b813e2a08deb8fc909cd8c4f840bd0933f1)
+        version: 7.30.2(patch_hash=130ff830afd9cb2ed930dc3057fd258504da4643a31f2b3bda58cf395e9fbb5e)
       ws:
         specifier: 8.23.0
         version: 8.23.0
@@ -175,7 +175,7 @@ importers:
         version: 14.0.3
       undici:
         specifier: 7.30.2
-        version: 7.30.2(patch_hash=c11fe38049797c58647bbbad15954b813e2a08deb8fc909cd8c4f840bd0933f1)
+        version: 7.30.2(patch_hash=130ff830afd9cb2ed930dc3057fd258504da4643a31f2b3bda58cf395e9fbb5e)
       yaml:
         specifier: 2.9.1
         version: 2.9.1
@@ -279,7 +279,7 @@ importers:
         version: 14.0.3
       undici:
         specifier: 7.30.2
-        version: 7.30.2(patch_hash=c11fe38049797c58647bbbad15954b813e2a08deb8fc909cd8c4f840bd0933f1)
+        version: 7.30.2(patch_hash=130ff830afd9cb2ed930dc3057fd258504da4643a31f2b3bda58cf395e9fbb5e)
     devDependencies:
       '@flotilla/testing':
         specifier: workspace:*
@@ -307,7 +307,7 @@ importers:
         version: link:../yaml
       undici:
         specifier: 7.30.2
-        version: 7.30.2(patch_hash=c11fe38049797c58647bbbad15954b813e2a08deb8fc909cd8c4f840bd0933f1)
+        version: 7.30.2(patch_hash=130ff830afd9cb2ed930dc3057fd258504da4643a31f2b3bda58cf395e9fbb5e)
       ws:
         specifier: 8.23.0
         version: 8.23.0
@@ -685,7 +685,7 @@ importers:
         version: 14.0.3
       undici:
         specifier: 7.30.2
-        version: 7.30.2(patch_hash=c11fe38049797c58647bbbad15954b813e2a08deb8fc909cd8c4f840bd0933f1)
+        version: 7.30.2(patch_hash=130ff830afd9cb2ed930dc3057fd258504da4643a31f2b3bda58cf395e9fbb5e)
       ws:
         specifier: 8.23.0
         version: 8.23.0
@@ -745,7 +745,7 @@ importers:
         version: 15.1.3
       undici:
         specifier: 7.30.2
-        version: 7.30.2(patch_hash=c11fe38049797c58647bbbad15954b813e2a08deb8fc909cd8c4f840bd0933f1)
+        version: 7.30.2(patch_hash=130ff830afd9cb2ed930dc3057fd258504da4643a31f2b3bda58cf395e9fbb5e)
     devDependencies:
       '@flotilla/testing':
         specifier: workspace:*
@@ -786,7 +786,7 @@ importers:
         version: 5.12.8
       undici:
         specifier: 7.30.2
-        version: 7.30.2(patch_hash=c11fe38049797c58647bbbad15954b813e2a08deb8fc909cd8c4f840bd0933f1)
+        version: 7.30.2(patch_hash=130ff830afd9cb2ed930dc3057fd258504da4643a31f2b3bda58cf395e9fbb5e)
     devDependencies:
       '@flotilla/testing':
         specifier: workspace:*
@@ -811,7 +811,7 @@ importers:
         version: 3.3.0(patch_hash=9868e308cae0725c2828c803b82005ad7457d6feb853133724bd5491f7a514ef)(bare-buffer@3.7.1)
       undici:
         specifier: 7.30.2
-        version: 7.30.2(patch_hash=c11fe38049797c58647bbbad15954b813e2a08deb8fc909cd8c4f840bd0933f1)
+        version: 7.30.2(patch_hash=130ff830afd9cb2ed930dc3057fd258504da4643a31f2b3bda58cf395e9fbb5e)
     devDependencies:
       '@flotilla/testing':
         specifier: workspace:*
@@ -934,7 +934,7 @@ importers:
         version: 14.0.3
       undici:
         specifier: 7.30.2
-        version: 7.30.2(patch_hash=c11fe38049797c58647bbbad15954b813e2a08deb8fc909cd8c4f840bd0933f1)
+        version: 7.30.2(patch_hash=130ff830afd9cb2ed930dc3057fd258504da4643a31f2b3bda58cf395e9fbb5e)
     devDependencies:
       '@flotilla/testing':
         specifier: workspace:*
@@ -962,7 +962,7 @@ importers:
         version: link:../process
       undici:
         specifier: 7.30.2
-        version: 7.30.2(patch_hash=c11fe38049797c58647bbbad15954b813e2a08deb8fc909cd8c4f840bd0933f1)
+        version: 7.30.2(patch_hash=130ff830afd9cb2ed930dc3057fd258504da4643a31f2b3bda58cf395e9fbb5e)
     devDependencies:
       '@flotilla/testing':
         specifier: workspace:*
@@ -4942,7 +4942,7 @@ snapshots:
 
   undici-types@7.24.6: {}
 
-  undici@7.30.2(patch_hash=c11fe38049797c58647bbbad15954b813e2a08deb8fc909cd8c4f840bd0933f1): {}
+  undici@7.30.2(patch_hash=130ff830afd9cb2ed930dc3057fd258504da4643a31f2b3bda58cf395e9fbb5e): {}
 
   w3c-keyname@2.2.8: {}
 

@@ -18,4 +18,5 @@ patchedDependencies:
   # As Go's archive/tar: binary PAX values (file capabilities) stay intact, hard links have no data, nothing is read after the end marker.
   tar-stream@3.3.0: packages/images/patches/tar-stream.patch
   # Importing undici must not load Node.js's own copy of it too.
+  # A connection that ends while a slow reader has paused the response must not crash the process.
   undici@7.30.2: packages/http/patches/undici.patch
