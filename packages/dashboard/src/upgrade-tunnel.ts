@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
+import { tunnel } from '@flotilla/http/streams';
 
 /** A server that has accepted an upgrade. */
 export interface Upgraded {
@@ -9,7 +10,7 @@ export interface Upgraded {
 }
 
 /**
- * Accepts the browser's upgrade and pipes both connections together until one closes.
+ * Accepts the browser's upgrade and tunnels bytes in both directions until both end.
  * @param headers of the response, `name: value`
  * @param head bytes already received from the browser
  */
@@ -22,15 +23,7 @@ export function joinUpgraded(
   client.write(`${['HTTP/1.1 101 Switching Protocols', ...headers].join('\r\n')}\r\n\r\n`);
   client.write(first);
   server.write(head);
-  server.pipe(client);
-  client.pipe(server);
-  for (const [side, other] of [
-    [client, server],
-    [server, client],
-  ] as const) {
-    side.once('error', () => other.destroy());
-    side.once('close', () => other.destroy());
-  }
+  void tunnel(client, server);
 }
 
 /** Rejects the browser's upgrade and closes the connection. Browsers show only the status. */

@@ -15,6 +15,8 @@ export function upgradeResponse(request: IncomingMessage): ServerResponse | unde
     socket.destroy();
     return undefined;
   }
+  // The server no longer watches this socket, and a piped body would wait forever.
+  socket.on('drain', () => response.emit('drain'));
   response.once('finish', () => socket.end());
   return response;
 }

@@ -48,8 +48,12 @@ export const hardEvictionGraceSeconds = 1;
 
 /** Ours: a command to execute comes in the request's address. More than the API server takes, which adds headers of its own. */
 export const requestHeaderBytesMax = 128 * 1024;
-/** Ours: the longest message of a WebSocket; clients send up to 32 kB at a time. */
-export const webSocketMessageBytesMax = 1024 * 1024;
+/** The largest WebSocket message, as in Kubernetes. */
+export const webSocketMessageBytesMax = 32 * 1024 * 1024;
+/** Ours: how long a slow client may take to read the last output and acknowledge the close. */
+export const webSocketCloseTimeoutMs = 4 * 3_600_000;
+/** Ours: how long a process may take to read its buffered input after the client has disconnected. */
+export const lastInputMs = { pipe: 300_000, terminal: 1_000 } as const;
 /** How long a client may take to open the streams of its exec or attach: Kubernetes' default. */
 export const streamCreationTimeoutMs = 30_000;
 /** Ours: an exec or attach has five streams at most; more are refused. */
@@ -60,8 +64,10 @@ export const forwardedStreamsMax = 2_000;
 export const forwardPairTimeoutMs = 30_000;
 /** Ours: how long a command may take that `/run` is asked for. */
 export const runCommandTimeoutMs = 60_000;
-/** How long a client may go on sending to a pod that has said all: containerd's number. */
+/** How long a client may be idle after the pod has closed a forwarded connection: containerd's value. */
 export const forwardedLeaveMs = 1_000;
+/** Ours: how long a pod may keep a forwarded connection open after the client has disconnected. */
+export const forwardedLingerMs = 30_000;
 
 /** Ours: Kubernetes waits for a `postStart` hook without end. */
 export const postStartTimeoutMs = 24 * 3_600_000;

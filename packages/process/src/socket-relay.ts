@@ -56,13 +56,16 @@ export function relaySockets(client: Socket, backend: Socket, clock: Clock, onCl
   };
   let open = 2;
   let cancelHalfClosed = () => {};
-  /** Ends a half-closed stream that has also gone quiet; a long answer to a client that already sent FIN goes on. */
+  /** Closes a half-closed connection that is idle. A reader that is merely slow keeps it open. */
   const watchHalfClosed = () => {
     const seen = client.bytesRead + backend.bytesRead;
     cancelHalfClosed();
     cancelHalfClosed = clock.after(halfClosedQuietMs, () => {
-      if (client.bytesRead + backend.bytesRead === seen) relayed.reset();
-      else watchHalfClosed();
+      const isFlushed = client.writableLength + backend.writableLength === 0;
+      if (!isFlushed || client.bytesRead + backend.bytesRead !== seen) return watchHalfClosed();
+      // A RST would discard the rest of a complete stream that is still in the kernel's buffer.
+      for (const socket of [client, backend]) if (socket.writableEnded) socket.destroy();
+      relayed.reset();
     });
   };
   for (const [side, other] of [

@@ -14,7 +14,8 @@ export interface PodPort {
 const channel = { data: 0, error: 1 } as const;
 /** Each channel begins with the port's number. */
 const portBytes = 2;
-/** A kubelet takes no longer messages than a megabyte. */
+const normalClosure = 1000;
+/** The kubelet buffers a whole message before it forwards it. */
 const messageBytesMax = 64 * 1024;
 
 /**
@@ -59,13 +60,20 @@ class PodConnection extends Duplex {
     this.#socket.resume();
   }
 
+  /** Send errors are dropped, because they would destroy unread input. The socket closes after them. */
   override _write(chunk: Buffer, _encoding: BufferEncoding, done: (error?: Error | null) => void): void {
     const pieces = Math.ceil(chunk.length / messageBytesMax);
     for (let i = 0; i < pieces; i++) {
       const piece = chunk.subarray(i * messageBytesMax, (i + 1) * messageBytesMax);
-      this.#socket.send(Buffer.concat([Buffer.of(channel.data), piece]), i === pieces - 1 ? done : undefined);
+      this.#socket.send(Buffer.concat([Buffer.of(channel.data), piece]), i === pieces - 1 ? () => done() : undefined);
     }
     if (pieces === 0) done();
+  }
+
+  /** The protocol has no half-close. A closing handshake delivers all input, then EOF, to the pod. */
+  override _final(done: () => void): void {
+    this.#socket.close(normalClosure);
+    done();
   }
 
   override _destroy(error: Error | null, done: (error?: Error | null) => void): void {

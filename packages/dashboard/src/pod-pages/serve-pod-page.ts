@@ -65,7 +65,7 @@ export function upgradePodPage(pages: PodPages, name: string, request: IncomingM
   client.on('error', () => client.destroy());
   const join = async () => {
     const asked = await open(page, request, { connection: 'Upgrade', upgrade: request.headers.upgrade });
-    client.once('close', () => asked.destroy());
+    client.once('close', () => asked.destroy()); // no effect after the upgrade
     asked.on('error', () => client.destroy());
     asked.once('response', (answer) => {
       refuseUpgrade(client, answer);

@@ -28,7 +28,6 @@ export function upgradeExchange(request: IncomingMessage, head: Buffer): Exchang
   const response = upgradeResponse(request);
   if (response === undefined) return undefined;
   socket.unshift(head);
-  socket.on('drain', () => response.emit('drain'));
   response.once('finish', () => socket.destroySoon());
   return { request, response, isUpgrade: true };
 }

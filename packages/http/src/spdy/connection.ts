@@ -57,15 +57,17 @@ export class SpdyConnection {
     const reader = new FrameReader();
     let failure: Error | undefined;
     try {
-      for await (const chunk of this.#socket as AsyncIterable<Buffer>) {
+      for await (const chunk of this.#socket.iterator({ destroyOnReturn: false })) {
         for (const frame of reader.push(chunk)) await this.#receive(frame);
       }
     } catch (error) {
       failure = error instanceof SpdyError ? error : undefined; // else the connection broke, which is an end like any other
     }
-    this.#socket.destroy();
+    // A peer that has only half-closed still gets what was written.
+    if (failure === undefined && !this.#socket.destroyed) this.#socket.end(() => this.#socket.destroy());
+    else this.#socket.destroy();
     this.#inflater.close();
-    for (const stream of this.#streams.values()) stream.connectionEnded(failure);
+    for (const stream of this.#streams.values()) stream.disconnect(failure);
     this.#streams.clear();
   }
 
@@ -85,7 +87,7 @@ export class SpdyConnection {
         if (frame.fin) this.#streams.get(frame.streamId)?.receiveEnd();
         return;
       case 'rst-stream':
-        this.#streams.get(frame.streamId)?.receiveReset();
+        this.#streams.get(frame.streamId)?.disconnect();
         return;
       case 'ping':
         // The numbers that we would choose are the other parity: this is a question, never an answer to ours.

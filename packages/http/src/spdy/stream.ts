@@ -4,6 +4,9 @@ import type { Headers } from './header-block.js';
 
 type Send = (frame: Exclude<Frame, { type: 'ignored' }>, sent?: (error?: Error | null) => void) => void;
 
+/** The length field of a frame has 24 bits. */
+const frameBytesMax = 1024 * 1024;
+
 /** One stream of a SPDY connection. Each direction ends by itself; a stream that is destroyed before is reset at the other end. */
 export class SpdyStream extends Duplex {
   readonly id: number;
@@ -35,19 +38,13 @@ export class SpdyStream extends Duplex {
     this.push(null);
   }
 
-  /** Go's servers reset streams on which they have said everything: what has come is still there to be read. */
-  receiveReset(): void {
+  /**
+   * The peer reset the stream, or the connection ended. Buffered data stays readable: Go's servers
+   * reset streams that are complete, and clients may close right after their last write.
+   */
+  disconnect(failure?: Error): void {
     this.#over = true;
     if (this.readableLength > 0) this.receiveEnd();
-    this.#destroyOnceRead();
-  }
-
-  connectionEnded(failure: Error | undefined): void {
-    this.#over = true;
-    this.#destroyOnceRead(failure);
-  }
-
-  #destroyOnceRead(failure?: Error): void {
     if (this.#ended && !this.readableEnded) this.once('end', () => this.destroy());
     else this.destroy(failure);
   }
@@ -57,12 +54,20 @@ export class SpdyStream extends Duplex {
     this.#wanted = undefined;
   }
 
-  override _write(data: Buffer, _encoding: BufferEncoding, done: (error?: Error | null) => void): void {
-    this.#send({ type: 'data', streamId: this.id, data, fin: false }, done);
+  override _write(data: Buffer, encoding: BufferEncoding, done: () => void): void {
+    const rest = data.subarray(frameBytesMax);
+    const next = rest.length === 0 ? done : () => this._write(rest, encoding, done);
+    this.#sendData(data.subarray(0, frameBytesMax), false, next);
   }
 
-  override _final(done: (error?: Error | null) => void): void {
-    this.#send({ type: 'data', streamId: this.id, data: Buffer.alloc(0), fin: true }, done);
+  override _final(done: () => void): void {
+    this.#sendData(Buffer.alloc(0), true, done);
+  }
+
+  /** Send errors are dropped, because they would destroy unread input. `disconnect` follows them. */
+  #sendData(data: Buffer, fin: boolean, done: () => void): void {
+    if (this.#over) setImmediate(done);
+    else this.#send({ type: 'data', streamId: this.id, data, fin }, () => done());
   }
 
   override _destroy(error: Error | null, done: (error?: Error | null) => void): void {

@@ -1,7 +1,7 @@
-import { once } from 'node:events';
 import type { Pod } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
 import { closeSignal } from '@flotilla/http/server';
+import { written } from '@flotilla/http/streams';
 import type { ContainerRuntime, ContainerStatus } from '@flotilla/runtimes';
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import { type LogOptions, readLog } from '../logs/read-log.js';
@@ -61,7 +61,7 @@ async function streamLog(
     onChange: (listener: () => void) => runtime.onChange((uid) => uid === status.podUid && listener()),
   };
   for await (const piece of readLog(source, options, signal)) {
-    if (!response.write(piece)) await Promise.race([once(response, 'drain'), once(response, 'close')]);
+    await written(response, piece);
     if (signal.aborted) return;
   }
   response.end();

@@ -1,6 +1,7 @@
 import { closeSync, constants, type FSWatcher, openSync, statSync, watch } from 'node:fs';
 import { Socket } from 'node:net';
 import { join } from 'node:path';
+import { written } from '@flotilla/http/streams';
 import { AttachServer } from '../local/attach-server.js';
 import {
   type ContainerRecord,
@@ -69,7 +70,7 @@ export class ContainerPipes {
       const stream = log.stream(name);
       socket.on('data', (data: Buffer) => {
         stream.push(data);
-        attached.output(name, data);
+        attached.output(name, data, socket);
       });
       return new Promise<void>((resolve) => {
         socket.once('close', () => {
@@ -84,6 +85,7 @@ export class ContainerPipes {
   /** The parent waits for this: once it is gone, the pipes end by themselves after the last byte. */
   async #end(): Promise<void> {
     this.#input?.destroy();
+    this.#attached?.exited();
     await this.#releaseParent();
     await this.#outputs;
     this.#log?.close();
@@ -101,8 +103,8 @@ export class ContainerPipes {
     } catch {
       // the kubelet removed the container meanwhile
     }
-    await this.#attached?.close();
     this.#leave();
+    await this.#attached?.close();
   }
 
   async #releaseParent(): Promise<void> {
@@ -123,11 +125,9 @@ export class ContainerPipes {
     return parent !== undefined && isAlive(parent);
   }
 
-  #write(data: Buffer): Promise<void> | undefined {
+  async #write(data: Buffer): Promise<void> {
     this.#input ??= openPipe(join(this.#dir, 'in'), constants.O_WRONLY);
-    const input = this.#input;
-    if (input.destroyed || input.write(data)) return undefined;
-    return new Promise((resolve) => input.once('drain', resolve).once('close', () => resolve()));
+    await written(this.#input, data);
   }
 
   /** Everybody who holds the input open lets go of it. */

@@ -25,10 +25,7 @@ export async function connectCommand(url: string, { stdin, stdout, stderr, tty }
   streams.stdout?.end();
   streams.stderr?.end();
   const ended = commandEnd(outcome);
-  ended.then(
-    () => connection.closed,
-    () => connection.destroy(),
-  );
+  ended.catch(() => connection.destroy());
   return {
     ...streams,
     ended,
@@ -48,7 +45,7 @@ export async function connectPort(url: string, port: number): Promise<Duplex> {
   const data = open('data');
   const answer = async function* () {
     try {
-      yield* data;
+      yield* data.iterator({ destroyOnReturn: false });
     } catch {
       // reset: there is no more to come
     }
@@ -61,7 +58,10 @@ export async function connectPort(url: string, port: number): Promise<Duplex> {
     final: (done) => void data.end(() => done()),
   });
   const both = Duplex.from({ readable: Readable.from(answer()), writable: question });
-  both.once('close', () => connection.close());
+  both.once('close', () => {
+    data.destroy();
+    connection.close();
+  });
   return both;
 }
 
@@ -91,7 +91,7 @@ async function openSpdy(address: string, protocol: string): Promise<SpdyConnecti
 /** The Status that ends a command, as the protocol has it from version 4 on. @throws RuntimeError when it could not be run */
 async function commandEnd(stream: SpdyStream): Promise<CommandEnd> {
   const text = await readText(stream);
-  if (text === '') return { exitCode: 0 };
+  if (text === '') throw new RuntimeError('the container runtime closed the stream without an exit status');
   const { status, message, reason, details } = JSON.parse(text) as {
     readonly status?: string;
     readonly message?: string;

@@ -9,6 +9,8 @@ export const attachKinds = {
   resize: 3,
   stdout: 4,
   stderr: 5,
+  /** From the shim, last: the client stopped reading and misses the rest of the output. */
+  dropped: 6,
 } as const;
 
 export interface AttachFrame {

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { finished } from 'node:stream/promises';
 import { type TestContext, test } from 'node:test';
 import { attachToContainer } from './attach.js';
 import { AttachServer } from './attach-server.js';
@@ -12,10 +15,10 @@ const all = { stdin: true, stdout: true, stderr: true };
 /** What attaching looks at. */
 const containerIn = (dir: string) => ({ dir, record: { id: 'c', stdin: true, tty: false } }) as ContainerProcess;
 
-async function setUp(context: TestContext, stdinOnce: boolean) {
+async function setUp(context: TestContext, stdinOnce: boolean, stallMs = 30_000) {
   const dir = mkdtempSync(join(tmpdir(), 'flotilla-attach-'));
   context.after(() => rmSync(dir, { recursive: true }));
-  const server = new AttachServer(dir, { stdinOnce });
+  const server = new AttachServer(dir, { stdinOnce, stallMs });
   await server.ready();
   return { server, attach: () => attachToContainer(containerIn(dir), all) };
 }
@@ -96,3 +99,29 @@ for (const stdinOnce of [true, false])
     assert.deepEqual(seen, stdinOnce ? ['hello', 'end'] : ['hello']);
     await server.close();
   });
+
+/** 64 chunks of 64 KiB, produced as fast as the server allows. */
+function printMuch(server: AttachServer): Readable {
+  const source = Readable.from(Array.from({ length: 64 }, () => Buffer.alloc(65_536, 'x')));
+  return source.on('data', (data: Buffer) => server.output('stdout', data, source));
+}
+
+for (const isStalled of [false, true]) {
+  const title = isStalled
+    ? 'a client that stops reading is dropped with an error'
+    : 'a slow client pauses the output and misses nothing';
+  test(title, async (context) => {
+    const { server, attach } = await setUp(context, true, isStalled ? 20 : 30_000);
+    server.output('stdout', Buffer.from('x'));
+    const { stdout, ended } = await attach();
+    await once(stdout!, 'readable');
+    const source = printMuch(server);
+    await once(source, isStalled ? 'end' : 'pause');
+    const closed = finished(source).then(() => server.close());
+    const outcome = ended.catch((error: Error) => error.message);
+    assert.equal((await read(stdout)).length === 1 + 64 * 65_536, !isStalled);
+    if (isStalled) assert.match(String(await outcome), /stopped reading/);
+    else assert.deepEqual(await outcome, { exitCode: 0 });
+    await closed;
+  });
+}

@@ -1,10 +1,13 @@
 import type { Server, Socket } from 'node:net';
+import type { Readable } from 'node:stream';
 import type { TerminalSize } from '../runtime.js';
 import { type AttachFrame, AttachFrameReader, attachKinds, encodeAttachFrame } from './attach-frames.js';
 import { listenInFolder } from './attach-socket.js';
 
-/** A client that reads so much slower than the container prints is cut: the container must not wait for it. */
-const unreadBytesMax = 4 * 1024 * 1024;
+/** The container's output is paused while a client has more than this unread. */
+const unreadBytesMax = 256 * 1024;
+/** A client that blocks the output for this long is dropped, so that it cannot freeze the container. */
+const stallMsByDefault = 30_000;
 /** Who starts a container to talk to it (`kubectl run -i`) attaches a moment later: what it has printed by then is kept for him. */
 const earlyBytesMax = 64 * 1024;
 const earlyMsMax = 10_000;
@@ -12,7 +15,7 @@ const earlyMsMax = 10_000;
 /** The container's process, as far as those who attach reach it. */
 export interface AttachTarget {
   /** @returns a promise when there should come no more for now; undefined for a process without an input */
-  readonly write: ((data: Buffer) => Promise<void> | undefined) | undefined;
+  readonly write: ((data: Buffer) => Promise<unknown> | undefined) | undefined;
   /** Ends the process's input. */
   endInput(): void;
   resize(size: TerminalSize): void;
@@ -23,18 +26,29 @@ interface Client {
   stdin: boolean;
   stdout: boolean;
   stderr: boolean;
+  /** Set while the client blocks the output. Drops the client when it fires. */
+  stall?: NodeJS.Timeout | undefined;
+}
+
+interface AttachServerOptions {
+  readonly stdinOnce: boolean;
+  readonly stallMs?: number;
 }
 
 /** The shim's side of attach: hands a container's output to whoever listens, and their input to the container. */
 export class AttachServer {
   readonly #stdinOnce: boolean;
+  readonly #stallMs: number;
+  readonly #paused = new Set<Readable>();
+  #isExited = false;
   readonly #clients = new Set<Client>();
   readonly #listening: Promise<Server | undefined>;
   #target: AttachTarget | undefined;
   #early: { readonly stream: 'stdout' | 'stderr'; readonly data: Buffer }[] | undefined;
   #earlyBytes = 0;
 
-  constructor(dir: string, { stdinOnce }: { readonly stdinOnce: boolean }) {
+  constructor(dir: string, { stdinOnce, stallMs = stallMsByDefault }: AttachServerOptions) {
+    this.#stallMs = stallMs;
     this.#stdinOnce = stdinOnce;
     if (stdinOnce) this.#early = [];
     setTimeout(() => this.#forgetEarly(), earlyMsMax).unref();
@@ -51,27 +65,39 @@ export class AttachServer {
     this.#target = target;
   }
 
-  output(stream: 'stdout' | 'stderr', data: Buffer): void {
+  /** @param source the stream that `data` came from; paused until slow clients have caught up */
+  output(stream: 'stdout' | 'stderr', data: Buffer, source?: Readable): void {
     this.#earlyBytes += data.length;
     if (this.#earlyBytes > earlyBytesMax) this.#forgetEarly();
     else this.#early?.push({ stream, data });
     for (const client of this.#clients) {
-      if (!client[stream]) continue;
+      if (!client[stream] || !client.socket.writable) continue;
       client.socket.write(encodeAttachFrame(attachKinds[stream], data));
-      if (client.socket.writableLength > unreadBytesMax) client.socket.destroy();
+      if (client.socket.writableLength <= unreadBytesMax) continue;
+      client.stall ??= setTimeout(() => this.#drop(client), this.#stallMs);
+      if (source !== undefined && !this.#isExited) this.#paused.add(source.pause());
     }
   }
 
-  /** Resolves once every client has been told everything. */
+  /** The container has exited: the rest of its output, which pipes bound, is queued without pausing. */
+  exited(): void {
+    this.#isExited = true;
+    this.#resume();
+  }
+
+  /** Ends every client's output. Resolves when all have read it and disconnected. */
   async close(): Promise<void> {
     (await this.#listening)?.close();
-    await Promise.all([...this.#clients].map(({ socket }) => new Promise<void>((resolve) => socket.end(resolve))));
+    const open = [...this.#clients].filter(({ socket }) => !socket.destroyed);
+    for (const client of open) this.#finish(client);
+    await Promise.all(open.map(({ socket }) => new Promise((resolve) => socket.once('close', resolve))));
   }
 
   async #serve(socket: Socket): Promise<void> {
     const client: Client = { socket, stdin: false, stdout: false, stderr: false };
     this.#clients.add(client);
     socket.on('error', () => socket.destroy());
+    for (const event of ['drain', 'close']) socket.on(event, () => this.#unblock(client));
     const reader = new AttachFrameReader();
     try {
       for await (const chunk of socket as AsyncIterable<Buffer>)
@@ -94,15 +120,38 @@ export class AttachServer {
         this.#forgetEarly();
         return;
       case attachKinds.stdin:
-        return this.#target?.write?.(data);
+        await this.#target?.write?.(data);
+        return;
       case attachKinds.stdinEnd:
         this.#inputLeft(client);
         // The container reads on, whoever comes next: he who has said all leaves, as with other runtimes.
-        if (!this.#stdinOnce) client.socket.end();
+        if (!this.#stdinOnce) this.#finish(client);
         return;
       case attachKinds.resize:
         return this.#target?.resize(JSON.parse(data.toString()));
     }
+  }
+
+  #drop(client: Client): void {
+    if (client.socket.writable) client.socket.write(encodeAttachFrame(attachKinds.dropped, Buffer.alloc(0)));
+    this.#finish(client);
+  }
+
+  /** The client gets what is queued, and no more output. */
+  #finish(client: Client): void {
+    client.socket.end();
+    this.#unblock(client);
+  }
+
+  #unblock(client: Client): void {
+    clearTimeout(client.stall);
+    client.stall = undefined;
+    if ([...this.#clients].every(({ stall }) => stall === undefined)) this.#resume();
+  }
+
+  #resume(): void {
+    for (const source of this.#paused) source.resume();
+    this.#paused.clear();
   }
 
   #forgetEarly(): void {

@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import { PassThrough, Writable } from 'node:stream';
+import { written } from '@flotilla/http/streams';
 import { type AttachedProcess, RuntimeError, type StreamOptions } from '../runtime.js';
 import { AttachFrameReader, attachKinds, encodeAttachFrame } from './attach-frames.js';
 import { connectInFolder } from './attach-socket.js';
@@ -29,12 +30,13 @@ export async function attachToContainer(
   const receive = async () => {
     const reader = new AttachFrameReader();
     let isHeard = false;
+    let isDropped = false;
     try {
       for await (const chunk of socket as AsyncIterable<Buffer>) {
         for (const { kind, data } of reader.push(chunk)) {
           isHeard = true;
-          const output = kind === attachKinds.stderr ? outputs.stderr : outputs.stdout;
-          if (!output.write(data)) await new Promise<void>((resolve) => output.once('drain', resolve).once('close', resolve));
+          if (kind === attachKinds.dropped) isDropped = true;
+          else if (data.length > 0) await written(kind === attachKinds.stderr ? outputs.stderr : outputs.stdout, data);
         }
       }
     } catch {
@@ -42,6 +44,7 @@ export async function attachToContainer(
     }
     outputs.stdout.end();
     outputs.stderr.end();
+    if (isDropped) throw new RuntimeError('the client stopped reading and was disconnected; see the container log for the rest');
     // It ended while we came: clients then read its log.
     if (!isHeard && !isDetached) throw new RuntimeError(`container ${record.id} is not running`);
     return { exitCode: 0 };
@@ -55,6 +58,8 @@ export async function attachToContainer(
     detach: () => {
       isDetached = true;
       socket.destroy();
+      outputs.stdout.destroy();
+      outputs.stderr.destroy();
     },
   };
 }

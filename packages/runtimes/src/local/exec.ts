@@ -83,8 +83,7 @@ async function onTerminal(command: Command, streams: StreamOptions): Promise<Att
   const terminal = await spawnTerminal(command);
   const stdin = new Writable({
     write(data: Buffer, _encoding, done) {
-      terminal.write(data);
-      done();
+      terminal.write(data).then(() => done(), done);
     },
   });
   let gone = false;
@@ -98,7 +97,10 @@ async function onTerminal(command: Command, streams: StreamOptions): Promise<Att
     stderr: undefined,
     ended,
     resize: (size) => gone || terminal.resize(size),
-    detach: () => gone || terminal.hangUp(),
+    detach: () => {
+      terminal.output.resume(); // a process that is blocked in a write might never exit
+      if (!gone) terminal.hangUp();
+    },
   };
 }
 

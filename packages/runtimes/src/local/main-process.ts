@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { constants } from 'node:os';
 import type { Readable } from 'node:stream';
+import { written } from '@flotilla/http/streams';
 import { RuntimeError } from '../runtime.js';
 import type { AttachTarget } from './attach-server.js';
 import type { ContainerRecord } from './container-files.js';
@@ -45,7 +45,7 @@ async function onPipes({ argv, cwd, env, stdin }: ContainerRecord): Promise<Main
     stdout,
     stderr,
     exited,
-    write: input === null ? undefined : (data) => (input.write(data) ? undefined : drained(input)),
+    write: input === null ? undefined : (data) => written(input, data),
     endInput: () => input?.end(),
     resize: () => {},
   };
@@ -58,19 +58,10 @@ async function onTerminal(record: ContainerRecord): Promise<MainProcess> {
     stdout: terminal.output,
     stderr: undefined,
     exited: terminal.ended,
-    write: record.stdin
-      ? (data) => {
-          terminal.write(data);
-          return undefined;
-        }
-      : undefined,
+    write: record.stdin ? (data) => terminal.write(data) : undefined,
     endInput: () => signalQuietly(terminal.pid, 'SIGHUP'),
     resize: (size) => terminal.resize(size),
   };
-}
-
-async function drained(input: NodeJS.WritableStream): Promise<void> {
-  await Promise.race([once(input, 'drain'), once(input, 'close')]).catch(() => {});
 }
 
 function exitOf(code: number | null, signalName: NodeJS.Signals | null): MainExit {

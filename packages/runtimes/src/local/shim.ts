@@ -45,14 +45,15 @@ async function run(dir: string, record: ContainerRecord): Promise<void> {
   const { exitCode, signal } = await main.exited;
   const finishedAtMs = Date.now();
   killRest(record, main.pid);
+  attached.exited();
   await Promise.race([Promise.all(outputs), new Promise((resolve) => setTimeout(resolve, drainMsMax))]);
   for (const stream of [main.stdout, main.stderr]) stream?.destroy();
   await Promise.all(outputs);
   log.close();
   const reason = exitCode === 0 ? 'Completed' : 'Error';
   writeExit(dir, { exitCode, signal, reason, message: undefined, startedAtMs, finishedAtMs });
-  // Those who are attached get the last lines too, unless they do not read them.
-  await Promise.race([attached.close(), new Promise((resolve) => setTimeout(resolve, drainMsMax))]);
+  // The queued output of slow clients lives in this process.
+  await attached.close();
   process.exit(0);
 }
 
@@ -67,7 +68,7 @@ function copyOutput(
   const stream = log.stream(name);
   from.on('data', (data: Buffer) => {
     stream.push(data);
-    attached.output(name, data);
+    attached.output(name, data, from);
   });
   return new Promise((resolve) => {
     from.once('close', () => {

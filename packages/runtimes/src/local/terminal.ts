@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { Readable } from 'node:stream';
 import { type CommandEnd, RuntimeError, type TerminalSize } from '../runtime.js';
+import { PtyMaster } from './pty-master.js';
 import { findSpawnError } from './spawn-error.js';
 
 export interface TerminalCommand {
@@ -17,7 +18,8 @@ export interface Terminal {
   /** Ends when the program has ended. */
   readonly output: Readable;
   readonly ended: Promise<CommandEnd & { readonly signal: number | undefined }>;
-  write(data: Buffer): void;
+  /** Resolves when the terminal has accepted all of it, or is closed. */
+  write(data: Buffer): Promise<void>;
   resize(size: TerminalSize): void;
   /** Hangs up, as when a line drops. */
   hangUp(): void;
@@ -36,6 +38,7 @@ export async function spawnTerminal({ argv, env, cwd, rawTerminal }: TerminalCom
   pty.onData((data: string | Buffer) => {
     if (!output.push(data)) pty.pause();
   });
+  const master = new PtyMaster(pty, (data) => output.push(data));
   const ended = new Promise<CommandEnd & { signal: number | undefined }>((resolve) => {
     pty.onExit(({ exitCode, signal }) => {
       output.push(null);
@@ -47,7 +50,7 @@ export async function spawnTerminal({ argv, env, cwd, rawTerminal }: TerminalCom
     pid: pty.pid,
     output,
     ended,
-    write: (data) => pty.write(data as unknown as string), // handed to a socket, which takes both
+    write: (data) => master.write(data),
     resize: ({ width, height }) => pty.resize(width, height),
     hangUp: () => pty.kill('SIGHUP'),
   };

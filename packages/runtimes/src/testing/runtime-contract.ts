@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import type { Clock } from '@flotilla/base';
+import { type Clock, sleep } from '@flotilla/base';
 import { eventually } from '@flotilla/testing';
 import {
   type ContainerConfig,
@@ -191,6 +191,42 @@ export function runtimeContract(
     });
     const stats = (await subject.runtime.containerStats()).get(id);
     assert.ok((stats?.memoryBytes ?? 0) > 0);
+  });
+
+  contract('exec and attach deliver all input and output to slow readers', async (subject) => {
+    const { runtime, clock } = subject;
+    const streams = { stdin: true, stdout: true, stderr: false };
+    const payload = Buffer.alloc(6_000_000, 'payload\n');
+    const id = await run(subject, { ...shell(subject, 'cat'), stdin: true, stdinOnce: true });
+    for (const start of [() => runtime.exec(id, ['cat'], { ...streams, tty: false }), () => runtime.attach(id, streams)]) {
+      const { stdin, stdout, ended, detach } = await start();
+      stdin?.write(payload);
+      await sleep(clock, 300);
+      let bytes = 0;
+      for await (const chunk of stdout ?? []) {
+        bytes += chunk.length;
+        // containerd ends an attach at the end of its input.
+        if (bytes === payload.length) stdin?.end();
+      }
+      assert.deepEqual([bytes, await ended], [payload.length, { exitCode: 0 }]);
+      detach();
+    }
+  });
+
+  contract('exec on a terminal takes more input than the terminal holds, and keeps its last output', async (subject) => {
+    const id = await run(subject, shell(subject, 'sleep 600'));
+    const script = 'stty raw -echo; echo ready; head -c 400000 >/dev/null; yes | head -c 40000; echo last';
+    const streams = { stdin: true, stdout: true, stderr: false, tty: true };
+    const { stdin, stdout, ended, detach } = await subject.runtime.exec(id, ['sh', '-c', script], streams);
+    assert.ok(stdin !== undefined && stdout !== undefined);
+    await once(stdout, 'readable');
+    await new Promise((resolve) => stdin.write(Buffer.alloc(400_000, 'x'), resolve));
+    await sleep(subject.clock, 1_500); // longer than any relay waits after the exit
+    let output = '';
+    for await (const chunk of stdout) output += chunk;
+    assert.equal(output, `ready\n${'y\n'.repeat(20_000)}last\n`);
+    assert.equal((await ended).exitCode, 0);
+    detach();
   });
 
   contract('whoever sends input without being the only one leaves when he has sent it', async (subject) => {

@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http';
-import type { Duplex, Readable } from 'node:stream';
+import type { Duplex } from 'node:stream';
+import { tunnel } from '@flotilla/http/streams';
 import type { Exchange } from '../exchange.js';
 import { FrameCutter } from './web-socket-frames.js';
 
@@ -7,7 +8,7 @@ import { FrameCutter } from './web-socket-frames.js';
 export interface Upgraded {
   /** The 101. */
   readonly response: IncomingMessage;
-  readonly socket: Readable & NodeJS.WritableStream & { destroy(error?: Error): unknown };
+  readonly socket: Duplex;
   /** What came behind the headers. */
   readonly head: Buffer;
 }
@@ -16,7 +17,7 @@ export function isUpgraded(answer: IncomingMessage | Upgraded): answer is Upgrad
   return 'head' in answer;
 }
 
-/** Makes the client's connection and the server's one, byte by byte, whatever they speak. Whichever ends, ends the other. */
+/** Forwards the backend's 101 response, then tunnels bytes in both directions until both end. */
 export async function join(exchange: Exchange, { response, socket, head }: Upgraded): Promise<void> {
   const { upgrade } = exchange;
   if (upgrade === undefined || upgrade.socket.destroyed) {
@@ -32,25 +33,8 @@ export async function join(exchange: Exchange, { response, socket, head }: Upgra
   if (head.length > 0) socket.unshift(head);
   if (upgrade.head.length > 0) socket.write(upgrade.head);
   exchange.started();
-  for (const each of [socket, upgrade.socket]) each.on('error', () => {}); // whoever reads or writes next sees that it has ended
-  upgrade.socket.pipe(socket);
-  upgrade.socket.once('close', () => socket.destroy());
-  const webSocket = response.headers.upgrade?.toLowerCase() === 'websocket';
-  await passAll(socket, upgrade.socket, webSocket ? new FrameCutter() : undefined).catch(() => {});
-  socket.destroy();
-  upgrade.socket.destroy();
-}
-
-/**
- * Resolves when all of it has gone out, though the sender may long be gone. Of a WebSocket a frame at a time, so that each begins a TLS record
- * of its own, as those of Kubernetes do: clients that wait for the connection itself to become readable, as Python's does, would not notice
- * what was read together with the frame before.
- */
-async function passAll(from: Readable, to: Duplex, cutter: FrameCutter | undefined): Promise<void> {
-  for await (const chunk of from) {
-    for (const piece of cutter?.cut(chunk) ?? [chunk]) {
-      await new Promise<void>((resolve, reject) => to.write(piece, (error) => (error ? reject(error) : resolve())));
-    }
-  }
-  await new Promise<void>((resolve) => to.end(resolve));
+  // As in Kubernetes, each WebSocket frame starts a TLS record. Clients that poll the socket, such
+  // as Python's, would miss a frame that was decrypted together with the previous one.
+  const cutter = response.headers.upgrade?.toLowerCase() === 'websocket' ? new FrameCutter() : undefined;
+  await tunnel(upgrade.socket, socket, { split: cutter && ((chunk) => cutter.cut(chunk)) });
 }

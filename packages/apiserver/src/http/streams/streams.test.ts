@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { createServer, request as httpsRequest } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import type { Duplex } from 'node:stream';
+import type { Duplex, Readable } from 'node:stream';
 import { after, before, test } from 'node:test';
 import { TestServer, tlsOf } from '../../testing/api-servers.js';
 import { adminPair, serverPair } from '../../testing/certificates.js';
@@ -11,11 +11,26 @@ import { adminPair, serverPair } from '../../testing/certificates.js';
 let server: TestServer;
 const asked: IncomingMessage[] = [];
 /** A kubelet that agrees to whatever it is asked, says hello and then echoes. */
-const kubelet = createServer({ cert: serverPair.cert, key: serverPair.key }, (_request, response) => response.end('ok'));
+const kubelet = createServer({ cert: serverPair.cert, key: serverPair.key }, (request, response) => {
+  // Without a length, the end of the connection ends the body.
+  if (request.url === '/unframed')
+    request.socket.end(Buffer.concat([Buffer.from('HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n'), much]));
+  else response.end(request.url?.startsWith('/containerLogs') === true ? much : 'ok');
+});
 kubelet.on('upgrade', (request: IncomingMessage, socket: Duplex) => {
   asked.push(request);
   if (request.url?.includes('refused') === true) {
     socket.end('HTTP/1.1 500 Internal Server Error\r\nContent-Length: 9\r\nConnection: close\r\n\r\nnot today');
+    return;
+  }
+  if (request.url?.includes('count') === true) {
+    socket.allowHalfOpen = true;
+    socket.write('HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: SPDY/3.1\r\n\r\n');
+    void countSlowly(socket).then((bytes) => socket.end(String(bytes)));
+    return;
+  }
+  if (request.url?.includes('declined') === true) {
+    socket.end(Buffer.concat([Buffer.from('HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n'), much]));
     return;
   }
   if (request.url?.includes('much') === true) {
@@ -159,6 +174,35 @@ test('a server that leaves has been heard to the end, by a slow client too', asy
   }
   assert.equal(bytes, much.length);
 });
+
+async function countSlowly(stream: Readable): Promise<number> {
+  let bytes = 0;
+  for await (const chunk of stream.iterator({ destroyOnReturn: false })) {
+    bytes += (chunk as Buffer).length;
+    await new Promise(setImmediate);
+  }
+  return bytes;
+}
+
+test('input that precedes a half-close reaches a slow backend, and the reply comes back', async () => {
+  const headers = { connection: 'Upgrade', upgrade: 'SPDY/3.1' };
+  const request = httpsRequest(`${server.url}/api/v1/nodes/n/proxy/count`, { ...tlsOf(adminPair), agent: false, headers });
+  const [, socket] = (await once(request.end(), 'upgrade')) as [IncomingMessage, Duplex];
+  socket.end(much);
+  assert.equal(String(await once(socket, 'data')), String(much.length));
+});
+
+for (const [what, path, headers] of [
+  ['a log', `${pods}/web/log`, {}],
+  ['a proxied response without a length', '/api/v1/nodes/n/proxy/unframed', {}],
+  ['the response to a declined upgrade', '/api/v1/nodes/n/proxy/declined', { connection: 'Upgrade', upgrade: 'SPDY/3.1' }],
+] as const) {
+  test(`a slow client receives all of ${what}`, async () => {
+    const request = httpsRequest(`${server.url}${path}`, { ...tlsOf(adminPair), agent: false, headers });
+    const [response] = (await once(request.end(), 'response')) as [IncomingMessage];
+    assert.equal(await countSlowly(response), much.length);
+  });
+}
 
 test('a proxied request may leave HTTP too', async () => {
   const answer = await upgrade('/api/v1/nodes/n/proxy/some/path?q=1');

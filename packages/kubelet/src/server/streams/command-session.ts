@@ -1,51 +1,54 @@
-import type { Readable, Writable } from 'node:stream';
-import { finished, pipeline } from 'node:stream/promises';
+import { flushed, StreamCopy, written } from '@flotilla/http/streams';
 import type { AttachedProcess } from '@flotilla/runtimes';
+import { lastInputMs } from '../../limits.js';
 import { endText, failureText } from './command-status.js';
 import type { RemoteStreams } from './remote-streams.js';
 import { terminalSizes } from './terminal-size.js';
 
 /**
- * Joins a client's streams with those of a process until the process has ended or the client has gone, and tells the client which.
- * @param what for the message when it fails: `error executing command in container`
+ * Connects a client's streams to a process until it exits or the client disconnects, then sends
+ * the status.
+ * @param what prefix of the error message: `error executing command in container`
  */
 export async function runSession(remote: RemoteStreams, what: string, start: () => Promise<AttachedProcess>): Promise<void> {
+  let status: string;
   try {
-    await endStream(remote.error, await joined(remote, start));
+    status = await connect(remote, await start());
   } catch (error) {
-    await endStream(remote.error, failureText(remote.protocol, what, error));
+    status = failureText(remote.protocol, what, error);
+    // Unread input would keep the client's close from being seen.
+    remote.stdin?.resume();
+    remote.resize?.resume();
   }
+  if (status !== '') await written(remote.error, status);
+  await flushed(remote.error);
   remote.close();
 }
 
-/** @returns what the client is to be told */
-async function joined(remote: RemoteStreams, start: () => Promise<AttachedProcess>): Promise<string> {
-  const process = await start();
-  if (remote.stdin !== undefined && process.stdin !== undefined) copy(remote.stdin, process.stdin);
-  else remote.stdin?.resume();
+/** @returns the status for the client; empty if it has disconnected */
+async function connect(remote: RemoteStreams, process: AttachedProcess): Promise<string> {
   if (remote.resize !== undefined) terminalSizes(remote.resize, (size) => process.resize(size));
-  const outputs = Promise.all([copyOutput(process.stdout, remote.stdout), copyOutput(process.stderr, remote.stderr)]);
-  const gone = remote.closed.then(() => undefined);
-  const end = await Promise.race([Promise.all([process.ended, outputs]).then(([ended]) => ended), gone]);
-  process.detach();
-  return end === undefined ? '' : endText(remote.protocol, end);
-}
-
-/** Its end is passed on; a process that does not want its input any more just gets none. */
-function copy(from: Readable, to: Writable): void {
-  pipeline(from, to).catch(() => from.resume());
-}
-
-async function copyOutput(from: Readable | undefined, to: Writable | undefined): Promise<void> {
-  if (from === undefined || to === undefined) {
-    from?.resume();
-    to?.end();
-    return;
+  const input = remote.stdin && new StreamCopy(remote.stdin, process.stdin);
+  const outputs: StreamCopy[] = [];
+  for (const name of ['stdout', 'stderr'] as const) {
+    const from = process[name];
+    if (from === undefined) remote[name]?.end();
+    else outputs.push(new StreamCopy(from, remote[name]));
   }
-  await pipeline(from, to).catch(() => {});
-}
-
-async function endStream(stream: Writable, text: string): Promise<void> {
-  stream.end(text);
-  await finished(stream, { readable: false }).catch(() => {}); // the client has gone: nobody is left to tell
+  // The output is delivered also when the runtime reports a failure.
+  const finished = Promise.allSettled([process.ended, ...outputs.map(({ done }) => done)]);
+  try {
+    const isFinished = await Promise.race([finished.then(() => true), remote.closed.then(() => false)]);
+    if (isFinished) return endText(remote.protocol, await process.ended);
+    // Before protocol v5, closing the connection is a WebSocket client's only way to end stdin.
+    await Promise.race([input?.done, finished]);
+    if (process.stdin !== undefined && remote.stdin?.readableDidRead === true) {
+      // Detaching closes the output, which would kill `tee` or `tar -xv` with input still unread.
+      const idleMs = remote.tty ? lastInputMs.terminal : lastInputMs.pipe;
+      await Promise.all(outputs.map((output) => output.settle(idleMs)));
+    }
+    return '';
+  } finally {
+    process.detach();
+  }
 }

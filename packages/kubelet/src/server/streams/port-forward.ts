@@ -1,15 +1,13 @@
 import type { Duplex } from 'node:stream';
-import { finished, pipeline } from 'node:stream/promises';
-import { setTimeout } from 'node:timers/promises';
 import { errorMessage } from '@flotilla/base';
 import type { SpdyStream } from '@flotilla/http/spdy';
 import { SpdyConnection } from '@flotilla/http/spdy';
+import { StreamCopy, written } from '@flotilla/http/streams';
 import { RuntimeError } from '@flotilla/runtimes';
-import { createWebSocketStream } from 'ws';
-import { forwardedLeaveMs, forwardedStreamsMax, forwardPairTimeoutMs } from '../../limits.js';
+import { forwardedLeaveMs, forwardedLingerMs, forwardedStreamsMax, forwardPairTimeoutMs } from '../../limits.js';
 import { HttpError } from '../http-error.js';
 import { acceptSpdy, acceptWebSocket, negotiate, type UpgradeRequest, upgradeKind } from './upgrade.js';
-import { base64Channels, binaryChannels, ChannelSocket } from './websocket/channels.js';
+import { type ChannelSocket, codecOf, singleChannel } from './websocket/channels.js';
 
 /** Where forwarded connections lead. */
 export interface ForwardTarget {
@@ -32,12 +30,12 @@ export async function forwardPorts(upgrade: UpgradeRequest, query: URLSearchPara
   }
   const protocol = negotiate(kind, upgrade.request, [tunnelProtocol, ...channelProtocols]);
   if (protocol === tunnelProtocol) {
-    const socket = await acceptWebSocket(upgrade, protocol);
-    return forwardOverSpdy(createWebSocketStream(socket), target);
+    const socket = await acceptWebSocket(upgrade, protocol, singleChannel);
+    const stream = socket.channel(0).once('close', () => socket.close());
+    return forwardOverSpdy(stream, target);
   }
   const ports = portsOf(query);
-  const codec = protocol.includes('base64') ? base64Channels : binaryChannels;
-  return forwardOverChannels(new ChannelSocket(await acceptWebSocket(upgrade, protocol), codec), ports, target);
+  return forwardOverChannels(await acceptWebSocket(upgrade, protocol, codecOf(protocol)), ports, target);
 }
 
 /** A connection is a pair of streams, `data` and `error`, of one `requestID`. */
@@ -47,11 +45,11 @@ async function forwardOverSpdy(socket: Duplex, target: ForwardTarget): Promise<v
     role: 'server',
     streamsMax: forwardedStreamsMax,
     onStream(stream) {
-      const id = stream.headers.get('requestid') ?? '';
+      const id = requestIdOf(stream);
       const other = waiting.get(id);
       if (other === undefined) {
         waiting.set(id, stream);
-        const timer = globalThis.setTimeout(() => waiting.delete(id) && stream.destroy(), forwardPairTimeoutMs);
+        const timer = setTimeout(() => waiting.delete(id) && stream.destroy(), forwardPairTimeoutMs);
         stream.once('close', () => {
           clearTimeout(timer);
           if (waiting.get(id) === stream) waiting.delete(id);
@@ -66,6 +64,11 @@ async function forwardOverSpdy(socket: Duplex, target: ForwardTarget): Promise<v
   await connection.closed;
 }
 
+/** Old clients send no request ID. They open the data stream right after its error stream. */
+function requestIdOf({ id, headers }: SpdyStream): string {
+  return headers.get('requestid') ?? String(headers.get('streamtype') === 'error' ? id : id - 2);
+}
+
 /** Channels 2n and 2n+1 are data and errors of the n-th port; each begins with the port's number. It ends once no pod has more to say. */
 async function forwardOverChannels(socket: ChannelSocket, ports: readonly number[], target: ForwardTarget): Promise<void> {
   const forwarded = ports.map((port, index) => {
@@ -74,8 +77,7 @@ async function forwardOverChannels(socket: ChannelSocket, ports: readonly number
     number.writeUInt16LE(port);
     data.write(number);
     error.write(number);
-    void forwardOne(data, error, port, target);
-    return finished(data, { readable: false });
+    return forwardOne(data, error, port, target);
   });
   void Promise.allSettled(forwarded).then(() => socket.close());
   await socket.closed;
@@ -85,20 +87,26 @@ async function forwardOne(data: Duplex, error: Duplex, port: number, target: For
   error.resume();
   try {
     if (!isPort(port)) throw new Error(`unable to parse port: ${port}`);
-    const connection = await target.connect(port);
-    connection.on('error', () => {}); // both pipelines below see it
-    const there = pipeline(data, connection).catch(() => {});
-    await pipeline(connection, data).catch(() => {});
-    // Clients such as kubectl end their side only once they know that it is over.
-    await Promise.race([there, setTimeout(forwardedLeaveMs, undefined, { ref: false })]);
-    // A container runtime tells only afterwards that nobody listens.
-    if (connection.errored instanceof RuntimeError) throw connection.errored;
-    connection.destroy();
-    error.end();
+    await relay(data, await target.connect(port));
   } catch (problem) {
-    error.end(`error forwarding port ${port} ${target.description}: ${errorMessage(problem)}`);
-    data.end();
+    data.resume(); // unread input would block every other forwarded connection
+    await written(error, `error forwarding port ${port} ${target.description}: ${errorMessage(problem)}`);
   }
+  error.end();
+  if (data.writable) data.end();
+}
+
+/** @throws RuntimeError when a CRI runtime reports, after connecting, that the port is closed */
+async function relay(client: Duplex, pod: Duplex): Promise<void> {
+  const upload = new StreamCopy(client, pod);
+  const download = new StreamCopy(pod, client);
+  // kubectl closes its side only after the error stream has ended.
+  const podClosed = download.done.then(() => upload.settle(forwardedLeaveMs));
+  const disconnected = new Promise((resolve) => (client.destroyed ? resolve(undefined) : client.once('close', resolve)));
+  const clientClosed = Promise.all([disconnected, upload.done]).then(() => download.settle(forwardedLingerMs));
+  await Promise.race([podClosed, clientClosed]);
+  pod.destroy();
+  if (pod.errored instanceof RuntimeError) throw pod.errored;
 }
 
 function portsOf(query: URLSearchParams): number[] {

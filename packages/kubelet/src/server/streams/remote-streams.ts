@@ -3,7 +3,7 @@ import type { SpdyStream } from '@flotilla/http/spdy';
 import { SpdyConnection } from '@flotilla/http/spdy';
 import { commandStreamsMax, streamCreationTimeoutMs } from '../../limits.js';
 import { acceptSpdy, acceptWebSocket, negotiate, type UpgradeRequest, upgradeKind } from './upgrade.js';
-import { base64Channels, binaryChannels, ChannelSocket } from './websocket/channels.js';
+import { type ChannelSocket, codecOf } from './websocket/channels.js';
 
 /** Which of a command's streams the client wants. */
 export interface WantedStreams {
@@ -16,6 +16,7 @@ export interface WantedStreams {
 /** The client's ends of a command's streams, whichever way they are carried. */
 export interface RemoteStreams {
   readonly protocol: string;
+  readonly tty: boolean;
   readonly stdin: Readable | undefined;
   readonly stdout: Writable | undefined;
   readonly stderr: Writable | undefined;
@@ -48,18 +49,14 @@ export async function acceptStreams(upgrade: UpgradeRequest, wanted: WantedStrea
   const kind = upgradeKind(upgrade.request);
   const protocol = negotiate(kind, upgrade.request, kind === 'spdy' ? spdyProtocols : webSocketProtocols);
   if (kind === 'spdy') return spdyStreams(acceptSpdy(upgrade, protocol), protocol, wanted);
-  const socket = await acceptWebSocket(upgrade, protocol);
-  return webSocketStreams(
-    new ChannelSocket(socket, protocol.includes('base64') ? base64Channels : binaryChannels),
-    protocol,
-    wanted,
-  );
+  return webSocketStreams(await acceptWebSocket(upgrade, protocol, codecOf(protocol)), protocol, wanted);
 }
 
 function webSocketStreams(socket: ChannelSocket, protocol: string, wanted: WantedStreams): RemoteStreams {
   const open = (name: keyof typeof channels, when: boolean) => (when ? socket.channel(channels[name]) : undefined);
   const streams = {
     protocol,
+    tty: wanted.tty,
     stdin: open('stdin', wanted.stdin),
     stdout: open('stdout', wanted.stdout),
     stderr: open('stderr', wanted.stderr),
@@ -68,6 +65,8 @@ function webSocketStreams(socket: ChannelSocket, protocol: string, wanted: Wante
     closed: socket.closed,
     close: () => socket.close(),
   };
+  // Input on an output channel is discarded; unread, it would block the connection.
+  for (const stream of [streams.stdout, streams.stderr, streams.error]) stream?.resume();
   // An empty message says to the client that it is connected.
   (streams.stdout ?? streams.stderr ?? streams.error).write('');
   return streams;
@@ -99,6 +98,7 @@ async function spdyStreams(socket: Duplex, protocol: string, wanted: WantedStrea
   const found = (name: 'stdin' | 'stdout' | 'stderr') => (wanted[name] ? streams.get(name) : undefined);
   return {
     protocol,
+    tty: wanted.tty,
     stdin: found('stdin'),
     stdout: found('stdout'),
     stderr: found('stderr'),

@@ -1,9 +1,10 @@
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { Upgrade } from '@flotilla/http/server';
-import { type WebSocket, WebSocketServer } from 'ws';
-import { webSocketMessageBytesMax } from '../../limits.js';
+import { WebSocketServer } from 'ws';
+import { webSocketCloseTimeoutMs, webSocketMessageBytesMax } from '../../limits.js';
 import { HttpError } from '../http-error.js';
+import { type ChannelCodec, ChannelSocket } from './websocket/channels.js';
 
 export type UpgradeRequest = Upgrade;
 
@@ -49,13 +50,24 @@ export function acceptSpdy({ socket, head }: UpgradeRequest, protocol: string): 
 }
 
 /** @returns the connection, now speaking WebSocket @throws HttpError 400 when the handshake is not one */
-export function acceptWebSocket({ request, socket, head }: UpgradeRequest, protocol: string): Promise<WebSocket> {
-  const server = new WebSocketServer({ noServer: true, clientTracking: false, maxPayload: webSocketMessageBytesMax });
+export function acceptWebSocket(
+  { request, socket, head }: UpgradeRequest,
+  protocol: string,
+  codec: ChannelCodec,
+): Promise<ChannelSocket> {
+  // The type definitions lack `closeTimeout`, which a literal argument would be checked for.
+  const options = {
+    noServer: true,
+    clientTracking: false,
+    maxPayload: webSocketMessageBytesMax,
+    closeTimeout: webSocketCloseTimeoutMs,
+  };
+  const server = new WebSocketServer(options);
   // ws refuses protocols with a slash in their name: it gets to see none, and the answer is ours.
   request.headers['sec-websocket-protocol'] = undefined;
   if (protocol !== '') server.on('headers', (headers) => headers.push(`Sec-WebSocket-Protocol: ${protocol}`));
   return new Promise((resolve, reject) => {
     server.on('wsClientError', (error) => reject(new HttpError(400, error.message)));
-    server.handleUpgrade(request, socket, head, resolve);
+    server.handleUpgrade(request, socket, head, (webSocket) => resolve(new ChannelSocket(webSocket, socket, codec)));
   });
 }

@@ -5,6 +5,7 @@ import type { Koffi } from '@flotilla/process';
 // Linux constants, the same on x86, ARM and RISC-V.
 const [afUnix, sockStream, sockCloexec, msgCmsgCloexec, scmRights] = [1, 1, 0x8_0000, 0x4000_0000, 1];
 const [prSetChildSubreaper, tiocgwinsz, tiocswinsz, pollIn] = [36, 0x5413, 0x5414, 1];
+const pollHup = 0x10;
 const pollMs = 20;
 
 /** What an OCI runtime's console socket requires, and Node.js lacks. */
@@ -16,6 +17,8 @@ export interface SystemCalls {
   hasConnection(listener: number): boolean;
   /** Accepts a connection. @returns undefined if it closes without sending a descriptor */
   receiveDescriptor(listener: number): number | undefined;
+  /** Whether no process has the other side of this terminal master open. */
+  isHungUp(master: number): boolean;
   copyWindowSize(from: number, to: number): void;
   /** @returns the child's exit status; 128 + n for signal n */
   waitFor(pid: number): Promise<number>;
@@ -41,7 +44,7 @@ export function systemCalls(koffi: Koffi): SystemCalls {
     controlLength: 'size_t',
     flags: 'int',
   });
-  const poll = libc.func('int poll(pollfd *, ulong, int)');
+  const poll = libc.func('int poll(_Inout_ pollfd *, ulong, int)');
   const ioctl = libc.func('int ioctl(int, ulong, void *)');
   return {
     becomeSubreaper: () => call('int prctl(int, ulong)', prSetChildSubreaper, 1),
@@ -52,6 +55,10 @@ export function systemCalls(koffi: Koffi): SystemCalls {
       return socket;
     },
     hasConnection: (fd) => poll({ fd, events: pollIn, revents: 0 }, 1, pollMs) > 0,
+    isHungUp(fd) {
+      const polled = { fd, events: 0, revents: 0 };
+      return poll(polled, 1, 0) > 0 && (polled.revents & pollHup) !== 0;
+    },
     receiveDescriptor(listener) {
       const connection = call('int accept4(int, void *, void *, int)', listener, null, null, sockCloexec);
       const [data, control] = [Buffer.alloc(4_096), Buffer.alloc(koffi.sizeof(rights))];

@@ -43,4 +43,6 @@ rmSync(socketName, { force: true });
 if (runtime.exitCode !== 0) process.exit(runtime.exitCode ?? 1);
 const status = await system.waitFor(Number(readFileSync(pidFile, 'utf8')));
 await Promise.race([drained, setTimeout(lastOutputMs)]);
+// Without such a process the output is finite, and only a slow client delays its end.
+if (master !== undefined && system.isHungUp(master)) await drained;
 process.exit(status);

@@ -23,28 +23,45 @@ export const base64Channels: ChannelCodec = {
   },
 };
 
+/** A tunnel: every message belongs to channel 0, without a prefix. */
+export const singleChannel: ChannelCodec = {
+  encode: (_channel, data) => data,
+  decode: (data) => ({ channel: 0, data }),
+};
+
+export function codecOf(protocol: string): ChannelCodec {
+  return protocol.includes('base64') ? base64Channels : binaryChannels;
+}
+
 /** In `v5.channel.k8s.io`: `[255, n]` says that nothing more comes on channel n. */
 const closeChannel = 255;
 const normalClosure = 1000;
 
 /**
- * A WebSocket that carries several byte streams, as `channel.k8s.io` does. A channel that nobody reads holds up the whole connection.
+ * A WebSocket that carries several byte streams, as in `channel.k8s.io`. An unread channel blocks
+ * the whole connection. When the connection closes, each channel ends after its buffered input.
  */
 export class ChannelSocket {
-  /** Resolves when the connection has ended, however. */
+  /** Resolves when the connection has closed, for any reason. */
   readonly closed: Promise<void>;
   readonly #socket: WebSocket;
+  readonly #connection: Duplex;
   readonly #codec: ChannelCodec;
   readonly #channels = new Map<number, ChannelStream>();
+  /** The socket is paused while any channel's buffer is full. */
+  readonly #full = new Set<number>();
 
-  constructor(socket: WebSocket, codec: ChannelCodec) {
+  /** @param connection the stream below `socket` */
+  constructor(socket: WebSocket, connection: Duplex, codec: ChannelCodec) {
     this.#socket = socket;
+    this.#connection = connection;
     this.#codec = codec;
     socket.on('message', (message) => this.#receive(bytesOf(message)));
-    socket.on('error', () => socket.terminate());
+    // After a protocol error, ws sends a close frame with the reason and ends the connection.
+    socket.on('error', () => {});
     this.closed = new Promise((resolve) => {
       socket.once('close', () => {
-        for (const channel of this.#channels.values()) channel.destroy();
+        for (const channel of this.#channels.values()) channel.disconnect();
         resolve();
       });
     });
@@ -52,38 +69,52 @@ export class ChannelSocket {
 
   channel(number: number): Duplex {
     const stream = new ChannelStream({
-      send: (data, sent) => this.#socket.send(this.#codec.encode(number, data), (error) => sent(error)),
-      wanted: () => this.#socket.resume(),
+      send: (data, sent) => this.#socket.send(this.#codec.encode(number, data), () => sent()),
+      wanted: () => {
+        if (this.#full.delete(number) && this.#full.size === 0) this.#socket.resume();
+      },
     });
     this.#channels.set(number, stream);
     return stream;
   }
 
-  /** Closes once all that was written has gone out. */
+  /** Sends a close frame and FIN after all output, and keeps reading until the client closes. */
   close(): void {
     this.#socket.close(normalClosure);
+    this.#connection.end();
   }
 
   #receive(message: Buffer): void {
     const decoded = this.#codec.decode(message);
     if (decoded === undefined) return;
     const { channel, data } = decoded;
-    if (channel === closeChannel) this.#channels.get(data[0] ?? closeChannel)?.receiveEnd();
-    else if (data.length > 0 && this.#channels.get(channel)?.receive(data) === false) this.#socket.pause();
+    if (channel === closeChannel) {
+      this.#channels.get(data[0] ?? closeChannel)?.receiveEnd();
+    } else if (data.length > 0 && this.#channels.get(channel)?.receive(data) === false) {
+      this.#full.add(channel);
+      this.#socket.pause();
+    }
   }
 }
 
+interface ChannelTransport {
+  /** Reports no errors, because they would destroy unread input. `disconnect` follows them. */
+  send(data: Buffer, sent: () => void): void;
+  /** The channel accepts input again, or will never block it again. */
+  wanted(): void;
+}
+
 class ChannelStream extends Duplex {
-  readonly #parts: { send(data: Buffer, sent: (error?: Error | null) => void): void; wanted(): void };
+  readonly #transport: ChannelTransport;
   #ended = false;
 
-  constructor(parts: { send(data: Buffer, sent: (error?: Error | null) => void): void; wanted(): void }) {
+  constructor(transport: ChannelTransport) {
     super();
-    this.#parts = parts;
-    this.on('error', () => {}); // a channel of a connection that broke has ended, and its users see that
+    this.#transport = transport;
+    this.on('error', () => {}); // a write after the channel has closed
   }
 
-  /** @returns false when there should come no more for now */
+  /** @returns false when the buffer is full */
   receive(data: Buffer): boolean {
     return this.destroyed || this.#ended || this.push(data);
   }
@@ -92,18 +123,26 @@ class ChannelStream extends Duplex {
     if (this.destroyed || this.#ended) return;
     this.#ended = true;
     this.push(null);
+    this.#transport.wanted(); // `_read` is not called after the end
+  }
+
+  /** Closes the stream once its buffered input has been read. */
+  disconnect(): void {
+    this.receiveEnd();
+    if (this.readableLength === 0) this.destroy();
+    else this.once('end', () => this.destroy());
   }
 
   override _read(): void {
-    this.#parts.wanted();
+    this.#transport.wanted();
   }
 
-  override _write(data: Buffer, _encoding: BufferEncoding, done: (error?: Error | null) => void): void {
-    this.#parts.send(data, done);
+  override _write(data: Buffer, _encoding: BufferEncoding, done: () => void): void {
+    this.#transport.send(data, done);
   }
 
   override _destroy(error: Error | null, done: (error?: Error | null) => void): void {
-    this.#parts.wanted();
+    this.#transport.wanted();
     done(error);
   }
 }

@@ -1,0 +1,1 @@
+export { flushed, StreamCopy, tunnel, written } from './stream-copy.js';
