@@ -32,3 +32,6 @@ export const forwardServersMax = 15;
 export const customConfigWaitMs = 10_000;
 
 assert(upstreamAnswerMs < upstreamTotalMs, 'the query timeout must leave time for a second upstream server');
+
+/** Addresses times ports of one EndpointSlice. A larger one gets no SRV records: building them would stall all queries. */
+export const sliceTargetsMax = 100_000;

@@ -185,3 +185,17 @@ test('a stopping server fails its readiness probe, and responds until it has lef
   assert.deepEqual(records, ['192.0.2.1']);
   await running;
 });
+
+test('a Service or EndpointSlice that cannot be served gets a Warning event', async (context) => {
+  const { create, storage } = await setUp(context);
+  create('services', 'alias', { type: 'ExternalName', externalName: '192.0.2.1' });
+  storage.create(kinds.endpointSlices, 'default', {
+    metadata: { name: 'typo', labels: { 'kubernetes.io/service-name': 'typo' } },
+    addressType: 'IPv4',
+    ports: [{ port: 80_800 }],
+  });
+  const events = () =>
+    storage.list(kinds.events).map(({ involvedObject, type, reason }) => `${involvedObject.name} ${type} ${reason}`);
+  await eventually('both have an event', () => events().length === 2);
+  assert.deepEqual(events().sort(), ['alias Warning InvalidDNSRecord', 'typo Warning InvalidDNSRecord']);
+});

@@ -1,5 +1,7 @@
 import { isIPv6 } from 'node:net';
+import { resourceTypes } from '@flotilla/api';
 import { ApiClient, afterLeavingService, InformerFactory, loadKubeconfig } from '@flotilla/client';
+import { EventRecorder } from '@flotilla/controller-kit';
 import {
   booleanFlag,
   type DaemonContext,
@@ -13,7 +15,7 @@ import {
 } from '@flotilla/process';
 import { addressOf, isUnspecified } from './cluster/addresses.js';
 import { ClusterZone } from './cluster/cluster-zone.js';
-import { watchCluster } from './cluster/watch-cluster.js';
+import { reportProblems, watchCluster } from './cluster/watch-cluster.js';
 import { type Options, readConfig } from './config.js';
 import { CustomResolver } from './custom/custom-resolver.js';
 import type { Forward } from './custom/forward.js';
@@ -62,6 +64,7 @@ async function run(options: Options, context: DaemonContext): Promise<void> {
   const factory = new InformerFactory(client);
   const { domain, podMode } = config;
   const cluster = watchCluster(factory, { domain, endpointPodNames: options.endpointPodNames }, podMode, clock);
+  reportProblems(factory, new EventRecorder({ ...context, events: client.resource(resourceTypes.events), component: 'dns' }));
   const serverLabel = `dns://:${options.port}`;
   const { upstream, forwarder, openUpstream } = upstreamOf(options, serverLabel, context);
   const zone = new ClusterZone({

@@ -1,4 +1,5 @@
 import { isIPv4, isIPv6 } from 'node:net';
+import { parseIp } from '@flotilla/base';
 import { labelsOf, type Name } from '../wire/name.js';
 
 /** An address as it travels, one character a byte: 4 of them, or 16. However it was written, it is the same string. */
@@ -13,6 +14,11 @@ export function addressOf(text: string): Address | undefined {
   const last = tail === undefined ? [] : groupsOf(tail);
   const zeros = Array<number>(16 - first.length - last.length).fill(0);
   return String.fromCharCode(...first, ...zeros, ...last);
+}
+
+/** Reads an address in an API object, which may have leading zeros or be IPv4-mapped. */
+export function objectAddress(text: string): Address | undefined {
+  return addressOf(parseIp(text) ?? '');
 }
 
 /** Whether it stands for all addresses of a host. */

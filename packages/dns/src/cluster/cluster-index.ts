@@ -1,6 +1,6 @@
 import type { EndpointSlice, Namespace, Persisted, Service } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
-import type { Name } from '../wire/name.js';
+import { type Name, nameBytesMax } from '../wire/name.js';
 import type { Address } from './addresses.js';
 import type { Host, RecordSet } from './record-set.js';
 import {
@@ -12,9 +12,8 @@ import {
   type ServiceRecords,
   serviceName,
   serviceRecords,
+  sliceService,
 } from './service-records.js';
-
-const serviceNameLabel = 'kubernetes.io/service-name';
 
 /** A Service, its slices, and the records of both, made when somebody first asks after a change. */
 interface Entry {
@@ -31,8 +30,8 @@ export class ClusterIndex {
   /** By `<namespace>/<name>`. */
   readonly #services = new Map<string, Entry>();
   /** Names by address, and by whom they come from: a slice may be replaced without a look at the others. */
-  readonly #serviceNames = new Map<Address, Map<string, readonly Name[]>>();
-  readonly #endpointNames = new Map<Address, Map<string, readonly Name[]>>();
+  readonly #serviceNames = new Map<Address, Map<string, Set<Name>>>();
+  readonly #endpointNames = new Map<Address, Map<string, Set<Name>>>();
   readonly #clock: Clock;
   #changedAtMs: number;
 
@@ -68,7 +67,7 @@ export class ClusterIndex {
   /** The Service whose cluster IP this is, else every endpoint that has the address. */
   namesOf(address: Address): readonly Name[] {
     const names = this.#serviceNames.get(address) ?? this.#endpointNames.get(address);
-    return names === undefined ? [] : [...new Set([...names.values()].flat())];
+    return names === undefined ? [] : [...new Set([...names.values()].flatMap((some) => [...some]))];
   }
 
   setNamespace({ metadata }: Persisted<Namespace>): void {
@@ -87,6 +86,7 @@ export class ClusterIndex {
     entry.own = undefined;
     entry.endpoints = undefined;
     const name = serviceName(service.metadata.namespace, service.metadata.name, this.#naming.domain);
+    if (name.length > nameBytesMax) return;
     for (const address of clusterAddresses(service)) addName(this.#serviceNames, address, key, name);
   }
 
@@ -101,7 +101,7 @@ export class ClusterIndex {
   /** @param before what it replaces */
   setSlice(slice: Persisted<EndpointSlice>, before?: Persisted<EndpointSlice>): void {
     if (before !== undefined) this.deleteSlice(before);
-    const service = slice.metadata.labels?.[serviceNameLabel];
+    const service = sliceService(slice);
     if (service === undefined || slice.addressType === 'FQDN') return;
     const entry = this.#entry(keyOf(slice.metadata.namespace, service));
     entry.slices.set(slice.metadata.name, slice);
@@ -111,7 +111,7 @@ export class ClusterIndex {
   }
 
   deleteSlice(slice: Persisted<EndpointSlice>): void {
-    const service = slice.metadata.labels?.[serviceNameLabel];
+    const service = sliceService(slice);
     if (service === undefined) return;
     const key = keyOf(slice.metadata.namespace, service);
     const entry = this.#entry(key);
@@ -154,12 +154,12 @@ function keyOf(namespace: string | undefined, name: string): string {
   return `${namespace ?? ''}/${name}`;
 }
 
-function addName(names: Map<Address, Map<string, readonly Name[]>>, address: Address, from: string, name: Name): void {
-  const sources = names.get(address) ?? new Map<string, readonly Name[]>();
-  names.set(address, sources.set(from, [...(sources.get(from) ?? []), name]));
+function addName(names: Map<Address, Map<string, Set<Name>>>, address: Address, from: string, name: Name): void {
+  const sources = names.get(address) ?? new Map<string, Set<Name>>();
+  names.set(address, sources.set(from, (sources.get(from) ?? new Set<Name>()).add(name)));
 }
 
-function deleteNames(names: Map<Address, Map<string, readonly Name[]>>, address: Address, from: string): void {
+function deleteNames(names: Map<Address, Map<string, Set<Name>>>, address: Address, from: string): void {
   const sources = names.get(address);
   sources?.delete(from);
   if (sources?.size === 0) names.delete(address);

@@ -118,6 +118,7 @@ const questions: readonly (readonly [name: string, type: Type, lines: Lines | un
       'additional web.default.svc.cluster.local 30 AAAA fd00::7',
     ],
   ],
+  ['dns.udp.web.default.svc.cluster.local', 'a', ['NOERROR', 'dns.udp.web.default.svc.cluster.local 30 A 10.96.0.7']],
   ['_http._udp.web.default.svc.cluster.local', 'srv', none],
   ['_tcp.web.default.svc.cluster.local', 'srv', none],
   ['10-244-1-1.web.default.svc.cluster.local', 'a', ['NOERROR', '10-244-1-1.web.default.svc.cluster.local 30 A 10.244.1.1']],

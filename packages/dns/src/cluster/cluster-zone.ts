@@ -62,6 +62,11 @@ export class ClusterZone {
     if (namespace === undefined) return noRecords;
     if (service === undefined) return index.hasNamespace(namespace) ? noRecords : undefined;
     if (kind === 'pod') return labels.length === 3 ? this.#pod(namespace, service) : undefined;
+    // CoreDNS accepts the port and protocol of an SRV name without their underscores too.
+    if (labels.length === 5) {
+      const [port = '', protocol = ''] = labels.map((label) => labelOf(label.startsWith('_') ? label : `_${label}`));
+      return index.find(namespace, service, port + protocol);
+    }
     const parentBytes = `.${service}.${namespace}.${kind}`.length + domain.length;
     return index.find(namespace, service, name.slice(0, -parentBytes));
   }

@@ -1,7 +1,9 @@
 import type { EndpointSlice, Service } from '@flotilla/api';
+import { parsePort } from '@flotilla/base';
+import { sliceTargetsMax } from '../limits.js';
 import { recordType } from '../wire/message.js';
-import { isLabel, labelOf, lowerCase, type Name, parseName } from '../wire/name.js';
-import { type Address, addressOf } from './addresses.js';
+import { isLabel, labelOf, lowerCase, type Name, nameBytesMax, parseName } from '../wire/name.js';
+import { type Address, addressOf, objectAddress } from './addresses.js';
 import { type Host, type RecordSet, singleRecord, type Target, targetRecords } from './record-set.js';
 
 /**
@@ -9,6 +11,8 @@ import { type Host, type RecordSet, singleRecord, type Target, targetRecords } f
  * `\x05_http\x04_tcp` (a port).
  */
 export type ServiceRecords = ReadonlyMap<string, RecordSet>;
+
+export const serviceNameLabel = 'kubernetes.io/service-name';
 
 export interface Naming {
   /** The cluster's domain, in lower case. */
@@ -30,7 +34,7 @@ export function isHeadless({ spec }: Service): boolean {
 
 /** None of a headless Service. */
 export function clusterAddresses({ spec }: Service): Address[] {
-  return (spec?.clusterIPs ?? [spec?.clusterIP ?? '']).map(addressOf).filter((address) => address !== undefined);
+  return (spec?.clusterIPs ?? [spec?.clusterIP ?? '']).map(objectAddress).filter((address) => address !== undefined);
 }
 
 /** `<service>.<namespace>.svc.<domain>` */
@@ -64,8 +68,19 @@ function externalRecords(externalName: string): ServiceRecords {
   return new Map(cname === undefined ? [] : [['', singleRecord(recordType.cname, cname)]]);
 }
 
+export function isTooLarge({ endpoints, ports }: EndpointSlice): boolean {
+  const addresses = (endpoints ?? []).reduce((sum, endpoint) => sum + endpoint.addresses.length, 0);
+  return addresses * (ports?.length ?? 0) > sliceTargetsMax;
+}
+
+/** The Service that a slice belongs to. The label may have any value; undefined if no Service can have that name. */
+export function sliceService({ metadata }: EndpointSlice): string | undefined {
+  const name = metadata.labels?.[serviceNameLabel];
+  return name !== undefined && /^[a-z0-9-]{1,63}$/.test(name) ? name : undefined;
+}
+
 function endpointTargets(slice: EndpointSlice, service: Name, naming: Naming): Target[] {
-  const ports = slice.ports ?? [];
+  const ports = isTooLarge(slice) ? [] : (slice.ports ?? []);
   return readyEndpoints(slice, service, naming).flatMap((host) => portTargets(host, ports.length === 0 ? [{}] : ports));
 }
 
@@ -75,8 +90,9 @@ export function readyEndpoints({ endpoints }: EndpointSlice, service: Name, { en
   return ready.flatMap(({ addresses, hostname, targetRef }) => {
     const pod = endpointPodNames && isLabel(targetRef?.name ?? '') ? targetRef?.name : undefined;
     return addresses.flatMap((text) => {
-      const address = addressOf(text);
-      return address === undefined ? [] : [{ name: labelOf(hostname || pod || dashed(text)) + service, address }];
+      const address = objectAddress(text);
+      const name = labelOf(hostname || pod || dashed(text)) + service;
+      return address === undefined || name.length > nameBytesMax ? [] : [{ name, address }];
     });
   });
 }
@@ -88,7 +104,7 @@ function dashed(address: string): string {
 function portTargets(host: Host, ports: readonly Port[]): Target[] {
   return ports.map(({ name = '', protocol = 'TCP', port }) => ({
     ...host,
-    port,
+    port: parsePort(port),
     portName: name !== '' && isLabel(`_${name}`) ? lowerCase(labelOf(`_${name}`) + labelOf(`_${protocol}`)) : undefined,
   }));
 }

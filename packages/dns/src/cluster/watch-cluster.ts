@@ -1,8 +1,10 @@
-import { type Pod, resourceTypes } from '@flotilla/api';
+import { type KubernetesObject, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
-import type { InformerFactory } from '@flotilla/client';
-import { type Address, addressOf } from './addresses.js';
+import type { Informer, InformerFactory } from '@flotilla/client';
+import type { EventRecorder } from '@flotilla/controller-kit';
+import { type Address, objectAddress } from './addresses.js';
 import { ClusterIndex } from './cluster-index.js';
+import { serviceProblem, sliceProblem } from './object-problems.js';
 import type { Naming } from './service-records.js';
 
 export const podModes = ['insecure', 'verified', 'disabled'] as const;
@@ -45,6 +47,20 @@ export function watchCluster(factory: InformerFactory, naming: Naming, podMode: 
   };
 }
 
+/** Emits a Warning event for each Service and EndpointSlice that cannot be served as written. */
+export function reportProblems(factory: InformerFactory, recorder: Pick<EventRecorder, 'warning'>): void {
+  const watch = <T extends KubernetesObject>(informer: Informer<T>, problemOf: (object: T) => string | undefined) => {
+    const check = (object: Persisted<T>, before?: Persisted<T>) => {
+      const problem = problemOf(object);
+      if (problem === undefined || (before?.metadata.uid === object.metadata.uid && problemOf(before) === problem)) return;
+      recorder.warning(object, 'InvalidDNSRecord', problem);
+    };
+    informer.addHandler({ added: (object) => check(object), updated: (before, object) => check(object, before) });
+  };
+  watch(factory.informer(resourceTypes.services), serviceProblem);
+  watch(factory.informer(resourceTypes.endpointSlices), sliceProblem);
+}
+
 function watchPods(factory: InformerFactory) {
   const pods = factory.informer(resourceTypes.pods);
   pods.addIndex('address', podAddresses);
@@ -59,5 +75,5 @@ function watchPods(factory: InformerFactory) {
 /** None of a pod that ends: its address may soon be another's. */
 function podAddresses({ metadata, status }: Pod): string[] {
   if (metadata.deletionTimestamp !== undefined) return [];
-  return (status?.podIPs ?? []).map(({ ip }) => `${metadata.namespace}/${addressOf(ip)}`);
+  return (status?.podIPs ?? []).map(({ ip }) => `${metadata.namespace}/${objectAddress(ip)}`);
 }

@@ -41,7 +41,7 @@ export class Resolver {
       const question = { ...query.question, name: alias.data };
       const inCluster = zone.answer(question);
       const next = inCluster ?? (await aliases.ask({ ...query, question }));
-      answers.push(...next.answers);
+      for (const record of next.answers) answers.push(record); // a headless Service may have too many to spread
       // Upstream servers follow aliases themselves. Their word for what they say is not one for the cluster's alias.
       if (inCluster === undefined || next.answers.length === 0) {
         return { answer: { ...next, answers, authenticData: false }, local: true };

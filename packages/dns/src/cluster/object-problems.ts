@@ -1,0 +1,28 @@
+import type { EndpointSlice, Service } from '@flotilla/api';
+import { parsePort } from '@flotilla/base';
+import { sliceTargetsMax } from '../limits.js';
+import { parseName } from '../wire/name.js';
+import { addressOf } from './addresses.js';
+import { isTooLarge, serviceNameLabel, sliceService } from './service-records.js';
+
+/** Why a Service has no records, although the API accepted it. */
+export function serviceProblem({ spec }: Service): string | undefined {
+  if (spec?.type !== 'ExternalName') return undefined;
+  const { externalName = '' } = spec;
+  if (addressOf(externalName) !== undefined)
+    return 'the Service has no DNS record: externalName is an IP address; use a headless Service with an EndpointSlice';
+  if (parseName(externalName) === undefined)
+    return 'the Service has no DNS record: each label of externalName must have at most 63 characters';
+  return undefined;
+}
+
+/** Why an EndpointSlice lacks records, although the API accepted it. */
+export function sliceProblem(slice: EndpointSlice): string | undefined {
+  if (slice.metadata.labels?.[serviceNameLabel] === undefined) return undefined;
+  if (sliceService(slice) === undefined) return `the endpoints have no DNS records: ${serviceNameLabel} is not a Service name`;
+  if (slice.addressType === 'FQDN') return 'FQDN endpoints have no DNS records; use an ExternalName Service';
+  if (isTooLarge(slice))
+    return `the endpoints have no SRV records: addresses times ports exceed ${sliceTargetsMax}; split the slice`;
+  const port = slice.ports?.find((one) => one.port !== undefined && parsePort(one.port) === undefined)?.port;
+  return port === undefined ? undefined : `port ${port} has no SRV record: it must be between 1 and 65535`;
+}
