@@ -73,7 +73,7 @@ export class IngressReporter {
     ];
     const ofBackends = all
       .map((backend) => backend && backends.find(namespace, backend))
-      .filter((found) => typeof found === 'string');
+      .flatMap((found) => (typeof found === 'string' ? found : (found?.problem ?? [])));
     const ofSecrets = (spec.tls ?? []).flatMap(({ secretName }) =>
       secretName === undefined ? [] : (certificates.problemOf(`${namespace}/${secretName}`) ?? []),
     );

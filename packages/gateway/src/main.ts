@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { resourceTypes } from '@flotilla/api';
+import { type EndpointSlice, resourceTypes } from '@flotilla/api';
 import { ApiClient, afterLeavingService, InformerFactory, loadKubeconfig } from '@flotilla/client';
 import { EventRecorder } from '@flotilla/controller-kit';
 import {
@@ -22,7 +22,7 @@ import { controllerName } from './gateway-api/plan.js';
 import { StatusReporter } from './gateway-api/status-reporter.js';
 import { IngressReporter } from './ingress-reporter.js';
 import { reportDelayMs, settleMs } from './limits.js';
-import { Backends } from './routing/backends.js';
+import { Backends, hasInvalidPort } from './routing/backends.js';
 import { Router } from './routing/router.js';
 import type { Owner } from './routing/rule.js';
 import { startServers } from './servers.js';
@@ -70,7 +70,8 @@ export const daemon = defineDaemon<Options>({
     const classes = factory.informer(resourceTypes.ingressClasses);
     const secrets = factory.informer(resourceTypes.secrets, { fieldSelector: 'type=kubernetes.io/tls' });
     const services = factory.informer(resourceTypes.services);
-    const backends = new Backends(services, factory.informer(resourceTypes.endpointSlices));
+    const slices = factory.informer(resourceTypes.endpointSlices);
+    const backends = new Backends(services, slices);
     const certificates = new Certificates((key) => secrets.get(key));
     const reload = new Debouncer(clock, settleMs, async () => {
       if (!ingresses.hasSynced || !classes.hasSynced || !secrets.hasSynced) return;
@@ -100,6 +101,7 @@ export const daemon = defineDaemon<Options>({
       clock,
       log,
       backends,
+      recorder,
       kinds: gatewayKinds,
       addresses: options.publishAddresses,
     });
@@ -111,6 +113,8 @@ export const daemon = defineDaemon<Options>({
     for (const informer of [ingresses, classes, secrets])
       informer.addHandler({ added: reload.request, updated: reload.request, deleted: reload.request });
     services.addHandler({ added: report.request, updated: report.request, deleted: report.request });
+    const onSlice = (slice: EndpointSlice) => hasInvalidPort(slice) && report.request();
+    slices.addHandler({ added: onSlice, updated: (_before, slice) => onSlice(slice) });
 
     const requests = new Counter({
       ...{

@@ -10,4 +10,6 @@ export interface Backend {
   readonly isHttp2: boolean;
   /** An ExternalName Service, whose target may be outside the cluster. */
   readonly isExternal: boolean;
+  /** Why some endpoints are skipped. */
+  readonly problem?: string;
 }

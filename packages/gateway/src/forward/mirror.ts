@@ -23,7 +23,13 @@ export class Mirrors {
   copy({ request, url, change }: Copied, endpoints: readonly Endpoint[]): void {
     const [endpoint] = this.#roundRobin.order(endpoints);
     if (endpoint === undefined || this.#underWay >= mirrorsMax) return;
-    const send = (body: Buffer) => this.#send(endpoint, { request, url, change }, body);
+    const send = (body: Buffer) => {
+      try {
+        this.#send(endpoint, { request, url, change }, body);
+      } catch {
+        // Node.js rejected a header or the path. Like every failure of a mirror, this must not affect the request.
+      }
+    };
     if (!hasBody(request)) {
       send(Buffer.alloc(0));
       return;
@@ -49,8 +55,8 @@ export class Mirrors {
       ...headerObject(requestHeaders(request, change)),
       ...(body.length > 0 && { 'content-length': body.length }),
     };
-    this.#underWay++;
     const copy = ask({ host, port, method, path: url ?? request.url, headers, agent: this.#agent, timeout: idleTimeoutMs });
+    this.#underWay++;
     copy.once('timeout', () => copy.destroy());
     copy.once('close', () => this.#underWay--);
     copy.on('error', () => {});

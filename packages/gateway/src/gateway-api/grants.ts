@@ -12,7 +12,7 @@ export class Grants {
   readonly #byNamespace = new Map<string, Persisted<ReferenceGrant>[]>();
 
   constructor(grants: readonly Persisted<ReferenceGrant>[]) {
-    for (const grant of grants) {
+    for (const grant of grants.filter(isWellFormed)) {
       const { namespace = '' } = grant.metadata;
       const others = this.#byNamespace.get(namespace);
       if (others === undefined) this.#byNamespace.set(namespace, [grant]);
@@ -29,4 +29,11 @@ export class Grants {
         ) && (spec.to ?? []).some(({ group, kind, name = to.name }) => group === '' && kind === to.kind && name === to.name),
     );
   }
+}
+
+/** A malformed grant allows nothing, and does not affect the others of its namespace. */
+export function isWellFormed({ spec }: Persisted<ReferenceGrant>): boolean {
+  return [spec?.from, spec?.to].every(
+    (list) => Array.isArray(list) && list.every((one) => typeof one === 'object' && one !== null),
+  );
 }

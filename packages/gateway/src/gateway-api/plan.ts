@@ -1,11 +1,12 @@
 import type { Persisted } from '@flotilla/api';
+import { errorMessage } from '@flotilla/base';
 import { joinKey, keyOf } from '@flotilla/client';
 import type { CompilePattern } from '../routing/patterns.js';
 import type { Rule } from '../routing/rule.js';
 import type { CertificateClaim } from '../tls/certificates.js';
 import { type Attached, attach, type LabelsOf } from './attachment.js';
 import { type CompiledRoute, compileRoute } from './compile-route.js';
-import { Grants } from './grants.js';
+import { Grants, isWellFormed } from './grants.js';
 import { type JudgedListener, judgeListeners } from './listeners.js';
 import { classVerdict } from './rejections.js';
 import { routeRules } from './route-rules.js';
@@ -43,9 +44,11 @@ export interface Plan {
   readonly classes: readonly Persisted<GatewayClass>[];
   readonly gateways: readonly PlannedGateway[];
   readonly routes: readonly PlannedRoute[];
+  /** Objects that are not served because they do not have the shape of their kind, and the error of each. */
+  readonly malformed: ReadonlyMap<Persisted, string>;
 }
 
-export const noPlan: Plan = { rules: [], certificates: [], classes: [], gateways: [], routes: [] };
+export const noPlan: Plan = { rules: [], certificates: [], classes: [], gateways: [], routes: [], malformed: new Map() };
 
 export interface PlanDeps {
   readonly labelsOf: LabelsOf;
@@ -56,18 +59,33 @@ export interface PlanDeps {
 /** Pure: the same objects make the same plan. */
 export function planGateways(objects: GatewayObjects, deps: PlanDeps): Plan {
   const planner = new Planner(new Grants(objects.grants), deps);
-  const classes = objects.classes.filter(({ spec }) => spec.controllerName === controllerName);
+  const classes = objects.classes.filter(({ spec }) => spec?.controllerName === controllerName);
   const accepted = new Set(classes.filter((one) => classVerdict(one).isTrue).map(({ metadata }) => metadata.name));
+  const malformed = new Map<Persisted, string>();
+  for (const grant of objects.grants) if (!isWellFormed(grant)) malformed.set(grant, 'from and to must be lists of objects');
+  // A CRD other than the Gateway API's own may accept anything.
+  const attempt = (object: Persisted, lists: readonly unknown[], add: () => void) => {
+    try {
+      if (!lists.every((one) => one === undefined || Array.isArray(one))) throw new TypeError('a list field has another type');
+      add();
+    } catch (error) {
+      malformed.set(object, errorMessage(error));
+    }
+  };
   for (const gateway of objects.gateways)
-    if (areLists(gateway.spec?.listeners) && accepted.has(gateway.spec.gatewayClassName ?? '')) planner.addGateway(gateway);
-  for (const route of objects.routes) if (areLists(route.spec?.parentRefs, route.spec?.hostnames)) planner.addRoute(route);
+    if (accepted.has(gateway.spec?.gatewayClassName ?? ''))
+      attempt(gateway, [gateway.spec.listeners], () => planner.addGateway(gateway));
+  for (const route of objects.routes)
+    attempt(route, [route.spec?.parentRefs, route.spec?.hostnames], () => planner.addRoute(route));
   const gateways = [...planner.gateways.values()];
-  return { rules: planner.rules, certificates: gateways.flatMap(certificatesOf), classes, gateways, routes: planner.routes };
-}
-
-/** Definitions that are not the Gateway API's own may let in objects that say nothing of the kind. */
-function areLists(...members: readonly unknown[]): boolean {
-  return members.every((one) => one === undefined || Array.isArray(one));
+  return {
+    rules: planner.rules,
+    certificates: gateways.flatMap(certificatesOf),
+    classes,
+    gateways,
+    routes: planner.routes,
+    malformed,
+  };
 }
 
 class Planner {

@@ -12,11 +12,7 @@ const expression = 'RegularExpression';
 
 /** Whether serving the route takes regular expressions. */
 export function hasPatterns({ spec }: HTTPRoute): boolean {
-  return (spec.rules ?? []).some(({ matches = [] }) =>
-    matches.some(({ path, headers = [], queryParams = [] }) =>
-      [path, ...headers, ...queryParams].some((one) => one?.type === expression),
-    ),
-  );
+  return JSON.stringify(spec ?? {}).includes(`"${expression}"`); // works for a malformed route too
 }
 
 /** @throws RouteProblem */

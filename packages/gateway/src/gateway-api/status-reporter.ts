@@ -1,8 +1,8 @@
 import { isIP } from 'node:net';
 import { equalJson, hasReason, type KubernetesObject, type Persisted } from '@flotilla/api';
-import type { Clock, Logger } from '@flotilla/base';
+import { type Clock, errorMessage, type Logger } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
-import { timestamp } from '@flotilla/controller-kit';
+import { type EventRecorder, timestamp } from '@flotilla/controller-kit';
 import type { Backends } from '../routing/backends.js';
 import { withVerdicts } from './conditions.js';
 import { gatewayConditions } from './gateway-conditions.js';
@@ -17,6 +17,7 @@ export interface StatusReporterDeps {
   readonly client: ApiClient;
   readonly clock: Clock;
   readonly log: Logger;
+  readonly recorder: Pick<EventRecorder, 'warning'>;
   readonly backends: Pick<Backends, 'find'>;
   readonly kinds: Pick<GatewayKinds, 'classes' | 'gateways' | 'routes'>;
   /** Where all Gateways are reached. */
@@ -26,19 +27,27 @@ export interface StatusReporterDeps {
 /** Writes into the Gateway API's objects what became of them, if they do not say so already. */
 export class StatusReporter {
   readonly #deps: StatusReporterDeps;
+  readonly #warned = new WeakSet<Persisted>();
 
   constructor(deps: StatusReporterDeps) {
     this.#deps = deps;
   }
 
   /** Never rejects. */
-  async report({ classes, gateways, routes }: Plan, signal: AbortSignal): Promise<void> {
+  async report({ classes, gateways, routes, malformed }: Plan, signal: AbortSignal): Promise<void> {
     const { clock, kinds } = this.#deps;
     const now = timestamp(clock.wallMs());
+    for (const [object, cause] of malformed) this.#warn(object, `the object is malformed and is not served: ${cause}`);
     for (const one of classes) await this.#write(kinds.classes, one, (latest) => classStatus(latest, now), signal);
     for (const one of gateways)
       await this.#write(kinds.gateways, one.gateway, (latest) => this.#gatewayStatus(one, latest, now), signal);
     for (const one of routes) await this.#write(kinds.routes, one.route, (latest) => this.#routeStatus(one, latest, now), signal);
+  }
+
+  /** Once for each version of an object. */
+  #warn(object: Persisted, message: string): void {
+    if (!this.#warned.has(object)) this.#deps.recorder.warning(object, 'Malformed', message);
+    this.#warned.add(object);
   }
 
   #gatewayStatus({ gateway, listeners, attachedRoutes }: PlannedGateway, latest: Gateway, now: string): GatewayStatus {
@@ -81,7 +90,12 @@ export class StatusReporter {
     const latest = latestOf(planned);
     if (signal.aborted || type === undefined || latest === undefined) return;
     if (latest.metadata.generation !== planned.metadata.generation) return;
-    const status = statusOf(latest);
+    let status: T['status'];
+    try {
+      status = statusOf(latest);
+    } catch (error) {
+      return this.#warn(latest, `the object is malformed, so its status cannot be updated: ${errorMessage(error)}`);
+    }
     if (equalJson(latest.status, status)) return;
     try {
       await this.#deps.client.resource(type).updateStatus({ ...latest, status }, { signal });

@@ -1,4 +1,5 @@
 import type { EndpointSlice, IngressBackend, IngressServiceBackend, Persisted, Service } from '@flotilla/api';
+import { parsePort } from '@flotilla/base';
 import type { Informer } from '@flotilla/client';
 import { joinKey } from '@flotilla/client';
 import type { Backend, Endpoint } from '../forward/backend.js';
@@ -41,14 +42,26 @@ export class Backends {
     const found = this.#services.get(key);
     if (found === undefined) return `service "${key}" not found`;
     const { name, number } = service.port ?? {};
-    const port = found.spec.ports?.find((one) => (name === undefined ? one.port === number : one.name === name));
+    const named = found.spec.ports?.filter((one) => (name === undefined ? one.port === number : one.name === name)) ?? [];
+    const port = named.find(({ protocol = 'TCP' }) => protocol === 'TCP') ?? named[0];
     if (port === undefined) return `service "${key}" has no port ${name === undefined ? number : JSON.stringify(name)}`;
     if (found.spec.type === 'ExternalName' && isNameOf(found.spec.externalName, key)) return `service "${key}" points at itself`;
     if (found.spec.type === 'ExternalName')
       return { endpoints: [{ host: found.spec.externalName ?? '', port: port.port }], isHttp2: false, isExternal: true };
-    const endpoints = this.#slices.byIndex(serviceIndex, key).flatMap((slice) => endpointsOf(slice, port.name ?? ''));
-    return { endpoints, isHttp2: http2Protocols.includes(port.appProtocol ?? ''), isExternal: false };
+    const slices = this.#slices.byIndex(serviceIndex, key);
+    const endpoints = slices.flatMap((slice) => endpointsOf(slice, port.name ?? ''));
+    const invalid = slices.find(hasInvalidPort)?.metadata.name;
+    return {
+      endpoints,
+      isHttp2: http2Protocols.includes(port.appProtocol ?? ''),
+      isExternal: false,
+      ...(invalid !== undefined && { problem: `EndpointSlice "${invalid}" has a port that is not between 1 and 65535` }),
+    };
   }
+}
+
+export function hasInvalidPort({ ports }: EndpointSlice): boolean {
+  return (ports ?? []).some(({ port }) => port !== undefined && parsePort(port) === undefined);
 }
 
 /** Whether a name is the one that cluster DNS has for a Service, whatever the cluster's domain. */
@@ -59,9 +72,9 @@ function isNameOf(name = '', key: string): boolean {
 
 /** Ready ones; a pod that ends is not ready any more, and goes on answering what it has. */
 function endpointsOf({ ports, endpoints }: Persisted<EndpointSlice>, portName: string): readonly Endpoint[] {
-  const port = ports?.find(({ name = '' }) => name === portName)?.port;
+  const port = parsePort(ports?.find(({ name = '' }) => name === portName)?.port);
   if (port === undefined) return [];
-  return endpoints.flatMap(({ addresses, conditions }) => {
+  return (endpoints ?? []).flatMap(({ addresses, conditions }) => {
     const [host] = addresses;
     return host === undefined || conditions?.ready === false ? [] : [{ host, port }];
   });

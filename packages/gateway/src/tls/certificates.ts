@@ -16,7 +16,7 @@ export interface CertificateClaim {
   readonly host: string;
   /** `namespace/name` of the Secret. */
   readonly secret: string;
-  /** See `Owner`: of two claims to a host, the older one counts. */
+  /** See `Owner`: of two claims to a host, the older one with a valid certificate counts. */
   readonly age: string;
 }
 
@@ -33,26 +33,30 @@ export class Certificates {
   readonly #secret: (key: string) => Persisted<Secret> | undefined;
   /** By `namespace/name` of the Secret. */
   readonly #made = new Map<string, Made>();
-  #hosts: ReadonlyMap<string, string> = new Map();
+  /** The Secrets claimed for each host, oldest claim first. */
+  #hosts: ReadonlyMap<string, ReadonlySet<string>> = new Map();
 
   constructor(secret: (key: string) => Persisted<Secret> | undefined) {
     this.#secret = secret;
   }
 
   update(claims: readonly CertificateClaim[]): void {
-    const hosts = new Map<string, string>();
+    const hosts = new Map<string, Set<string>>();
     for (const { host, secret } of [...claims].sort((a, b) => compareText(a.age, b.age)))
-      if (!hosts.has(host)) hosts.set(host, secret);
+      hosts.set(host, (hosts.get(host) ?? new Set<string>()).add(secret));
     this.#hosts = hosts;
-    const used = new Set(hosts.values());
+    const used = new Set(claims.map(({ secret }) => secret));
     for (const key of this.#made.keys()) if (!used.has(key)) this.#made.delete(key);
   }
 
   /** @param host as TLS names it; '' when it does not @returns undefined when no good certificate is there for the host */
   find(host: string): SecureContext | undefined {
-    const key = this.#keyFor(host.toLowerCase());
-    const secret = key === undefined ? undefined : this.#secret(key);
-    return key === undefined || secret === undefined ? undefined : this.#make(key, secret).context;
+    for (const key of this.#keysFor(host.toLowerCase())) {
+      const secret = this.#secret(key);
+      const context = secret && this.#make(key, secret).context;
+      if (context !== undefined) return context;
+    }
+    return undefined;
   }
 
   /** What is wrong with a Secret; undefined: nothing. */
@@ -63,12 +67,12 @@ export class Certificates {
     return problem === undefined ? undefined : `secret "${key}" has no valid certificate and key: ${problem}`;
   }
 
-  /** The host's own, then that of the narrowest wildcard. */
-  #keyFor(host: string): string | undefined {
-    let key = this.#hosts.get(host);
-    for (let dot = host.indexOf('.'); key === undefined && dot >= 0; dot = host.indexOf('.', dot + 1))
-      key = this.#hosts.get(`*${host.slice(dot)}`);
-    return key ?? this.#hosts.get('');
+  /** The host's own, then those of wildcards from the narrowest on, then those without a host. */
+  *#keysFor(host: string): Iterable<string> {
+    yield* this.#hosts.get(host) ?? [];
+    for (let dot = host.indexOf('.'); dot >= 0; dot = host.indexOf('.', dot + 1))
+      yield* this.#hosts.get(`*${host.slice(dot)}`) ?? [];
+    yield* this.#hosts.get('') ?? [];
   }
 
   /** Once for each version of a Secret. */
@@ -85,6 +89,8 @@ export class Certificates {
 /** The problem is what OpenSSL says. */
 function contextOrProblem({ data = {} }: Secret): Omit<Made, 'version'> {
   const read = (name: string) => Buffer.from(data[name] ?? '', 'base64');
+  // OpenSSL accepts empty values, and then fails every handshake.
+  if (read('tls.crt').length === 0 || read('tls.key').length === 0) return { problem: 'tls.crt or tls.key is empty' };
   try {
     return { context: createSecureContext({ cert: read('tls.crt'), key: read('tls.key') }) };
   } catch (error) {
