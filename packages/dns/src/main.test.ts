@@ -144,6 +144,10 @@ test('an API server takes the manifest', async (context) => {
     const { metadata } = storage.create(definition!, object.metadata.namespace ?? '', object);
     assert.equal(metadata.name, object.metadata.name);
   }
+  const events = storage
+    .find(kinds.clusterRoles, '', 'flotilla:dns')
+    ?.rules?.find(({ resources }) => resources?.includes('events'));
+  assert.deepEqual(events?.verbs, ['create', 'patch'], 'it may emit events in every namespace');
   const [slice] = storage.list(kinds.endpointSlices, 'kube-system') as EndpointSlice[];
   assert.deepEqual(
     slice?.ports?.map(({ port: number }) => number),
