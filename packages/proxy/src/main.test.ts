@@ -59,12 +59,23 @@ test('connections outlive the proxy, and --cleanup takes away all that is ours a
     node('node-1', addresses.host, '10.244.1.0/24'),
     node('node-3', addresses.outside, '10.244.3.0/24'),
     node('behind-a-router', '198.51.100.4', '10.244.4.0/24'),
-    ['services', 'default', { metadata: { name: 'web' }, spec: { clusterIP: service, ports: [{ port: 80 }] } }],
+    // The headless label excludes only slices, and the proxy name label only Services.
+    [
+      'services',
+      'default',
+      {
+        metadata: { name: 'web', labels: { 'service.kubernetes.io/headless': '' } },
+        spec: { clusterIP: service, ports: [{ port: 80 }] },
+      },
+    ],
     [
       'endpointSlices',
       'default',
       {
-        metadata: { name: 'web', labels: { 'kubernetes.io/service-name': 'web' } },
+        metadata: {
+          name: 'web',
+          labels: { 'kubernetes.io/service-name': 'web', 'service.kubernetes.io/service-proxy-name': 'old' },
+        },
         ...{ addressType: 'IPv4', ports: [{ port }], endpoints: [{ addresses: [addresses.podA], nodeName: 'node-1' }] },
       },
     ],

@@ -2,6 +2,9 @@ import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -9,6 +12,7 @@ import { silentLogger } from '@flotilla/base';
 import { privileged, program, requires } from '@flotilla/testing';
 import { HostPorts } from './host-ports.js';
 import { connectPod } from './pod-network.js';
+import { findPrograms } from './run-program.js';
 
 const run = promisify(execFile);
 
@@ -26,6 +30,25 @@ async function startPod(id: string, ip: string) {
   await once(child.stdout, 'data');
   await connectPod(id, child.pid!, ip);
   return { id, ip, portMappings: [{ protocol: 'UDP', hostIp: '', hostPort: 5353, containerPort: 53 } as const] };
+}
+
+/** Puts an `nft` on PATH that rejects SCTP, as a kernel without it does. */
+async function withoutSctp(body: () => Promise<void>): Promise<void> {
+  const dir = await mkdtemp(join(tmpdir(), 'flotilla-nft-'));
+  const path = process.env['PATH'];
+  const script = `#!/bin/sh
+case "$*" in *'-f -') input=$(cat);; esac
+case $input in *sctp*) echo 'Error: unsupported' >&2; exit 1;; esac
+echo "$input" | ${findPrograms('nft')[0]} "$@"
+`;
+  await writeFile(join(dir, 'nft'), script, { mode: 0o755 });
+  process.env['PATH'] = `${dir}:${path}`;
+  try {
+    await body();
+  } finally {
+    process.env['PATH'] = path;
+    await rm(dir, { recursive: true });
+  }
 }
 
 /** Prints who responds to one client socket after each change. */
@@ -52,6 +75,12 @@ async function scenario(): Promise<void> {
     assert.equal(ports.problemOf(first), undefined, hostIp);
     assert.doesNotMatch((await run('nft', ['list', 'ruleset'])).stdout, /10\.244\.0\.3|dport 22/, hostIp);
   }
+  await withoutSctp(async () => {
+    const sctp = { ...second, portMappings: [{ protocol: 'SCTP', hostIp: '', hostPort: 9, containerPort: 9 } as const] };
+    await ports.apply([sctp, first]);
+    assert.match(ports.problemOf(sctp) ?? '', /^nftables rejected/);
+    assert.equal(ports.problemOf(first), undefined);
+  });
   await query();
   await ports.apply([unrelated]);
   await run('nft', ['flush', 'ruleset']);
