@@ -35,9 +35,7 @@ function start(hostPid: number, task: Task): ChildProcess {
   });
 }
 
-const given = process.env[variable];
-if (given !== undefined && process.argv[1] === fileURLToPath(import.meta.url)) {
-  const task = JSON.parse(given) as Task; // ours
+async function runTask(task: Task): Promise<void> {
   process.once('disconnect', () => process.exit());
   if ('api' in task) {
     const cluster = await FakeCluster.start();
@@ -54,3 +52,7 @@ if (given !== undefined && process.argv[1] === fileURLToPath(import.meta.url)) {
     process.exit();
   }
 }
+
+// No top-level await: the test runner loads the files that import this one with `require`.
+const given = process.env[variable];
+if (given !== undefined && process.argv[1] === fileURLToPath(import.meta.url)) void runTask(JSON.parse(given) as Task); // ours
