@@ -1,3 +1,4 @@
+import { ConfigError } from '@flotilla/process';
 import { publicKeyHash } from '../joining/cluster-info.js';
 
 /**
@@ -8,4 +9,23 @@ import { publicKeyHash } from '../joining/cluster-info.js';
 export function joinCommand(endpoint: string, token: string, authority: string, certificateKey?: string): string {
   const words = [`flotilla join ${endpoint} --token ${token}`, `--discovery-token-ca-cert-hash ${publicKeyHash(authority)}`];
   return [...words, ...(certificateKey === undefined ? [] : [`--control-plane --certificate-key ${certificateKey}`])].join(' ');
+}
+
+const printedCommand =
+  /^flotilla join (\S+) --token (\S+) --discovery-token-ca-cert-hash (\S+)(?: --control-plane --certificate-key (\S+))?$/m;
+
+/**
+ * The JoinConfiguration that equals a printed `joinCommand`. On standard input, it keeps the token and
+ * the certificate key out of process lists and sudo's log.
+ * @throws ConfigError, which does not repeat the output
+ */
+export function joinConfiguration(output: string): string {
+  const [, apiServerEndpoint, token, hash, certificateKey] = printedCommand.exec(output) ?? [];
+  if (token === undefined) throw new ConfigError('the first control plane printed no join command; run "flotilla status" there');
+  return JSON.stringify({
+    apiVersion: 'kubeadm.k8s.io/v1beta4',
+    kind: 'JoinConfiguration',
+    discovery: { bootstrapToken: { apiServerEndpoint, token, caCertHashes: [hash] } },
+    ...(certificateKey !== undefined && { controlPlane: { certificateKey } }),
+  });
 }

@@ -7,6 +7,7 @@ import { errorMessage } from '@flotilla/base';
 import { shellQuote } from '@flotilla/cluster';
 import { ConfigError, withProgress } from '@flotilla/process';
 import { hostsEntryScript } from '../bootstrap/hosts-entry.js';
+import { joinConfiguration } from '../bootstrap/join-command.js';
 import type { ClusterFile, RemoteHost } from './cluster-file.js';
 import { createStore } from './create-store.js';
 import { endpointFlags } from './init-plan.js';
@@ -61,11 +62,11 @@ export async function createCluster(file: ClusterFile, report: (host: string, li
       const areMembers = await Promise.all(hosts.map((host) => isMember(machines, host, endpoint)));
       const missing = hosts.filter((_, i) => !areMembers[i]);
       if (missing.length === 0) return;
-      const command = (await machines.run(first, `${flotilla} ${printer}`)).trim().replace(/^flotilla/, flotilla);
+      const config = joinConfiguration(await machines.run(first, `${flotilla} ${printer}`));
       await allOrFirstError(
         missing.map(async (host) => {
           await pointDomain(host, first);
-          await machines.run(host, `${command} ${flagsOf(host, ...more)}`);
+          await machines.run(host, `cat | ${flotilla} join ${flagsOf(host, ...more)} --config=/dev/stdin`, config);
         }),
       );
     };

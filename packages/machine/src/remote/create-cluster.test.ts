@@ -1,0 +1,50 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { parseConfig, textAt } from '../joining/config-file.js';
+import { parseClusterFile } from './cluster-file.js';
+import { createCluster } from './create-cluster.js';
+
+const token = 'abcdef.0123456789abcdef';
+const key = 'c'.repeat(64);
+const password = 'sudo-password';
+const printed = `flotilla join 192.0.2.1:6443 --token ${token} --discovery-token-ca-cert-hash sha256:00`;
+
+/** Stand-ins that reach no host. `ssh` records its arguments, and runs only `join`, through `sudo`. */
+const programs = {
+  npm: `for arg; do :; done; : >"\${arg#*=}/package"; echo '[{"filename": "package"}]'`,
+  sudo: `while [ "$1" != sh ]; do [ "$1" = -S ] && [ -n "$ASKS" ] && read -r password; shift; done; exec "$@"`,
+  flotilla: `cat >"$FOLDER/\${2#--node-name=}.config"`,
+  ssh: `echo "$*" >>"$FOLDER/commands"; for command; do :; done
+case $command in
+  *'command -v runc'*) echo runc ;;
+  *'certs upload'*) echo '${printed} --control-plane --certificate-key ${key}' ;;
+  *'token create'*) echo '${printed}' ;;
+  *'flotilla join'*) exec sh -c "$(echo "$command" | sed 's,/usr/local/bin/,,')" ;;
+esac`,
+};
+
+for (const sudoAsks of [true, false])
+  test(`join secrets travel on standard input when sudo ${sudoAsks ? 'reads' : 'needs no'} password`, async (t) => {
+    const folder = mkdtempSync(join(tmpdir(), 'flotilla-create-test-'));
+    t.after(() => rmSync(folder, { recursive: true }));
+    for (const [name, script] of Object.entries(programs))
+      writeFileSync(join(folder, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+    Object.assign(process.env, { PATH: `${folder}:${process.env['PATH']}`, FOLDER: folder, ASKS: sudoAsks ? 'yes' : '' });
+    const hosts = ['cp1', 'cp2', 'n1'].map((name, i) => ({ name, address: `192.0.2.${i + 1}`, user: 'admin', password }));
+    const spec = { hosts, roleGroups: { 'control-plane': ['cp1', 'cp2'], worker: ['n1'] } };
+    const file = parseClusterFile(JSON.stringify({ kind: 'Cluster', metadata: { name: 'sample' }, spec }), 'cluster.yaml');
+
+    await createCluster(file, () => {});
+
+    const read = (name: string) => readFileSync(join(folder, name), 'utf8');
+    for (const secret of [token, key, password]) assert.ok(!read('commands').includes(secret), secret);
+    const secretsOf = (host: string) => {
+      const { join: fields } = parseConfig(read(`${host}.config`), host);
+      return [textAt(fields, 'discovery.bootstrapToken.token'), textAt(fields, 'controlPlane.certificateKey')];
+    };
+    assert.deepEqual(secretsOf('cp2'), [token, key]);
+    assert.deepEqual(secretsOf('n1'), [token, undefined]);
+  });
