@@ -115,7 +115,7 @@ describe('admission', () => {
         node1.patch(kinds.nodes, 'node-2', { metadata: { labels: { a: 'b' } } }),
         /node "node-1" is not allowed to modify node "node-2"$/,
       ],
-      [node1.delete(kinds.nodes, 'node-1'), /node "node-1" is not allowed to delete itself$/],
+      [node1.delete(kinds.nodes, 'node-2'), /node "node-1" is not allowed to modify node "node-2"$/],
       [
         node1.patch(kinds.pods, 'others', { status: { phase: 'Failed' } }, status),
         /can only update pod status for pods with spec\.nodeName set to itself$/,

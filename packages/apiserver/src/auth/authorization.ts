@@ -1,4 +1,13 @@
-import { type Definition, type KubernetesObject, kinds, type PersistentVolume, type Pod, statusErrors } from '@flotilla/api';
+import {
+  type Definition,
+  type KubernetesObject,
+  kinds,
+  type PersistentVolume,
+  type Pod,
+  type ResourceSlice,
+  statusErrors,
+  type VolumeAttachment,
+} from '@flotilla/api';
 import { type Clock, type Logger, silentLogger, unreachable } from '@flotilla/base';
 import { Startup } from '../http/startup.js';
 import { retryAfterSeconds, startupWaitMs } from '../limits.js';
@@ -6,7 +15,7 @@ import type { Attributes, Authorizer, Decision } from './authorizers/authorizer.
 import { authorizerChain } from './authorizers/chain.js';
 import { fixedAuthorizer } from './authorizers/fixed/index.js';
 import { nodeAuthorizer } from './authorizers/node/index.js';
-import { NodeGraph } from './authorizers/node/node-graph.js';
+import { type NodeBound, NodeGraph } from './authorizers/node/node-graph.js';
 import { followPolicy } from './authorizers/rbac/follow-policy.js';
 import { rbacAuthorizer } from './authorizers/rbac/index.js';
 import { PolicyIndex } from './authorizers/rbac/policy-index.js';
@@ -84,7 +93,14 @@ async function followGraph(graph: NodeGraph, options: Followed): Promise<void> {
     set: (object: KubernetesObject) => graph.setVolume(object as PersistentVolume),
     delete: (gone: GoneObject) => graph.deleteVolume(gone),
   };
+  const bound = (resource: NodeBound) => ({
+    set: (object: KubernetesObject) =>
+      graph.setBound(resource, object, (object as ResourceSlice | VolumeAttachment).spec.nodeName),
+    delete: (gone: GoneObject) => graph.setBound(resource, gone, undefined),
+  });
   const followed = [
+    { definition: kinds.volumeAttachments, follower: bound('volumeattachments') },
+    { definition: kinds.resourceSlices, follower: bound('resourceslices') },
     { definition: kinds.pods, follower: pods },
     { definition: kinds.persistentVolumes, follower: volumes },
   ];

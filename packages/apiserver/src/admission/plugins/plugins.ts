@@ -65,7 +65,7 @@ export function allPlugins(options: PluginOptions): readonly AdmissionPlugin[] {
     namespaceLifecycle(),
     limitRanger(),
     serviceAccount({ clock, random }),
-    nodeRestriction(),
+    nodeRestriction(access),
     taintNodesByCondition(),
     alwaysPullImages(),
     podSecurity(options.admissionConfig?.PodSecurity),

@@ -51,7 +51,8 @@ export class Attachments {
       status?.volumesInUse?.includes(name) === true && status.volumesAttached?.some((one) => one.name === name) === true;
     if (!isOurs) throw this.#notYet(path, facts);
     const attachment = await attachments.get(attachmentName(facts, nodeName)).catch((error) => {
-      if (hasReason(error, 'NotFound')) return undefined;
+      // The Node authorizer forbids reading an attachment that does not exist.
+      if (hasReason(error, 'NotFound', 'Forbidden')) return undefined;
       throw error;
     });
     const isAttached = attachment?.status?.attached === true && attachment.metadata.deletionTimestamp === undefined;

@@ -5,6 +5,8 @@ const objectIdentifier = 0x06;
 const bitString = 0x03;
 /** 2.5.4.10, organizationName. */
 const organizationName = '55040a';
+/** 2.5.4.3, commonName. */
+const commonName = '550403';
 
 /** By object identifier: the digest under a signature. RSA-PSS, which hardly a request is signed with, is not among them. */
 const signatureDigests: ReadonlyMap<string, string | null> = new Map([
@@ -28,6 +30,8 @@ interface Element {
 export interface Pkcs10 {
   /** Of the subject: Kubernetes' groups. */
   readonly organizations: readonly string[];
+  /** The subject's common names; a well-formed request has one. */
+  readonly commonNames: readonly string[];
   /** What is wrong with the signature, which shows that the sender has the key; undefined when it is right. */
   signatureProblem(): string | undefined;
 }
@@ -44,12 +48,13 @@ export function parsePkcs10(pem: string): Pkcs10 {
   const [info, algorithm, signature] = elements(contentOf(request, sequence));
   const [, subject, publicKey] = elements(contentOf(info, sequence)); // the version comes first
   if (info === undefined || publicKey === undefined) throw new RangeError('asn1: syntax error: sequence truncated');
-  const organizations = organizationsOf(contentOf(subject, sequence));
+  const organizations = attributesOf(contentOf(subject, sequence), organizationName);
   const [identifier] = elements(contentOf(algorithm, sequence));
   const digest = signatureDigests.get(contentOf(identifier, objectIdentifier).toString('hex'));
   const signed = contentOf(signature, bitString).subarray(1); // after the number of unused bits, which is 0
   return {
     organizations,
+    commonNames: attributesOf(contentOf(subject, sequence), commonName),
     signatureProblem() {
       if (digest === undefined) return 'x509: cannot verify signature: algorithm unimplemented';
       return verifies(digest, info.whole, publicKey.whole, signed) ? undefined : 'x509: signature verification failure';
@@ -65,13 +70,13 @@ function verifies(digest: string | null, data: Buffer, publicKey: Buffer, signat
   }
 }
 
-function organizationsOf(subject: Buffer): readonly string[] {
+function attributesOf(subject: Buffer, identifier: string): readonly string[] {
   return elements(subject)
     .flatMap((set) => elements(set.content))
     .flatMap((attribute) => {
       const [type, value] = elements(attribute.content);
-      const isOrganization = type?.tag === objectIdentifier && type.content.toString('hex') === organizationName;
-      return isOrganization && value !== undefined ? [value.content.toString('utf8')] : [];
+      const isWanted = type?.tag === objectIdentifier && type.content.toString('hex') === identifier;
+      return isWanted && value !== undefined ? [value.content.toString('utf8')] : [];
     });
 }
 

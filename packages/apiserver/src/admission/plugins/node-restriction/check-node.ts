@@ -18,7 +18,7 @@ export function checkNode(request: AdmissionRequest, node: string): void {
   const name = request.name || (request.object?.metadata?.name ?? '');
   const shown = `node ${JSON.stringify(node)}`;
   if (name !== node) throw refused(request, `${shown} is not allowed to modify node ${JSON.stringify(name)}`);
-  if (operation === 'DELETE') throw refused(request, `${shown} is not allowed to delete itself`);
+  if (operation === 'DELETE') return;
   const [now, old] = [request.object as Draft<Node>, request.old as Node | undefined]; // the definition says so
   checkConfigSource(request, shown, now, old);
   if (old !== undefined && !equalJson(now.spec?.taints ?? [], old.spec?.taints ?? [])) {

@@ -1,5 +1,13 @@
-import { type Draft, equalJson, type Lease, type PersistentVolumeClaim } from '@flotilla/api';
+import {
+  type CertificateSigningRequest,
+  type Draft,
+  equalJson,
+  type PersistentVolumeClaim,
+  type ResourceSlice,
+} from '@flotilla/api';
+import { nodeUserPrefix } from '../../../requests/user-info.js';
 import type { AdmissionRequest } from '../../admission.js';
+import { parsePkcs10 } from '../certificates/pkcs10.js';
 import { refused } from '../rejection.js';
 
 const leaseNamespace = 'kube-node-lease';
@@ -27,14 +35,37 @@ export function checkLease(request: AdmissionRequest, node: string): void {
     throw refused(request, `can only access leases in the "${leaseNamespace}" system namespace`);
   }
   if (nameOf(request) !== node) throw refused(request, 'can only access node lease with the same name as the requesting node');
-  const owners = (request.object as Draft<Lease> | undefined)?.metadata?.ownerReferences ?? []; // the definition says so
-  if (owners.some(({ kind, name }) => kind === 'Node' && name !== node)) {
-    throw refused(request, `node ${JSON.stringify(node)} may not own the lease for another node`);
-  }
 }
 
 export function checkCsiNode(request: AdmissionRequest, node: string): void {
   if (nameOf(request) !== node) throw refused(request, 'can only access CSINode with the same name as the requesting node');
+}
+
+/** The Node authorizer covers updates. It sees neither a new object nor the members of a deleted collection. */
+export function checkResourceSlice(request: AdmissionRequest, node: string): void {
+  const { operation, object, old } = request;
+  if (operation === 'UPDATE') return;
+  const slice = (operation === 'CREATE' ? object : old) as Draft<ResourceSlice> | undefined; // the definition says so
+  if (slice?.spec?.nodeName === node) return;
+  throw refused(request, `can only ${operation.toLowerCase()} ResourceSlice with the same NodeName as the requesting node`);
+}
+
+const kubeletSigners = ['kubernetes.io/kubelet-serving', 'kubernetes.io/kube-apiserver-client-kubelet'];
+
+/** A node requests kubelet certificates only in its own name. */
+export function checkSigningRequest(request: AdmissionRequest, node: string): void {
+  if (request.operation !== 'CREATE') return;
+  const { spec } = request.object as Draft<CertificateSigningRequest>; // the definition says so
+  if (!kubeletSigners.includes(spec?.signerName ?? '')) return;
+  let commonNames: readonly string[];
+  try {
+    ({ commonNames } = parsePkcs10(Buffer.from(spec?.request ?? '', 'base64').toString('latin1')));
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
+    throw refused(request, `unable to parse csr: ${error.message}`);
+  }
+  const own = `${nodeUserPrefix}${node}`;
+  if (!equalJson(commonNames, [own])) throw refused(request, `can only create a node CSR with CN=${own}`);
 }
 
 function nameOf({ name, object, old }: AdmissionRequest): string {

@@ -1,7 +1,7 @@
 import { type Draft, equalJson, isMirror, mirrorAnnotation, type Pod, statusErrors } from '@flotilla/api';
-import { referencesOfPod } from '../../../auth/authorizers/node/references.js';
 import type { AdmissionReads, AdmissionRequest } from '../../admission.js';
 import { refused } from '../rejection.js';
+import { apiReferenceOf } from './mirror-references.js';
 
 const pods = { group: '', plural: 'pods' } as const;
 const nodes = { group: '', plural: 'nodes' } as const;
@@ -41,19 +41,8 @@ async function checkMirrorPod(request: AdmissionRequest, node: string, reads: Ad
   }
   if (pod.spec?.nodeName !== node) throw refused(request, `${shown} can only create pods with spec.nodeName set to itself`);
   await checkOwner(request, pod, node, reads);
-  if ((pod.spec.serviceAccountName ?? '') !== '') {
-    throw refused(request, `${shown} can not create pods that reference a service account`);
-  }
-  const references = referencesOfPod(pod as Pod); // reads what is there
-  const volumes = pod.spec.volumes ?? [];
-  const bundles = volumes.some(({ projected }) => projected?.sources?.some((source) => source.clusterTrustBundle !== undefined));
-  const refers = (resource: string) => references.some((key) => key.startsWith(`${resource}/`));
-  const forbidden =
-    (refers('secrets') && 'secrets') ||
-    (refers('configmaps') && 'configmaps') ||
-    (bundles && 'clustertrustbundles') ||
-    (volumes.some(({ persistentVolumeClaim }) => persistentVolumeClaim !== undefined) && 'persistentvolumeclaims');
-  if (forbidden !== false) throw refused(request, `${shown} can not create pods that reference ${forbidden}`);
+  const reference = apiReferenceOf(pod as Pod); // reads only what is there
+  if (reference !== undefined) throw refused(request, `${shown} can not create pods that reference ${reference}`);
 }
 
 async function checkOwner(request: AdmissionRequest, pod: Draft<Pod>, node: string, reads: AdmissionReads): Promise<void> {
@@ -87,6 +76,9 @@ function checkStatus(request: AdmissionRequest, node: string): void {
   }
   if (!equalJson(pod.status?.resourceClaimStatuses ?? [], old.status?.resourceClaimStatuses ?? [])) {
     throw refused(request, `${shown} cannot update resource claim statues`);
+  }
+  if (!equalJson(pod.status?.extendedResourceClaimStatus, old.status?.extendedResourceClaimStatus)) {
+    throw refused(request, `${shown} cannot update extended resource claim status`);
   }
 }
 

@@ -1,11 +1,14 @@
 import { type Pod, statusErrors } from '@flotilla/api';
+import type { Authorizer } from '../../../auth/authorizers/authorizer.js';
 import type { AdmissionReads, AdmissionRequest } from '../../admission.js';
 import { refused } from '../rejection.js';
+import { checkAudience } from './token-audience.js';
 
 const pods = { group: '', plural: 'pods' } as const;
 
 interface BoundToken {
   readonly spec?: {
+    readonly audiences?: readonly string[] | null;
     readonly boundObjectRef?: {
       readonly apiVersion?: string;
       readonly kind?: string;
@@ -16,9 +19,15 @@ interface BoundToken {
 }
 
 /** Kubelets get tokens for the pods of their node, which die with the pod, and no others. */
-export async function checkToken(request: AdmissionRequest, node: string, reads: AdmissionReads): Promise<void> {
+export async function checkToken(
+  request: AdmissionRequest,
+  node: string,
+  reads: AdmissionReads,
+  authorizer: Authorizer,
+): Promise<void> {
   if (request.operation !== 'CREATE' || request.subresource !== 'token') return;
-  const { apiVersion, kind, name = '', uid = '' } = (request.object as BoundToken | undefined)?.spec?.boundObjectRef ?? {}; // a TokenRequest
+  const spec = (request.object as BoundToken | undefined)?.spec; // a TokenRequest
+  const { apiVersion, kind, name = '', uid = '' } = spec?.boundObjectRef ?? {};
   if (apiVersion !== 'v1' || kind !== 'Pod' || name === '') {
     throw refused(request, 'node requested token not bound to a pod');
   }
@@ -29,8 +38,7 @@ export async function checkToken(request: AdmissionRequest, node: string, reads:
     const why = 'The object might have been deleted and then recreated';
     throw refused(request, `the UID in the bound object reference (${uid}) does not match the UID in record. ${why}`);
   }
-  if ((found as Pod).spec.nodeName !== node) {
-    // read as one
-    throw refused(request, 'node requested token bound to a pod scheduled on a different node');
-  }
+  const pod = found as Pod; // read as one
+  if (pod.spec.nodeName !== node) throw refused(request, 'node requested token bound to a pod scheduled on a different node');
+  await checkAudience(request, { pod, audiences: spec?.audiences ?? [], reads, authorizer });
 }

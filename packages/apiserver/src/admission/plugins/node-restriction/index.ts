@@ -1,36 +1,38 @@
-import { nodesGroup, nodeUserPrefix } from '../../../requests/user-info.js';
+import type { Authorizer } from '../../../auth/authorizers/authorizer.js';
+import { nodeOf } from '../../../auth/authorizers/node/index.js';
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../../admission.js';
 import { refused } from '../rejection.js';
 import { checkNode } from './check-node.js';
-import { checkClaim, checkCsiNode, checkLease } from './check-others.js';
+import { checkClaim, checkCsiNode, checkLease, checkResourceSlice, checkSigningRequest } from './check-others.js';
 import { checkPod } from './check-pod.js';
 import { checkToken } from './check-token.js';
 
-type Check = (request: AdmissionRequest, node: string, reads: AdmissionReads) => Promise<void> | void;
+type Check = (request: AdmissionRequest, node: string, reads: AdmissionReads, authorizer: Authorizer) => Promise<void> | void;
 
-/** By storage path. */
-const checks: Readonly<Record<string, Check>> = {
-  pods: checkPod,
-  minions: checkNode,
-  persistentvolumeclaims: checkClaim,
-  serviceaccounts: checkToken,
-  leases: checkLease,
-  csinodes: checkCsiNode,
-};
+/** By `group/resource`. */
+const checks: ReadonlyMap<string, Check> = new Map<string, Check>([
+  ['/pods', checkPod],
+  ['/nodes', checkNode],
+  ['/persistentvolumeclaims', checkClaim],
+  ['/serviceaccounts', checkToken],
+  ['coordination.k8s.io/leases', checkLease],
+  ['storage.k8s.io/csinodes', checkCsiNode],
+  ['resource.k8s.io/resourceslices', checkResourceSlice],
+  ['certificates.k8s.io/certificatesigningrequests', checkSigningRequest],
+]);
 
-/** A kubelet writes to its own Node, its Lease, its CSINode and the pods bound to it, gets tokens for those pods, and touches nobody else's. */
-export function nodeRestriction(): AdmissionPlugin {
+/** Limits a kubelet's writes to its own node's objects, and its tokens and certificates to its own pods and name. */
+export function nodeRestriction(authorizer: Authorizer): AdmissionPlugin {
   return {
     name: 'NodeRestriction',
-    handles: ({ user, definition, operation }) =>
-      user.groups.includes(nodesGroup) && operation !== 'CONNECT' && definition.storagePath in checks,
+    handles: ({ user, operation }) => operation !== 'CONNECT' && nodeOf(user) !== undefined,
 
-    // Before validation: whoever may not write an object does not hear what is wrong with it.
+    // Runs before validation, so that a forbidden write does not learn what is invalid about it.
     async mutate(request, reads) {
-      const { username } = request.user;
-      const node = username.startsWith(nodeUserPrefix) ? username.slice(nodeUserPrefix.length) : '';
-      if (node === '') throw refused(request, `could not determine node from user ${JSON.stringify(username)}`);
-      await checks[request.definition.storagePath]?.(request, node, reads);
+      const { user, definition } = request;
+      const node = nodeOf(user) ?? '';
+      if (node === '') throw refused(request, `could not determine node from user ${JSON.stringify(user.username)}`);
+      await checks.get(`${definition.group}/${definition.plural}`)?.(request, node, reads, authorizer);
     },
   };
 }

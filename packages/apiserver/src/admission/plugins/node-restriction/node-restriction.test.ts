@@ -107,7 +107,26 @@ describe('NodeRestriction', () => {
     [
       'mirror pods with an account',
       () => node.create(kinds.pods, mirror({}, { serviceAccountName: 'default' })),
-      'pods "m" is forbidden: node "n1" can not create pods that reference a service account',
+      'pods "m" is forbidden: node "n1" can not create pods that reference serviceaccounts',
+    ],
+    ...(
+      [
+        [{ ephemeral: { volumeClaimTemplate: { spec: {} } } }, 'persistentvolumeclaims (via ephemeral volumes)'],
+        [{ csi: { driver: 'example.com' } }, 'csidrivers (via CSI volumes)'],
+        [{ glusterfs: { endpoints: 'e', path: 'p' } }, 'endpoints (via glusterFS volumes)'],
+      ] as const
+    ).map(
+      ([source, reference]) =>
+        [
+          `mirror pods with ${Object.keys(source)} volumes`,
+          () => node.create(kinds.pods, mirror({}, { volumes: [{ name: 'v', ...source }] })),
+          `pods "m" is forbidden: node "n1" can not create pods that reference ${reference}`,
+        ] as const,
+    ),
+    [
+      'mirror pods with resource claims',
+      () => node.create(kinds.pods, mirror({}, { resourceClaims: [{ name: 'a', resourceClaimName: 'b' }] })),
+      'pods "m" is forbidden: node "n1" can not create pods that reference resourceclaims',
     ],
   ];
   for (const [name, call, expected] of refusals) {
@@ -137,8 +156,9 @@ test('kubelets get tokens for pods of their node alone', async () => {
   const { registries } = server;
   const client: Client = registries.at();
   await client.create(kinds.serviceAccounts, { metadata: { name: 'default' } });
+  const volumes = [{ name: 'token', projected: { sources: [{ serviceAccountToken: { path: 'token' } }] } }];
   const made = async (name: string, nodeName: string) =>
-    (await client.create(kinds.pods, pod(name, { spec: { nodeName, serviceAccountName: 'default' } }))).metadata.uid;
+    (await client.create(kinds.pods, pod(name, { spec: { nodeName, serviceAccountName: 'default', volumes } }))).metadata.uid;
   const [mine, others] = [await made('mine', 'n1'), await made('others', 'n2')];
   const node = { ...client.context, user: { username: 'system:node:n1', uid: '', groups: ['system:nodes'], extra: {} } };
   const ask = (boundObjectRef?: Loose) =>

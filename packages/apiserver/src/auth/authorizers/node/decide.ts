@@ -1,3 +1,4 @@
+import { parseFieldSelector, SelectorError } from '@flotilla/api';
 import type { Attributes } from '../authorizer.js';
 import type { NodeGraph } from './node-graph.js';
 import type { Referable } from './references.js';
@@ -23,6 +24,8 @@ const deciders: ReadonlyMap<string, Decide> = new Map<string, Decide>([
   ['/nodes', decideNode],
   ['/pods', decidePod],
   ['resource.k8s.io/resourceclaims', getOnly('resourceclaims')],
+  ['resource.k8s.io/resourceslices', decideSlice],
+  ['storage.k8s.io/volumeattachments', decideAttachment],
   ['coordination.k8s.io/leases', decideLease],
   ['storage.k8s.io/csinodes', decideCsiNode],
 ]);
@@ -98,8 +101,31 @@ function decidePod(node: string, attributes: Attributes, graph: NodeGraph): Node
   return refuse('can only list/watch pods with spec.nodeName field selector');
 }
 
+/** Uses the parser that filters the objects: an escaped comma does not begin a requirement. */
 function selectsNode(fieldSelector: string, node: string): boolean {
-  return fieldSelector.split(',').some((term) => term === `spec.nodeName=${node}` || term === `spec.nodeName==${node}`);
+  try {
+    return parseFieldSelector(fieldSelector).some(
+      ({ field, operator, value }) => field === 'spec.nodeName' && operator === '=' && value === node,
+    );
+  } catch (error) {
+    if (error instanceof SelectorError) return false;
+    throw error;
+  }
+}
+
+function decideAttachment(node: string, attributes: Attributes, graph: NodeGraph): NodeDecision {
+  const { name } = attributes;
+  return notGet(attributes) ?? related(node, graph.isBound(node, 'volumeattachments', name), name);
+}
+
+function decideSlice(node: string, { verb, subresource, name, fieldSelector }: Attributes, graph: NodeGraph): NodeDecision {
+  if (subresource !== '') return refuse('cannot authorize ResourceSlice subresources');
+  // Admission checks the new object's node name.
+  if (verb === 'create') return 'allow';
+  if (ownVerbs.has(verb)) return related(node, graph.isBound(node, 'resourceslices', name), name);
+  if (verb !== 'list' && verb !== 'watch' && verb !== 'deletecollection') return refuse(`cannot ${verb} a ResourceSlice`);
+  if (selectsNode(fieldSelector, node)) return 'allow';
+  return refuse('can only list/watch/deletecollection resourceslices with nodeName field selector');
 }
 
 const ownVerbs: ReadonlySet<string> = new Set(['get', 'create', 'update', 'patch', 'delete']);

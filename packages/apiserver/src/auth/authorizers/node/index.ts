@@ -34,8 +34,8 @@ export function nodeAuthorizer(graph: NodeGraph): Authorizer {
   };
 }
 
-/** @returns undefined: not a node; empty: a node that cannot be told */
-function nodeOf(user: UserInfo): string | undefined {
+/** @returns the node's name, which may be empty, or undefined if the user is not a node */
+export function nodeOf(user: UserInfo): string | undefined {
   if (!user.username.startsWith(nodeUserPrefix) || !user.groups.includes(nodesGroup)) return undefined;
   return user.username.slice(nodeUserPrefix.length);
 }

@@ -1,9 +1,12 @@
 import type { PersistentVolume, Pod } from '@flotilla/api';
-import { type Referable, referencesOfPod, secretsOfVolume } from './references.js';
+import { grantsOfPod, type Referable, secretsOfVolume } from './references.js';
 
 interface Named {
   readonly metadata?: { readonly namespace?: string | undefined; readonly name?: string | undefined };
 }
+
+/** Cluster-scoped resources whose `spec.nodeName` assigns each object to one node. */
+export type NodeBound = 'volumeattachments' | 'resourceslices';
 
 interface Placed {
   readonly node: string;
@@ -25,15 +28,17 @@ export class NodeGraph {
   /** Reference → node → how many of its pods have it. */
   readonly #needs = new Map<string, Map<string, number>>();
   readonly #volumes = new Map<string, Claimed>();
-  /** Secret → the claims whose volumes need it. */
-  readonly #claimsBySecret = new Map<string, Set<string>>();
+  /** Secret → the names of the volumes that need it. */
+  readonly #volumesBySecret = new Map<string, Set<string>>();
+  /** `resource/name` → node. */
+  readonly #bound = new Map<string, string>();
 
   setPod(pod: Pod): void {
     const node = pod.spec?.nodeName ?? '';
     const placed = this.#pods.get(podKey(pod));
     if (node === '' && placed === undefined) return;
     // Ephemeral containers and generated claims come when the pod runs; most changes bring neither.
-    const references = referencesOfPod(pod);
+    const references = grantsOfPod(pod);
     if (placed?.node === node && sameTexts(placed.references, references)) return;
     this.deletePod(pod);
     if (node === '') return;
@@ -65,8 +70,8 @@ export class NodeGraph {
     const claimed = { claim: `persistentvolumeclaims/${namespace}/${name}`, secrets: secretsOfVolume(volume) };
     this.#volumes.set(volume.metadata.name ?? '', claimed);
     for (const secret of claimed.secrets) {
-      const claims = this.#claimsBySecret.get(secret) ?? new Set();
-      this.#claimsBySecret.set(secret, claims.add(claimed.claim));
+      const volumes = this.#volumesBySecret.get(secret) ?? new Set();
+      this.#volumesBySecret.set(secret, volumes.add(volume.metadata.name ?? ''));
     }
   }
 
@@ -75,17 +80,28 @@ export class NodeGraph {
     if (claimed === undefined) return;
     this.#volumes.delete(metadata?.name ?? '');
     for (const secret of claimed.secrets) {
-      const claims = this.#claimsBySecret.get(secret);
-      claims?.delete(claimed.claim);
-      if (claims?.size === 0) this.#claimsBySecret.delete(secret);
+      const volumes = this.#volumesBySecret.get(secret);
+      volumes?.delete(metadata?.name ?? '');
+      if (volumes?.size === 0) this.#volumesBySecret.delete(secret);
     }
+  }
+
+  /** @param node undefined if the object was deleted or belongs to no node */
+  setBound(resource: NodeBound, { metadata }: Named, node: string | undefined): void {
+    const key = `${resource}/${metadata?.name ?? ''}`;
+    if (node === undefined) this.#bound.delete(key);
+    else this.#bound.set(key, node);
+  }
+
+  isBound(node: string, resource: NodeBound, name: string): boolean {
+    return this.#bound.get(`${resource}/${name}`) === node;
   }
 
   /** Whether a pod on the node references the object. */
   needs(node: string, resource: Referable, namespace: string, name: string): boolean {
     const reference = `${resource}/${namespace}/${name}`;
     if (this.#needs.get(reference)?.has(node) === true) return true;
-    for (const claim of this.#claimsBySecret.get(reference) ?? []) if (this.#needs.get(claim)?.has(node) === true) return true;
+    for (const volume of this.#volumesBySecret.get(reference) ?? []) if (this.needsVolume(node, volume)) return true;
     return false;
   }
 

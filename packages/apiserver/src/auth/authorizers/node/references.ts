@@ -1,10 +1,18 @@
-import { type Container, claimNameOf, type PersistentVolume, type Pod } from '@flotilla/api';
+import { type Container, claimNameOf, isMirror, type PersistentVolume, type Pod } from '@flotilla/api';
 
 export type Referable = 'secrets' | 'configmaps' | 'persistentvolumeclaims' | 'serviceaccounts' | 'resourceclaims';
 
 type Add = (resource: Referable, name: string | undefined) => void;
 
-/** What a pod's node has to read for it, as `secrets/namespace/name`. */
+/**
+ * The objects that a pod entitles its node to read. A mirror pod grants nothing, because the node
+ * itself writes it.
+ */
+export function grantsOfPod(pod: Pod): readonly string[] {
+  return isMirror(pod) ? [] : referencesOfPod(pod);
+}
+
+/** The objects that a pod references, as `secrets/namespace/name`. */
 export function referencesOfPod(pod: Pod): readonly string[] {
   const namespace = pod.metadata?.namespace ?? '';
   const found = new Set<string>();
@@ -19,31 +27,34 @@ export function referencesOfPod(pod: Pod): readonly string[] {
     (pod.status?.resourceClaimStatuses ?? []).map(({ name, resourceClaimName }) => [name, resourceClaimName]),
   );
   for (const claim of spec?.resourceClaims ?? []) add('resourceclaims', claim.resourceClaimName ?? claims.get(claim.name));
+  add('resourceclaims', pod.status?.extendedResourceClaimStatus?.resourceClaimName);
   for (const container of [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])]) addEnvironment(container, add);
   // Those have everything that a container has, and more.
   for (const container of (spec?.ephemeralContainers ?? []) as readonly Container[]) addEnvironment(container, add);
   return [...found];
 }
 
-/** The Secrets of a volume that its claim's node mounts it with, as `secrets/namespace/name`. */
+/**
+ * The Secrets that a node needs to mount a volume, as `secrets/namespace/name`. A CSI driver's
+ * controller Secrets are not among them.
+ */
 export function secretsOfVolume({ spec }: PersistentVolume): readonly string[] {
-  const claimNamespace = spec?.claimRef?.namespace ?? '';
-  const found: string[] = [];
-  for (const source of Object.values(spec ?? {})) {
-    if (typeof source !== 'object' || source === null) continue;
-    for (const [member, reference] of Object.entries(source)) {
-      if (/[sS]ecretRef$/.test(member)) found.push(secretKey(reference, claimNamespace));
-    }
-  }
-  const { secretName, secretNamespace } = spec?.azureFile ?? {};
-  if (secretName !== undefined) found.push(`secrets/${secretNamespace ?? claimNamespace}/${secretName}`);
-  return found.filter((key) => key !== '');
-}
-
-function secretKey(reference: unknown, claimNamespace: string): string {
-  if (typeof reference !== 'object' || reference === null || !('name' in reference)) return '';
-  const namespace = 'namespace' in reference && reference.namespace !== '' ? String(reference.namespace) : claimNamespace;
-  return `secrets/${namespace}/${String(reference.name)}`;
+  const { azureFile, cephfs, cinder, csi, flexVolume, iscsi, rbd, scaleIO, storageos } = spec ?? {};
+  const qualified = [
+    csi?.nodeStageSecretRef,
+    csi?.nodePublishSecretRef,
+    csi?.nodeExpandSecretRef,
+    cinder?.secretRef,
+    storageos?.secretRef,
+  ];
+  // In these sources, the namespace defaults to the claim's.
+  const defaulted = [
+    { name: azureFile?.secretName, namespace: azureFile?.secretNamespace },
+    ...[cephfs, flexVolume, iscsi, rbd, scaleIO].map((source) => source?.secretRef),
+  ].map((secret) => ({ name: secret?.name, namespace: secret?.namespace || spec?.claimRef?.namespace }));
+  return [...qualified, ...defaulted].flatMap((secret) =>
+    secret?.name ? `secrets/${secret.namespace ?? ''}/${secret.name}` : [],
+  );
 }
 
 function addVolumes(pod: Pod, add: Add): void {
