@@ -86,6 +86,7 @@ export { mandatoryFlowSchemas, mandatoryPriorityLevels } from './kinds/flowcontr
 export { definitionOf, definitionOfKind, definitions, kinds } from './kinds/kinds.js';
 export { type ResourceNames, type ResourceType, resourceTypes } from './kinds/resource-types.js';
 export { systemPriorityClasses } from './kinds/scheduling/priority-class.js';
+export { currentCertificateAnnotation, reservedNameReason } from './kinds/serving-request.js';
 export { classAnnotation, storageClassOf } from './kinds/storage/class-name.js';
 export { localConversion } from './local-conversion.js';
 export {
@@ -117,6 +118,7 @@ export {
 export { claimNameOf, claimNamesOf } from './pods/claim-names.js';
 export { isMirror, mirrorAnnotation } from './pods/mirror.js';
 export { type Amounts, addAmounts, podAmounts } from './pods/pod-amounts.js';
+export { networkPods, proxyIdentity } from './pods/proxy-identity.js';
 export { chargeQuotas, type QuotaRequest } from './quota/charge.js';
 export { type CountedObjects, recountQuota } from './quota/recount.js';
 export { quotaNamesOf } from './quota/tracked.js';

@@ -3,7 +3,7 @@ export { applyObject, checkAppliedName } from './addons/manifests.js';
 export { readManifests } from './addons/read-manifests.js';
 export { checkoutRoot, defaultStateDir, flotillaCommand, ownName } from './checkout.js';
 export { openCluster } from './cluster-client.js';
-export { inKubeconfig, isDue, readCertificates } from './pki/expiry.js';
+export { inKubeconfig, isDue, readCertificates, userInKubeconfig } from './pki/expiry.js';
 export { kubeconfig } from './pki/kubeconfig.js';
 export { writePrivate } from './pki/write-private.js';
 export {

@@ -11,6 +11,7 @@ import {
   integerFlag,
   listFlag,
 } from '@flotilla/process';
+import { HostSet } from './controllers/certificates/host-set.js';
 import type { ManagerSettings } from './settings.js';
 
 type Command = Parameters<typeof booleanFlag>[0];
@@ -32,6 +33,7 @@ export interface Flags extends ElectedDaemonFlags {
   readonly clusterSigningCertFile?: string;
   readonly clusterSigningKeyFile?: string;
   readonly clusterSigningDuration: number;
+  readonly reservedServingHosts: readonly string[];
   readonly serviceAccountPrivateKeyFile?: string;
   readonly horizontalPodAutoscalerSyncPeriod: number;
   readonly horizontalPodAutoscalerDownscaleStabilization: number;
@@ -66,6 +68,7 @@ export function addFlags(command: Command, lease: string): void {
   command.option('--cloud-provider <name>', 'external leaves LoadBalancer Services to a cloud-controller-manager', '');
   booleanFlag(command, 'allocate-node-cidrs', 'allocate a pod CIDR from --cluster-cidr to each node', false);
   durationFlag(command, 'cluster-signing-duration', 'maximum validity of signed certificates', '8760h');
+  listFlag(command, 'reserved-serving-hosts', 'hosts that no kubelet is certified for: NAME, *.DOMAIN, IP, FIRST-LAST or CIDR');
   durationFlag(command, 'node-monitor-period', 'how often a node without heartbeats is checked', '5s');
   durationFlag(command, 'node-monitor-grace-period', 'time without heartbeats after which a node is marked Unknown', '40s');
   const autoscaler = 'horizontal-pod-autoscaler';
@@ -118,6 +121,7 @@ export function settingsOf(
     rootCa,
     serviceAccountKey,
     autoscaling: autoscalingOf(flags),
+    reservedServingHosts: reservedHostsOf(flags),
     signing: signingOf(flags),
   };
 }
@@ -135,6 +139,15 @@ function autoscalingOf(flags: Flags): ManagerSettings['autoscaling'] & object {
     cpuInitializationMs: flags.horizontalPodAutoscalerCpuInitializationPeriod,
     initialReadinessDelayMs: flags.horizontalPodAutoscalerInitialReadinessDelay,
   };
+}
+
+function reservedHostsOf({ reservedServingHosts }: Flags): readonly string[] {
+  try {
+    new HostSet(reservedServingHosts);
+  } catch (error) {
+    throw new ConfigError(`--reserved-serving-hosts: ${errorMessage(error)}`);
+  }
+  return reservedServingHosts;
 }
 
 function signingOf(flags: Flags): ManagerSettings['signing'] {

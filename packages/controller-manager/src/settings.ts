@@ -26,6 +26,8 @@ export interface ManagerSettings {
   readonly loadBalancerAddresses?: readonly string[];
   /** Undefined: as in Kubernetes. */
   readonly autoscaling?: AutoscalingSettings;
+  /** Hosts for which no kubelet serving certificate is approved automatically. */
+  readonly reservedServingHosts?: readonly string[];
   /** Undefined: nothing is signed. */
   readonly signing: SigningSettings | undefined;
 }

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { X509Certificate } from 'node:crypto';
 import { eventually, fileRequires, longRun } from '@flotilla/testing';
 import { TestMachines } from './harness/machines.js';
 import { machineHosts } from './harness/requirements.js';
@@ -77,6 +78,53 @@ describe('machines become a cluster, from the installed package', () => {
     assert.match(await kubectl('get', 'csr'), /kubelet-serving +system:node:n1 .*Approved,Issued/);
   });
 
+  describe('trust boundaries', () => {
+    const pki = '/var/lib/flotilla/pki';
+    const asNode = ['--cert', `${pki}/health-client.crt`, '--key', `${pki}/health-client.key`];
+    const curl = (machine: string, url: string, ...flags: readonly string[]) =>
+      machines.run(machine, ['curl', '-sSk', '-o', '/dev/null', '-w', '%{http_code}', ...flags, url]);
+
+    test("neither of a node's identities reads other nodes' pods or the cluster's Secrets", async () => {
+      const run = (identity: string, ...args: readonly string[]) =>
+        machines.run('n1', ['kubectl', `--kubeconfig=${pki}/${identity}-n1.conf`, 'get', ...args]);
+      for (const [identity, user] of Object.entries({ kubelet: 'system:node:n1', proxy: 'flotilla:proxy:n1' }))
+        for (const resource of ['pods', 'secrets'])
+          assert.match(
+            (await run(identity, resource, '-A')).stderr,
+            new RegExp(`User "${user}" cannot list resource "${resource}"`),
+          );
+      assert.match((await run('kubelet', 'node', 'cp1')).stderr, /Forbidden/);
+      const { stdout } = await run('proxy', '--raw=/apis/flotilla.local/v1/networkpods');
+      assert.match(stdout, /"name":"hello-/);
+      assert.doesNotMatch(stdout, /"image"/);
+    });
+
+    test("the store accepts no certificate of the cluster's CA", async () => {
+      const asStore = ['--cert', `${pki}/store-peer-cp1.crt`, '--key', `${pki}/store-peer-cp1.key`];
+      for (const port of [2379, 2380]) {
+        const url = `https://${machines.address('cp1')}:${port}/version`;
+        assert.notEqual((await curl('cp1', url, ...asStore)).stdout, '000', 'a store certificate connects');
+        for (const flags of [[], asNode]) assert.equal((await curl('n1', url, ...flags)).stdout, '000', `${port} ${flags}`);
+      }
+    });
+
+    test("a node cannot use another node's kubelet", async () => {
+      const url = `https://${machines.address('cp1')}:10250/pods`;
+      assert.deepEqual([(await curl('n1', url)).stdout, (await curl('n1', url, ...asNode)).stdout], ['401', '403']);
+    });
+
+    test("a node's request for the virtual IP is denied", async () => {
+      const script = `
+        request=$(openssl req -new -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout /dev/null \\
+          -subj /O=system:nodes/CN=system:node:n1 -addext subjectAltName=IP:${virtualIp} | base64 -w0)
+        echo "{apiVersion: certificates.k8s.io/v1, kind: CertificateSigningRequest, metadata: {name: vip}, spec: {request: $request,
+          signerName: kubernetes.io/kubelet-serving, usages: [digital signature, server auth]}}" |
+          kubectl --kubeconfig=${pki}/kubelet-n1.conf create --validate=false -f -`;
+      await machines.output('n1', 'sh', '-ec', script);
+      await eventually('the request is denied', async () => assert.match(await kubectl('get', 'csr', 'vip'), /Denied/));
+    });
+  });
+
   test('certificates are renewed while everything runs, and served at once', async () => {
     const serialOf = async (machine: string, port: number) => {
       const pki = '/var/lib/flotilla/pki';
@@ -90,7 +138,10 @@ describe('machines become a cluster, from the installed package', () => {
     ];
     const before = await Promise.all(served.map(([machine, port]) => serialOf(machine, port)));
     assert.equal(new Set(before).size, served.length, before.join());
+    await kubectl('create', 'service', 'clusterip', 'n1', '--tcp=80');
     for (const machine of ['cp1', 'n1']) await machines.output(machine, 'flotilla', 'certs', 'renew', 'all');
+    const serving = new X509Certificate(await machines.output('n1', 'cat', '/var/lib/flotilla/pki/kubelet-n1.crt'));
+    assert.equal(serving.subjectAltName, `IP Address:${machines.address('n1')}`, "a Service now has the node's name");
     await eventually('every process serves its new certificate', async () => {
       const after = await Promise.all(served.map(([machine, port]) => serialOf(machine, port)));
       const same = served.filter((_, i) => after[i] === before[i]);

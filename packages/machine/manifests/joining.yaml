@@ -115,21 +115,6 @@ roleRef:
 subjects:
   - { apiGroup: rbac.authorization.k8s.io, kind: Group, name: "system:nodes" }
 ---
-# A machine's proxy authenticates as its node.
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRoleBinding
-metadata: { name: "flotilla:node-proxier" }
-roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: "system:node-proxier" }
-subjects:
-  - { apiGroup: rbac.authorization.k8s.io, kind: Group, name: "system:nodes" }
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRoleBinding
-metadata: { name: "flotilla:node-network-policies" }
-roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: "flotilla:network-policies" }
-subjects:
-  - { apiGroup: rbac.authorization.k8s.io, kind: Group, name: "system:nodes" }
----
 # Lets the controller manager approve the CSRs for kubelet serving certificates.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

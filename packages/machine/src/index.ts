@@ -20,6 +20,7 @@ export {
 } from './bootstrap/machine-options.js';
 export { refuseTakenName } from './bootstrap/node-credentials.js';
 export {
+  allowProxyCertificates,
   createToken,
   downloadSettings,
   markControlPlane,

@@ -38,6 +38,15 @@ export class SigningRequest {
     return this.#parsed.subjectName.getField('CN')[0] ?? '';
   }
 
+  /**
+   * Whether it has several common names, or alternative names of a type that no getter returns. A
+   * signer copies them, but clients differ in which of them they trust.
+   */
+  get hasHiddenNames(): boolean {
+    const known = ['dns', 'ip', 'email', 'url'];
+    return this.#parsed.subjectName.getField('CN').length > 1 || this.#names.some(({ type }) => !known.includes(type));
+  }
+
   get organizations(): readonly string[] {
     return this.#parsed.subjectName.getField('O');
   }

@@ -200,21 +200,21 @@ test('losing the race for the kubernetes Service is no error, but a taken cluste
   await assert.rejects(leaveKubernetesService(options), /already allocated/);
 });
 
-/** What Kubernetes 1.34 lets its components and controllers do where it is easily taken for less, or more. */
+/** What Kubernetes lets its components and controllers do where it is easily taken for less, or more. */
 const ruleTable: readonly (readonly [string, PolicyRule])[] = [
   ['system:controller:namespace-controller', allow('delete deletecollection get list watch', '*', '*')],
   ['system:controller:node-controller', allow('delete get list patch update watch', 'core', 'nodes')],
   ['system:controller:node-controller', allow('delete get list watch', 'core', 'pods')],
   ['system:controller:cronjob-controller', allow('delete list watch', 'core', 'pods')],
   ['system:controller:horizontal-pod-autoscaler', allow('list watch', 'metrics.k8s.io', 'pods')],
-  ['system:node', allow('create patch update', 'core', 'events')],
+  ['system:node', events],
   ['system:node', allow('deletecollection', 'resource.k8s.io', 'resourceslices')],
   ['system:kube-scheduler', allow('update', 'core', 'pods/finalizers')],
   ['system:kube-scheduler', allow(readWrite, 'coordination.k8s.io', 'leasecandidates')],
   ['system:kubelet-api-admin', allow('*', 'core', 'nodes/configz nodes/healthz nodes/pods')],
   ['system:monitoring', allow('get', 'core', 'nodes/metrics')],
-  ['system:controller:expand-controller', allow('get', 'core', 'services')],
-  ['system:controller:persistent-volume-binder', allow('get', 'core', 'services')],
+  ['system:aggregate-to-view', allow('get list watch', 'events.k8s.io', 'events')],
+  ['system:kube-scheduler', allow('patch update', 'resource.k8s.io', 'resourceclaims/binding')],
   ['system::leader-locking-kube-scheduler', allow('create get list update watch', 'coordination.k8s.io', 'leases')],
   [
     'system::leader-locking-kube-controller-manager',

@@ -1,4 +1,5 @@
 import type { Definition, GroupResource, GroupVersion } from '@flotilla/api';
+import { networkPodsDefinition } from './network-pods.js';
 
 /**
  * Which kinds are served right now: the built-in ones and those that CustomResourceDefinitions have added. Whoever routes,
@@ -20,6 +21,9 @@ export interface Catalogue {
    */
   onChange(listener: (gone: readonly Definition[]) => void): () => void;
 }
+
+/** For Flotilla's own daemons: served by URL, but absent from discovery and OpenAPI. */
+const unlisted: readonly Definition[] = [networkPodsDefinition];
 
 /** The catalogue to which definitions are added while the server runs. */
 export class LiveCatalogue implements Catalogue {
@@ -77,6 +81,8 @@ class Index {
 
   constructor(definitions: readonly Definition[]) {
     this.definitions = definitions;
+    for (const definition of unlisted)
+      this.byPath.set(`${definition.group}/${definition.version}/${definition.plural}`, definition);
     for (const definition of definitions) {
       const { group, version, plural, kind } = definition;
       addFirst(this.byPath, `${group}/${version}/${plural}`, definition);

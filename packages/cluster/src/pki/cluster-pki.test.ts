@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -9,6 +9,7 @@ import { program, requires } from '@flotilla/testing';
 import { parse } from 'yaml';
 import { localCluster } from '../topology/cluster.js';
 import { ensureClusterPki } from './cluster-pki.js';
+import { userInKubeconfig } from './expiry.js';
 
 const cluster = localCluster({
   controlPlanes: 1,
@@ -40,6 +41,10 @@ test('certificates carry the identities and addresses that the cluster checks; a
     assert.equal(statSync(join(folder, file)).mode & 0o077, 0, `${file} is for its owner alone`);
 
   assert.equal(await ensureClusterPki(folder, cluster, nowMs), 0, 'a second run changes nothing');
+  const proxyFile = join(folder, 'proxy-node-1.conf');
+  copyFileSync(join(folder, 'kubelet-node-1.conf'), proxyFile);
+  assert.equal(await ensureClusterPki(folder, cluster, nowMs), 1, 'a kubeconfig of another user is replaced');
+  assert.equal(userInKubeconfig(readFileSync(proxyFile, 'utf8')), 'flotilla:proxy:node-1');
   const renewed = await ensureClusterPki(folder, cluster, nowMs + 340 * dayMs);
   assert.ok(renewed > 15);
   assert.notEqual(read('apiserver-control-plane-1.crt').serialNumber, apiserver.serialNumber);

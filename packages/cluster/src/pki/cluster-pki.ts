@@ -2,13 +2,14 @@ import { X509Certificate } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
+import { proxyIdentity } from '@flotilla/api';
 import { Authority, type CertificateRequest, createSigningKey, type KeyPair } from '@flotilla/pki';
 import { ConfigError } from '@flotilla/process';
 import { addressAt, parseCidr } from '../topology/addresses.js';
 import { apiUrl, type Cluster, defaultDnsDomain, type Host } from '../topology/cluster.js';
 import { certificateNames, kubeconfigNames } from '../topology/credential-names.js';
 import { addonHosts } from '../topology/processes.js';
-import { inKubeconfig, isDue } from './expiry.js';
+import { inKubeconfig, isDue, userInKubeconfig } from './expiry.js';
 import { kubeconfig, valueInKubeconfig } from './kubeconfig.js';
 import { writePrivate } from './write-private.js';
 
@@ -123,7 +124,7 @@ function kubeconfigs(cluster: Cluster): Named[] {
     ...(cluster.dnsAddress === undefined ? [] : addonKubeconfigs),
     ...cluster.nodes.flatMap(({ name }): Named[] => [
       [kubeconfigNames.kubelet(name), client(`system:node:${name}`, 'system:nodes')],
-      [kubeconfigNames.proxy(name), client('system:kube-proxy')],
+      [kubeconfigNames.proxy(name), client(proxyIdentity.user(name), proxyIdentity.group)],
     ]),
   ];
 }
@@ -212,6 +213,7 @@ class Writer {
     const cluster = this.#clusterName;
     const context = cluster === undefined ? `flotilla${this.#suffix}` : `${userName}@${cluster}`;
     const isCurrent =
+      userInKubeconfig(existing) === request.commonName &&
       valueInKubeconfig(existing, 'current-context') === context &&
       valueInKubeconfig(existing, 'server') === serverUrl &&
       valueInKubeconfig(existing, 'certificate-authority-data') === Buffer.from(caCert).toString('base64');

@@ -48,3 +48,9 @@ export function readCertificates(folder: string): KnownCertificate[] {
 export function inKubeconfig(text: string): string {
   return Buffer.from(valueInKubeconfig(text, 'client-certificate-data'), 'base64').toString();
 }
+
+/** The common name of a kubeconfig's client certificate, if it has one. */
+export function userInKubeconfig(text: string): string | undefined {
+  const pem = inKubeconfig(text);
+  return pem === '' ? undefined : /^CN=(.*)$/m.exec(new X509Certificate(pem).subject)?.[1];
+}

@@ -225,6 +225,13 @@ function loadBalancerAddresses({ loadBalancerAddresses: own, nodes }: Cluster): 
   return own ?? nodes.map(({ address }) => address);
 }
 
+/** The names and addresses for which no kubelet gets a serving certificate automatically. */
+function reservedHosts(cluster: Cluster): readonly string[] {
+  const domain = cluster.dnsDomain ?? defaultDnsDomain;
+  const controlPlanes = cluster.controlPlanes.flatMap(({ name, address }) => [name, address]);
+  return [...new Set([cluster.apiHost, ...cluster.apiHosts, ...controlPlanes, cluster.serviceCidr, `*.${domain}`])];
+}
+
 export function controllerManager({ cluster, paths }: Plan, host: Host, index?: number): ProcessSpec {
   const port = 10_257;
   const args = [
@@ -239,6 +246,7 @@ export function controllerManager({ cluster, paths }: Plan, host: Host, index?: 
     `--cluster-signing-cert-file=${cert(paths, certificateNames.ca)}`,
     `--cluster-signing-key-file=${key(paths, certificateNames.ca)}`,
     `--service-account-private-key-file=${join(paths.pki, 'sa.key')}`,
+    `--reserved-serving-hosts=${reservedHosts(cluster).join(',')}`,
   ];
   const name = numbered('controller-manager', index);
   const address = `${host.address}:${port}`;

@@ -155,7 +155,10 @@ export function machineProcesses(machine: Machine, paths: StatePaths): ProcessSp
       '--anonymous-auth=true',
       '--enable-bootstrap-token-auth=true',
     ],
-    'controller-manager': ['--controllers=*,bootstrapsigner,tokencleaner'],
+    'controller-manager': [
+      '--controllers=*,bootstrapsigner,tokencleaner',
+      ...(pool === undefined ? [] : [`--reserved-serving-hosts=${pool.join(',')}`]),
+    ],
     proxy: [...viaBalancer, ...(settings.proxyConfiguration === undefined ? [] : [`--config=${proxyConfigFile(paths)}`])],
     kubelet: [
       ...viaBalancer,

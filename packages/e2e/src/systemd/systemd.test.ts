@@ -64,6 +64,13 @@ describe('machines with systemd', () => {
       assert.equal(await copies(), 1);
     });
 
+    test("the upgrade takes the proxy's permissions away from the node", async () => {
+      const list = (path: string) =>
+        fleet.kubectl('get', `--raw=${path}`, `--as=system:node:${node.name}`, '--as-group=system:nodes');
+      for (const path of ['/api/v1/pods', '/api/v1/nodes'])
+        await eventually(`the node may not list ${path}`, () => assert.rejects(list(path), /Forbidden/), settleMs, pollMs);
+    });
+
     test("pods outlive a restart of the unit, whose journal has the supervisor's and the daemons' logs", async () => {
       const before = await history();
       await node.output('journalctl --rotate --vacuum-time=1us --quiet; systemctl restart flotilla');

@@ -21,7 +21,7 @@ export async function followApiServers(
     }
   };
   if (knownApiServers(state).length === 0) record([]);
-  const connection = await loadKubeconfig(join(state.pki, kubeconfigNames.kubelet(host.name)), { servers: [nodeBalancerUrl] });
+  const connection = await loadKubeconfig(join(state.pki, kubeconfigNames.proxy(host.name)), { servers: [nodeBalancerUrl] });
   await withClient(connect(connection), (client) => {
     const factory = new InformerFactory(client);
     factory

@@ -6,15 +6,26 @@ import type { KeyPair } from '@flotilla/pki';
 import { ConfigError } from '@flotilla/process';
 import type { ClusterInfo } from '../joining/cluster-info.js';
 import { connect, withClient } from './api-clients.js';
-import { nodeClient, nodeServer, requestCertificate } from './request-certificate.js';
+import { requestProxyCredentials } from './proxy-credentials.js';
+import { nodeClient, requestCertificate, requestServingCertificate } from './request-certificate.js';
 
-/** Writes who the cluster's authority is, and who this node is to it. @param server `https://host:port` */
-export function writeNodeClient(pki: string, node: string, { server, ca }: ClusterInfo, pair: KeyPair): void {
+/**
+ * Writes the cluster's CA and the node's client certificate, which health checks also use.
+ * @param sharedWithProxy for a cluster that does not issue proxy certificates
+ */
+export function writeNodeClient(
+  pki: string,
+  node: string,
+  { server, ca }: ClusterInfo,
+  pair: KeyPair,
+  sharedWithProxy: boolean,
+): void {
   writePrivate(join(pki, `${certificateNames.ca}.crt`), ca);
   const text = kubeconfig({ serverUrl: server, userName: `system:node:${node}`, caCert: ca, pair, json: true });
-  // The proxy is known as its node. Whoever asks processes how they are shows the same certificate.
-  for (const name of [kubeconfigNames.kubelet(node), kubeconfigNames.proxy(node)]) writePrivate(join(pki, name), text);
+  if (sharedWithProxy) writePrivate(join(pki, kubeconfigNames.proxy(node)), text);
   writePair(pki, certificateNames.healthClient, pair);
+  // Last, because `join` takes this file as the sign that all credentials exist.
+  writePrivate(join(pki, kubeconfigNames.kubelet(node)), text);
 }
 
 export function writePair(pki: string, name: string, { cert, key }: KeyPair): void {
@@ -38,12 +49,15 @@ export async function becomeNode(
 ): Promise<void> {
   const pair = await requestCertificate(bootstrap, nodeClient(host.name));
   const own = connect({ servers: [bootstrap.transport.server], ca: info.ca, cert: pair.cert, key: pair.key });
-  const serving = await withClient(own, async (client) => {
+  await withClient(own, async (client) => {
     await createNode(client, host, begunBefore);
-    return requestCertificate(client, nodeServer(host.name, host.address));
+    const [serving, hasProxyCredentials] = await Promise.all([
+      requestServingCertificate(client, host),
+      requestProxyCredentials(client, pki, host.name, info),
+    ]);
+    writePair(pki, certificateNames.kubelet(host.name), serving);
+    writeNodeClient(pki, host.name, info, pair, !hasProxyCredentials);
   });
-  writePair(pki, certificateNames.kubelet(host.name), serving);
-  writeNodeClient(pki, host.name, info, pair);
 }
 
 async function createNode(client: ApiClient, { name, address }: Host, mayExist: boolean): Promise<void> {

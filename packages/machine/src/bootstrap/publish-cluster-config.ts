@@ -38,7 +38,7 @@ const configMap = { name: 'kubeadm-config', namespace: 'kube-system' } as const;
 const infoMap = { name: 'cluster-info', namespace: 'kube-public' } as const;
 const kubeletMap = { name: 'kubelet-config', namespace: 'kube-system' } as const;
 const certsSecret = { name: 'kubeadm-certs', namespace: 'kube-system' } as const;
-const manifest = join(checkoutRoot, 'packages', 'machine', 'manifests', 'joining.yaml');
+const manifests = join(checkoutRoot, 'packages', 'machine', 'manifests');
 
 /** What a further control plane needs to be one: the cluster's authorities, and the keys that sign tokens of service accounts. */
 const sharedFiles = [
@@ -91,7 +91,8 @@ export async function downloadSettings(client: ApiClient): Promise<ClusterSettin
 
 /** Tells anybody where the cluster is and who its authority is, and lets those in who hold a token. */
 export async function openForMachines(client: ApiClient, settings: ClusterSettings, pki: string): Promise<void> {
-  for (const object of readManifests(manifest)) await put(client, object);
+  for (const object of readManifests(join(manifests, 'joining.yaml'))) await put(client, object);
+  await allowProxyCertificates(client);
   const authority = readFileSync(join(pki, `${certificateNames.ca}.crt`)).toString('base64');
   const cluster = { server: `https://${settings.controlPlaneEndpoint}`, 'certificate-authority-data': authority };
   const kubeconfig = stringifyYaml(
@@ -101,6 +102,11 @@ export async function openForMachines(client: ApiClient, settings: ClusterSettin
   await applyObject(client, { apiVersion: 'v1', kind: 'ConfigMap', metadata: infoMap, data: { kubeconfig } } as ConfigMap);
   const kubelet = kubeletSettings(dnsAddressOf(settings), settings.dnsDomain);
   await applyObject(client, { apiVersion: 'v1', kind: 'ConfigMap', metadata: kubeletMap, data: { kubelet } } as ConfigMap);
+}
+
+/** Lets nodes request their proxies' client certificates. */
+export async function allowProxyCertificates(client: ApiClient): Promise<void> {
+  for (const object of readManifests(join(manifests, 'proxy-identity.yaml'))) await put(client, object);
 }
 
 /** @throws ConfigError when the cluster was not made by `init` */

@@ -7,8 +7,9 @@ import { servesForOldAddress } from './address-change.js';
 import { connect, connectAsAdmin, withClient } from './api-clients.js';
 import { knownApiServers } from './known-api-servers.js';
 import { writeNodeClient, writePair } from './node-credentials.js';
+import { proxyHasOwnIdentity, requestProxyCredentials } from './proxy-credentials.js';
 import { openForMachines, readClusterInfo } from './publish-cluster-config.js';
-import { nodeClient, nodeServer, requestCertificate } from './request-certificate.js';
+import { nodeClient, requestCertificate, requestServingCertificate } from './request-certificate.js';
 
 /**
  * Makes anew what ends soon of the certificates in a state folder; running processes take it from there.
@@ -40,14 +41,28 @@ async function renewNode(state: StateDir, machine: Machine, nowMs: number, all: 
   return withClient(connect(connection), async (client) => {
     const info = await readClusterInfo(client);
     const due = readCertificates(pki).filter((certificate) => all || isDue(certificate, nowMs));
-    const isServing = ({ name }: { readonly name: string }) => name === `${certificateNames.kubelet(host.name)}.crt`;
-    const hasMoved = servesForOldAddress(state, machine);
-    if (due.some(isServing) || hasMoved) {
-      writePair(pki, certificateNames.kubelet(host.name), await requestCertificate(client, nodeServer(host.name, host.address)));
+    const isDueFile = (file: string) => due.some(({ name }) => name === file);
+    const serving = certificateNames.kubelet(host.name);
+    const hasNewCa = info.ca !== connection.ca;
+    let written = 0;
+    const renewsClient =
+      hasNewCa || isDueFile(kubeconfigNames.kubelet(host.name)) || isDueFile(`${certificateNames.healthClient}.crt`);
+    if (renewsClient) {
+      const pair = await requestCertificate(client, nodeClient(host.name));
+      writeNodeClient(pki, host.name, info, pair, !proxyHasOwnIdentity(pki, host.name));
+      written += 2;
     }
-    const others = due.filter((certificate) => !isServing(certificate) && !certificate.isAuthority);
-    if (others.length === 0 && info.ca === connection.ca) return Math.max(due.length, Number(hasMoved));
-    writeNodeClient(pki, host.name, info, await requestCertificate(client, nodeClient(host.name)));
-    return due.length;
+    const renewsProxy = hasNewCa || isDueFile(kubeconfigNames.proxy(host.name)) || !proxyHasOwnIdentity(pki, host.name);
+    const isProxyRefused = renewsProxy && !(await requestProxyCredentials(client, pki, host.name, info));
+    if (isDueFile(`${serving}.crt`) || servesForOldAddress(state, machine)) {
+      const current = readFileSync(join(pki, `${serving}.crt`), 'utf8');
+      writePair(pki, serving, await requestServingCertificate(client, host, current));
+      written++;
+    }
+    if (isProxyRefused)
+      throw new ConfigError(
+        'the cluster does not issue certificates to proxies; run "flotilla upgrade apply" on every control plane',
+      );
+    return written + Number(renewsProxy);
   });
 }

@@ -1,5 +1,6 @@
-import { type CertificateSigningRequest, resourceTypes } from '@flotilla/api';
+import { type CertificateSigningRequest, currentCertificateAnnotation, reservedNameReason, resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
+import type { Host } from '@flotilla/cluster';
 import type { KeyPair } from '@flotilla/pki';
 import { ConfigError } from '@flotilla/process';
 import { certificateWaitMs } from '../limits.js';
@@ -11,6 +12,16 @@ export interface Wanted {
   readonly hosts: readonly string[];
   readonly signerName: string;
   readonly usages: readonly string[];
+  readonly annotations?: Readonly<Record<string, string>>;
+}
+
+class RequestRejected extends ConfigError {
+  readonly reason: string | undefined;
+
+  constructor(message: string, reason: string | undefined) {
+    super(message);
+    this.reason = reason;
+  }
 }
 
 /** Who a node's kubelet is to API servers. */
@@ -21,12 +32,25 @@ export function nodeClient(node: string): Wanted {
   };
 }
 
-/** What a kubelet serves with; only itself may ask for it. */
-export function nodeServer(node: string, address: string): Wanted {
-  return {
-    ...{ commonName: `system:node:${node}`, organizations: ['system:nodes'], hosts: [node, address] },
-    ...{ signerName: 'kubernetes.io/kubelet-serving', usages: ['digital signature', 'server auth'] },
+/**
+ * Requests a kubelet's serving certificate. If the API or a Service has the node's name, the
+ * certificate has only the address, which is what API servers dial.
+ * @param client authenticated as the node
+ * @param current the certificate to renew, in PEM
+ */
+export async function requestServingCertificate(client: ApiClient, { name, address }: Host, current?: string): Promise<KeyPair> {
+  const wanted = {
+    ...nodeClient(name),
+    signerName: 'kubernetes.io/kubelet-serving',
+    usages: ['digital signature', 'server auth'],
+    ...(current !== undefined && { annotations: { [currentCertificateAnnotation]: current } }),
   };
+  try {
+    return await requestCertificate(client, { ...wanted, hosts: [name, address] });
+  } catch (error) {
+    if (!(error instanceof RequestRejected && error.reason === reservedNameReason)) throw error;
+    return requestCertificate(client, { ...wanted, hosts: [address] });
+  }
 }
 
 /**
@@ -36,13 +60,13 @@ export function nodeServer(node: string, address: string): Wanted {
 export async function requestCertificate(client: ApiClient, wanted: Wanted): Promise<KeyPair> {
   const { askForCertificate } = await import('@flotilla/pki');
   const { request, key } = await askForCertificate(wanted);
-  const { signerName, usages } = wanted;
+  const { signerName, usages, annotations = {} } = wanted;
   const requests = client.resource<CertificateSigningRequest>(resourceTypes.certificateSigningRequests);
   const { metadata } = await retryWhileBusy('accept the certificate request', () =>
     requests.create({
       apiVersion: 'certificates.k8s.io/v1',
       kind: 'CertificateSigningRequest',
-      metadata: { generateName: 'node-csr-' },
+      metadata: { generateName: 'node-csr-', annotations },
       spec: { request: Buffer.from(request).toString('base64'), signerName, usages },
     }),
   );
@@ -53,8 +77,9 @@ export async function requestCertificate(client: ApiClient, wanted: Wanted): Pro
       const { status } = await requests.get(metadata.name);
       const refusal = status?.conditions?.find(({ type }) => type === 'Denied' || type === 'Failed');
       if (refusal !== undefined)
-        throw new ConfigError(
+        throw new RequestRejected(
           `the cluster rejected the certificate request of ${wanted.commonName}: ${refusal.message || refusal.reason}`,
+          refusal.reason,
         );
       if (status?.certificate !== undefined) return Buffer.from(status.certificate, 'base64').toString();
       const missing = status?.conditions?.some(({ type }) => type === 'Approved') ? 'signed' : 'approved';

@@ -32,7 +32,11 @@ for (const sudoAsks of [true, false])
     t.after(() => rmSync(folder, { recursive: true }));
     for (const [name, script] of Object.entries(programs))
       writeFileSync(join(folder, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
-    Object.assign(process.env, { PATH: `${folder}:${process.env['PATH']}`, FOLDER: folder, ASKS: sudoAsks ? 'yes' : '' });
+    const { env } = process;
+    process.env = { ...env, PATH: `${folder}:${env['PATH']}`, FOLDER: folder, ASKS: sudoAsks ? 'yes' : '' };
+    t.after(() => {
+      process.env = env;
+    });
     const hosts = ['cp1', 'cp2', 'n1'].map((name, i) => ({ name, address: `192.0.2.${i + 1}`, user: 'admin', password }));
     const spec = { hosts, roleGroups: { 'control-plane': ['cp1', 'cp2'], worker: ['n1'] } };
     const file = parseClusterFile(JSON.stringify({ kind: 'Cluster', metadata: { name: 'sample' }, spec }), 'cluster.yaml');

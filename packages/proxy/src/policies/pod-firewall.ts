@@ -14,6 +14,7 @@ import { PodGroups } from './pod-groups.js';
 import { PolicyTable } from './policy-table.js';
 import { type PolicyWarningsDeps, policyRecorder, warnOfPolicies } from './policy-warnings.js';
 import type { SystemPeer } from './system-peers.js';
+import { watchPods } from './watch-pods.js';
 
 export interface PodFirewallDeps extends PolicyWarningsDeps, KernelTableDeps {
   readonly nodes: Pick<ObjectReader<Node>, 'get'>;
@@ -100,7 +101,7 @@ export class PodFirewall {
   async #sync(): Promise<boolean> {
     const { nodes, nodeName } = this.#deps;
     const policies = this.#policies.list();
-    if (policies.length > 0) this.#peers ??= this.#watchPeers();
+    if (policies.length > 0 && this.#peers === undefined) this.#watchPeers();
     if (!this.#isTold()) {
       // What an earlier process left goes on; on a host that has just started, pods wait for their policies.
       for (const table of this.#tables.values()) {
@@ -175,15 +176,16 @@ export class PodFirewall {
     this.changed();
   }
 
-  #watchPeers(): Peers {
-    const peers = {
-      pods: this.#factory.informer(resourceTypes.pods),
-      namespaces: this.#factory.informer(resourceTypes.namespaces),
+  #watchPeers(): void {
+    const namespaces = this.#factory.informer(resourceTypes.namespaces);
+    listen(namespaces, this.changed, () => undefined);
+    this.#changedWhenSynced(namespaces);
+    const use = (pods: Informer<Pod>) => {
+      this.#peers = { pods, namespaces };
+      listen(pods, this.changed, ({ spec, status }) => [spec?.nodeName, status?.phase, status?.podIPs]);
+      this.#changedWhenSynced(pods);
     };
-    listen(peers.namespaces, this.changed, () => undefined);
-    listen(peers.pods, this.changed, ({ spec, status }) => [spec?.nodeName, status?.phase, status?.podIPs]);
-    for (const informer of Object.values(peers)) this.#changedWhenSynced(informer);
-    return peers;
+    watchPods({ client: this.#deps.client, factory: this.#factory, signal: this.#signal, use });
   }
 
   /** An empty list is news too, and no handler hears of it. */

@@ -2,6 +2,7 @@ import { matchesLabelSelector, type NetworkPolicy, type Persisted, type Pod, res
 import type { Clock, Logger, Random } from '@flotilla/base';
 import { type ApiClient, type Informer, InformerFactory, keyOf } from '@flotilla/client';
 import { EventRecorder } from '@flotilla/controller-kit';
+import { watchPods } from './watch-pods.js';
 
 export interface PolicyWarningsDeps {
   readonly client: ApiClient;
@@ -27,22 +28,25 @@ export function warnOfPolicies(problem: string, deps: PolicyWarningsDeps, signal
   const warnPod = (pod: Persisted<Pod>, policy: Persisted<NetworkPolicy>) => {
     const isMeant = pod.metadata.namespace === policy.metadata.namespace && pod.spec?.hostNetwork !== true;
     if (isMeant && matchesLabelSelector(policy.spec.podSelector, pod.metadata.labels))
-      recorder.warning(pod, 'NotEnforced', `${nodeName} does not enforce network policy "${policy.metadata.name}": ${problem}`);
+      recorder.warning(
+        { ...pod, apiVersion: 'v1', kind: 'Pod' },
+        'NotEnforced',
+        `${nodeName} does not enforce network policy "${policy.metadata.name}": ${problem}`,
+      );
   };
-  const watchPods = () => {
-    const informer = factory.informer(resourceTypes.pods, { fieldSelector: `spec.nodeName=${nodeName}` });
+  const use = (informer: Informer<Pod>) => {
+    pods = informer;
     informer.addHandler({
       added: (pod) => {
         for (const policy of policies.list()) warnPod(pod, policy);
       },
     });
-    return informer;
   };
   policies.addHandler({
     added: (policy) => {
       log.warn({ policy: keyOf(policy), why: problem }, 'a network policy is not enforced on this node');
       recorder.warning(policy, 'NotEnforced', `${nodeName} does not enforce this policy: ${problem}`);
-      if (pods === undefined) pods = watchPods();
+      if (pods === undefined) watchPods({ client, factory, fieldSelector: `spec.nodeName=${nodeName}`, signal, use });
       else for (const pod of pods.list()) warnPod(pod, policy);
     },
   });

@@ -1,8 +1,15 @@
+import { networkPods } from '@flotilla/api';
 import { allow, events, type RoleSpec, read, readWrite } from './notation.js';
 
 const delegatedAuth = [
   allow('create', 'authentication.k8s.io', 'tokenreviews'),
   allow('create', 'authorization.k8s.io', 'subjectaccessreviews'),
+];
+
+const networkPolicyRules = [
+  allow('list watch', 'core', 'namespaces'),
+  allow('list watch', 'networking.k8s.io', 'networkpolicies'),
+  allow('list watch', networkPods.group, networkPods.plural),
 ];
 
 /** What the components may do that are not controllers. */
@@ -45,10 +52,17 @@ export const componentRoles: readonly RoleSpec[] = [
       allow('list watch', 'discovery.k8s.io', 'endpointslices'),
     ],
   },
+  // For a proxy that authenticates as system:kube-proxy, whose role does not cover NetworkPolicies.
+  { name: 'flotilla:network-policies', rules: networkPolicyRules },
   {
-    // kube-proxy leaves network policies to others; ours enforces them.
-    name: 'flotilla:network-policies',
-    rules: [allow('list watch', 'core', 'namespaces pods'), allow('list watch', 'networking.k8s.io', 'networkpolicies')],
+    name: 'flotilla:proxy',
+    rules: [
+      allow('list watch', 'core', 'nodes services'),
+      allow('list watch', 'discovery.k8s.io', 'endpointslices'),
+      allow('list', 'networking.k8s.io', 'servicecidrs'),
+      allow('create patch update', 'core', 'events'),
+      ...networkPolicyRules,
+    ],
   },
   {
     name: 'system:persistent-volume-provisioner',
@@ -104,7 +118,7 @@ function nodeRules() {
     allow('create get list watch', 'core', 'nodes'),
     allow('patch update', 'core', 'nodes/status'),
     allow('patch update', 'core', 'nodes'),
-    allow('create patch update', 'core', 'events'),
+    events,
     allow(read, 'core', 'pods'),
     allow('create delete', 'core', 'pods'),
     allow('patch update', 'core', 'pods/status'),
@@ -148,7 +162,8 @@ function schedulerRules() {
     allow(read, 'storage.k8s.io', 'csidrivers'),
     allow(read, 'storage.k8s.io', 'csistoragecapacities'),
     allow(read, 'resource.k8s.io', 'deviceclasses'),
-    allow('get list patch update watch', 'resource.k8s.io', 'resourceclaims'),
+    allow('create delete get list patch update watch', 'resource.k8s.io', 'resourceclaims'),
+    allow('patch update', 'resource.k8s.io', 'resourceclaims/binding'),
     allow('get list patch update watch', 'resource.k8s.io', 'resourceclaims/status'),
     allow('update', 'core', 'pods/finalizers'),
     allow(read, 'resource.k8s.io', 'resourceslices'),

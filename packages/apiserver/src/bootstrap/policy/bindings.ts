@@ -1,3 +1,4 @@
+import { proxyIdentity } from '@flotilla/api';
 import { allow, events, type RoleSpec, read } from '../../auth/policy/notation.js';
 import { authenticatedGroup, serviceAccountsGroup, systemMasters, unauthenticatedGroup } from '../../requests/user-info.js';
 import { allControllersRole, controllerNames } from './controller-roles.js';
@@ -34,6 +35,7 @@ export const clusterRoleBindings: readonly BindingSpec[] = [
   bind('system:service-account-issuer-discovery', group(serviceAccountsGroup)),
   bind('system:node-proxier', user('system:kube-proxy')),
   bind('flotilla:network-policies', user('system:kube-proxy')),
+  bind('flotilla:proxy', group(proxyIdentity.group)),
   bind('system:kube-controller-manager', controllerManager),
   bind('system:kube-dns', account('kube-dns')),
   bind('system:kube-scheduler', scheduler),
@@ -55,8 +57,6 @@ export interface NamespacedBinding extends BindingSpec {
 const leader = (component: string): RoleSpec => ({
   name: `system::leader-locking-${component}`,
   rules: [
-    allow('watch', 'core', 'configmaps'),
-    allow('get update', 'core', 'configmaps', component),
     allow('create get list update watch', 'coordination.k8s.io', 'leases'),
     allow('create get list update watch', 'coordination.k8s.io', 'leasecandidates'),
   ],

@@ -58,6 +58,12 @@ const rulesOf: Readonly<Record<string, readonly PolicyRule[]>> = {
     allow('get list update watch', 'core', 'pods'),
     events,
   ],
+  'device-taint-eviction-controller': [
+    allow('delete get list watch', 'core', 'pods'),
+    allow('patch update', 'core', 'pods/status'),
+    allow(read, 'resource.k8s.io', 'deviceclasses resourceclaims resourceslices'),
+    events,
+  ],
   'disruption-controller': [
     allow(read, apps, 'deployments'),
     allow(read, apps, 'replicasets'),
@@ -99,7 +105,6 @@ const rulesOf: Readonly<Record<string, readonly PolicyRule[]>> = {
     allow('patch update', 'core', 'persistentvolumeclaims/status'),
     allow(read, 'core', 'persistentvolumeclaims'),
     events,
-    allow('get', 'core', 'services'),
   ],
   'generic-garbage-collector': [allow('delete get list patch update watch', '*', '*'), events],
   'horizontal-pod-autoscaler': [
@@ -145,7 +150,6 @@ const rulesOf: Readonly<Record<string, readonly PolicyRule[]>> = {
     allow('list watch', 'core', 'nodes'),
     events,
     allow('watch', 'core', 'events'),
-    allow('get', 'core', 'services'),
   ],
   'pod-garbage-collector': [
     allow('delete list watch', 'core', 'pods'),
@@ -154,6 +158,7 @@ const rulesOf: Readonly<Record<string, readonly PolicyRule[]>> = {
   ],
   'pv-protection-controller': [allow('get list update watch', 'core', 'persistentvolumes'), events],
   'pvc-protection-controller': [
+    allow('update', 'core', 'persistentvolumeclaims/status'),
     allow('get list update watch', 'core', 'persistentvolumeclaims'),
     allow(read, 'core', 'pods'),
     events,
@@ -176,7 +181,7 @@ const rulesOf: Readonly<Record<string, readonly PolicyRule[]>> = {
     allow(read, 'core', 'pods'),
     allow('update', 'core', 'pods/finalizers'),
     allow('create delete get list watch', 'resource.k8s.io', 'resourceclaims'),
-    allow('patch update', 'resource.k8s.io', 'resourceclaims resourceclaims/status'),
+    allow('patch update', 'resource.k8s.io', 'resourceclaims resourceclaims/binding resourceclaims/status'),
     allow('patch update', 'core', 'pods/status'),
     events,
   ],
@@ -184,6 +189,8 @@ const rulesOf: Readonly<Record<string, readonly PolicyRule[]>> = {
   'root-ca-cert-publisher': [allow('create update', 'core', 'configmaps'), events],
   'route-controller': [allow('list watch', 'core', 'nodes'), allow('patch', 'core', 'nodes/status'), events],
   'selinux-warning-controller': [
+    allow('create', 'core', 'configmaps'),
+    allow('patch', 'core', 'configmaps', 'selinux-conflicts'),
     events,
     allow(read, 'core', 'persistentvolumes'),
     allow(read, 'core', 'persistentvolumeclaims'),

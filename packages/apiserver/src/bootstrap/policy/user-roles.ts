@@ -15,6 +15,7 @@ const viewRules = [
     'bindings events limitranges namespaces/status pods/log pods/status replicationcontrollers/status resourcequotas resourcequotas/status',
   ),
   allow(read, 'core', 'namespaces'),
+  allow(read, 'events.k8s.io', 'events'),
   allow(read, 'discovery.k8s.io', 'endpointslices'),
   allow(
     read,
@@ -46,6 +47,7 @@ const editRules = [
     'configmaps events persistentvolumeclaims replicationcontrollers replicationcontrollers/scale secrets serviceaccounts services services/proxy',
   ),
   allow('create', 'core', 'serviceaccounts/token'),
+  allow(write, 'events.k8s.io', 'events'),
   allow(
     write,
     'apps',
@@ -94,7 +96,7 @@ export const userRoles: readonly RoleSpec[] = [
   {
     name: 'system:monitoring',
     rules: [
-      allowPaths('get', '/healthz /healthz/* /livez /livez/* /metrics /metrics/slis /readyz /readyz/*'),
+      allowPaths('get', '/flagz /healthz /healthz/* /livez /livez/* /metrics /metrics/slis /readyz /readyz/* /statusz'),
       allow('get', 'core', 'nodes/metrics'),
     ],
   },

@@ -16,6 +16,7 @@ import {
 import {
   addIgnorePreflightFlag,
   allHealthy,
+  allowProxyCertificates,
   controlPlaneHosts,
   kubeadmManifestChecks,
   runChecks,
@@ -91,6 +92,7 @@ const apply: Verb = {
 async function upgradeAddons(machine: Machine, pki: string): Promise<void> {
   const client = await openCluster({ kubeconfig: join(pki, kubeconfigNames.admin), stateDir: '' });
   await withClient(client, async () => {
+    await allowProxyCertificates(client);
     const hosts = addonsEverywhere(await controlPlaneHosts(client, machine, pki));
     await applyAddons(client, clusterOf(machine), pki, hosts, [
       'ClusterRole',

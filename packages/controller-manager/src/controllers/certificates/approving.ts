@@ -1,102 +1,146 @@
-import { type EndpointSlice, type Node, resourceTypes, type Service } from '@flotilla/api';
+import { X509Certificate } from 'node:crypto';
+import { currentCertificateAnnotation, type Node, proxyIdentity, resourceTypes } from '@flotilla/api';
 import type { ApiClient, ObjectReader } from '@flotilla/client';
 import { done, matching, type ReconcileResult } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { unlessGone } from '../../shared/not-found.js';
 import { hasCondition, isIssued, pemOf, type Request, withRequestCondition } from './requests.js';
-import { foreignName, type Neighbours } from './serving-names.js';
+import { isControlPlane, type Neighbours, nodeUserPrefix, type Objection, servingObjection } from './serving-names.js';
 import { type Asked, kubeletClient, kubeletServing, signerRules } from './signer-rules.js';
 
 const name = 'certificatesigningrequest-approving-controller';
 const workers = 5;
 
+interface ApprovingDeps {
+  readonly client: ApiClient;
+  readonly requests: ObjectReader<Request>;
+  readonly nodes: ObjectReader<Node>;
+  readonly rootCa: string | undefined;
+  neighbours(): Neighbours;
+}
+
 interface Recognizer {
-  /** What the requester must be allowed to create, of `certificatesigningrequests`. */
+  readonly signer: string;
+  /** The subresource of `certificatesigningrequests` that the requester must be allowed to create. */
   readonly subresource: string;
   readonly message: string;
   recognizes(request: Request, asked: Asked): boolean;
-  /** What only the cluster knows. @returns why not */
-  objection?(client: ApiClient, asked: Asked, signal: AbortSignal): Promise<string | undefined>;
+  objection?(request: Request, asked: Asked, deps: ApprovingDeps): Objection | undefined;
 }
 
 const recognizers: readonly Recognizer[] = [
   {
+    signer: kubeletClient,
     subresource: 'selfnodeclient',
     message: 'Auto approving self kubelet client certificate after SubjectAccessReview.',
-    recognizes: (request, asked) => isKubeletClient(request, asked) && request.spec.username === asked.commonName,
+    recognizes: ({ spec }, asked) => spec.username === asked.commonName,
   },
   {
+    signer: kubeletClient,
     subresource: 'nodeclient',
     message: 'Auto approving kubelet client certificate after SubjectAccessReview.',
-    recognizes: isKubeletClient,
+    recognizes: () => true,
+    objection: ({ spec }, { commonName }, { nodes }) =>
+      spec.username === commonName ? undefined : takeoverOf(nodes.get(commonName.slice(nodeUserPrefix.length))),
   },
   {
     // Kubernetes leaves these to others. Here they are approved where a role allows it, which `flotilla init` binds to nodes.
+    signer: kubeletServing,
     subresource: 'selfnodeserver',
     message: 'Auto approving kubelet serving certificate after SubjectAccessReview.',
-    recognizes: ({ spec }, asked) =>
-      spec.signerName === kubeletServing &&
-      spec.username === asked.commonName &&
-      signerRules[kubeletServing]?.(asked, spec.usages ?? []) === undefined,
-    objection: async (client, asked, signal) => foreignName(asked, await neighbours(client, signal)),
+    recognizes: ({ spec }, asked) => spec.username === asked.commonName,
+    objection: (request, asked, { neighbours, rootCa }) => {
+      const current = currentCertificate(request, asked, rootCa);
+      return servingObjection(asked, neighbours(), (address) => current?.checkIP(address) !== undefined);
+    },
+  },
+  {
+    signer: proxyIdentity.signer,
+    subresource: proxyIdentity.approvalSubresource,
+    message: 'Auto approving proxy client certificate after SubjectAccessReview.',
+    recognizes: ({ spec: { username = '' } }, { commonName }) =>
+      username.startsWith(nodeUserPrefix) && commonName === proxyIdentity.user(username.slice(nodeUserPrefix.length)),
   },
 ];
 
-async function neighbours(client: ApiClient, signal: AbortSignal): Promise<Neighbours> {
-  const [{ items: nodes }, slice, service] = await Promise.all([
-    client.resource<Node>(resourceTypes.nodes).list({ signal }),
-    client.resource<EndpointSlice>(resourceTypes.endpointSlices).get('kubernetes', { namespace: 'default', signal }),
-    client.resource<Service>(resourceTypes.services).get('kubernetes', { namespace: 'default', signal }),
-  ]);
-  const apiAddresses = [...(slice.endpoints?.flatMap(({ addresses }) => addresses) ?? []), ...(service.spec.clusterIPs ?? [])];
-  return { nodes, apiAddresses };
+/** A bootstrap token must not yield the identity of a working node, or of a control plane. */
+function takeoverOf(node: Node | undefined): Objection | undefined {
+  if (node === undefined) return undefined;
+  const isReady = node.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
+  if (!isReady && !isControlPlane(node)) return undefined;
+  const message = `node "${node.metadata.name}" is ready or a control plane; choose another name, or delete that Node first`;
+  return { message, denial: 'NodeExists' };
 }
 
-function isKubeletClient({ spec }: Request, asked: Asked): boolean {
-  return spec.signerName === kubeletClient && signerRules[kubeletClient]?.(asked, spec.usages ?? []) === undefined;
+/** The certificate that a request renews, if the cluster's CA issued it to the same node. */
+function currentCertificate({ metadata }: Request, asked: Asked, rootCa: string | undefined): X509Certificate | undefined {
+  try {
+    const certificate = new X509Certificate(metadata.annotations?.[currentCertificateAnnotation] ?? '');
+    const isOwn = certificate.subject.split('\n').includes(`CN=${asked.commonName}`);
+    return isOwn && certificate.verify(new X509Certificate(rootCa ?? '').publicKey) ? certificate : undefined;
+  } catch {
+    return undefined; // absent, or not a certificate
+  }
 }
 
-/** Approves kubelets' CertificateSigningRequests. */
+/** Approves the CertificateSigningRequests of kubelets and proxies. */
 export const certificateApprovingController: Controller = {
   name,
   alias: 'csrapproving',
-  start({ client, informers, newController }) {
+  start({ client, informers, settings, newController }) {
     const requests = informers.informer(resourceTypes.certificateSigningRequests);
+    const nodes = informers.informer(resourceTypes.nodes);
+    const services = informers.informer(resourceTypes.services);
+    const slices = informers.informer(resourceTypes.endpointSlices);
+    const serviceCidrs = informers.informer(resourceTypes.serviceCidrs);
+    const neighbours = (): Neighbours => ({
+      nodes: nodes.list(),
+      services: services.list(),
+      reserved: [
+        ...(settings.reservedServingHosts ?? []),
+        ...settings.clusterCidrs,
+        ...serviceCidrs.list().flatMap(({ spec }) => spec?.cidrs ?? []),
+        ...(slices.get('default/kubernetes')?.endpoints ?? []).flatMap(({ addresses }) => addresses),
+      ],
+    });
+    const deps = { client, requests, nodes, neighbours, rootCa: settings.rootCa };
     return newController(name, { workers })
       .for(
         requests,
-        matching(({ spec }) => spec.signerName === kubeletClient || spec.signerName === kubeletServing),
+        matching(({ spec }) => recognizers.some(({ signer }) => signer === spec.signerName)),
       )
-      .complete((key, signal) => approve(key, client, requests, signal));
+      .complete((key, signal) => approve(key, deps, signal));
   },
 };
 
-async function approve(
-  key: string,
-  client: ApiClient,
-  requests: ObjectReader<Request>,
-  signal: AbortSignal,
-): Promise<ReconcileResult> {
-  const request = requests.get(key);
+async function approve(key: string, deps: ApprovingDeps, signal: AbortSignal): Promise<ReconcileResult> {
+  const { client } = deps;
+  const request = deps.requests.get(key);
   if (request === undefined || isIssued(request) || hasCondition(request, 'Approved') || hasCondition(request, 'Denied'))
     return done;
   const { SigningRequest } = await import('@flotilla/pki'); // large, and few clusters ask
   const asked = await SigningRequest.parse(pemOf(request));
-  const fitting = recognizers.filter((recognizer) => recognizer.recognizes(request, asked));
+  const { signerName, usages = [] } = request.spec;
+  if (signerRules[signerName]?.(asked, usages) !== undefined) return done;
+  const fitting = recognizers.filter(({ signer, recognizes }) => signer === signerName && recognizes(request, asked));
   for (const { subresource, message, objection } of fitting) {
     if (!(await mayCreate(client, request, subresource, signal))) continue;
-    const problem = await objection?.(client, asked, signal);
-    if (problem !== undefined)
+    const problem = objection?.(request, asked, deps);
+    if (problem !== undefined && problem.denial === undefined)
       throw new Error(
-        `csr "${key}" was not auto-approved: ${problem}; review it, then run "kubectl certificate approve" or "deny"`,
+        `csr "${key}" was not auto-approved: ${problem.message}; review it, then run "kubectl certificate approve" or "deny"`,
       );
-    const approved = withRequestCondition(request, { type: 'Approved', reason: 'AutoApproved', message }, client.clock.wallMs());
+    const condition =
+      problem?.denial === undefined
+        ? ({ type: 'Approved', reason: 'AutoApproved', message } as const)
+        : ({ type: 'Denied', reason: problem.denial, message: problem.message } as const);
+    const decided = withRequestCondition(request, condition, client.clock.wallMs());
     await unlessGone(
-      client.resource(resourceTypes.certificateSigningRequests).updateSubresource(key, 'approval', approved, { signal }),
+      client.resource(resourceTypes.certificateSigningRequests).updateSubresource(key, 'approval', decided, { signal }),
     );
     return done;
   }
-  if (request.spec.signerName === kubeletServing) return done; // where no role allows it, people or others approve them
+  if (signerName === kubeletServing) return done; // where no role allows it, people or others approve them
   const tried = fitting.map(({ subresource }) => subresource).join(' ');
   if (tried !== '') throw new Error(`recognized csr "${key}" as [${tried}] but subject access review was not approved`);
   return done;

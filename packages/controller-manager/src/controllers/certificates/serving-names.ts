@@ -1,36 +1,108 @@
-import type { Node } from '@flotilla/api';
+import { isIP } from 'node:net';
+import { type Node, reservedNameReason, type Service } from '@flotilla/api';
+import { HostSet } from './host-set.js';
 import type { Asked } from './signer-rules.js';
 
-/** What a node might pretend to be if it could have certificates for any name. */
+export const nodeUserPrefix = 'system:node:';
+
+/** The parts of a cluster that a node could impersonate with a certificate of the cluster's CA. */
 export interface Neighbours {
   readonly nodes: readonly Node[];
-  /** Where API servers are reached. */
-  readonly apiAddresses: readonly string[];
+  readonly services: readonly Service[];
+  /** `HostSet` entries from sources that no node can write: the API's hosts, and the Service and pod CIDRs. */
+  readonly reserved: readonly string[];
 }
+
+export interface Objection {
+  readonly message: string;
+  /** The reason for denying the request. Without one it stays pending, because the conflict may end. */
+  readonly denial?: string;
+}
+
+const alwaysReserved = [
+  'kubernetes',
+  'kubernetes.default',
+  '*.svc',
+  '*.cluster.local',
+  'localhost',
+  '*.localhost',
+  '0.0.0.0/8',
+  '127.0.0.0/8',
+  '::',
+  '::1',
+];
 
 /**
- * Whether a kubelet asks for a certificate to serve with for itself alone: its node's name, and addresses that its Node has and nobody else in the
- * cluster. Nodes say themselves which addresses they have, so the Node alone proves nothing.
- * @returns what is wrong; undefined when nothing is
+ * Why a kubelet must not get the serving certificate that it requests. A node chooses its name and
+ * reports its addresses, so they count only if no other part of the cluster has them.
+ * @param wasCertified whether the node's current certificate has an address
  */
-export function foreignName({ commonName, dnsNames, addresses }: Asked, { nodes, apiAddresses }: Neighbours): string | undefined {
-  const name = commonName.replace(/^system:node:/, '');
-  const own = nodes.find(({ metadata }) => metadata.name === name);
-  if (own === undefined) return `node "${name}" does not exist`;
-  const strange = dnsNames.find((asked) => asked !== name);
-  if (strange !== undefined) return `"${strange}" is not the name of the node "${name}"`;
-  const others = new Set([
-    ...nodes.filter((node) => node !== own).flatMap(addressesOf),
-    // A control plane's node has the address of its API server. Its certificates are made there, not asked for.
-    ...apiAddresses,
+export function servingObjection(
+  { commonName, dnsNames, addresses }: Asked,
+  { nodes, services, reserved }: Neighbours,
+  wasCertified: (address: string) => boolean,
+): Objection | undefined {
+  const name = commonName.slice(nodeUserPrefix.length);
+  const hosts = [...dnsNames, ...addresses];
+  const forbidden = new HostSet([
+    ...alwaysReserved,
+    ...reserved,
+    // A control plane signs its own certificates, and its API server has its name and address.
+    ...nodes.filter(isControlPlane).flatMap(hostsOf),
+    ...services.flatMap(({ spec }) => spec.clusterIPs ?? []).filter(isAddress),
   ]);
-  const addressesOfOwn = addressesOf(own);
-  const foreign = addresses.find(
-    (address) => !addressesOfOwn.includes(address) || others.has(address) || /^(127\.|::1$)/.test(address),
-  );
-  return foreign === undefined ? undefined : `${foreign} is not an exclusive address of the node "${name}"`;
+  const address = addresses.find((one) => forbidden.has(one));
+  if (address !== undefined) {
+    const message = `${address} is reserved for the API, a control plane, Services or pods; give the node another address`;
+    return { message, denial: 'ReservedAddress' };
+  }
+  // Some clients compare an address with a certificate's DNS names.
+  const isTaken = (host: string) => forbidden.has(host) || isIP(host) !== 0 || isServiceName(host, services);
+  const taken = dnsNames.find(isTaken);
+  if (taken !== undefined) {
+    const message = `${taken} is a name of the API, a control plane or a Service; request a certificate for the addresses only`;
+    return { message, denial: reservedNameReason };
+  }
+
+  const own = nodes.find(({ metadata }) => metadata.name === name);
+  if (own === undefined) return { message: `node "${name}" does not exist` };
+  const unreported = dnsNames.find((host) => host !== name) ?? addresses.find((host) => !hostsOf(own).includes(host));
+  if (unreported !== undefined) return { message: `${unreported} is not the name or an address of the node "${name}"` };
+  const ofOthers = new HostSet(nodes.filter((node) => node !== own).flatMap(hostsOf));
+  const shared = hosts.find((host) => ofOthers.has(host));
+  if (shared !== undefined) return { message: `${shared} also belongs to another node` };
+
+  // Users may publish a Service on a node's address; that must not block the node's renewal.
+  const published = new HostSet(services.flatMap(externalAddressesOf));
+  const ofService = addresses.find((one) => published.has(one) && !wasCertified(one));
+  return ofService === undefined ? undefined : { message: `${ofService} is an external address of a Service` };
 }
 
-function addressesOf({ status }: Node): readonly string[] {
-  return status?.addresses?.map(({ address }) => address) ?? [];
+export function isControlPlane({ metadata }: Node): boolean {
+  return metadata.labels?.['node-role.kubernetes.io/control-plane'] !== undefined;
+}
+
+/** A node writes its addresses as free text, which must not be read as a range or a wildcard. */
+function hostsOf({ metadata, status }: Node): readonly string[] {
+  const hosts = [metadata.name ?? '', ...(status?.addresses ?? []).map(({ address }) => address)];
+  return hosts.filter((host) => isAddress(host) || (/^[\w.-]+$/.test(host) && !isAddress(host.split('-')[0] ?? '')));
+}
+
+function externalAddressesOf({ spec, status }: Service): readonly string[] {
+  return [...(spec.externalIPs ?? []), ...(status?.loadBalancer?.ingress ?? []).map(({ ip = '' }) => ip)].filter(isAddress);
+}
+
+/** Whether a pod resolves the host to a Service, or to a pod of a headless one, in any cluster domain. */
+function isServiceName(host: string, services: readonly Service[]): boolean {
+  if (host.includes('.svc.')) return true;
+  const parent = host.slice(host.indexOf('.') + 1);
+  return services.some(({ metadata: { name, namespace }, spec, status }) => {
+    const names = [name, `${name}.${namespace}`];
+    if (names.includes(host) || (spec.clusterIP === 'None' && names.includes(parent))) return true;
+    return status?.loadBalancer?.ingress?.some(({ hostname }) => hostname === host) === true;
+  });
+}
+
+function isAddress(host: string): boolean {
+  return isIP(host) !== 0 && !host.includes('%');
 }

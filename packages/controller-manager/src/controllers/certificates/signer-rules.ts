@@ -1,3 +1,5 @@
+import { proxyIdentity } from '@flotilla/api';
+
 /** What a signer looks at: a parsed request of PKCS #10. */
 export interface Asked {
   readonly commonName: string;
@@ -6,6 +8,7 @@ export interface Asked {
   readonly addresses: readonly string[];
   readonly emails: readonly string[];
   readonly urls: readonly string[];
+  readonly hasHiddenNames?: boolean;
 }
 
 export const apiServerClient = 'kubernetes.io/kube-apiserver-client';
@@ -29,6 +32,7 @@ export const signerRules: Readonly<Record<string, Rule>> = {
     refused(asked.addresses, 'IP subjectAltNames are not allowed') ??
     refused(asked.urls, 'URI subjectAltNames are not allowed') ??
     notNamedAfterNode(asked) ??
+    hiddenNames(asked) ??
     otherUsages(usages, 'client auth'),
   [kubeletServing]: (asked, usages) =>
     notSystemNodes(asked) ??
@@ -36,8 +40,24 @@ export const signerRules: Readonly<Record<string, Rule>> = {
     refused(asked.emails, 'Email subjectAltNames are not allowed') ??
     refused(asked.urls, 'URI subjectAltNames are not allowed') ??
     otherUsages(usages, 'server auth') ??
-    notNamedAfterNode(asked),
+    notNamedAfterNode(asked) ??
+    hiddenNames(asked),
+  [proxyIdentity.signer]: (asked, usages) =>
+    notProxy(asked) ??
+    refused([...asked.dnsNames, ...asked.addresses, ...asked.emails, ...asked.urls], 'subjectAltNames are not allowed') ??
+    hiddenNames(asked) ??
+    otherUsages(usages, 'client auth'),
 };
+
+function notProxy({ commonName, organizations }: Asked): string | undefined {
+  const { user, group } = proxyIdentity;
+  const isProxy = commonName.startsWith(user('')) && organizations.length === 1 && organizations[0] === group;
+  return isProxy ? undefined : `subject is not O=${group}, CN=${user('NODE')}`;
+}
+
+function hiddenNames({ hasHiddenNames }: Asked): string | undefined {
+  return hasHiddenNames === true ? 'several common names, and other types of subjectAltNames, are not allowed' : undefined;
+}
 
 function notSystemNodes({ organizations }: Asked): string | undefined {
   return organizations.length === 1 && organizations[0] === 'system:nodes'

@@ -1,0 +1,26 @@
+import type { Pod } from '../generated/types.js';
+import type { ResourceType } from '../kinds/resource-types.js';
+
+/** How a node's proxy authenticates. */
+export const proxyIdentity = {
+  group: 'flotilla:proxies',
+  user: (node: string): string => `flotilla:proxy:${node}`,
+  /** Signs a node's request for its own proxy's client certificate. */
+  signer: 'flotilla.local/proxy-client',
+  /** The subresource of `certificatesigningrequests` that a node must be allowed to create. */
+  approvalSubresource: 'selfproxyclient',
+  /** On the Node of a machine whose proxy no longer needs the node's credentials. */
+  annotation: 'flotilla.local/proxy-identity',
+} as const;
+
+/**
+ * A read-only view of pods, with only the fields that NetworkPolicies select by. It lets a proxy
+ * enforce them without reading the commands, environment and annotations of other nodes' pods.
+ */
+export const networkPods: ResourceType<Pod> = {
+  group: 'flotilla.local',
+  version: 'v1',
+  kind: 'NetworkPod',
+  plural: 'networkpods',
+  namespaced: true,
+};

@@ -1,0 +1,66 @@
+import { type ClusterRoleBinding, equalJson, type Node, proxyIdentity, resourceTypes } from '@flotilla/api';
+import { done, matching } from '@flotilla/controller-kit';
+import type { Controller } from '../../controller.js';
+import { unlessGone } from '../../shared/not-found.js';
+import { isControlPlane, nodeUserPrefix } from './serving-names.js';
+
+const name = 'proxy-identity-migration-controller';
+
+/** Earlier versions of `flotilla init` created these, for proxies that authenticate as their node. */
+const servicesBinding = 'flotilla:node-proxier';
+const podsBinding = 'flotilla:node-network-policies';
+const legacyBindings = [servicesBinding, podsBinding];
+
+type Subjects = NonNullable<ClusterRoleBinding['subjects']>;
+
+/** Takes the proxy's permissions away from nodes as they are upgraded. */
+export const proxyMigrationController: Controller = {
+  name,
+  start({ client, informers, newController }) {
+    const bindings = informers.informer(resourceTypes.clusterRoleBindings);
+    const nodes = informers.informer(resourceTypes.nodes);
+    const resource = client.resource(resourceTypes.clusterRoleBindings);
+    return newController(name, { workers: 1 })
+      .for(
+        bindings,
+        matching(({ metadata }) => legacyBindings.includes(metadata.name)),
+      )
+      .watches(nodes, () => legacyBindings.filter((key) => bindings.get(key) !== undefined))
+      .complete(async (key, signal) => {
+        const binding = bindings.get(key);
+        if (binding === undefined) return done;
+        const subjects = remainingSubjects(binding, nodes.list());
+        const { resourceVersion } = binding.metadata;
+        if (subjects.length === 0) await unlessGone(resource.delete(key, { preconditions: { resourceVersion }, signal }));
+        else if (!equalJson(subjects, binding.subjects)) await unlessGone(resource.update({ ...binding, subjects }, { signal }));
+        return done;
+      });
+  },
+};
+
+/**
+ * The subjects that still need a legacy binding. Nodes describe themselves, so the result never
+ * covers more than the binding does now. Subjects that an administrator added stay.
+ */
+export function remainingSubjects({ metadata, subjects = [] }: ClusterRoleBinding, nodes: readonly Node[]): Subjects {
+  const waiting = nodes.filter(
+    (node) => !isControlPlane(node) && node.metadata.annotations?.[proxyIdentity.annotation] === undefined,
+  );
+  // kube-proxy on a stock node needs Services, but never pods.
+  const users = waiting
+    .filter((node) => metadata.name === servicesBinding || !hasStockKubelet(node))
+    .map((node) => `${nodeUserPrefix}${node.metadata.name}`)
+    .sort();
+  return subjects.flatMap((subject) => {
+    if (subject.kind === 'User' && subject.name.startsWith(nodeUserPrefix)) return users.includes(subject.name) ? subject : [];
+    if (subject.kind !== 'Group' || subject.name !== 'system:nodes') return subject;
+    // This role grants no more than a node's proxy has, and stock nodes that join later need it too.
+    if (metadata.name === servicesBinding) return users.length > 0 ? subject : [];
+    return users.map((user) => ({ ...subject, kind: 'User', name: user }));
+  });
+}
+
+function hasStockKubelet({ status }: Node): boolean {
+  const version = status?.nodeInfo?.kubeletVersion ?? '';
+  return version !== '' && !version.includes('flotilla');
+}

@@ -1,0 +1,49 @@
+import { hasReason, networkPods, type Pod, type ResourceType, resourceTypes } from '@flotilla/api';
+import { sleep } from '@flotilla/base';
+import type { ApiClient, Informer, InformerFactory } from '@flotilla/client';
+
+const retryMs = 1_000;
+/** How often a proxy that watches whole pods looks for the view, which an upgrade may add. */
+const recheckMs = 10_000;
+
+interface PodWatch {
+  readonly client: ApiClient;
+  readonly factory: InformerFactory;
+  readonly fieldSelector?: string;
+  readonly signal: AbortSignal;
+  /** Receives the informer at once, and each one that replaces it. */
+  use(pods: Informer<Pod>): void;
+}
+
+/** Watches the `networkpods` view, or whole pods while the API server does not offer it to this proxy. */
+export function watchPods({ client, factory, fieldSelector, signal, use }: PodWatch): void {
+  let type: ResourceType<Pod> = networkPods;
+  let informer = factory.informer(type, { fieldSelector });
+  use(informer);
+  const choose = async () => {
+    for (;;) {
+      const usable = await usableType(client, signal);
+      if (usable !== undefined && usable !== type) {
+        factory.release(informer);
+        type = usable;
+        informer = factory.informer(type, { fieldSelector });
+        use(informer);
+      }
+      if (usable === networkPods) return;
+      await sleep(client.clock, usable === undefined ? retryMs : recheckMs, signal);
+    }
+  };
+  choose().catch((error: unknown) => {
+    if (!signal.aborted) throw error;
+  });
+}
+
+/** @returns undefined if the API server did not respond */
+async function usableType(client: ApiClient, signal: AbortSignal): Promise<ResourceType<Pod> | undefined> {
+  try {
+    await client.resource(networkPods).list({ limit: 1, signal });
+    return networkPods;
+  } catch (error) {
+    return hasReason(error, 'NotFound', 'Forbidden') ? resourceTypes.pods : undefined;
+  }
+}
