@@ -48,6 +48,7 @@ export class NodeAgent {
   readonly #cancels = new Map<string, Cancel>();
   #reporting: Promise<void> | undefined;
   #isStale = false;
+  #isDeleted = false;
 
   constructor(options: NodeAgentOptions) {
     this.#options = options;
@@ -118,10 +119,12 @@ export class NodeAgent {
     const { facts, nodes, clock, informer, log, statusReportMs } = this.#options;
     if (this.#node === undefined) return;
     try {
-      const afresh = this.#lostTouch;
+      const afresh = this.#lostTouch || this.#isDeleted || (informer.hasSynced && informer.get(facts.name) === undefined);
       const seen = afresh
         ? await this.#soon((signal) => nodes.get(facts.name, { signal }))
         : (informer.get(facts.name) ?? this.#node);
+      this.#node = seen;
+      this.#isDeleted = false;
       const status = await this.#currentStatus(seen.status);
       const key = statusKey(status);
       // The node controller marks a silent node Unknown: what the API shows counts, not only what was sent last.
@@ -134,21 +137,17 @@ export class NodeAgent {
       }
       if (afresh) this.#lostTouch = false;
     } catch (error) {
-      if (!hasReason(error, 'NotFound', 'Conflict')) log.warn({ err: error }, 'error updating node status, will retry');
-      else await this.#registerAgain();
+      if (hasReason(error, 'NotFound')) return this.#noteDeletion();
+      if (hasReason(error, 'Conflict')) this.#lostTouch = true; // another Node has the name now
+      log.warn({ err: error }, 'error updating node status, will retry');
     }
   }
 
-  /** Somebody deleted the Node, which is not the same as this machine being gone. */
-  async #registerAgain(): Promise<void> {
+  /** A deleted Node is not registered again: it would come back without its cordon, taints and labels. */
+  #noteDeletion(): void {
     const { facts, log } = this.#options;
-    try {
-      this.#node = await this.#register();
-      this.#sentKey = '';
-      log.info({ node: facts.name }, 'node registered again');
-    } catch (error) {
-      log.warn({ err: error }, 'unable to register node with API server');
-    }
+    if (!this.#isDeleted) log.warn({ node: facts.name }, 'the Node was deleted; restart the kubelet to register it again');
+    this.#isDeleted = true;
   }
 
   async #currentStatus(old: NodeStatus | undefined): Promise<NodeStatus> {
@@ -161,6 +160,7 @@ export class NodeAgent {
 
   async #renewLease(): Promise<void> {
     const { leases, facts, clock, log } = this.#options;
+    if (this.#isDeleted) return;
     const renewTime = apiMicroTime(clock.wallMs());
     const lease = this.#lease;
     try {
