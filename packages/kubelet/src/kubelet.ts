@@ -140,6 +140,7 @@ export class Kubelet {
       log,
       recorder,
       events,
+      endedLogs: this.#endedLogs,
       workers: () => this.#workers,
       node: () => this.#node,
       onChange: () => void this.#agent.report(),

@@ -86,3 +86,6 @@ export const attachLookMs = 500;
 
 /** How long a kubelet that has terminated all pods tries to report their status: the API may be down already. */
 export const lastStatusTimeoutMs = 2_000;
+
+/** How long an eviction waits for a stopped pod's files to be deleted before it checks the node again; as in Kubernetes. */
+export const podCleanupTimeoutMs = 30_000;

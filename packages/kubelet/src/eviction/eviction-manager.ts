@@ -24,8 +24,9 @@ export interface EvictionOptions {
   uses(pods: readonly Pod[], resource: StarvedResource): Promise<ReadonlyMap<string, PodUse>>;
   /** The pods that have written more than they may. */
   storageExcesses(pods: readonly Pod[]): Promise<readonly Excess[]>;
-  removeUnusedImages(): Promise<void>;
-  /** Ends a pod for good, and resolves when it has ended. */
+  /** Deletes the containers of finished pods, and then the images that are unused. */
+  reclaimDisk(): Promise<void>;
+  /** Terminates a pod, and resolves when its resources are released. */
   terminate(pod: Pod, termination: Termination): Promise<void>;
   /** An event about the node. */
   tellNode(reason: string, message: string): void;
@@ -33,7 +34,7 @@ export interface EvictionOptions {
   onChange(): void;
 }
 
-/** Keeps the node alive when something runs out: unused images go first, then pods, one at a time, until there is enough. */
+/** Keeps the node alive when something runs out: finished containers and unused images go first, then pods, one at a time, until there is enough. */
 export class EvictionManager {
   readonly #options: EvictionOptions;
   #state: PressureState = noPressure;
@@ -94,9 +95,9 @@ export class EvictionManager {
 
   /** @returns whether it was enough to tidy up */
   async #reclaim({ signal }: Threshold, { ownImageDisk }: NodeSignals): Promise<boolean> {
-    const { thresholds, readSignals, removeUnusedImages } = this.#options;
+    const { thresholds, readSignals, reclaimDisk, log } = this.#options;
     if (signals[signal].condition !== 'DiskPressure' || (ownImageDisk && signal.startsWith('nodefs'))) return false;
-    await removeUnusedImages();
+    await reclaimDisk().catch((error: unknown) => log.warn({ err: error }, 'failed to reclaim disk space'));
     return isRelieved(thresholds, (await readSignals()).observations);
   }
 

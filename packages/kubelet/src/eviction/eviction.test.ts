@@ -194,7 +194,7 @@ test('a full disk costs unused images first, then one pod after the other, and n
     },
     storageExcesses: async (running) =>
       running.filter(({ metadata: { name } }) => name === full).map((one) => ({ pod: one, message: 'it wrote too much' })),
-    removeUnusedImages: async () => {
+    reclaimDisk: async () => {
       free += gain;
       done.push('images');
     },

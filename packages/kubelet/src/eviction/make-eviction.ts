@@ -4,6 +4,7 @@ import type { Clock, Logger } from '@flotilla/base';
 import type { EventRecorder } from '@flotilla/controller-kit';
 import type { ContainerRuntime } from '@flotilla/runtimes';
 import type { KubeletConfig } from '../config.js';
+import type { EndedLogs } from '../logs/ended-logs.js';
 import { PodLogs } from '../logs/pod-logs.js';
 import { readMachine } from '../node/machine.js';
 import type { EventSink } from '../pod-model/event-sink.js';
@@ -20,6 +21,7 @@ export interface EvictionDeps {
   readonly log: Logger;
   readonly recorder: EventRecorder;
   readonly events: EventSink;
+  readonly endedLogs: EndedLogs;
   workers(): PodWorkers;
   node(): Persisted<Node> | undefined;
   onChange(): void;
@@ -52,7 +54,11 @@ export function makeEviction({ config, runtime, clock, log, recorder, events, ..
     uses: (pods, resource) => podUses({ runtime, foldersOf }, pods, resource),
     storageExcesses: async (pods) =>
       settings.localStorageCapacityIsolation ? storageExcesses({ runtime, volumesDirOf, logsDirOf }, pods) : [],
-    removeUnusedImages: () => runtime.removeUnusedImages(),
+    async reclaimDisk() {
+      await deps.workers().reclaim();
+      await deps.endedLogs.trim();
+      await runtime.removeUnusedImages();
+    },
     async terminate(pod, termination) {
       events.record(pod, 'Warning', termination.reason, termination.message);
       await deps.workers().terminate(pod, termination);

@@ -60,7 +60,8 @@ export class PodStarter {
   async start(pod: Pod, next: Plan, runtime: RuntimePod, context: StartContext): Promise<StartFailure[]> {
     try {
       // Volumes first: until they are mounted, the pod gets no IP and no process.
-      const volumes = await this.#deps.volumes.prepare(pod, { isRunning: !next.createSandbox });
+      const containers = next.start.map(({ container }) => container);
+      const volumes = await this.#deps.volumes.prepare(pod, next.createSandbox ? {} : { isRunning: true, containers });
       if (context.signal.aborted) return [];
       const known = next.createSandbox ? undefined : runtime.sandbox;
       const sandbox = known ?? (await context.limit(() => this.#createSandbox(pod)));

@@ -1,17 +1,18 @@
 import { durationMs, equalJson, type Pod } from '@flotilla/api';
 import { backoffMs, type Cancel } from '@flotilla/base';
 import { RuntimeError, StopDeadline } from '@flotilla/runtimes';
-import { podRetry, slowStartMs } from '../limits.js';
+import { podCleanupTimeoutMs, podRetry, slowStartMs } from '../limits.js';
 import { type Finish, type Plan, plan } from '../pod-model/plan.js';
 import { graceMs, isFinished, isTerminating, podKey, podText, podUid, type RuntimePod } from '../pod-model/pod-state.js';
 import { featureRefusal, type NodeFeatures, nodeFeatures } from '../pod-model/unsupported-fields.js';
 import { podStatus } from '../status/pod-status.js';
 import { withTerminationMessages } from '../status/termination-messages.js';
 import { ContainerResizer } from './container-resizer.js';
-import { stopContainers, stopPod } from './container-stopper.js';
+import { type Stop, stopContainers, stopPod } from './container-stopper.js';
 import { removeOldContainers } from './old-containers.js';
 import { saveCheckpoint } from './pod-checkpoint.js';
 import type { PodWorkerDeps } from './pod-worker-deps.js';
+import { removePodContent } from './remove-pod-content.js';
 
 /** The node terminates a pod that has not been deleted: an eviction, a preemption or a shutdown. */
 export interface Termination {
@@ -40,6 +41,10 @@ export class PodWorker {
   #terminated = false;
   #admitted: boolean;
   #finish: Finish | undefined;
+  /** No container runs or will start. `#finish` is reported only then: controllers replace a finished pod. */
+  #hasStopped = false;
+  /** The containers of a finished pod are kept for their logs, unless it was evicted or the disk is full. */
+  #content: 'kept' | 'unwanted' | 'removed' = 'kept';
   /** Upper bound on the pod's grace period. */
   #graceMaxMs = Number.POSITIVE_INFINITY;
   readonly #endListeners: (() => void)[] = [];
@@ -101,15 +106,19 @@ export class PodWorker {
     this.wake();
   }
 
-  /** Terminates the pod and marks it Failed. Resolves when all its containers have stopped. */
+  /** Terminates the pod and marks it Failed. Resolves when its containers have stopped and its volumes are released. */
   terminate({ reason, message, graceSeconds, deserved = false }: Termination): Promise<void> {
     this.#finish ??= { phase: 'Failed', reason, message, disrupted: !deserved };
     this.#graceMaxMs = graceSeconds * 1_000;
     this.#hurry();
-    return new Promise((resolve) => {
-      this.#endListeners.push(resolve);
-      this.wake();
-    });
+    return this.#untilEnded();
+  }
+
+  /** Deletes the containers of a finished pod, to free disk space. Does nothing for any other pod. */
+  async reclaim(): Promise<void> {
+    if (!this.#hasStopped || this.#terminated || this.#halted || this.#gone || this.#content !== 'kept') return;
+    this.#content = 'unwanted';
+    await this.#untilEnded();
   }
 
   /** Terminates the containers and the sandbox, and leaves the pod to the next kubelet. Does not wait for a sync that hangs on the API. */
@@ -121,6 +130,7 @@ export class PodWorker {
     probes.stopLivenessOf(uid);
     await this.#stopping.catch(() => {}); // no preStop hook runs twice
     await stopPod(this.#deps, this.#pod, await runtimePod(uid), this.#graceMs);
+    this.#hasStopped = true;
     this.#waiting.clear();
     if (this.#admitted) await this.#publish();
   }
@@ -129,6 +139,17 @@ export class PodWorker {
     this.#dirty = true;
     if (!this.#busy) void this.#run();
     else if (this.#deadlines.length > 0) void this.#publish(); // report each container's exit while the worker waits for the rest
+  }
+
+  #untilEnded(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#endListeners.push(resolve);
+      this.wake();
+    });
+  }
+
+  #notifyEnded(): void {
+    for (const notify of this.#endListeners.splice(0)) notify();
   }
 
   #hurry(): void {
@@ -251,10 +272,7 @@ export class PodWorker {
         const ms = graceSeconds === undefined ? this.#graceMs : durationMs(graceSeconds);
         return { status, message, deadline: new StopDeadline(clock.monotonicMs() + ms) };
       });
-      this.#deadlines = stops.map(({ deadline }) => deadline);
-      this.#stopping = stopContainers(this.#deps, this.#pod, runtime, stops);
-      await this.#stopping;
-      this.#deadlines = [];
+      await this.#stop(runtime, stops);
       this.#dirty = true; // killed containers may need a restart
       return [];
     }
@@ -274,16 +292,32 @@ export class PodWorker {
     });
   }
 
-  /** The pod is Succeeded or Failed but stays in the API: stops what still runs and releases its IP. */
+  /** The pod is Succeeded or Failed but stays in the API: stops what still runs and releases its IP and volumes. */
   async #end(runtime: RuntimePod): Promise<number> {
     await this.#stopAll(runtime);
     if (runtime.sandbox !== undefined) await this.#deps.runtime.stopPodSandbox(runtime.sandbox.id);
     this.#deps.probes.forget(podUid(this.#pod));
     this.#waiting.clear();
-    await this.#publish();
-    for (const tell of this.#endListeners.splice(0)) tell();
-    await this.#deps.volumes.release(this.#pod); // may fail, so the final status is published first
+    this.#hasStopped = true;
+    await this.#publish(); // first, because releasing may fail
+    const cancelTimeout = this.#deps.clock.after(podCleanupTimeoutMs, () => this.#notifyEnded());
+    try {
+      await this.#releaseFinished();
+    } finally {
+      cancelTimeout();
+      this.#notifyEnded();
+    }
     return this.#deps.resyncMs;
+  }
+
+  async #releaseFinished(): Promise<void> {
+    const { statuses, volumes } = this.#deps;
+    const isEvicted = statuses.withNewestStatus(this.#pod).status?.reason === 'Evicted';
+    if (this.#content === 'kept' && isEvicted) this.#content = 'unwanted';
+    if (this.#content === 'kept') await volumes.release(this.#pod);
+    if (this.#content !== 'unwanted') return;
+    await removePodContent(this.#deps, this.#pod);
+    this.#content = 'removed';
   }
 
   async #terminate(runtime: RuntimePod): Promise<number> {
@@ -293,9 +327,10 @@ export class PodWorker {
     await this.#stopAll(runtime);
     if (runtime.sandbox !== undefined) await this.#deps.runtime.stopPodSandbox(runtime.sandbox.id);
     this.#deps.probes.forget(uid);
+    this.#hasStopped = true;
     this.#terminated = true;
     await this.#publish();
-    for (const tell of this.#endListeners.splice(0)) tell();
+    this.#notifyEnded();
     if (!(await this.#deps.statuses.flush(uid))) return this.#retryMs();
     await this.#deps.volumes.release(this.#pod); // before deletion: its replacement may need them on another node
     await this.#deps.deletePod(this.#pod);
@@ -304,17 +339,15 @@ export class PodWorker {
 
   async #tearDown(runtime: RuntimePod): Promise<undefined> {
     const uid = podUid(this.#pod);
-    const { runtime: containers, probes, statuses, volumes, endedLogs, starter, traces, finished } = this.#deps;
+    const { probes, statuses, starter, traces, finished } = this.#deps;
     probes.stopLivenessOf(uid);
     statuses.forget(uid);
     await this.#stopAll(runtime);
-    await endedLogs.keepPod(this.#pod, volumes.logDir(this.#pod));
-    for (const { id } of (await containers.podStatus(uid)).sandboxes) await containers.removePodSandbox(id);
     probes.forget(uid);
     starter.forget(uid);
     traces?.forget(uid);
-    await volumes.remove(this.#pod);
-    for (const tell of this.#endListeners.splice(0)) tell();
+    await removePodContent(this.#deps, this.#pod);
+    this.#notifyEnded();
     finished(uid);
     return undefined;
   }
@@ -322,11 +355,20 @@ export class PodWorker {
   async #stopAll(runtime: RuntimePod): Promise<void> {
     const running = runtime.containers.filter(({ state }) => state !== 'CONTAINER_EXITED');
     if (running.length === 0) return;
-    const deadline = this.#deadlines[0] ?? new StopDeadline(this.#deps.clock.monotonicMs() + this.#graceMs);
-    this.#deadlines = [deadline];
+    const deadline = new StopDeadline(this.#deps.clock.monotonicMs() + this.#graceMs);
     const stops = running.map((status) => ({ status, message: `Stopping container ${status.name}`, deadline }));
+    await this.#stop(runtime, stops);
+  }
+
+  /** A deadline does not outlive its stop: as in Kubernetes, a retry gets the preStop hook and the whole grace period. */
+  async #stop(runtime: RuntimePod, stops: readonly Stop[]): Promise<void> {
+    this.#deadlines = stops.map(({ deadline }) => deadline);
     this.#stopping = stopContainers(this.#deps, this.#pod, runtime, stops);
-    await this.#stopping;
+    try {
+      await this.#stopping;
+    } finally {
+      this.#deadlines = [];
+    }
   }
 
   /** @param known the pod's runtime state; queried if omitted */
@@ -342,6 +384,9 @@ export class PodWorker {
       volumes,
     } = this.#deps;
     const look = ++this.#looks;
+    // Read before the runtime's state, which may otherwise be older.
+    const finished = this.#hasStopped ? this.#finish : undefined;
+    const terminated = this.#terminated;
     const seen = known ?? (await runtimePod(podUid(this.#pod)));
     const runtime = await withTerminationMessages(this.#pod, seen, volumes.podDir(this.#pod));
     if (this.#gone || look < this.#lookPublished) return; // a newer status was already published
@@ -359,8 +404,8 @@ export class PodWorker {
       hostIp,
       startTimeMs: this.#startTimeMs,
       nowMs: clock.wallMs(),
-      finished: this.#finish,
-      terminated: this.#terminated,
+      finished,
+      terminated,
       resize: this.#resizer.state,
       resourcesOf: (id, container) => this.#resizer.resourcesOf(pod, id, container),
     });
@@ -379,6 +424,6 @@ export class PodWorker {
     const nowMs = this.#deps.clock.monotonicMs();
     if (sandbox === undefined || nowMs < this.#refreshVolumesAtMs) return;
     this.#refreshVolumesAtMs = nowMs + this.#deps.resyncMs;
-    await this.#deps.volumes.prepare(this.#pod, { isRunning: true });
+    await this.#deps.volumes.refresh(this.#pod);
   }
 }

@@ -53,6 +53,11 @@ export class PodWorkers {
     await this.#workers.get(podUid(pod))?.terminate(termination);
   }
 
+  /** Deletes the containers of all finished pods. */
+  async reclaim(): Promise<void> {
+    await Promise.all([...this.#workers.values()].map((worker) => worker.reclaim()));
+  }
+
   /** The pods that have room and ports on this node now. */
   active(): readonly Pod[] {
     return [...this.#workers.values()].filter((worker) => worker.occupiesNode).map((worker) => worker.pod);

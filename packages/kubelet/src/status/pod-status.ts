@@ -1,6 +1,6 @@
 import type { ContainerStatus as ApiContainerStatus, Container, Pod, PodStatus } from '@flotilla/api';
 import { type Finish, isInitialized } from '../pod-model/plan.js';
-import { isSidecar, type RuntimePod } from '../pod-model/pod-state.js';
+import { isFinished, isSidecar, type RuntimePod } from '../pod-model/pod-state.js';
 import type { ResizeState } from '../pod-model/resize.js';
 import { apiTime } from './api-time.js';
 import { podConditions } from './conditions.js';
@@ -34,7 +34,10 @@ export function podStatus(input: PodStatusInput): PodStatus {
     ...(old.qosClass !== undefined && { qosClass: old.qosClass }),
   };
   if (hasNeverBegun(input)) return { ...common, phase: 'Failed' };
-  const initialized = isInitialized(pod, runtime, input.isStarted);
+  // The containers of a finished pod may have been deleted.
+  const wasInitialized =
+    isFinished(pod) && old.conditions?.some(({ type, status }) => type === 'Initialized' && status === 'True');
+  const initialized = wasInitialized === true || isInitialized(pod, runtime, input.isStarted);
   const containerStatuses = pod.spec.containers.map((container) =>
     containerStatusOf(input, container, old.containerStatuses, initialized ? 'ContainerCreating' : waitingReason(pod)),
   );

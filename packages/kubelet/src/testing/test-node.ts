@@ -22,7 +22,7 @@ export interface TestNode {
   readonly api: FakeCluster;
   readonly rootDir: string;
   /** Starts a kubelet on the folder, as a supervisor would after the last one died. @returns how to stop it */
-  start(): Promise<() => Promise<void>>;
+  start(changes?: Partial<KubeletConfig>): Promise<() => Promise<void>>;
   /** The machine is about to go down. */
   shutDown(): void;
   /** What SIGUSR2 does to the running kubelet. */
@@ -69,7 +69,7 @@ export async function testNode(
   const node: TestNode = {
     api,
     rootDir,
-    async start() {
+    async start(changes = {}) {
       const controller = new AbortController();
       const { signal } = controller;
       const client = new ApiClient({
@@ -111,6 +111,7 @@ export async function testNode(
         ...resolved,
         thresholds: readThresholds(resolved.settings, {}),
         ...overrides,
+        ...changes,
       };
       kubelet = new Kubelet(config, {
         client,

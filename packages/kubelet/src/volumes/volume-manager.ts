@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Container, Pod } from '@flotilla/api';
+import type { Container, Pod, Volume } from '@flotilla/api';
 import { type Clock, errorMessage } from '@flotilla/base';
 import type { EnvEntry, Mount } from '@flotilla/runtimes';
 import { removeTree, unmountBelow } from '@flotilla/runtimes';
@@ -15,7 +15,7 @@ import type { CsiVolumes } from './csi/csi-volumes.js';
 import { applyFsGroup } from './ownership.js';
 import { type PayloadContext, VolumeError, VolumePending } from './payload.js';
 import { volumePlugins } from './plugins/index.js';
-import type { SetUpContext } from './plugins/plugin.js';
+import type { SetUpContext, VolumePlugin } from './plugins/plugin.js';
 import { releaseSubPaths } from './sub-path.js';
 
 export { VolumeError, VolumePending } from './payload.js';
@@ -39,6 +39,13 @@ export interface VolumeManagerOptions {
   forgetTokens(pod: Pod): void;
 }
 
+interface PrepareOptions {
+  /** The pod has a sandbox, so containers may be using its volumes. */
+  readonly isRunning?: boolean;
+  /** The containers whose volumes are needed; all by default. */
+  readonly containers?: readonly Container[];
+}
+
 /** Sets up pods' volumes and takes them down again. */
 export class VolumeManager {
   readonly #options: VolumeManagerOptions;
@@ -49,28 +56,38 @@ export class VolumeManager {
     this.#options = options;
   }
 
-  /** Sets up or refreshes all volumes that containers use. @returns the folder (or file) of each, by the volume's name @throws VolumeError */
-  async prepare(pod: Pod, { isRunning = false } = {}): Promise<ReadonlyMap<string, string>> {
-    const used = usedVolumes(pod.spec);
-    const volumes = (pod.spec.volumes ?? []).filter(({ name }) => used.has(name));
-    const { claims, context, canMount, hostFolder, rootDir, clock, logs, events, nodeAllocatable } = this.#options;
-    const version = new Date(clock.wallMs()).toISOString().replace(/[-:.TZ]/g, '_');
-    const node = { nodeAllocatable: nodeAllocatable(), canMount, hostFolder, rootDir, logs };
-    const group = pod.spec.securityContext?.fsGroup;
-    const fsGroup = canMount && group !== undefined ? Number(group) : undefined;
-    const failure = (name: string, error: unknown) => `MountVolume.SetUp failed for volume "${name}" : ${errorMessage(error)}`;
-    const refreshFailed = (name: string, error: unknown) => events.record(pod, 'Warning', 'FailedMount', failure(name, error));
-    const setUp: SetUpContext = { ...context, ...node, pod, podIp: '', version, isRunning, fsGroup, refreshFailed };
+  /**
+   * Sets up the volumes that containers use.
+   *
+   * @returns the directory or file of each, by the volume's name
+   * @throws VolumeError
+   */
+  async prepare(pod: Pod, { isRunning = false, containers }: PrepareOptions = {}): Promise<ReadonlyMap<string, string>> {
+    const context = this.#setUpContext(pod, isRunning);
     const paths = new Map<string, string>();
-    for (const volume of volumes) {
+    for (const volume of usedVolumes(pod, containers)) {
       try {
-        paths.set(volume.name, await this.#prepareOne(await claims.sourceOf(pod, volume), setUp));
+        paths.set(volume.name, await this.#prepareOne(await this.#options.claims.sourceOf(pod, volume), context));
       } catch (error) {
         if (error instanceof VolumePending) throw error;
-        throw new VolumeError(failure(volume.name, error));
+        throw new VolumeError(setUpFailure(volume.name, error));
       }
     }
     return paths;
+  }
+
+  /** Updates the API and CSI volumes of a running pod. A failure gets an event and affects no other volume. */
+  async refresh(pod: Pod): Promise<void> {
+    const context = this.#setUpContext(pod, true);
+    for (const volume of usedVolumes(pod)) {
+      try {
+        const source = await this.#options.claims.sourceOf(pod, volume);
+        if (isCsi(source) || volumePlugins.some((plugin) => plugin.isRefreshed === true && plugin.handles(source)))
+          await this.#prepareOne(source, context);
+      } catch (error) {
+        if (!(error instanceof VolumePending)) context.refreshFailed(volume.name, error);
+      }
+    }
   }
 
   /**
@@ -109,10 +126,15 @@ export class VolumeManager {
     return join(this.#options.podsDir, podUid(pod));
   }
 
-  /** Gives back what other nodes may want, once nothing of the pod runs any more: the pod itself may stay. Idempotent. */
+  /** Unmounts the volumes of a pod that has terminated, and deletes those that are not persistent. Idempotent. */
   async release(pod: Pod): Promise<void> {
-    await this.#reportingFailure(pod, releaseSubPaths(this.podDir(pod))); // they keep their volumes busy
-    await this.#reportingFailure(pod, this.#options.csi.tearDown(this.podDir(pod)));
+    const podDir = this.podDir(pod);
+    await this.#reportingFailure(pod, releaseSubPaths(podDir)); // they keep their volumes busy
+    for (const dir of volumePlugins.map((plugin) => pluginDir(podDir, plugin)).filter(existsSync)) {
+      if (this.#options.canMount) await this.#reportingFailure(pod, unmountBelow(dir));
+      await removeTree(dir);
+    }
+    await this.#reportingFailure(pod, this.#options.csi.tearDown(podDir));
   }
 
   /** Kubernetes only logs this, and the pod stays Terminating without a visible reason. */
@@ -137,15 +159,33 @@ export class VolumeManager {
     await removeTree(dir);
   }
 
+  #setUpContext(pod: Pod, isRunning: boolean): SetUpContext {
+    const { context, canMount, hostFolder, rootDir, clock, logs, events, nodeAllocatable } = this.#options;
+    const group = pod.spec.securityContext?.fsGroup;
+    return {
+      ...context,
+      nodeAllocatable: nodeAllocatable(),
+      canMount,
+      hostFolder,
+      rootDir,
+      logs,
+      pod,
+      podIp: '',
+      version: new Date(clock.wallMs()).toISOString().replace(/[-:.TZ]/g, '_'),
+      isRunning,
+      fsGroup: canMount && group !== undefined ? Number(group) : undefined,
+      refreshFailed: (name, error) => events.record(pod, 'Warning', 'FailedMount', setUpFailure(name, error)),
+    };
+  }
+
   async #prepareOne(volume: SourcedVolume, context: SetUpContext): Promise<string> {
-    if (volume.csi !== undefined || volume.persistent !== undefined)
-      return this.#options.csi.setUp(volume, this.podDir(context.pod), context);
+    if (isCsi(volume)) return this.#options.csi.setUp(volume, this.podDir(context.pod), context);
     const plugin = volumePlugins.find((one) => one.handles(volume));
     if (plugin === undefined) {
       const kind = Object.keys(volume).find((key) => key !== 'name');
       throw new VolumeError(`volumes of type ${kind} are not supported`);
     }
-    const dir = join(this.podDir(context.pod), 'volumes', `kubernetes.io~${plugin.name}`, volume.name);
+    const dir = join(pluginDir(this.podDir(context.pod), plugin), volume.name);
     const isNew = (await mkdir(dir, { recursive: true, mode: 0o755 })) !== undefined;
     const path = await plugin.setUp(volume, dir, context);
     const { fsGroup, isRunning, pod } = context;
@@ -159,10 +199,21 @@ export class VolumeManager {
   }
 }
 
-/** By their names. What no container asks for is not set up, and keeps no pod from running. */
-function usedVolumes({ containers, initContainers = [], ephemeralContainers = [] }: Pod['spec']): ReadonlySet<string> {
-  const all = [...containers, ...initContainers, ...ephemeralContainers];
-  return new Set(
-    all.flatMap(({ volumeMounts = [], volumeDevices = [] }) => [...volumeMounts, ...volumeDevices]).map(({ name }) => name),
-  );
+/** A volume that no container uses is not set up, and cannot keep its pod from running. */
+function usedVolumes({ spec }: Pod, containers?: readonly Container[]): readonly Volume[] {
+  const users = containers ?? [...spec.containers, ...(spec.initContainers ?? []), ...(spec.ephemeralContainers ?? [])];
+  const uses = users.flatMap(({ volumeMounts = [], volumeDevices = [] }) => [...volumeMounts, ...volumeDevices]);
+  return (spec.volumes ?? []).filter((volume) => uses.some(({ name }) => name === volume.name));
+}
+
+function isCsi({ csi, persistent }: SourcedVolume): boolean {
+  return csi !== undefined || persistent !== undefined;
+}
+
+function pluginDir(podDir: string, { name }: VolumePlugin): string {
+  return join(podDir, 'volumes', `kubernetes.io~${name}`);
+}
+
+function setUpFailure(volume: string, error: unknown): string {
+  return `MountVolume.SetUp failed for volume "${volume}" : ${errorMessage(error)}`;
 }

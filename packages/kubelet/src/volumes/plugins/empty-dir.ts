@@ -1,19 +1,30 @@
-import { chmod, stat } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { chmod, readdir, rm, stat, writeFile } from 'node:fs/promises';
+import { applyFsGroup } from '../ownership.js';
 import { VolumeError } from '../payload.js';
 import { hasTmpfs, mountPodTmpfs } from '../tmpfs.js';
 import type { VolumePlugin } from './plugin.js';
 
-/** A folder that lives as long as its pod, on disk or in memory. */
+/** A directory on disk or in memory, until its pod finishes. Its mode and group are set once: containers may change them. */
 export const emptyDir: VolumePlugin = {
   name: 'empty-dir',
-  ownedByPod: true,
+  ownedByPod: false, // setUp applies fsGroup
   handles: (volume) => volume.emptyDir !== undefined,
   async setUp({ emptyDir: { medium = '', sizeLimit } = {} }, dir, context) {
     if (medium !== '' && medium !== 'Memory')
       throw new VolumeError(`emptyDir medium "${medium}" is not supported; use Memory or omit it`);
-    if (medium === 'Memory' && context.canMount && !(await hasTmpfs(dir))) await mountPodTmpfs(dir, context, sizeLimit);
-    // Whatever the umask says: a pod's users differ. What else it may have, such as a group for new files, stays.
-    if (((await stat(dir)).mode & 0o777) !== 0o777) await chmod(dir, 0o777);
+    const marker = `${dir}.ready`; // the name of a volume has no dot
+    if (medium === 'Memory' && context.canMount && !(await hasTmpfs(dir))) {
+      await rm(marker, { force: true });
+      await mountPodTmpfs(dir, context, sizeLimit);
+    }
+    if (existsSync(marker)) return dir;
+    // One that has files was set up by a release that wrote no marker.
+    if ((await readdir(dir)).length === 0) {
+      if (((await stat(dir)).mode & 0o777) !== 0o777) await chmod(dir, 0o777); // regardless of the umask
+      if (context.fsGroup !== undefined) await applyFsGroup(dir, context.fsGroup);
+    }
+    await writeFile(marker, '');
     return dir;
   },
 };

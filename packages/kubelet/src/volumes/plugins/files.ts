@@ -17,6 +17,7 @@ function filesPlugin(
   return {
     name,
     ownedByPod: false, // the writer applies fsGroup
+    isRefreshed: true,
     handles: (volume) => filesOf(volume) !== undefined,
     async setUp(volume, dir, context) {
       try {

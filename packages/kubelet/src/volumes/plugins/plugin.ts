@@ -26,11 +26,13 @@ export interface VolumePlugin {
   readonly name: string;
   handles(volume: SourcedVolume): boolean;
   /**
-   * Makes the volume, or refreshes what it holds; called again and again while the pod lives.
+   * Creates or checks the volume. It is called before each start of a container that uses it.
    * @param dir the volume's own folder, which is there
    * @returns the path to give to containers @throws VolumeError
    */
   setUp(volume: SourcedVolume, dir: string, context: SetUpContext): Promise<string>;
   /** Whether the pod writes the volume's files, so that they are given to its `fsGroup` before it starts. */
   readonly ownedByPod: boolean;
+  /** Whether its content comes from the API, so that `setUp` is also called periodically. */
+  readonly isRefreshed?: boolean;
 }
