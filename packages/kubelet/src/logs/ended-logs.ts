@@ -81,7 +81,7 @@ export class EndedLogs {
     for (const uid of await namesIn(dir)) {
       // Only empty folders can be removed so.
       for (const container of await namesIn(join(dir, uid))) await rmdir(join(dir, uid, container)).catch(() => {});
-      if ((await namesIn(join(dir, uid))).every((name) => name === podFile)) await rm(join(dir, uid), { recursive: true });
+      if ((await namesIn(join(dir, uid))).every((name) => name === podFile)) await removeTree(join(dir, uid));
     }
   }
 
