@@ -6,6 +6,7 @@ import { appendFileSync, readFileSync } from 'node:fs';
 import { createServer, get as httpGet, type IncomingMessage } from 'node:http';
 import { get as httpsGet } from 'node:https';
 import { text } from 'node:stream/consumers';
+import { createSecureContext } from 'node:tls';
 
 /**
  * The program of the client pods; see `pod-client.ts`. It arrives by ConfigMap, so it imports only
@@ -14,6 +15,7 @@ import { text } from 'node:stream/consumers';
 const { NODE_NAME, NAMESPACE, KUBERNETES_SERVICE_HOST } = process.env;
 const timeoutMs = 2_000;
 const account = '/var/run/secrets/kubernetes.io/serviceaccount';
+const secureContext = createSecureContext({ ca: readFileSync(`${account}/ca.crt`) });
 const queriedName = 'kubernetes.default.svc.cluster.local';
 
 function resolve(name: string): Promise<string[]> {
@@ -54,7 +56,7 @@ async function fetchText(get: typeof httpsGet, options: object): Promise<string>
 
 function callApi(path: string): Promise<string> {
   const headers = { authorization: `Bearer ${readFileSync(`${account}/token`, 'utf8')}` };
-  return fetchText(httpsGet, { host: KUBERNETES_SERVICE_HOST, path, headers, ca: readFileSync(`${account}/ca.crt`) });
+  return fetchText(httpsGet, { host: KUBERNETES_SERVICE_HOST, path, headers, secureContext });
 }
 
 async function top(): Promise<void> {

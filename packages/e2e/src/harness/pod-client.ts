@@ -74,6 +74,8 @@ function daemonSet(namespace: string, node: string, witness: string): object {
     name: 'client',
     image: 'flotilla/hello',
     command: ['node', '/agent/pod-client.mjs'],
+    // A BestEffort pod gets almost no CPU time on a busy machine, and would report that as timeouts.
+    resources: { requests: { cpu: '500m' } },
     env: [
       { name: 'NODE_NAME', value: node },
       { name: 'NAMESPACE', value: namespace },
@@ -114,14 +116,9 @@ export function interruptionSeconds(results: readonly ProbeResult[], faultMs: nu
 }
 
 /** @returns one line for each client and probe whose latest `count` requests did not all succeed */
-export function unsteadyProbes(
-  results: readonly ProbeResult[],
-  nodes: readonly string[],
-  count: number,
-  selected: readonly Probe[] = probes,
-): readonly string[] {
+export function unsteadyProbes(results: readonly ProbeResult[], nodes: readonly string[], count: number): readonly string[] {
   return nodes.flatMap((node) =>
-    selected.flatMap((probe) => {
+    probes.flatMap((probe) => {
       const latest = results.filter((result) => result.node === node && result.probe === probe).slice(-count);
       const problem = latest.find(({ error }) => error !== undefined)?.error;
       if (problem !== undefined) return [`${probe} from ${node}: ${problem}`];

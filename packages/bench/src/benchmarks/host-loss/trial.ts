@@ -6,6 +6,8 @@ import { ApiClient, loadKubeconfig } from '@flotilla/client';
 import {
   interruptionLimitMs,
   interruptionSeconds,
+  type Probe,
+  type ProbeResult,
   probes,
   readResults,
   recordDelayMs,
@@ -60,18 +62,24 @@ export async function runTrial(cluster: LosableCluster, witness: string, fault: 
 
     const late = results.filter(({ startedMs }) => startedMs > faultMs + interruptionLimitMs);
     const judged = probes.filter((probe) => probe !== 'service' || !cluster.nodes.includes(host));
-    const violations = new Set([
-      ...late.flatMap(({ probe, node, error }) => (error && judged.includes(probe) ? `${probe} from ${node}: ${error}` : [])),
-      ...unsteadyProbes(late, clients, 1, judged),
+    const violations = [
+      ...clients.flatMap((node) => judged.flatMap((probe) => describeFailures(late, node, probe))),
       ...(canDelete && Number.isNaN(deletedMs) ? ['the namespace was not deleted'] : []),
-    ]);
+    ];
     const led = own.filter(({ role }) => role === 'leader').map(({ component }) => component);
     const subject = [...(led.includes('store') ? ['store'] : []), ...(led.includes('controller-manager') ? ['controllers'] : [])];
     const figures = { ...interruptionSeconds(results, faultMs), 'namespace gone': (deletedMs - faultMs) / 1_000 };
-    return { row: { measure: `${fault} ${host}`, subject: subject.join('+'), figures }, violations: [...violations] };
+    return { row: { measure: `${fault} ${host}`, subject: subject.join('+'), figures }, violations };
   } finally {
     await client.close();
   }
+}
+
+function describeFailures(results: readonly ProbeResult[], node: string, probe: Probe): readonly string[] {
+  const own = results.filter((result) => result.node === node && result.probe === probe);
+  const errors = own.flatMap(({ error }) => error ?? []);
+  if (own.length === 0) return [`${probe} from ${node}: no request was recorded`];
+  return errors.length === 0 ? [] : [`${probe} from ${node}: ${errors.length} of ${own.length} failed; ${errors.at(-1)}`];
 }
 
 async function healthyProcesses(cluster: LosableCluster): Promise<readonly HostProcess[]> {
