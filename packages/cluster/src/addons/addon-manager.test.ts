@@ -69,7 +69,7 @@ function slice(name: string, addresses: readonly string[], metadata: object): En
 }
 
 test('endpoints of a released cluster follow health in both APIs, and an idle manager sends no requests', async (t) => {
-  const { api, client, addManager, becomes, create } = await start(t);
+  const { api, client, slices, addManager, becomes, create } = await start(t);
   await create(slice('metrics-server', [first], { labels: { 'kubernetes.io/service-name': 'metrics-server' } }));
   const health = addManager();
   await becomes([first, second], 'metrics-server');
@@ -77,6 +77,7 @@ test('endpoints of a released cluster follow health in both APIs, and an idle ma
   health.set(first, 'silent');
   await becomes([second]);
   await becomes([second], 'metrics-server');
+  assert.deepEqual((await slices.get('kube-dns', { namespace })).endpoints[0]?.conditions, { ready: false, serving: false });
   await eventually('Endpoints follow', async () => {
     const { subsets } = await client.resource(resourceTypes.endpoints).get('kube-dns', { namespace });
     assert.deepEqual([subsets?.[0]?.addresses, subsets?.[0]?.notReadyAddresses], [[{ ip: second }], [{ ip: first }]]);

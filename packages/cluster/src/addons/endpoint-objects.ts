@@ -28,7 +28,8 @@ export function sliceOf(
     .toSorted((a, b) => compareText(a.address, b.address))
     .map(({ address, name }) => ({
       addresses: [address],
-      conditions: { ready: ready.has(address) },
+      // An unset `serving` means true, and proxies move UDP flows only off endpoints that are not serving.
+      conditions: { ready: ready.has(address), serving: ready.has(address) },
       ...(prefersOwnNode && name !== undefined && { nodeName: name, hints: { forNodes: [{ name }] } }),
     }));
   const labels = { ...template.metadata.labels, [addonSliceLabel.name]: addonSliceLabel.value };
@@ -58,7 +59,14 @@ export function endpointsOf(slice: EndpointSlice): Endpoints {
 /** Ports are not compared, so that two versions do not overwrite each other during an upgrade. */
 export function isSameSlice(current: EndpointSlice | undefined, wanted: EndpointSlice): boolean {
   const summary = ({ endpoints }: EndpointSlice) =>
-    JSON.stringify((endpoints ?? []).map(({ addresses, conditions, nodeName }) => [addresses, conditions?.ready, nodeName]));
+    JSON.stringify(
+      (endpoints ?? []).map(({ addresses, conditions, nodeName }) => [
+        addresses,
+        conditions?.ready,
+        conditions?.serving,
+        nodeName,
+      ]),
+    );
   return current !== undefined && hasLabelsOf(current, wanted) && summary(current) === summary(wanted);
 }
 
