@@ -44,7 +44,8 @@ export async function keepKubernetesService(options: KubernetesServiceOptions): 
   let cancelExpiry: Cancel | undefined;
   const missedRenewal = () => clock.monotonicMs() - renewedMs > 2 * apiServerLeaseRenewMs;
   while (!signal.aborted) {
-    let pauseMs = apiServerLeaseRenewMs;
+    // Counted from the start of the round, so that a slow one does not look like an outage.
+    let nextMs = clock.monotonicMs() + apiServerLeaseRenewMs;
     try {
       const wasHeld = await leases.renew();
       if (!wasHeld || missedRenewal()) recoveredMs = clock.monotonicMs() + apiServerRecoveryMs;
@@ -54,16 +55,16 @@ export async function keepKubernetesService(options: KubernetesServiceOptions): 
       const living = await leases.list();
       // When quorum returns, all leases expire together, and their holders need a moment to renew them.
       const recoveringMs = missedRenewal() ? apiServerRecoveryMs : recoveredMs - clock.monotonicMs();
-      if (recoveringMs > 0) pauseMs = Math.min(pauseMs, recoveringMs);
+      if (recoveringMs > 0) nextMs = Math.min(nextMs, clock.monotonicMs() + recoveringMs);
       const kept = recoveringMs > 0 ? await listedAddresses(options) : [];
       await reconcile(options, [...new Set([...living, ...kept])].sort());
       isFailing = false;
     } catch (error) {
       if (!signal.aborted && !isFailing) log.warn({ err: error }, 'failed to sync the kubernetes Service; retrying');
       isFailing = true;
-      pauseMs = apiServerLeaseRetryMs;
+      nextMs = 0;
     }
-    await wakeup.pause(clock, pauseMs, signal);
+    await wakeup.pause(clock, Math.max(apiServerLeaseRetryMs, nextMs - clock.monotonicMs()), signal);
   }
   cancelExpiry?.();
   await watching;
