@@ -12,7 +12,7 @@ export type SafeText = string & { readonly [safeBrand]: true };
 export type Port = number & { readonly [portBrand]: true };
 
 /** `T` if it is `SafeText`, a `Port` or a string literal, and `never` for other strings and numbers. */
-export type Trusted<T> = T extends SafeText | Port
+type Trusted<T> = T extends SafeText | Port
   ? T
   : T extends string
     ? Record<never, never> extends Record<T, true>

@@ -52,7 +52,7 @@ export const runUnchecked: RunUnchecked = (program, args, input = '') =>
 /** nft repeats the line it refuses, and a line may hold thousands of elements. */
 const messageCharactersMax = 2_000;
 
-export const runCommand: RunCommand = runUnchecked;
+export const runCommand: RunCommand = (program, args, input) => runUnchecked(program, args, input);
 
 /** The input of `nft -f -` or `ip -batch -`. */
 export function script(commands: readonly SafeText[]): SafeText {
