@@ -164,6 +164,9 @@ export const tokenClockSkewSeconds = 60;
 /** An unresponsive OpenID provider must not block requests; it is retried after a delay. */
 export const oidcRequestTimeoutMs = 10_000;
 export const oidcDiscoveryRetryMs = 10_000;
+/** An OpenID provider's keys are fetched at most this often for unknown key IDs, and again at this age. */
+export const oidcKeysRefreshMinMs = 1_000;
+export const oidcKeysMaxAgeMs = 600_000;
 /** Tolerated clock skew of an OpenID provider, as in Kubernetes. */
 export const oidcClockSkewSeconds = 300;
 
@@ -190,8 +193,8 @@ export const auditFileBytesByDefault = 100 * 1024 * 1024;
 /** A longer client-supplied Audit-ID is truncated, as in Kubernetes. */
 export const auditIdCharactersMax = 64;
 
-/** Largest admission webhook response; no object that it could patch is larger. */
-export const webhookAnswerBytesMax = 3_145_728;
+/** Largest admission webhook response. Many webhooks echo the request, with its two objects, beside the patch. */
+export const webhookAnswerBytesMax = 33_554_432;
 /** Clients kept for webhooks, one for each host name and certificate bundle. */
 export const webhookClientsMax = 64;
 /** Largest conversion webhook response; it converts whole lists. */

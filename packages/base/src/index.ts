@@ -48,6 +48,7 @@ export {
   randomSuffix,
   seededRandom,
 } from './random.js';
+export { isRetriedReviewStatus, retry, reviewBackoffMs } from './retry.js';
 export {
   joinSafe,
   type Port,

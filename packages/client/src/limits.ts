@@ -43,3 +43,6 @@ export const unreachableRepeatMs = 30_000;
 
 /** How long a stopping add-on waits to be removed from its Service, and then for proxies to follow. */
 export const leaving = { timeoutMs: 5_000, requestTimeoutMs: 2_000, pollMs: 100, propagationMs: 1_000 } as const;
+
+/** Of a delegated TokenReview or SubjectAccessReview, including its retries. */
+export const reviewTimeoutMs = 30_000;

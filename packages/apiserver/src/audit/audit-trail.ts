@@ -33,6 +33,7 @@ export class AuditTrail {
     this.#sink = sink;
     this.#clock = clock;
     this.#user = exchange.user;
+    Object.assign(this.#annotations, exchange.credentialAnnotations);
     // The request came when the exchange was made, on the other clock.
     this.#receivedMs = clock.wallMs() - (clock.monotonicMs() - exchange.startMs);
   }
@@ -57,7 +58,8 @@ export class AuditTrail {
   }
 
   /** What admission has to say. A key keeps its first value, so that nobody can talk over another. */
-  annotate(key: string, value: string): void {
+  annotate(key: string, value: string, level?: 'Request'): void {
+    if (level === 'Request' && this.#decision.level === 'Metadata') return;
     if (!Object.hasOwn(this.#annotations, key)) this.#annotations[key] = value;
   }
 

@@ -1,14 +1,17 @@
 import assert from 'node:assert/strict';
+import { createPrivateKey } from 'node:crypto';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { request as httpsRequest } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { ManualClock } from '@flotilla/base';
+import { decodeJwt, SignJWT } from 'jose';
 import { configMap, TestServer, tlsOf } from '../testing/api-servers.js';
-import { adminPair } from '../testing/certificates.js';
+import { adminPair, serviceAccountKey } from '../testing/certificates.js';
 import { testFile } from '../testing/files.js';
 import type { Loose } from '../testing/registries.js';
+import { patchOf, WebhookServer } from '../testing/webhook-server.js';
 import { LogFile } from './log-file.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'flotilla-audit-'));
@@ -163,4 +166,45 @@ test('the log is set aside when it is large; old ones go by number and by age', 
   write('the last of them, long after');
   assert.equal(files(), 2, 'the file and the one that was set aside just now');
   return log.close();
+});
+
+test("a webhook's patch is recorded from level Request on, and a webhook that fails open always", async (t) => {
+  const hook = await WebhookServer.start();
+  t.after(() => hook.close());
+  hook.reset((_review, url) => (url.startsWith('/mutating') ? patchOf({ op: 'add', path: '/data', value: {} }) : '500 broken'));
+  for (const kind of ['mutating', 'validating']) {
+    const configurations = `/apis/admissionregistration.k8s.io/v1/${kind}webhookconfigurations`;
+    const webhook = {
+      name: 'h.example.com',
+      rules: [{ operations: ['CREATE'], apiGroups: [''], apiVersions: ['v1'], resources: ['configmaps', 'secrets'] }],
+      objectSelector: { matchLabels: { audited: 'yes' } },
+      clientConfig: hook.client(`/${kind}`),
+      failurePolicy: 'Ignore',
+      sideEffects: 'None',
+      admissionReviewVersions: ['v1'],
+    };
+    await server.call(configurations, { method: 'POST', body: { metadata: { name: 'h' }, webhooks: [webhook] } });
+    await server.call(configurations); // waits for the cache
+  }
+  for (const [resource, count, hasPatch] of [
+    ['configmaps', 2, true],
+    ['secrets', 1, false],
+  ] as const) {
+    const body = { metadata: { name: 'hooked', labels: { audited: 'yes' } } };
+    await server.call(`/api/v1/namespaces/default/${resource}`, { method: 'POST', body, headers: { 'audit-id': resource } });
+    const { annotations } = (await events(resource, count)).at(-1);
+    assert.equal('patch.webhook.admission.k8s.io/round_0_index_0' in annotations, hasPatch);
+    assert.equal(annotations['failed-open.validating.webhook.admission.k8s.io/round_0_index_0'], 'h.example.com');
+  }
+});
+
+test('a request with a stale service account token is annotated', async () => {
+  const accounts = '/api/v1/namespaces/default/serviceaccounts';
+  await server.call(accounts, { method: 'POST', body: { metadata: { name: 'stale' } } });
+  const claims = decodeJwt<Loose>((await server.call(`${accounts}/stale/token`, { method: 'POST', body: {} })).json.status.token);
+  claims['kubernetes.io'].warnafter = 1;
+  const token = await new SignJWT(claims).setProtectedHeader({ alg: 'ES256' }).sign(createPrivateKey(serviceAccountKey));
+  await server.call('/api', { as: null, headers: { authorization: `Bearer ${token}`, 'audit-id': 'stale' } });
+  const [{ annotations }] = await events('stale', 1);
+  assert.match(annotations['authentication.k8s.io/stale-token'], /^subject: system:serviceaccount:default:stale, seconds after/);
 });

@@ -434,3 +434,66 @@ jwt:
     /bad.yaml: jwt\[0\].claimMappings.username.expression: unknown field/,
   );
 });
+
+/** An account with a legacy token in the Secret `NAME-token`. */
+async function legacyToken(name: string, subject = `system:serviceaccount:default:${name}`): Promise<string> {
+  const account = await made(`${inDefault}/serviceaccounts`, { metadata: { name }, secrets: [{ name: `${name}-token` }] });
+  const token = await new SignJWT({
+    'kubernetes.io/serviceaccount/namespace': 'default',
+    'kubernetes.io/serviceaccount/secret.name': `${name}-token`,
+    'kubernetes.io/serviceaccount/service-account.name': name,
+    'kubernetes.io/serviceaccount/service-account.uid': account.metadata.uid,
+  })
+    .setProtectedHeader({ alg: 'ES256' })
+    .setIssuer('kubernetes/serviceaccount')
+    .setSubject(subject)
+    .sign(createPrivateKey(serviceAccountKey));
+  await made(`${inDefault}/secrets`, {
+    metadata: { name: `${name}-token`, finalizers: ['example.com/held'] },
+    stringData: { token },
+  });
+  return token;
+}
+
+test('a legacy token is rejected while it is labelled invalid or being deleted, and its use is recorded', async () => {
+  const token = await legacyToken('labelled');
+  const path = `${inDefault}/secrets/labelled-token`;
+  const errorAfter = async (method: string, body?: object) => {
+    await server.call(path, {
+      method,
+      body,
+      headers: method === 'PATCH' ? { 'content-type': 'application/merge-patch+json' } : {},
+    });
+    await server.call(`${inDefault}/secrets`); // waits for the cache
+    return (await reviewed(token)).error;
+  };
+  const label = (value: string | null) => ({ metadata: { labels: { 'kubernetes.io/legacy-token-invalid-since': value } } });
+  assert.match(String((await server.call('/version', bearer(token))).headers['warning']), /auto-generated secret-based tokens/);
+  assert.match((await server.call(path)).json.metadata.labels['kubernetes.io/legacy-token-last-used'], /^\d{4}-\d\d-\d\d$/);
+  assert.match(await errorAfter('PATCH', label('2025-01-01')), /has been marked invalid/);
+  assert.equal(await errorAfter('PATCH', label(null)), undefined);
+  assert.equal(await errorAfter('DELETE'), '[invalid bearer token, Token has been invalidated]');
+  assert.match((await reviewed(await legacyToken('misnamed', 'admin'))).error, /sub claim is invalid/);
+});
+
+test('a TokenReview says why a service account token is rejected', async () => {
+  await makeAccount('explained');
+  await made(`${inDefault}/secrets`, { metadata: { name: 'explained' } });
+  const boundObjectRef = { kind: 'Secret', name: 'explained' }; // apiVersion is optional
+  const { token } = (await requestToken('explained', { audiences: ['vault'], boundObjectRef })).json.status;
+  assert.match((await reviewed(token, ['x'])).error, /token audiences \["vault"\] is invalid for the target audiences \["x"\]/);
+  const expired = new SignJWT({ ...decodeJwt<Loose>(token), exp: 1 }).setProtectedHeader({ alg: 'ES256' });
+  assert.match((await reviewed(await expired.sign(createPrivateKey(serviceAccountKey)))).error, /token has expired/);
+  await server.call(`${inDefault}/secrets/explained`, { method: 'DELETE' });
+  await server.call(`${inDefault}/secrets`); // waits for the cache
+  assert.match((await reviewed(token, ['vault'])).error, /token has been invalidated/);
+});
+
+test('impersonation ignores empty and unknown headers, and takes an invalid account name for a user', async () => {
+  const own = await whoAmI({});
+  assert.deepEqual(await whoAmI({ headers: { 'impersonate-user': '', 'impersonate-uid': '', 'impersonate-other': 'x' } }), own);
+  const invalid = await whoAmI({ headers: { 'impersonate-user': 'system:serviceaccount:Not_Valid:a' } });
+  assert.deepEqual(invalid.groups, ['system:authenticated']);
+  const headers = { 'impersonate-user': 'guest', 'impersonate-group': 'system:unauthenticated' };
+  assert.match(await whoAmI({ headers }), /forbidden/, 'only authenticated users may review themselves');
+});

@@ -15,6 +15,7 @@ import { bootstrapTokenAuthenticator } from './authenticators/bootstrap-token/in
 import type { FrontProxyOptions } from './authenticators/front-proxy/index.js';
 import { type OidcOptions, oidcAuthenticator } from './authenticators/oidc/index.js';
 import { serviceAccountAuthenticator } from './authenticators/service-account/index.js';
+import { lastUseRecorder } from './authenticators/service-account/last-used.js';
 import { staticTokenAuthenticator } from './authenticators/static-token/index.js';
 import { webhookAuthenticator } from './authenticators/webhook/index.js';
 import { boundObject } from './bound-objects.js';
@@ -131,7 +132,7 @@ function accountTokens(
   flags: AuthenticationFlags,
   keys: ReturnType<typeof readPublicKeys>,
   registry: Registry,
-  { clock, metrics }: Tools,
+  { clock, log, metrics }: Tools,
 ): TokenAuthenticator {
   const stale = new Counter({
     name: 'serviceaccount_stale_tokens_total',
@@ -145,6 +146,7 @@ function accountTokens(
     objects: { get: (resource, namespace, name) => boundObject(registry, resource, namespace, name) },
     clock,
     onStale: () => stale.inc(),
+    onLegacyUse: lastUseRecorder(registry, clock, log),
   });
 }
 

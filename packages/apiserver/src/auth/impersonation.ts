@@ -1,11 +1,11 @@
-import { statusErrors } from '@flotilla/api';
+import { dns1123LabelProblems, dns1123SubdomainProblems, statusErrors } from '@flotilla/api';
 import type { Exchange } from '../http/exchange.js';
 import {
-  authenticatedGroup,
   serviceAccountsGroup,
   serviceAccountUserPrefix,
   type UserInfo,
   unauthenticatedGroup,
+  withAuthenticatedGroup,
 } from '../requests/user-info.js';
 import type { Attributes, Authorizer } from './authorizers/authorizer.js';
 import { forbiddenError } from './forbidden.js';
@@ -20,22 +20,26 @@ const extraPrefix = 'impersonate-extra-';
  */
 export async function impersonate(exchange: Exchange, authorizer: Authorizer): Promise<UserInfo | undefined> {
   const { headers } = exchange.request;
-  const username = exchange.header('impersonate-user');
-  if (username === undefined) {
+  // Of a repeated header the first value counts, and an empty one is absent.
+  const first = (name: string) => (headers[name] === undefined ? '' : (exchange.request.headersDistinct[name]?.[0] ?? ''));
+  const username = first('impersonate-user');
+  const uid = first('impersonate-uid');
+  if (username === '') {
     for (const name in headers) {
-      if (name.startsWith('impersonate-')) throw statusErrors.badRequest(`${name}: without impersonating a user`);
+      const needsUser =
+        name === 'impersonate-group' || name.startsWith(extraPrefix) || (name === 'impersonate-uid' && uid !== '');
+      if (needsUser) throw statusErrors.badRequest(`${name}: without impersonating a user`);
     }
     return undefined;
   }
   const { headersDistinct } = exchange.request;
   const groups = headersDistinct['impersonate-group'] ?? [];
-  const uid = exchange.header('impersonate-uid') ?? '';
   const extra: Record<string, readonly string[]> = Object.create(null);
   for (const [name, values] of Object.entries(headersDistinct)) {
     if (name.startsWith(extraPrefix)) extra[unescapeKey(name.slice(extraPrefix.length))] = values ?? [];
   }
   for (const target of targets(username, groups, uid, extra)) await check(exchange.user, target, authorizer);
-  return { username, uid, groups: [...groups, ...impliedGroups(username, groups)], extra };
+  return { username, uid, groups: withImpliedGroups(username, groups), extra };
 }
 
 type Target = Pick<Attributes, 'apiGroup' | 'namespace' | 'resource' | 'subresource' | 'name'>;
@@ -72,15 +76,16 @@ async function check(user: UserInfo, target: Target, authorizer: Authorizer): Pr
   if (decision.verdict !== 'allow') throw forbiddenError(attributes, decision.reason);
 }
 
-function impliedGroups(username: string, groups: readonly string[]): readonly string[] {
-  if (username === 'system:anonymous') return groups.includes(unauthenticatedGroup) ? [] : [unauthenticatedGroup];
+function withImpliedGroups(username: string, groups: readonly string[]): readonly string[] {
+  if (username === 'system:anonymous') return groups.includes(unauthenticatedGroup) ? groups : [...groups, unauthenticatedGroup];
   const account = groups.length === 0 ? serviceAccountOf(username) : undefined;
   const ofAccount = account === undefined ? [] : [serviceAccountsGroup, `${serviceAccountsGroup}:${account.namespace}`];
-  return groups.includes(authenticatedGroup) ? ofAccount : [...ofAccount, authenticatedGroup];
+  return withAuthenticatedGroup(username, [...groups, ...ofAccount]);
 }
 
 function serviceAccountOf(username: string): { readonly namespace: string; readonly name: string } | undefined {
   if (!username.startsWith(serviceAccountUserPrefix)) return undefined;
   const [namespace = '', name = '', ...rest] = username.slice(serviceAccountUserPrefix.length).split(':');
-  return namespace === '' || name === '' || rest.length > 0 ? undefined : { namespace, name };
+  const isValid = rest.length === 0 && dns1123LabelProblems(namespace).length + dns1123SubdomainProblems(name).length === 0;
+  return isValid ? { namespace, name } : undefined;
 }

@@ -26,10 +26,30 @@ export async function readTokenRequest(exchange: Exchange): Promise<AskedToken> 
   }
   draft.metadata = { ...draft.metadata, name };
   fitToTarget(draft, { namespaced: true }, { namespace, name });
-  return draft as AskedToken; // decoded as one, and it has metadata now
+  const { spec, metadata } = draft as AskedToken; // decoded as one, and it has metadata now
+  const typed = { apiVersion: 'authentication.k8s.io/v1', kind: tokenRequestKind.kind, metadata };
+  return { ...typed, spec: { expirationSeconds: tokenLifetimeByDefaultSeconds, ...spec } };
 }
 
-export function lifetimeSeconds(wanted: number | bigint = tokenLifetimeByDefaultSeconds): number {
+/** Applies defaults after mutating admission, so that validating admission sees what is issued. @throws StatusError */
+export function completeTokenRequest(
+  draft: Draft<KubernetesObject>,
+  account: KubernetesObject,
+  apiAudiences: readonly string[],
+): void {
+  const request = draft as AskedToken; // decoded as one
+  checkAccount(request, account);
+  const { name, namespace, uid } = account.metadata;
+  const { audiences = [], expirationSeconds } = request.spec ?? {};
+  const spec = {
+    ...request.spec,
+    audiences: audiences.length > 0 ? audiences : [...apiAudiences],
+    expirationSeconds: lifetimeSeconds(expirationSeconds),
+  };
+  Object.assign(draft, { metadata: { ...draft.metadata, name, namespace, uid }, spec });
+}
+
+function lifetimeSeconds(wanted: number | bigint = tokenLifetimeByDefaultSeconds): number {
   const refuse = (detail: string) => {
     return statusErrors.invalid(tokenRequestKind, '', [invalid('spec.expirationSeconds', wanted, detail)]);
   };
@@ -39,7 +59,7 @@ export function lifetimeSeconds(wanted: number | bigint = tokenLifetimeByDefault
 }
 
 /** Who asks for a token of an account may say which one they mean: another may have been made under its name. */
-export function checkAccount({ metadata }: AskedToken, account: KubernetesObject): void {
+function checkAccount({ metadata = {} }: AskedToken, account: KubernetesObject): void {
   const { uid = '', name = '' } = metadata;
   const own = account.metadata.uid ?? '';
   if (uid === '' || uid === own) return;

@@ -14,13 +14,14 @@ import type { Clock } from '@flotilla/base';
 import type { SubresourceHandler } from '../http/exchange.js';
 import { negotiateObject } from '../http/negotiation.js';
 import { respondValue } from '../http/respond.js';
+import { writeOptions } from '../http/write-options.js';
 import { extendableTokenSeconds, extendedTokenSeconds } from '../limits.js';
 import type { Registry, RequestContext } from '../requests/registry.js';
 import { serviceAccountUserPrefix } from '../requests/user-info.js';
 import type { Bound } from './authenticators/service-account/claims.js';
 import { boundObject } from './bound-objects.js';
 import type { TokenKey } from './service-account-keys.js';
-import { checkAccount, lifetimeSeconds, readTokenRequest, tokenRequestKind } from './token-request-validation.js';
+import { type AskedToken, completeTokenRequest, readTokenRequest, tokenRequestKind } from './token-request-validation.js';
 
 export interface TokenIssuer {
   readonly key: TokenKey;
@@ -47,23 +48,29 @@ export function tokenRequestHandler(issuer: TokenIssuer | undefined): Subresourc
         'cannot issue tokens: the API server was started without --service-account-signing-key-file',
       );
     const rendering = negotiateObject(exchange.header('accept'));
-    const request = await readTokenRequest(exchange);
+    const sent = await readTokenRequest(exchange);
     const context = { user, signal, namespace: info.namespace };
     const accounts = kinds.serviceAccounts as unknown as Definition; // declared with its own object type
     const { object: account } = await issuer.registry.get(accounts, { ...context, name: info.name, resourceVersion: '' });
-    checkAccount(request, account);
-    const wantedSeconds = lifetimeSeconds(request.spec?.expirationSeconds);
-    await issuer.registry.admitConnection(accounts, {
-      ...{ ...context, name: info.name, subresource: 'token', operation: 'CREATE', kind: tokenRequestKind },
-      options: { ...request, apiVersion: 'authentication.k8s.io/v1', kind: 'TokenRequest' },
+    const request: AskedToken = await issuer.registry.admitConnection(accounts, {
+      ...context,
+      notes: exchange,
+      name: info.name,
+      subresource: 'token',
+      operation: 'CREATE',
+      kind: tokenRequestKind,
+      options: sent,
+      writeOptions: writeOptions(exchange),
+      prepare: async (draft) => completeTokenRequest(draft, account, issuer.audiences),
     });
+    const { audiences = [], expirationSeconds } = request.spec ?? {};
+    const wantedSeconds = Number(expirationSeconds);
     const reference = request.spec?.boundObjectRef;
     const bound = reference === undefined ? {} : await boundClaims(issuer, info.name, reference, context);
     const seconds = issuer.lifetimeMaxSeconds > 0 ? Math.min(wantedSeconds, issuer.lifetimeMaxSeconds) : wantedSeconds;
     if (seconds < wantedSeconds) {
       exchange.warn(`requested expiration of ${wantedSeconds} seconds shortened to ${seconds} seconds`);
     }
-    const audiences = request.spec?.audiences?.length ? request.spec.audiences : issuer.audiences;
     const nowSeconds = Math.floor(issuer.clock.wallMs() / 1_000);
     const id = randomUUID();
     const token = await sign(issuer, account, bound, { id, audiences, nowSeconds, seconds });
@@ -88,7 +95,7 @@ async function boundClaims(
   context: Context,
 ): Promise<Readonly<Record<string, Bound>>> {
   const { apiVersion = '', kind = '', name = '', uid = '' } = reference;
-  if (apiVersion !== 'v1' || !Object.hasOwn(boundKinds, kind)) {
+  if (parseApiVersion(apiVersion).group !== '' || !Object.hasOwn(boundKinds, kind)) {
     const type = groupVersionKindText({ ...parseApiVersion(apiVersion), kind });
     throw statusErrors.badRequest(`cannot bind token to object of type ${type}`);
   }

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { rmSync, writeFileSync } from 'node:fs';
 import { after, test } from 'node:test';
 import { ManualClock, silentLogger } from '@flotilla/base';
 import { Command } from 'commander';
@@ -35,7 +36,7 @@ test('a token webhook names the user, for the right audience only, and its failu
   assert.deepEqual(await authenticateToken('t', []), { user, audiences: ['api'] });
   assert.deepEqual([hook.reviews[0].spec, hook.authorizations], [{ token: 't', audiences: ['api'] }, ['Bearer of-the-server']]);
   assert.equal(await authenticateToken('t', ['vault']), undefined);
-  hook.reset(() => '500 broken');
+  hook.reset(() => '403 refused');
   assert.equal((await authenticateToken('t', []))?.user.username, 'ann', 'cached');
   clock.advance(1_001);
   assert.equal(await authenticateToken('t', []), undefined);
@@ -43,6 +44,64 @@ test('a token webhook names the user, for the right audience only, and its failu
   assert.equal(await authenticateToken('t', []), undefined);
   assert.equal(hook.reviews.length, 1, 'the failure was not cached');
   await client.close();
+});
+
+for (const [failure, retryAfter, delays] of [
+  ['500 broken', undefined, [500, 750, 1_125, 1_687.5]],
+  ['429 busy', undefined, [500, 750, 1_125, 1_687.5]],
+  ['reset', undefined, [0, 750, 1_125, 1_687.5]],
+  ['503 starting', '2', Array(10).fill(2_000)],
+  ['503 down', undefined, []],
+  ['400 wrong', '2', []],
+] as const) {
+  test(`a review that fails with "${failure}" is retried ${delays.length} times`, async (t) => {
+    const waited: number[] = [];
+    const clock = new ManualClock();
+    clock.after = (delayMs, fn) => {
+      waited.push(delayMs);
+      setImmediate(fn);
+      return () => {};
+    };
+    const server = readRemoteServer(kubeconfig);
+    const client = new ReviewClient({ server, apiVersion: 'v1', kind: 'Review', timeoutMs: 60_000, ttlMs: () => 0, clock });
+    t.after(() => client.close());
+    hook.reset(() => failure);
+    hook.retryAfter = retryAfter;
+    await assert.rejects(client.review({}));
+    assert.deepEqual(waited, delays);
+    if (delays.length === 0) return;
+    hook.reset(() => (hook.reviews.length === 1 ? failure : '{"status":{"allowed":true}}'));
+    hook.retryAfter = retryAfter;
+    assert.deepEqual(await client.review({}), { allowed: true });
+  });
+}
+
+test('null is absent in the response to a review', async () => {
+  const verdict = authorizerOf('--authorization-mode=Webhook', `--authorization-webhook-config-file=${kubeconfig}`);
+  respond({ allowed: true, denied: null, reason: null, evaluationError: null });
+  assert.equal(await verdict('one'), 'allow');
+  const server = readRemoteServer(kubeconfig);
+  const client = new ReviewClient({
+    server,
+    apiVersion: 'v1',
+    kind: 'Review',
+    timeoutMs: 60_000,
+    ttlMs: () => 0,
+    clock: new ManualClock(),
+  });
+  respond({ authenticated: true, audiences: null, error: null, user: { username: 'ann', uid: null, groups: null, extra: null } });
+  const identity = await webhookAuthenticator(client, ['api'], silentLogger).authenticateToken('t', []);
+  assert.deepEqual(identity?.user, { username: 'ann', uid: '', groups: ['system:authenticated'], extra: {} });
+  await client.close();
+});
+
+test("a webhook's tokenFile is read again after it has been rotated", () => {
+  const tokenFile = testFile('webhook.token', 'first');
+  const server = readRemoteServer(testFile('rotating.kubeconfig', hook.kubeconfig('/', { tokenFile })));
+  writeFileSync(tokenFile, 'second\n');
+  assert.equal(server.authorization, 'Bearer second');
+  rmSync(tokenFile);
+  assert.equal(server.authorization, 'Bearer second');
 });
 
 function authorizerOf(...argv: string[]) {

@@ -69,3 +69,11 @@ describe('a converted object', () => {
     assert.equal(acceptConverted(old, { ...old, ...wanted }, 'g/v2').metadata.labels?.['-'], 'x');
   });
 });
+
+test('null is absent in the result of a conversion', () => {
+  const review = { kind: 'ConversionReview', apiVersion: 'apiextensions.k8s.io/v1' };
+  const respond = (result: object) =>
+    convertedObjects(review, 'u', { ...review, response: { uid: 'u', result, convertedObjects: null } });
+  assert.deepEqual(respond({ status: 'Success', message: null }), []);
+  assert.throws(() => respond({ status: null, message: null }), { message: "response.result.status was '', not 'Success'" });
+});

@@ -24,8 +24,8 @@ export function convertedObjects(review: Review, uid: string, answer: unknown): 
   if (!isRecord(response)) throw new Error('no response provided');
   if (strict && response['uid'] !== uid)
     throw new Error(`expected response.uid=${JSON.stringify(uid)}, got ${JSON.stringify(response['uid'] ?? '')}`);
-  const { status = '', message = '' } = isRecord(response['result']) ? response['result'] : {};
-  if (status !== 'Success') throw new Error(`${message}` || `response.result.status was '${status}', not 'Success'`);
+  const { status, message } = isRecord(response['result']) ? response['result'] : {};
+  if (status !== 'Success') throw new Error(text(message) || `response.result.status was '${text(status)}', not 'Success'`);
   const objects = response['convertedObjects'];
   return Array.isArray(objects) ? objects : [];
 }

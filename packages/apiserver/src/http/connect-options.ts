@@ -23,6 +23,13 @@ const connections: Readonly<Record<string, { readonly kind: string; readonly fie
   'nodes/proxy': { kind: 'NodeProxyOptions', fields: {} },
 };
 
+const admittedQueries = new WeakMap<Exchange, URLSearchParams>();
+
+/** The options of exec, attach or port-forward after mutating admission, as query parameters. */
+export function admittedQuery(exchange: Exchange): URLSearchParams {
+  return admittedQueries.get(exchange) ?? exchange.query;
+}
+
 /** Asks admission about a request that leads on; does nothing for any other. @throws StatusError when it is refused */
 export async function admitConnection(exchange: Exchange, definition: Definition, registry: Registry): Promise<void> {
   const { info, query, user, signal } = exchange;
@@ -30,6 +37,8 @@ export async function admitConnection(exchange: Exchange, definition: Definition
   const connection = definition.group === '' && Object.hasOwn(connections, key) ? connections[key] : undefined;
   if (connection === undefined) return;
   if (info.name === '') throw statusErrors.notFoundPath();
+  if (query.has('dryRun')) throw statusErrors.badRequest('dryRun is not supported');
+  const path = info.subpath === '' ? undefined : `/${info.subpath}`;
   const kind: GroupVersionKind = { group: '', version: 'v1', kind: connection.kind };
   const given = Object.entries(connection.fields).flatMap(([name, reader]) => {
     const value = readParameter(query, name, reader);
@@ -40,11 +49,31 @@ export async function admitConnection(exchange: Exchange, definition: Definition
     apiVersion: 'v1',
     metadata: {},
     ...Object.fromEntries(given),
-    ...(info.subresource === 'proxy' ? { path: info.subpath } : {}),
+    ...(path === undefined ? {} : { path }),
   };
   const namespace = definition.namespaced ? info.namespace : undefined;
   const target = { namespace, name: info.name, subresource: info.subresource };
-  await registry.admitConnection(definition, { user, signal, notes: exchange, ...target, kind, options });
+  const admitted = await registry.admitConnection(definition, { user, signal, notes: exchange, ...target, kind, options });
+  if (Reflect.get(admitted, 'path') !== path) {
+    throw statusErrors.internalError('a mutating admission webhook changed the path of a proxy request, which is not supported');
+  }
+  admittedQueries.set(exchange, queryOf(admitted, connection.fields));
+}
+
+const valueTypes = { flag: 'boolean', text: 'string', texts: 'string', numbers: 'number' } as const;
+
+/** @throws StatusError InternalError when a webhook has set a field to a value of another type */
+function queryOf(options: object, fields: Readonly<Record<string, Reader>>): URLSearchParams {
+  const query = new URLSearchParams();
+  for (const [name, reader] of Object.entries(fields)) {
+    for (const value of [Reflect.get(options, name) ?? []].flat()) {
+      if (typeof value !== valueTypes[reader]) {
+        throw statusErrors.internalError(`a mutating admission webhook set ${name} to a value of the wrong type`);
+      }
+      query.append(name, String(value));
+    }
+  }
+  return query;
 }
 
 function readParameter(query: URLSearchParams, name: string, reader: Reader): unknown {

@@ -19,7 +19,7 @@ export interface RequestRecord {
   readonly wantsResponse: boolean;
   impersonated(user: UserInfo): void;
   decided(decision: { readonly verdict: string; readonly reason: string }): void;
-  annotate(key: string, value: string): void;
+  annotate(key: string, value: string, level?: 'Request'): void;
   requestObject(value: unknown): void;
   responseText(text: string): void;
   succeeded(answer: object): void;
@@ -50,6 +50,8 @@ export class Exchange {
   readonly upgrade: Upgrade | undefined;
   /** Set by authentication, and again by impersonation. */
   user: UserInfo = anonymousUser;
+  /** Set by authentication, which precedes `audit`: audit annotations about the credential. */
+  credentialAnnotations: Readonly<Record<string, string>> | undefined;
   /** Set once the sender is known, when something is recorded of the request. */
   audit: RequestRecord | undefined;
   /** Set once the sender is known, when the request is traced. */
@@ -120,8 +122,8 @@ export class Exchange {
     this.warnings.add(text);
   }
 
-  annotate(key: string, value: string): void {
-    this.audit?.annotate(key, value);
+  annotate(key: string, value: string, level?: 'Request'): void {
+    this.audit?.annotate(key, value, level);
   }
 
   uidFor(object: Draft<KubernetesObject>): string | undefined {

@@ -1,6 +1,7 @@
-import { cloneJson, type Definition } from '@flotilla/api';
+import { cloneJson, type Definition, type KubernetesObject } from '@flotilla/api';
 import type { ConnectRequest } from '../requests/registry.js';
 import { admissionRequest } from './admission-request.js';
+import { writeOptionsObject } from './options-object.js';
 import type { RegistryContext } from './registry-context.js';
 
 /** @throws StatusError when a plugin refuses the connection */
@@ -8,8 +9,14 @@ export async function admitConnection(
   { admission }: RegistryContext,
   definition: Definition,
   request: ConnectRequest,
-): Promise<void> {
-  const { operation = 'CONNECT', kind, options } = request;
-  const asked = { operation, kind, object: cloneJson(options), old: undefined, dryRun: false };
-  await admission.admit(admissionRequest(definition, request, asked));
+): Promise<KubernetesObject> {
+  const { operation = 'CONNECT', kind, writeOptions } = request;
+  const object = cloneJson(request.options);
+  const dryRun = writeOptions?.dryRun ?? false;
+  const options = writeOptions && writeOptionsObject('CreateOptions', writeOptions);
+  const admitted = admissionRequest(definition, request, { operation, kind, object, old: undefined, dryRun, options });
+  await admission.mutate(admitted);
+  await request.prepare?.(object);
+  await admission.validate(admitted);
+  return object;
 }

@@ -17,8 +17,8 @@ export interface RequestContext {
 export interface RequestNotes {
   /** For a Warning header; what was said already is not said again. */
   warn(text: string): void;
-  /** For the audit log. */
-  annotate(key: string, value: string): void;
+  /** For the audit log. A value that shows the object's content needs the level `Request`. */
+  annotate(key: string, value: string, level?: 'Request'): void;
   /** Waits for others, whose time this is: metrics tell it apart. */
   elsewhere<T>(work: Promise<T>): Promise<T>;
   /** The uid for an object that is about to be made, where the request has one for it. */
@@ -137,6 +137,10 @@ export interface ConnectRequest extends NamedTarget {
   /** Of `options`, such as PodExecOptions. */
   readonly kind: GroupVersionKind;
   readonly options: KubernetesObject;
+  /** The query parameters of a CREATE. */
+  readonly writeOptions?: WriteOptions;
+  /** Completes and validates the object, between mutating and validating admission. */
+  prepare?(object: Draft<KubernetesObject>): Promise<void>;
 }
 
 export interface DeleteCollectionRequest extends ListRequest {
@@ -174,8 +178,11 @@ export interface Registry {
   patch(definition: Definition, request: PatchRequest): Promise<ObjectAnswer>;
   delete(definition: Definition, request: DeleteRequest): Promise<ObjectAnswer>;
   deleteCollection(definition: Definition, request: DeleteCollectionRequest): Promise<ListAnswer>;
-  /** Whether a request may go on to a pod, a node or a Service, or make a token. @throws StatusError when admission refuses it */
-  admitConnection(definition: Definition, request: ConnectRequest): Promise<void>;
+  /**
+   * Admits an object that is not stored: the options of a connection, or a TokenRequest.
+   * @returns the object after mutation, which the caller must act on
+   */
+  admitConnection(definition: Definition, request: ConnectRequest): Promise<KubernetesObject>;
   /**
    * What the cache holds now, without waiting for the store: for the server's own reads (authorizers, admission).
    * The first call for a resource waits until its cache is filled.

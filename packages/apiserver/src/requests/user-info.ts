@@ -19,6 +19,12 @@ export const credentialIdKey = 'authentication.kubernetes.io/credential-id';
 
 export const anonymousUser: UserInfo = { username: 'system:anonymous', uid: '', groups: [unauthenticatedGroup], extra: {} };
 
+/** Adds `system:authenticated`, unless the user is anonymous or the groups already say either. */
+export function withAuthenticatedGroup(username: string, groups: readonly string[]): readonly string[] {
+  const isDecided = groups.includes(authenticatedGroup) || groups.includes(unauthenticatedGroup);
+  return isDecided || username === anonymousUser.username ? groups : [...groups, authenticatedGroup];
+}
+
 /** The API server itself: what it bootstraps and reads on its own behalf. */
 export const apiServerUser: UserInfo = {
   username: 'system:apiserver',

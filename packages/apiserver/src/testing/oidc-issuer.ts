@@ -8,29 +8,35 @@ export async function startOidcIssuer() {
   const host = '127.22.7.2';
   const authority = new TestAuthority('oidc-ca');
   const { cert, key } = authority.issue({ commonName: 'issuer', hosts: [host] });
-  const signing = await newKey('first');
+  let signing = await newKey('first');
+  const published = [signing.jwk];
   let requests = 0;
   const server = createServer({ cert, key }, (request, response) => {
     requests += 1;
     const documents: Record<string, object> = {
-      '/.well-known/openid-configuration': { issuer: url(), jwks_uri: `${url()}/keys` },
-      '/keys': { keys: [signing.jwk] },
+      '/.well-known/openid-configuration': { issuer: url, jwks_uri: `${url}/keys` },
+      '/keys': { keys: published },
     };
     const document = documents[request.url ?? ''];
     response.writeHead(document === undefined ? 404 : 200, { 'content-type': 'application/json' });
     response.end(JSON.stringify(document ?? {}));
   });
   await new Promise<void>((resolve) => server.listen(0, host, resolve));
-  const url = () => `https://${host}:${(server.address() as AddressInfo).port}`; // a TCP server has no other kind
+  const url: string = `https://${host}:${(server.address() as AddressInfo).port}`; // a TCP server has no other kind
   return {
-    url: url(),
+    url,
     caFile: authority.pair.certFile,
     get requests() {
       return requests;
     },
+    /** Publishes another key and signs with it. */
+    async rotate(kid: string | undefined) {
+      signing = await newKey(kid);
+      published.push(signing.jwk);
+    },
     sign: (claims: Record<string, unknown>, lifetime = '5m') =>
-      new SignJWT({ iss: url(), aud: 'flotilla', sub: 'u-1', ...claims })
-        .setProtectedHeader({ alg: 'RS256', kid: signing.jwk.kid })
+      new SignJWT({ iss: url, aud: 'flotilla', sub: 'u-1', ...claims })
+        .setProtectedHeader({ alg: 'RS256', ...(signing.jwk.kid !== undefined && { kid: signing.jwk.kid }) })
         .setExpirationTime(lifetime)
         .sign(signing.privateKey),
     close: () =>
@@ -41,7 +47,7 @@ export async function startOidcIssuer() {
   };
 }
 
-async function newKey(kid: string) {
+async function newKey(kid: string | undefined) {
   const { publicKey, privateKey } = await generateKeyPair('RS256');
   return { privateKey, jwk: { ...(await exportJWK(publicKey)), kid, use: 'sig', alg: 'RS256' } };
 }

@@ -11,7 +11,7 @@ const pair = authority.issue({ commonName: 'webhook', hosts: [address, 'hook.def
 /** As a clientConfig has it. */
 const webhookCaBundle = Buffer.from(authority.pair.cert).toString('base64');
 
-/** What a webhook makes of a review: the response but for its uid, or a whole answer as text. */
+/** What a webhook makes of a review: the response but for its uid, or a whole answer as text. `reset` drops the connection. */
 type Answerer = (review: Loose, path: string) => Loose | string | Promise<Loose>;
 
 /** A webhook over real HTTPS. For tests. */
@@ -23,6 +23,8 @@ export class WebhookServer {
   /** The `traceparent` headers. */
   readonly traceparents: unknown[] = [];
   answer: Answerer = () => ({ allowed: true });
+  /** The `Retry-After` header of responses that are given as text, until the next `reset`. */
+  retryAfter: string | undefined;
   readonly #server: Server;
 
   private constructor(server: Server) {
@@ -41,9 +43,11 @@ export class WebhookServer {
         hook.authorizations.push(request.headers.authorization);
         hook.traceparents.push(request.headers['traceparent']);
         const answer = await hook.answer(review, request.url ?? '');
+        if (answer === 'reset') return void request.socket.destroy();
         response.setHeader('content-type', 'application/json');
         if (typeof answer === 'string') {
           response.statusCode = Number(/^\d{3}/.exec(answer)?.[0] ?? 200);
+          if (hook.retryAfter !== undefined) response.setHeader('retry-after', hook.retryAfter);
           response.end(answer.replace(/^\d{3} /, ''));
           return;
         }
@@ -67,6 +71,7 @@ export class WebhookServer {
     this.reviews.length = 0;
     this.authorizations.length = 0;
     this.answer = answer;
+    this.retryAfter = undefined;
   }
 
   client(path = '/admit'): object {

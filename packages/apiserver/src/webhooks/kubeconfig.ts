@@ -13,7 +13,7 @@ export interface RemoteServer {
     readonly servername?: string;
     readonly rejectUnauthorized?: boolean;
   };
-  /** The value of the Authorization header. */
+  /** The value of the Authorization header. Read it for each request: a `tokenFile` may be rotated. */
   readonly authorization: string | undefined;
 }
 
@@ -38,10 +38,18 @@ export function readRemoteServer(path: string): RemoteServer {
     servername: cluster.text('tls-server-name'),
     rejectUnauthorized: cluster.flag('insecure-skip-tls-verify') === true ? false : undefined,
   };
+  let authorization = user === undefined ? undefined : authorizationOf(user, folder);
   return {
     url: cluster.requiredText('server'),
     tls: Object.fromEntries(Object.entries(members).filter(([, value]) => value !== undefined)),
-    authorization: user === undefined ? undefined : authorizationOf(user, folder),
+    get authorization() {
+      try {
+        if (user?.text('tokenFile') !== undefined) authorization = authorizationOf(user, folder);
+      } catch {
+        // As in client-go, the last token is used while the file is unreadable.
+      }
+      return authorization;
+    },
   };
 }
 

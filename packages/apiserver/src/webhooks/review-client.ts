@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
 import { isRecord } from '@flotilla/api';
-import { type Clock, networkErrorText } from '@flotilla/base';
+import { type Clock, isRetriedReviewStatus, networkErrorText, retry, reviewBackoffMs } from '@flotilla/base';
 import { LazyAgent, requestWith } from '@flotilla/http';
 import { reviewCacheEntriesMax, webhookAnswerBytesMax } from '../limits.js';
+import { HttpStatusError, retryAfterMs } from './http-status-error.js';
 import type { RemoteServer } from './kubeconfig.js';
 
 /** The `status` of a TokenReview or SubjectAccessReview, as a webhook sent it. */
@@ -23,7 +24,10 @@ interface Entry {
   expiresAtMs: number;
 }
 
-/** Sends reviews to an authentication or authorization webhook. Identical concurrent reviews share a request; failures are not cached. */
+/**
+ * Sends reviews to an authentication or authorization webhook. Identical concurrent reviews share a
+ * request. Transient failures are retried, and no failure is cached.
+ */
 export class ReviewClient {
   readonly #options: ReviewClientOptions;
   readonly #agent: LazyAgent;
@@ -60,23 +64,38 @@ export class ReviewClient {
     return this.#agent.destroy();
   }
 
+  /** The timeout covers all attempts. */
   async #post(body: string): Promise<ReviewStatus> {
-    const { url, authorization } = this.#options.server;
-    const { host, origin, pathname, search } = new URL(url);
-    const headers = { 'content-type': 'application/json', accept: 'application/json', ...(authorization && { authorization }) };
-    const signal = AbortSignal.timeout(this.#options.timeoutMs);
-    const send = () => requestWith(this.#agent, { origin, path: pathname + search, method: 'POST', headers, body, signal });
-    // The second attempt covers an idle connection that the webhook has just closed.
-    const response = await send()
-      .catch(send)
-      .catch((error: unknown) => {
-        throw new Error(`Post "${url}": ${signal.aborted ? 'context deadline exceeded' : networkErrorText(error, host)}`);
-      });
-    const text = await response.body.text();
-    if (response.statusCode < 200 || response.statusCode > 299)
-      throw new Error(`Post "${url}": status code ${response.statusCode}`);
+    const { server, timeoutMs, clock, kind } = this.#options;
+    const signal = AbortSignal.timeout(timeoutMs);
+    const text = await retry(() => this.#attempt(body, signal), retryDelayMs, clock, signal).catch((error: unknown) => {
+      const network = signal.aborted ? 'context deadline exceeded' : networkErrorText(error, new URL(server.url).host);
+      throw new Error(`Post "${server.url}": ${error instanceof HttpStatusError ? error.message : network}`);
+    });
     const review: unknown = JSON.parse(text);
-    if (!isRecord(review)) throw new Error(`Post "${url}": the response is not a ${this.#options.kind}`);
+    if (!isRecord(review)) throw new Error(`Post "${server.url}": the response is not a ${kind}`);
     return isRecord(review['status']) ? review['status'] : {};
   }
+
+  async #attempt(body: string, signal: AbortSignal): Promise<string> {
+    const { url, authorization } = this.#options.server;
+    const { origin, pathname, search } = new URL(url);
+    const headers = { 'content-type': 'application/json', accept: 'application/json', ...(authorization && { authorization }) };
+    const response = await requestWith(this.#agent, { origin, path: pathname + search, method: 'POST', headers, body, signal });
+    const text = await response.body.text();
+    const code = response.statusCode;
+    if (code < 200 || code > 299) throw new HttpStatusError(`status code ${code}`, code, response.headers);
+    return text;
+  }
+}
+
+const connectionLost: ReadonlySet<unknown> = new Set(['ECONNRESET', 'EPIPE', 'UND_ERR_SOCKET']);
+
+function retryDelayMs(error: unknown, failures: number): number | undefined {
+  if (error instanceof HttpStatusError) {
+    return retryAfterMs(error, failures) ?? (isRetriedReviewStatus(error.code) ? reviewBackoffMs(failures) : undefined);
+  }
+  if (!connectionLost.has((error as NodeJS.ErrnoException).code)) return undefined;
+  // The first loss is usually an idle connection that the webhook has just closed.
+  return failures === 1 ? 0 : reviewBackoffMs(failures);
 }

@@ -1,10 +1,11 @@
 import { isIP } from 'node:net';
 import { type EndpointSlice, jsonText, parseJson, type Service } from '@flotilla/api';
-import { type Clock, errorMessage, networkErrorText, pick, type Random } from '@flotilla/base';
+import { type Clock, errorMessage, networkErrorText, pick, type Random, retry } from '@flotilla/base';
 import { LazyAgent, requestWith } from '@flotilla/http';
 import type { Tracer } from '@flotilla/tracing';
 import { webhookAnswerBytesMax, webhookClientsMax } from '../limits.js';
 import type { CachedReader } from '../requests/registry.js';
+import { HttpStatusError, retryAfterMs } from './http-status-error.js';
 
 /** By which webhooks know who calls. */
 const userAgent = 'kube-apiserver-admission';
@@ -70,7 +71,8 @@ export class WebhookClient {
     // With its port, as Kubernetes shows it.
     const shown = target.service === undefined ? url.href : url.href.replace(url.host, `${url.hostname}:${url.port || 443}`);
     let dialled = url.host;
-    try {
+    const aborted = AbortSignal.any([signal, timeout.signal]);
+    const attempt = async () => {
       const address = target.service === undefined ? undefined : await this.#resolve(target.service, reads);
       dialled = address ?? dialled;
       const answer = await requestWith(this.#agent(target, url.hostname), {
@@ -82,12 +84,18 @@ export class WebhookClient {
           ...this.#tracer?.headers(),
         },
         body: jsonText(body),
-        signal: AbortSignal.any([signal, timeout.signal]),
+        signal: aborted,
       });
-      return parsed(answer.statusCode, await textOf(answer.body, answerBytesMax));
+      const code = answer.statusCode;
+      const text = await textOf(answer.body, answerBytesMax);
+      if (code < 200 || code > 299) throw new HttpStatusError(statusText(code, text), code, answer.headers);
+      return parsed(text);
+    };
+    try {
+      return await retry(attempt, retryAfterMs, this.#clock, aborted);
     } catch (error) {
       if (signal.aborted) throw signal.reason;
-      if (error instanceof AnswerError) throw error;
+      if (error instanceof AnswerError || error instanceof HttpStatusError) throw error;
       const why = error instanceof ResolutionError ? error.message : networkErrorText(error, dialled);
       throw new Error(`Post ${JSON.stringify(shown)}: ${timeout.signal.aborted ? 'context deadline exceeded' : why}`);
     } finally {
@@ -165,8 +173,7 @@ async function textOf(body: AsyncIterable<Uint8Array>, bytesMax: number): Promis
   return Buffer.concat(chunks).toString('utf8');
 }
 
-function parsed(code: number, text: string): unknown {
-  if (code < 200 || code > 299) throw new AnswerError(statusText(code, text));
+function parsed(text: string): unknown {
   try {
     return parseJson(text);
   } catch (error) {

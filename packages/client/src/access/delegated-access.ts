@@ -1,8 +1,10 @@
 import type { IncomingMessage } from 'node:http';
 import type { TLSSocket } from 'node:tls';
-import { type Clock, errorMessage, verifiedSubject } from '@flotilla/base';
+import { StatusError } from '@flotilla/api';
+import { type Clock, errorMessage, isRetriedReviewStatus, retry, reviewBackoffMs, verifiedSubject } from '@flotilla/base';
 import type { ApiClient } from '../api-client.js';
-import { accessCacheEntriesMax } from '../limits.js';
+import { ConnectionError } from '../connection-error.js';
+import { accessCacheEntriesMax, reviewTimeoutMs } from '../limits.js';
 import { ExpiringCache } from './expiring-cache.js';
 
 export interface AccessUser {
@@ -18,11 +20,11 @@ export type AccessAttributes =
   | { readonly nonResourceAttributes: { readonly path: string; readonly verb: string } };
 
 interface TokenReview {
-  readonly status?: { readonly authenticated?: boolean; readonly user?: AccessUser };
+  readonly status?: { readonly authenticated?: boolean; readonly user?: AccessUser | null } | null;
 }
 
 interface SubjectAccessReview {
-  readonly status?: { readonly allowed?: boolean };
+  readonly status?: { readonly allowed?: boolean | null } | null;
 }
 
 /** How long the API server's word stays good. */
@@ -35,6 +37,7 @@ export interface AccessTtls {
 /** Who may use a component's own HTTPS server: the API server knows, and is asked with the component's own identity. */
 export class DelegatedAccess {
   readonly #client: Pick<ApiClient, 'request'>;
+  readonly #clock: Clock;
   readonly #ttls: AccessTtls;
   readonly #tokens: ExpiringCache<AccessUser>;
   readonly #decisions: ExpiringCache<boolean>;
@@ -42,6 +45,7 @@ export class DelegatedAccess {
   constructor(client: Pick<ApiClient, 'request'>, clock: Clock, ttls: AccessTtls) {
     this.#ttls = ttls;
     this.#client = client;
+    this.#clock = clock;
     this.#tokens = new ExpiringCache(clock, accessCacheEntriesMax);
     this.#decisions = new ExpiringCache(clock, accessCacheEntriesMax);
   }
@@ -73,17 +77,33 @@ export class DelegatedAccess {
   async #review(token: string): Promise<AccessUser | undefined> {
     const review = await this.#ask<TokenReview>('authentication.k8s.io', 'TokenReview', { token });
     const { authenticated = false, user } = review.status ?? {};
-    if (!authenticated || user === undefined) return undefined;
+    if (!authenticated || user === undefined || user === null) return undefined;
     this.#tokens.set(token, user, this.#ttls.tokenMs);
     return user;
   }
 
   async #ask<T>(group: string, kind: string, spec: object): Promise<T> {
     const path = `/apis/${group}/v1/${kind.toLowerCase()}s`;
+    const body = { apiVersion: `${group}/v1`, kind, spec };
+    const signal = AbortSignal.timeout(reviewTimeoutMs);
     try {
-      return await this.#client.request<T>({ method: 'POST', path, body: { apiVersion: `${group}/v1`, kind, spec } });
+      return await retry(
+        () => this.#client.request<T>({ method: 'POST', path, body, signal }),
+        retryDelayMs,
+        this.#clock,
+        signal,
+      );
     } catch (error) {
       throw new Error(`Authorization error (${kind}): ${errorMessage(error)}`, { cause: error });
     }
   }
+}
+
+/** A review changes nothing, so it is safe to repeat even if the API server may have received it. */
+function retryDelayMs(error: unknown, failures: number): number | undefined {
+  const isTransient =
+    error instanceof StatusError
+      ? isRetriedReviewStatus(error.code) || (error.details?.retryAfterSeconds ?? 0) > 0
+      : error instanceof ConnectionError && error.sent;
+  return isTransient ? reviewBackoffMs(failures) : undefined;
 }

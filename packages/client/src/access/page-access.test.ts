@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import type { IncomingMessage } from 'node:http';
 import { test } from 'node:test';
+import { StatusError } from '@flotilla/api';
 import { ManualClock } from '@flotilla/base';
 import type { ApiClient } from '../api-client.js';
+import { ConnectionError } from '../connection-error.js';
 import type { RawRequest } from '../transport.js';
 import { pageAccess } from './page-access.js';
 
@@ -49,3 +51,24 @@ test('an API server that does not answer is told of', async () => {
   const refusal = await pageAccess(client, new ManualClock())(withToken('good'), '/metrics');
   assert.deepEqual(refusal, { code: 500, text: 'Authorization error (TokenReview): connection refused\n' });
 });
+
+for (const [what, error, attempts] of [
+  ['status 500', new StatusError(500, 'InternalError', 'failed'), 5],
+  ['a lost connection', new ConnectionError('https://api', true, new Error('reset')), 5],
+  ['status 403', new StatusError(403, 'Forbidden', 'no'), 1],
+] as const) {
+  test(`a delegated review that fails with ${what} is tried ${attempts} times`, async () => {
+    const clock = new ManualClock();
+    clock.after = (_delayMs, fn) => {
+      setImmediate(fn);
+      return () => {};
+    };
+    let count = 0;
+    const request = () => {
+      count++;
+      return Promise.reject(error);
+    };
+    assert.equal((await pageAccess({ request }, clock)(withToken('good'), '/metrics'))?.code, 500);
+    assert.equal(count, attempts);
+  });
+}

@@ -36,8 +36,10 @@ export async function namespaceOf(request: AdmissionRequest, reads: AdmissionRea
 }
 
 /** Whether the object is selected as it was or as it will be. */
-export function objectMatches(selector: LabelSelector | undefined, { object, old }: AdmissionRequest): boolean {
+export function objectMatches(selector: LabelSelector | undefined, { object, old, operation }: AdmissionRequest): boolean {
   if (isEmpty(selector)) return true;
+  // Options cannot have labels, so they do not even match `NotIn` or `DoesNotExist`.
+  if (operation === 'CONNECT') return false;
   return [object, old].some((one) => one !== undefined && matchesLabelSelector(selector, labelsOf(one)));
 }
 

@@ -6,6 +6,7 @@ import {
   type Draft,
   decodeObject,
   equalJson,
+  jsonText,
   type KubernetesObject,
   patchTypes,
   setMember,
@@ -62,14 +63,22 @@ async function runHook(
   const shown = await matchHook(hook, request, reads, tools);
   if (shown === undefined || (pass.number === 1 && !history.due.has(hook.id))) return;
   const place = `round_${pass.number}_index_${index}`;
-  const asking = askHook(hook, request, shown, reads, tools, true);
-  const verdict = await (request.notes?.elsewhere(asking) ?? asking);
-  const mutated = verdict !== undefined && (await patchObject(hook, verdict, request, shown));
-  if (verdict === undefined) request.notes?.annotate(`failed-open.mutation.webhook.admission.k8s.io/${place}`, webhook.name);
-  request.notes?.annotate(
-    `mutation.webhook.admission.k8s.io/${place}`,
-    JSON.stringify({ configuration, webhook: webhook.name, mutated }),
-  );
+  const { notes } = request;
+  const source = { configuration, webhook: webhook.name };
+  let mutated = false;
+  try {
+    const asking = askHook(hook, request, shown, reads, tools, true);
+    const verdict = await (notes?.elsewhere(asking) ?? asking);
+    if (verdict === undefined) {
+      notes?.annotate(`failed-open.mutation.webhook.admission.k8s.io/${place}`, webhook.name);
+    } else if (verdict.patch.length > 0) {
+      const applied = jsonText({ ...source, patch: verdict.patch, patchType: 'JSONPatch' });
+      mutated = await patchObject(hook, verdict, request, shown);
+      notes?.annotate(`patch.webhook.admission.k8s.io/${place}`, applied, 'Request');
+    }
+  } finally {
+    notes?.annotate(`mutation.webhook.admission.k8s.io/${place}`, JSON.stringify({ ...source, mutated }));
+  }
   if (mutated) {
     requireAll(history);
     pass.requireAnother();
@@ -89,7 +98,6 @@ async function patchObject(
   request: AdmissionRequest,
   shown: Definition,
 ): Promise<boolean> {
-  if (patch === undefined || (Array.isArray(patch) && patch.length === 0)) return false;
   const { object, definition } = request;
   if (object === undefined) {
     const why = 'attempted to modify the object, which is not supported for this operation';
@@ -100,7 +108,8 @@ async function patchObject(
     const target = request.kind === undefined ? await convertObject(before, definition, shown) : before;
     const patched = applyPatch(shown, patchTypes.json, target, patch);
     const own = request.kind === undefined ? shown : { ...request.kind, model: request.kind.kind };
-    const decoded = decodeObject(own, patched, { fieldValidation: 'Ignore' }).object;
+    // The options of a connection have no schema. Their handler checks them.
+    const decoded = request.operation === 'CONNECT' ? patched : decodeObject(own, patched, { fieldValidation: 'Ignore' }).object;
     const changed = request.kind === undefined ? await convertObject(decoded as KubernetesObject, shown, definition) : decoded; // decoded as one
     if (equalJson(changed, before)) return false;
     replaceMembers(object, changed as Draft<KubernetesObject>); // made for this request

@@ -8,6 +8,7 @@ import {
   type StatusDetails,
   StatusError,
 } from '@flotilla/api';
+import { errorMessage } from '@flotilla/base';
 import type { AdmissionRequest } from '../admission.js';
 import { reviewRequest, shownObjects } from '../matching/review-request.js';
 
@@ -39,8 +40,8 @@ export async function createReview(
 export interface Verdict {
   readonly allowed: boolean;
   readonly status: Rejection | undefined;
-  /** RFC 6902. */
-  readonly patch: unknown;
+  /** The operations of a JSON Patch. Empty in a denial. */
+  readonly patch: readonly unknown[];
   readonly warnings: readonly string[];
   readonly auditAnnotations: Readonly<Record<string, string>>;
 }
@@ -55,8 +56,9 @@ interface Rejection {
 
 /** @throws TypeError with what is wrong with the answer */
 export function readVerdict(review: Review, answer: unknown, mutating: boolean): Verdict {
-  const { apiVersion, kind, response } = isRecord(answer) ? answer : {};
-  if (!isRecord(response)) throw new TypeError('webhook response was absent');
+  const { apiVersion, kind, response: sent } = isRecord(answer) ? answer : {};
+  if (!isRecord(sent)) throw new TypeError('webhook response was absent');
+  const response = withoutNulls(sent);
   const exact = review.apiVersion.endsWith('/v1');
   if (exact && response['uid'] !== review.request.uid) {
     throw new TypeError(
@@ -68,16 +70,24 @@ export function readVerdict(review: Review, answer: unknown, mutating: boolean):
       `expected webhook response of ${gvkText(review.apiVersion, review.kind)}, got ${gvkText(apiVersion, kind)}`,
     );
   }
-  const { allowed, status, warnings, auditAnnotations } = response;
+  const { allowed = false, status, warnings, auditAnnotations } = response;
+  if (typeof allowed !== 'boolean') throw new TypeError('response.allowed must be a boolean');
+  const patch = readPatch(response, mutating, exact);
   return {
-    allowed: allowed === true,
+    allowed,
     status: isRecord(status) ? readRejection(status) : undefined,
-    patch: readPatch(response, mutating, exact),
-    warnings: Array.isArray(warnings) ? warnings.map(String) : [],
+    // A denial stands even if its patch cannot be decoded.
+    patch: allowed && patch !== undefined ? decodePatch(patch) : [],
+    warnings: Array.isArray(warnings) ? warnings.filter((warning) => typeof warning === 'string' && warning !== '') : [],
     auditAnnotations: isRecord(auditAnnotations)
-      ? Object.fromEntries(Object.entries(auditAnnotations).map(([key, value]) => [key, String(value)]))
+      ? Object.fromEntries(Object.entries(auditAnnotations).map(([key, value]) => [key, String(value ?? '')]))
       : {},
   };
+}
+
+/** Many JSON serializers write null for an unset field, and Go reads it as absent. */
+function withoutNulls(record: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
+  return Object.fromEntries(Object.entries(record).filter(([, value]) => value !== null));
 }
 
 function readRejection({ code, reason, message, details }: Readonly<Record<string, unknown>>): Rejection {
@@ -85,13 +95,19 @@ function readRejection({ code, reason, message, details }: Readonly<Record<strin
     code: typeof code === 'number' ? code : 0,
     reason: typeof reason === 'string' ? reason : '',
     message: typeof message === 'string' ? message : '',
-    details: isRecord(details) ? details : undefined,
+    details: isRecord(details) ? withoutNulls(details) : undefined,
   };
 }
 
-function readPatch(response: Readonly<Record<string, unknown>>, mutating: boolean, exact: boolean): unknown {
-  const { patch, patchType } = response;
-  const given = typeof patch === 'string' && patch !== '';
+interface EncodedPatch {
+  readonly type: unknown;
+  readonly base64: string;
+}
+
+function readPatch(response: Readonly<Record<string, unknown>>, mutating: boolean, exact: boolean): EncodedPatch | undefined {
+  const { patch = '', patchType } = response;
+  if (typeof patch !== 'string') throw new TypeError('response.patch must be a base64 string');
+  const given = patch !== '';
   if (!mutating) {
     if (exact && given) throw new TypeError('validating webhook may not return response.patch');
     if (exact && patchType !== undefined) throw new TypeError('validating webhook may not return response.patchType');
@@ -103,14 +119,23 @@ function readPatch(response: Readonly<Record<string, unknown>>, mutating: boolea
     throw new TypeError('webhook returned response.patchType but not response.patch');
   if (!given) return undefined;
   if (exact && patchType === '') throw new TypeError('webhook returned invalid response.patchType of ""');
-  if (exact && patchType !== 'JSONPatch') throw new UnsupportedPatchError(`unsupported patch type ${JSON.stringify(patchType)}`);
+  return { type: exact ? patchType : 'JSONPatch', base64: patch };
+}
+
+/** @throws UnsupportedPatchError */
+function decodePatch({ type, base64 }: EncodedPatch): readonly unknown[] {
+  const undecodable = (why: string) => new UnsupportedPatchError(`received undecodable patch in webhook response: ${why}`);
+  let operations: unknown;
   try {
-    return parseJson(Buffer.from(patch, 'base64').toString('utf8'));
+    // Go writes an empty list of operations as null.
+    operations = parseJson(Buffer.from(base64, 'base64').toString('utf8')) ?? [];
   } catch (error) {
-    throw new UnsupportedPatchError(
-      `received undecodable patch in webhook response: ${error instanceof Error ? error.message : String(error)}`,
-    );
+    throw undecodable(errorMessage(error));
   }
+  if (!Array.isArray(operations) || !operations.every(isRecord)) throw undecodable('want an array of operations');
+  if (operations.length > 0 && type !== 'JSONPatch')
+    throw new UnsupportedPatchError(`unsupported patch type ${JSON.stringify(type)}`);
+  return operations;
 }
 
 /** A patch that the answer is right to have, and that cannot be read. */

@@ -15,7 +15,12 @@ export function validatingWebhooks(tools: WebhookTools): AdmissionPlugin {
       const calls: (() => Promise<unknown>)[] = [];
       for (const hook of hooks) {
         const shown = await matchHook(hook, request, reads, tools);
-        if (shown !== undefined) calls.push(() => askHook(hook, request, shown, reads, tools, false));
+        if (shown === undefined) continue;
+        const failedOpen = `failed-open.validating.webhook.admission.k8s.io/round_0_index_${calls.length}`;
+        calls.push(async () => {
+          const verdict = await askHook(hook, request, shown, reads, tools, false);
+          if (verdict === undefined) request.notes?.annotate(failedOpen, hook.webhook.name);
+        });
       }
       if (calls.length === 0) return;
       const all = Promise.allSettled(calls.map((call) => call()));

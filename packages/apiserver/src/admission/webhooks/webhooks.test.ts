@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, test } from 'node:test';
+import { decodeJwt } from 'jose';
 import { TestServer } from '../../testing/api-servers.js';
 import { alicePair } from '../../testing/certificates.js';
 import { configMap, type Loose, pod } from '../../testing/registries.js';
@@ -342,7 +343,8 @@ describe('admission webhooks', () => {
   const badPatches: readonly (readonly [string, object, RegExp])[] = [
     ['no type', { allowed: true, patch: 'W10=' }, /webhook returned response\.patch but not response\.patchType$/],
     ['no patch', { allowed: true, patchType: 'JSONPatch' }, /webhook returned response\.patchType but not response\.patch$/],
-    ['other type', { allowed: true, patchType: 'Merge', patch: 'W10=' }, /unsupported patch type "Merge"$/],
+    ['other type', { allowed: true, patchType: 'Merge', patch: btoa('[{}]') }, /unsupported patch type "Merge"$/],
+    ['not an array', { allowed: true, patchType: 'JSONPatch', patch: btoa('{}') }, /received undecodable patch/],
     [
       'does not apply',
       patchOf({ op: 'remove', path: '/nothing' }),
@@ -358,6 +360,102 @@ describe('admission webhooks', () => {
         assert.match(failed.json.message, expected);
       });
     });
+
+  const nulls = { patch: null, patchType: null, status: null, warnings: null, auditAnnotations: null };
+
+  test('null is absent in a response', async () => {
+    await withHooks('mutating', [{}], async () => {
+      for (const response of [nulls, { patchType: 'JSONPatch', patch: btoa('null'), warnings: [null] }]) {
+        hook.reset(() => ({ allowed: true, ...response }));
+        const reply = await call('POST', `${maps}?dryRun=All`, configMap('nulls'));
+        assert.deepEqual([reply.code, reply.headers['warning']], [201, undefined], reply.text);
+      }
+    });
+  });
+
+  for (const [what, kind, response] of [
+    ['null fields', 'validating', nulls],
+    ['null fields', 'mutating', nulls],
+    ['an undecodable patch', 'mutating', { patchType: 'JSONPatch', patch: btoa('{') }],
+    ['an unknown patch type', 'mutating', { patchType: 'Merge', patch: btoa('[{}]') }],
+    ['two echoed objects', 'validating', { echo: 'x'.repeat(6_000_000) }],
+  ] as const)
+    test(`a ${kind} webhook's denial with ${what} stands under failurePolicy Ignore`, async () => {
+      hook.reset(() => ({ allowed: false, ...response }));
+      await withHooks(kind, [{ failurePolicy: 'Ignore' }], async () => {
+        assert.match((await call('POST', maps, configMap('denied'))).json.message, /denied the request/);
+      });
+    });
+
+  test('a webhook that responds with Retry-After is called again', async () => {
+    hook.reset(() => (hook.reviews.length < 3 ? '429 busy' : { allowed: false }));
+    hook.retryAfter = '0';
+    await withHooks('validating', [{ failurePolicy: 'Ignore' }], async () => {
+      assert.match((await call('POST', maps, configMap('denied'))).json.message, /denied the request/);
+    });
+  });
+
+  const rulesFor = (...resources: string[]) => [{ operations: ['*'], apiGroups: ['*'], apiVersions: ['*'], resources }];
+
+  test('a patch to a TokenRequest determines the token', async () => {
+    const accounts = '/api/v1/namespaces/default/serviceaccounts';
+    await call('POST', accounts, { metadata: { name: 'patched' } });
+    const shorten = (value: number) => ({ op: 'replace', path: '/spec/expirationSeconds', value });
+    await withHooks('mutating', [{ rules: rulesFor('serviceaccounts/token') }], async () => {
+      hook.reset(() => ({
+        ...patchOf(shorten(600), { op: 'add', path: '/spec/audiences', value: ['vault'] }),
+        warnings: ['shortened'],
+      }));
+      const { json, headers } = await call('POST', `${accounts}/patched/token?dryRun=All`, {});
+      const { aud, exp = 0, iat = 0 } = decodeJwt(json.status.token);
+      assert.deepEqual([aud, exp - iat, headers['warning']], [['vault'], 600, '299 - "shortened"']);
+      assert.deepEqual([hook.reviews[0].request.dryRun, hook.reviews[0].request.options.kind], [true, 'CreateOptions']);
+      hook.reset(() => patchOf(shorten(1)));
+      assert.equal((await call('POST', `${accounts}/patched/token`, {})).code, 422);
+    });
+    hook.reset(() => ({ allowed: true }));
+    await withHooks('validating', [{ rules: rulesFor('serviceaccounts/token') }], async () => {
+      await call('POST', `${accounts}/patched/token`, {});
+    });
+    assert.deepEqual(hook.reviews[0].request.object.spec, {
+      audiences: ['https://kubernetes.default.svc'],
+      expirationSeconds: 3_600,
+    });
+  });
+
+  test('a server-side apply of a Scale is admitted as the subresource', async () => {
+    const deployments = '/apis/apps/v1/namespaces/default/deployments';
+    const template = { metadata: { labels: { a: 'b' } }, spec: pod('x').spec };
+    await call('POST', deployments, { metadata: { name: 'applied' }, spec: { selector: { matchLabels: { a: 'b' } }, template } });
+    hook.reset(() => patchOf({ op: 'replace', path: '/spec/replicas', value: 5 }));
+    await withHooks('mutating', [{ rules: rulesFor('deployments/scale') }], async () => {
+      const scale = { apiVersion: 'autoscaling/v1', kind: 'Scale', metadata: { name: 'applied' }, spec: { replicas: 100 } };
+      const headers = { 'content-type': 'application/apply-patch+yaml' };
+      const reply = await call('PATCH', `${deployments}/applied/scale?fieldManager=m&force=true`, scale, { headers });
+      assert.equal(reply.json.spec?.replicas, 5, reply.text);
+    });
+  });
+
+  test('a patch to the options of a connection is applied or rejected, never dropped', async () => {
+    const path = '/api/v1/namespaces/default/pods';
+    await call('POST', path, pod('connected'));
+    const message = async (rest: string) => (await call('GET', `${path}/connected/${rest}`)).json.message;
+    await withHooks('mutating', [{ rules: rulesFor('pods/exec', 'pods/proxy') }], async () => {
+      hook.reset(() => patchOf({ op: 'add', path: '/container', value: 'patched' }));
+      assert.equal(await message('exec?command=ls'), 'container patched is not valid for pod connected');
+      assert.equal(await message('exec?command=ls&dryRun=All'), 'dryRun is not supported');
+      hook.reset(() => patchOf({ op: 'add', path: '/command', value: [1] }));
+      assert.match(await message('exec?command=ls'), /set command to a value of the wrong type/);
+      hook.reset(() => patchOf({ op: 'replace', path: '/path', value: '/other' }));
+      assert.match(await message('proxy/a/b'), /changed the path of a proxy request/);
+      assert.equal(hook.reviews[0].request.object.path, '/a/b');
+    });
+    hook.reset(() => ({ allowed: false }));
+    const objectSelector = { matchExpressions: [{ key: 'exempt', operator: 'DoesNotExist' }] };
+    await withHooks('validating', [{ rules: rulesFor('pods/exec'), objectSelector }], async () => {
+      assert.match(await message('exec?command=ls'), /does not have a host assigned/);
+    });
+  });
 
   test('what a webhook adds is defaulted, validated and kept to the schema', async () => {
     const rules = [{ ...configMapRule, resources: ['pods'], operations: ['CREATE'] }];

@@ -4,41 +4,53 @@ import type { Exchange } from '../../http/exchange.js';
 import { bearerProtocol } from '../../http/watch-stream.js';
 import { tokenCacheEntriesMax, tokenCacheTtlMs } from '../../limits.js';
 import type { UserInfo } from '../../requests/user-info.js';
-import type { Authenticator, TokenAuthenticator, TokenIdentity } from './authenticator.js';
+import { type Authenticator, type TokenAuthenticator, type TokenIdentity, TokenRejectedError } from './authenticator.js';
 
 /** Tokens in the Authorization header, or for browsers in a WebSocket's subprotocol. Valid ones are remembered for a while. */
 export function bearerTokenAuthenticator(sorts: readonly TokenAuthenticator[], clock: Clock): Authenticator {
-  const remembered = new Map<string, { readonly user: UserInfo; readonly untilMs: number }>();
+  const remembered = new Map<string, { readonly identity: TokenIdentity; readonly untilMs: number }>();
   return {
     name: 'bearer-token',
     authenticate(exchange) {
       const token = bearerToken(exchange);
       if (token === undefined) return undefined;
       const known = remembered.get(token);
-      if (known !== undefined && known.untilMs > clock.monotonicMs()) return known.user;
-      return verify(token);
+      if (known !== undefined && known.untilMs > clock.monotonicMs()) return userOf(known.identity, exchange);
+      return verify(token).then((identity) => userOf(identity, exchange));
     },
   };
 
-  async function verify(token: string): Promise<UserInfo> {
+  async function verify(token: string): Promise<TokenIdentity> {
     const identity = await authenticateToken(sorts, token, []);
     if (identity === undefined) throw statusErrors.unauthorized();
     if (remembered.size >= tokenCacheEntriesMax) remembered.clear();
-    remembered.set(token, { user: identity.user, untilMs: clock.monotonicMs() + tokenCacheTtlMs });
-    return identity.user;
+    remembered.set(token, { identity, untilMs: clock.monotonicMs() + tokenCacheTtlMs });
+    return identity;
   }
 }
 
-/** Tries each sort of token in order. */
+function userOf({ user, annotations, warning }: TokenIdentity, exchange: Exchange): UserInfo {
+  exchange.credentialAnnotations = annotations;
+  if (warning !== undefined) exchange.warn(warning);
+  return user;
+}
+
+/** Tries each authenticator in order. @throws TokenRejectedError if one rejects the token and none accepts it */
 export async function authenticateToken(
   sorts: readonly TokenAuthenticator[],
   token: string,
   audiences: readonly string[],
 ): Promise<TokenIdentity | undefined> {
+  let failure: unknown;
   for (const sort of sorts) {
-    const identity = await sort.authenticateToken(token, audiences);
-    if (identity !== undefined) return identity;
+    try {
+      const identity = await sort.authenticateToken(token, audiences);
+      if (identity !== undefined) return identity;
+    } catch (error) {
+      if (!(failure instanceof TokenRejectedError)) failure = error;
+    }
   }
+  if (failure !== undefined) throw failure;
   return undefined;
 }
 

@@ -6,6 +6,8 @@ import { certificateBlocks } from '../certificate-blocks.js';
 /** A client certificate that the handshake has verified. */
 export interface PeerCertificate {
   readonly commonName: string;
+  /** Empty if the subject has none. */
+  readonly uid: string;
   readonly organizations: readonly string[];
   /** Until when it is valid, in milliseconds. */
   readonly notAfterMs: number;
@@ -17,6 +19,9 @@ export interface PeerCertificate {
 
 /** The handshake verifies against all authorities together; this tells whose certificate a verified one is. */
 export type Authorities = (certificate: PeerCertificate) => boolean;
+
+/** The subject attribute in which Kubernetes expects a user's UID. */
+const uidAttribute = '1.3.6.1.4.1.57683.2';
 
 // A certificate cannot change during the connection.
 const known = new WeakMap<Socket, PeerCertificate | 'none' | 'invalid'>();
@@ -54,9 +59,12 @@ function read(socket: TLSSocket): PeerCertificate | 'none' | 'invalid' {
   // Two common names come as a list, against the types.
   const { CN, O } = certificate.subject as { readonly CN?: unknown; readonly O?: string | readonly string[] };
   if (!socket.authorized || typeof CN !== 'string' || CN === '') return 'invalid';
+  const uid: unknown = Reflect.get(certificate.subject, uidAttribute);
+  if (uid === '' || Array.isArray(uid)) return 'invalid';
   const organizations = O === undefined ? [] : typeof O === 'string' ? [O] : O;
   return {
     commonName: CN,
+    uid: typeof uid === 'string' ? uid : '',
     organizations,
     notAfterMs: Date.parse(certificate.valid_to),
     fingerprint: plain(certificate.fingerprint256),

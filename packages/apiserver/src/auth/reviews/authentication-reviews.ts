@@ -1,5 +1,6 @@
 import { statusErrors } from '@flotilla/api';
 import type { UserInfo } from '../../requests/user-info.js';
+import { TokenRejectedError } from '../authenticators/authenticator.js';
 import { type Review, text, texts } from './review.js';
 
 const group = 'authentication.k8s.io';
@@ -25,8 +26,12 @@ export const tokenReview: Review = {
   async answer({ spec }, context) {
     const token = text(spec['token']);
     if (token === '') throw statusErrors.badRequest('token is required for TokenReview in authentication');
-    const identity = await context.authenticateToken(token, texts(spec['audiences']));
+    const identity = await context.authenticateToken(token, texts(spec['audiences'])).catch((error: unknown) => {
+      if (error instanceof TokenRejectedError) return error;
+      throw error;
+    });
     if (identity === undefined) return { user: {}, error: 'invalid bearer token' };
+    if (identity instanceof TokenRejectedError) return { user: {}, error: `[invalid bearer token, ${identity.message}]` };
     return {
       authenticated: true,
       user: publicUser(identity.user),

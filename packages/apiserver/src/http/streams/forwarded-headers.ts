@@ -1,5 +1,10 @@
 import { endToEndHeaders } from '@flotilla/http';
 import type { Request } from '../message.js';
+import { bearerProtocol } from '../watch-stream.js';
+
+const protocolHeader = 'sec-websocket-protocol';
+/** A backend may take these for an identity that the API server has verified. */
+const frontProxyHeader = /^x-remote-(?:user|uid|group|extra-.*)$/;
 
 /** Headers that are meant for the API server itself, above all the client's credentials. @param name in lower case */
 export function isOwnHeader(name: string): boolean {
@@ -9,5 +14,15 @@ export function isOwnHeader(name: string): boolean {
 /** The headers of a request as they are forwarded to a backend. */
 export function forwardedHeaders({ headers, socket }: Request): Record<string, string | string[]> {
   const forwardedFor = [...[headers['x-forwarded-for'] ?? []].flat(), socket.remoteAddress ?? ''].join(', ');
-  return { ...endToEndHeaders(headers, isOwnHeader), 'x-forwarded-for': forwardedFor };
+  const isRemoved = (name: string) => isOwnHeader(name) || frontProxyHeader.test(name) || name === protocolHeader;
+  // A browser sends its bearer token as a subprotocol.
+  const protocols = (headers[protocolHeader] ?? '')
+    .split(',')
+    .map((protocol) => protocol.trim())
+    .filter((protocol) => protocol !== '' && !protocol.startsWith(bearerProtocol));
+  return {
+    ...endToEndHeaders(headers, isRemoved),
+    ...(protocols.length > 0 && { [protocolHeader]: protocols.join(', ') }),
+    'x-forwarded-for': forwardedFor,
+  };
 }

@@ -1,6 +1,7 @@
 import { type Definition, kinds, type Pod, statusErrors } from '@flotilla/api';
 import type { SubresourceHandler } from '../../http/exchange.js';
 import type { Registry } from '../../requests/registry.js';
+import { admittedQuery } from '../connect-options.js';
 import type { Exchange } from '../exchange.js';
 import type { KubeletClient } from '../nodes/kubelet-client.js';
 import { kubeletUrl } from '../nodes/node-location.js';
@@ -41,7 +42,9 @@ export function podStreamHandlers(
   ];
 }
 
-function containerStreams({ info, query }: Exchange, pod: Pod): { path: string; query: URLSearchParams } {
+function containerStreams(exchange: Exchange, pod: Pod): { path: string; query: URLSearchParams } {
+  const { info } = exchange;
+  const query = admittedQuery(exchange);
   const container = containerOf(pod, query.get('container') ?? '');
   const wanted = new URLSearchParams();
   for (const [name, flag] of Object.entries(streamFlags)) if (booleanParameter(query, name) === true) wanted.set(flag, '1');
@@ -49,8 +52,9 @@ function containerStreams({ info, query }: Exchange, pod: Pod): { path: string; 
   return { path: pathOf(info.namespace, info.name, container), query: wanted };
 }
 
-function podPorts({ info, query }: Exchange): { path: string; query: URLSearchParams } {
-  const ports = query.getAll('ports').flatMap((text) => text.split(','));
+function podPorts(exchange: Exchange): { path: string; query: URLSearchParams } {
+  const { info } = exchange;
+  const ports = admittedQuery(exchange).getAll('ports');
   return {
     path: pathOf(info.namespace, info.name),
     query: new URLSearchParams(ports.map((port): [string, string] => ['port', port])),

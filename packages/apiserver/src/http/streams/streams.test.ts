@@ -209,6 +209,13 @@ test('a proxied request may leave HTTP too', async () => {
   assert.deepEqual([answer.code, answer.text, asked.at(-1)?.url], [101, 'helloand back', '/some/path?q=1']);
 });
 
+test('a backend gets neither a bearer token from a subprotocol nor front proxy headers', async () => {
+  const headers = { 'sec-websocket-protocol': 'base64url.bearer.authorization.k8s.io.dG9rZW4, chat', 'x-remote-user': 'admin' };
+  await upgrade('/api/v1/nodes/n/proxy/chat', adminPair, headers);
+  const received = asked.at(-1)?.headers;
+  assert.deepEqual([received?.['sec-websocket-protocol'], received?.['x-remote-user']], ['chat', undefined]);
+});
+
 test('what the kubelet says instead gets to the client', async () => {
   const answer = await upgrade(`${pods}/two/exec?container=refused&stdout=true`);
   assert.deepEqual([answer.code, answer.text], [500, 'not today']);

@@ -1,11 +1,12 @@
-import { applySchemaOfModel, type Definition, type Draft, type Scale } from '@flotilla/api';
+import { applySchemaOfModel, type Definition, type Draft, type KubernetesObject, type Scale } from '@flotilla/api';
 import { plainAnswer } from '../../registry/answers.js';
 import { appliedDraft, checkedConfig } from '../../registry/apply.js';
 import type { RegistryContext } from '../../registry/registry-context.js';
 import { updateStep } from '../../registry/update.js';
 import { writeLoop } from '../../registry/write-loop.js';
 import type { ObjectAnswer, PatchRequest } from '../../requests/registry.js';
-import { checkScale, configOfScale, scaleDefinition, scaleOf } from './scale.js';
+import { admitScale } from './admit-scale.js';
+import { checkScale, configOfScale, scaleDefinition, scaleOf, withReplicas } from './scale.js';
 
 /**
  * Server-side apply of a Scale: the replicas of the object get the applier as their owner, by the subresource `scale`. Whoever
@@ -17,8 +18,14 @@ export async function applyScale(context: RegistryContext, definition: Definitio
   const config = configOfScale(definition, scale);
   const main = { ...request, subresource: undefined, owners: 'scale' };
   const written = await writeLoop(context, definition, main, request.options.dryRun, async (old) => {
-    const draft = await appliedDraft(context, definition, main, old, config);
-    return updateStep(context, definition, main, draft, old, 'decided');
+    const applied = (await appliedDraft(context, definition, main, old, config)) as KubernetesObject; // merged with a stored object
+    const target = scaleOf(definition, applied) as Draft<Scale>; // created for this attempt
+    const { replicas } = target.spec ?? {};
+    await admitScale(context, definition, request, target, old);
+    // Unless admission has changed them, replicas that the applier dropped stay unset and are defaulted.
+    const draft =
+      target.spec?.replicas === replicas ? (applied as Draft<KubernetesObject>) : withReplicas(definition, applied, target);
+    return updateStep(context, definition, { ...main, admitted: true }, draft, old, 'decided');
   });
   return plainAnswer(200, scaleOf(definition, written.object));
 }

@@ -7,10 +7,8 @@ import {
   type Scale,
   statusErrors,
 } from '@flotilla/api';
-import { admissionRequest } from '../../registry/admission-request.js';
 import { plainAnswer, shownAnswer } from '../../registry/answers.js';
 import { readObject } from '../../registry/get.js';
-import { writeOptionsObject } from '../../registry/options-object.js';
 import { patched, patchType } from '../../registry/patch.js';
 import { type RegistryContext, resourceOf } from '../../registry/registry-context.js';
 import { updateStep } from '../../registry/update.js';
@@ -18,8 +16,9 @@ import { writeLoop } from '../../registry/write-loop.js';
 import { decodeBody, fitToTarget } from '../../requests/decode-body.js';
 import type { NamedTarget, ObjectAnswer, WriteOptions } from '../../requests/registry.js';
 import { handler } from '../subresource.js';
+import { admitScale } from './admit-scale.js';
 import { applyScale } from './apply-scale.js';
-import { checkScale, scaleDefinition, scaleOf, withReplicas } from './scale.js';
+import { scaleDefinition, scaleOf, withReplicas } from './scale.js';
 
 /** `/scale`: the replicas of an object, in one shape for every kind that has some. */
 export const scale = handler({
@@ -51,17 +50,7 @@ async function write(
 ): Promise<ObjectAnswer> {
   const written = await writeLoop(context, definition, request, request.options.dryRun, async (old) => {
     const target = cloneJson(wanted(scaleOf(definition, old))) as Draft<Scale>; // a copy has the type of its original
-    const admitted = admissionRequest(definition, request, {
-      operation: 'UPDATE',
-      kind: scaleDefinition,
-      object: target,
-      old: scaleOf(definition, old),
-      dryRun: request.options.dryRun,
-      options: writeOptionsObject('UpdateOptions', request.options),
-    });
-    await context.admission.mutate(admitted);
-    checkScale(target, request.name);
-    await context.admission.validate(admitted);
+    await admitScale(context, definition, request, target, old);
     const draft = withReplicas(definition, old, target);
     const self = { ...request, subresource: undefined, admitted: true };
     return updateStep(context, definition, self, draft, old, { subresource: 'scale' });

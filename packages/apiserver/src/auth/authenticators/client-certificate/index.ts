@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { statusErrors } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
-import { authenticatedGroup, credentialIdKey, type UserInfo } from '../../../requests/user-info.js';
+import { credentialIdKey, type UserInfo, withAuthenticatedGroup } from '../../../requests/user-info.js';
 import type { Authenticator } from '../authenticator.js';
 import { type Authorities, type PeerCertificate, peerCertificate } from '../peer-certificate.js';
 
@@ -15,14 +15,14 @@ export function clientCertificateAuthenticator(
   used: (remainingSeconds: number) => void = () => undefined,
 ): Authenticator {
   // One user a connection, so that others can remember what they found out about it.
-  const users = new WeakMap<Socket, { readonly user: UserInfo; readonly notAfterMs: number }>();
+  const users = new WeakMap<Socket, { readonly user: UserInfo; readonly certificate: PeerCertificate }>();
   const known = (socket: Socket) => {
     const found = users.get(socket);
     if (found !== undefined) return found;
     const certificate = peerCertificate(socket);
     if (certificate === 'none') return undefined;
-    if (certificate === 'invalid' || !isOurs(certificate)) throw statusErrors.unauthorized();
-    const one = { user: userOf(certificate), notAfterMs: certificate.notAfterMs };
+    if (certificate === 'invalid') throw statusErrors.unauthorized();
+    const one = { user: userOf(certificate), certificate };
     users.set(socket, one);
     return one;
   };
@@ -31,7 +31,9 @@ export function clientCertificateAuthenticator(
     authenticate({ request }) {
       const found = known(request.socket);
       if (found === undefined) return undefined;
-      const remainingMs = found.notAfterMs - clock.wallMs();
+      // Checked for each request: the CA may be removed from the file while the connection lasts.
+      if (!isOurs(found.certificate)) throw statusErrors.unauthorized();
+      const remainingMs = found.certificate.notAfterMs - clock.wallMs();
       used(remainingMs / 1_000);
       // A connection may last longer than what opened it.
       if (remainingMs < 0) throw statusErrors.unauthorized();
@@ -40,11 +42,11 @@ export function clientCertificateAuthenticator(
   };
 }
 
-function userOf({ commonName, organizations, fingerprint }: PeerCertificate): UserInfo {
+function userOf({ commonName, uid, organizations, fingerprint }: PeerCertificate): UserInfo {
   return {
     username: commonName,
-    uid: '',
-    groups: [...organizations, authenticatedGroup],
+    uid,
+    groups: withAuthenticatedGroup(commonName, organizations),
     extra: { [credentialIdKey]: [`X509SHA256=${fingerprint}`] },
   };
 }

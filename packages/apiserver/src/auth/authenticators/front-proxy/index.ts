@@ -1,7 +1,7 @@
 import { statusErrors } from '@flotilla/api';
 import type { ReloadingFile } from '@flotilla/process';
 import type { Request } from '../../../http/message.js';
-import { authenticatedGroup, type UserInfo, unauthenticatedGroup } from '../../../requests/user-info.js';
+import { type UserInfo, withAuthenticatedGroup } from '../../../requests/user-info.js';
 import { unescapeKey } from '../../unescape-key.js';
 import type { Authenticator } from '../authenticator.js';
 import { authoritiesOf, peerCertificate } from '../peer-certificate.js';
@@ -43,15 +43,16 @@ export function frontProxyAuthenticator(options: FrontProxyOptions): Authenticat
       if (username === '') return undefined;
       const [uid = ''] = valuesOf(request, headers.uid);
       const groups = valuesOf(request, headers.group);
-      const user = { username, uid, groups: withImplied(groups), extra: extraOf(request, headers.extra) } satisfies UserInfo;
+      const user = {
+        username,
+        uid,
+        groups: withAuthenticatedGroup(username, groups),
+        extra: extraOf(request, headers.extra),
+      } satisfies UserInfo;
       clear(request, headers);
       return user;
     },
   };
-}
-
-function withImplied(groups: readonly string[]): readonly string[] {
-  return groups.includes(authenticatedGroup) || groups.includes(unauthenticatedGroup) ? groups : [...groups, authenticatedGroup];
 }
 
 function valuesOf({ headersDistinct }: Request, names: readonly string[]): readonly string[] {

@@ -1,4 +1,4 @@
-import { authenticatedGroup, credentialIdKey, type UserInfo } from '../../../requests/user-info.js';
+import { credentialIdKey, type UserInfo, withAuthenticatedGroup } from '../../../requests/user-info.js';
 
 /** How the claims of one issuer become a user. */
 export interface ClaimMapping {
@@ -24,13 +24,14 @@ export function userOfClaims(claims: Readonly<Record<string, unknown>>, mapping:
   if (groups === undefined || typeof uid !== 'string') return undefined;
   const { jti } = claims;
   const extra = typeof jti === 'string' && jti !== '' ? { [credentialIdKey]: [`JTI=${jti}`] } : {};
-  return { username: `${prefix}${name}`, uid, groups: [...groups, authenticatedGroup], extra };
+  const username = `${prefix}${name}`;
+  return { username, uid, groups: withAuthenticatedGroup(username, groups), extra };
 }
 
 /** A claim of groups is a list, or one group alone; undefined when it is neither. */
 function groupsOf(claims: Readonly<Record<string, unknown>>, mapping: ClaimMapping['groups']): readonly string[] | undefined {
   const value = mapping === undefined ? undefined : claims[mapping.claim];
-  if (mapping === undefined || value === undefined) return [];
+  if (mapping === undefined || value === undefined || value === null) return [];
   const groups: unknown = typeof value === 'string' ? [value] : value;
   if (!Array.isArray(groups) || !groups.every((group) => typeof group === 'string')) return undefined;
   return groups.map((group) => `${mapping.prefix}${group}`);

@@ -1,4 +1,5 @@
 import type { Clock, Logger } from '@flotilla/base';
+import type { JWK } from 'jose';
 import { oidcClockSkewSeconds } from '../../../limits.js';
 import type { TokenAuthenticator, TokenIdentity } from '../authenticator.js';
 import { unverifiedPart } from '../jwt-parts.js';
@@ -42,8 +43,9 @@ export function oidcAuthenticator(
 
 async function verifiedClaims(token: string, keys: IssuerKeys, { issuerUrl, audiences, algorithms }: OidcOptions, clock: Clock) {
   const { jwtVerify } = await import('jose'); // only clusters that use tokens pay for loading it
+  const key = await signingKey(token, keys, algorithms);
   const nowMs = clock.wallMs();
-  const { payload } = await jwtVerify(token, await keys.keys(), {
+  const { payload } = await jwtVerify(token, key, {
     issuer: issuerUrl,
     audience: [...audiences],
     algorithms: [...algorithms],
@@ -54,4 +56,23 @@ async function verifiedClaims(token: string, keys: IssuerKeys, { issuerUrl, audi
   // The tolerance is for tokens of a provider whose clock is ahead, not for those that have ended.
   if ((payload.exp ?? 0) * 1_000 < nowMs) throw new Error('the token has expired');
   return payload;
+}
+
+/** A provider may omit key IDs, or reuse one for a new key: a failed signature causes a refresh. */
+async function signingKey(token: string, keys: IssuerKeys, algorithms: readonly string[]): Promise<JWK> {
+  const { compactVerify } = await import('jose');
+  const id = unverifiedPart(token, 0)?.['kid'];
+  const find = async () => {
+    for (const key of await keys.candidates(id)) {
+      const isValid = await compactVerify(token, key, { algorithms: [...algorithms] }).then(
+        () => true,
+        () => false,
+      );
+      if (isValid) return key;
+    }
+    return undefined;
+  };
+  const key = (await find()) ?? (await keys.refresh().then(find));
+  if (key === undefined) throw new Error("none of the provider's keys verifies the token's signature");
+  return key;
 }

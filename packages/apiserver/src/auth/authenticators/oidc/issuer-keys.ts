@@ -1,8 +1,8 @@
 import { isRecord } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
-import type { FetchImplementation, JWTVerifyGetKey } from 'jose';
+import type { JSONWebKeySet } from 'jose';
 import { Agent, fetch } from 'undici';
-import { oidcDiscoveryRetryMs, oidcRequestTimeoutMs } from '../../../limits.js';
+import { oidcDiscoveryRetryMs, oidcKeysMaxAgeMs, oidcKeysRefreshMinMs, oidcRequestTimeoutMs } from '../../../limits.js';
 
 export interface IssuerOptions {
   readonly url: string;
@@ -13,12 +13,18 @@ export interface IssuerOptions {
   readonly clock: Clock;
 }
 
-/** The keys of an OpenID provider, found by its discovery document and fetched again when a token names a new one. */
+/**
+ * The keys of an OpenID provider, found by its discovery document. They are fetched again when a
+ * token names an unknown key, or when they are old. While the provider is down, the last ones apply.
+ */
 export class IssuerKeys {
   readonly #options: IssuerOptions;
   readonly #agent: Agent;
-  #found: Promise<JWTVerifyGetKey> | undefined;
-  #retryAtMs = 0;
+  #keysUrl: string | undefined;
+  #known: { readonly keys: JSONWebKeySet['keys']; readonly fetchedAtMs: number } | undefined;
+  /** The last or current fetch, which is shared until `#refreshAtMs`. */
+  #refresh: Promise<void> = Promise.resolve();
+  #refreshAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: IssuerOptions) {
     this.#options = options;
@@ -26,20 +32,47 @@ export class IssuerKeys {
     this.#agent = new Agent({ ...timeouts, ...(options.authority === undefined ? {} : { connect: { ca: options.authority } }) });
   }
 
-  /** @throws Error while the provider cannot be asked; it is tried again after a while */
-  keys(): Promise<JWTVerifyGetKey> {
-    const now = this.#options.clock.monotonicMs();
-    if (this.#found === undefined || (this.#retryAtMs > 0 && this.#retryAtMs <= now)) {
-      this.#retryAtMs = 0;
-      this.#found = this.#discover();
-      this.#found.catch(() => {
-        this.#retryAtMs = this.#options.clock.monotonicMs() + oidcDiscoveryRetryMs;
-      });
+  /**
+   * @param id from the token's header; without one, every key is a candidate
+   * @throws Error when the provider cannot be reached and no known key matches
+   */
+  async candidates(id: unknown): Promise<JSONWebKeySet['keys']> {
+    const matching = () => (this.#known?.keys ?? []).filter(({ kid }) => id === undefined || kid === id);
+    if (matching().length === 0) await this.refresh();
+    else if (this.#options.clock.monotonicMs() - (this.#known?.fetchedAtMs ?? 0) > oidcKeysMaxAgeMs) {
+      // In the background, so that a hanging provider delays no request.
+      this.refresh().catch(() => {});
     }
-    return this.#found;
+    return matching();
   }
 
-  async #discover(): Promise<JWTVerifyGetKey> {
+  /** Fetches the keys, unless that was tried a moment ago. */
+  refresh(): Promise<void> {
+    const { clock } = this.#options;
+    if (clock.monotonicMs() < this.#refreshAtMs) return this.#refresh;
+    this.#refreshAtMs = Number.POSITIVE_INFINITY;
+    this.#refresh = this.#fetchKeys().then(
+      (keys) => {
+        this.#known = { keys, fetchedAtMs: clock.monotonicMs() };
+        this.#refreshAtMs = clock.monotonicMs() + oidcKeysRefreshMinMs;
+      },
+      (error: unknown) => {
+        this.#refreshAtMs = clock.monotonicMs() + oidcDiscoveryRetryMs;
+        throw error;
+      },
+    );
+    return this.#refresh;
+  }
+
+  async #fetchKeys(): Promise<JSONWebKeySet['keys']> {
+    this.#keysUrl ??= await this.#discover();
+    const { keys } = await this.#json(this.#keysUrl);
+    if (!Array.isArray(keys) || !keys.every(isRecord)) throw new Error(`oidc: ${this.#keysUrl}: not a key set`);
+    return keys;
+  }
+
+  /** @returns the URL of the keys */
+  async #discover(): Promise<string> {
     const { url, discoveryUrl } = this.#options;
     const document = await this.#json(discoveryUrl ?? `${url.replace(/\/$/, '')}/.well-known/openid-configuration`);
     if (document['issuer'] !== url)
@@ -47,22 +80,15 @@ export class IssuerKeys {
     const keysUrl = document['jwks_uri'];
     if (typeof keysUrl !== 'string' || !keysUrl.startsWith('https://'))
       throw new Error('oidc: the discovery document has no https jwks_uri');
-    const { createRemoteJWKSet, customFetch } = await import('jose'); // only clusters that use tokens pay for loading it
-    const throughAgent: FetchImplementation = (address, { headers, signal }) =>
-      this.#fetch(address, { headers, signal }) as unknown as Promise<Response>; // undici's Response is the standard one
-    return createRemoteJWKSet(new URL(keysUrl), { timeoutDuration: oidcRequestTimeoutMs, [customFetch]: throughAgent });
+    return keysUrl;
   }
 
   async #json(address: string): Promise<Record<string, unknown>> {
-    const response = await this.#fetch(address, { signal: AbortSignal.timeout(oidcRequestTimeoutMs) });
+    const signal = AbortSignal.timeout(oidcRequestTimeoutMs);
+    const response = await fetch(address, { signal, dispatcher: this.#agent, redirect: 'manual' });
     if (!response.ok) throw new Error(`oidc: ${address}: ${response.status}`);
     const value = await response.json();
     if (!isRecord(value)) throw new Error(`oidc: ${address}: not an object`);
     return value;
-  }
-
-  #fetch(address: string, init: { readonly headers?: Headers; readonly signal: AbortSignal }) {
-    const headers = Object.fromEntries(init.headers ?? []);
-    return fetch(address, { headers, signal: init.signal, dispatcher: this.#agent, redirect: 'manual' });
   }
 }

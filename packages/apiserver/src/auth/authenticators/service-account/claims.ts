@@ -1,5 +1,6 @@
 import { isRecord, type KubernetesObject } from '@flotilla/api';
 import { deletedObjectGraceMs } from '../../../limits.js';
+import { TokenRejectedError } from '../authenticator.js';
 
 /** The private claims of a bound service-account token. */
 export interface BoundClaims {
@@ -46,28 +47,41 @@ function bound(value: unknown): Bound | undefined {
   return { name: value['name'], uid: typeof value['uid'] === 'string' ? value['uid'] : '' };
 }
 
-/** A token dies with its service account, and with the pod, Secret or node that it was made for. */
-export async function boundObjectsLive(claims: BoundClaims, objects: BoundObjects, nowMs: number): Promise<boolean> {
+/**
+ * A token is valid only while its service account, and the pod, Secret or node that it is bound to, exist.
+ * @throws TokenRejectedError
+ */
+export async function checkBoundObjects(claims: BoundClaims, objects: BoundObjects, nowMs: number): Promise<void> {
   const { namespace, serviceAccount, pod, secret, node } = claims;
-  const live = (resource: BoundResource, where: string, reference: Bound | undefined) =>
-    reference === undefined || isLive(objects, resource, where, reference, nowMs);
-  return (
-    (await live('serviceaccounts', namespace, serviceAccount)) &&
-    (await live('pods', namespace, pod)) &&
-    (await live('secrets', namespace, secret)) &&
-    (pod !== undefined || (await live('nodes', '', node)))
-  );
+  const references = [
+    ['serviceaccounts', serviceAccount],
+    ['secrets', secret],
+    ['pods', pod],
+    ['nodes', pod === undefined ? node : undefined],
+  ] as const;
+  for (const [resource, reference] of references) {
+    if (reference === undefined) continue;
+    const object = await objects.get(resource, resource === 'nodes' ? '' : namespace, reference.name);
+    const problem = problemOf(resource, reference, object, nowMs);
+    if (problem !== undefined) throw new TokenRejectedError(problem);
+  }
 }
 
-async function isLive(
-  objects: BoundObjects,
+function problemOf(
   resource: BoundResource,
-  namespace: string,
-  { name, uid }: Bound,
+  reference: Bound,
+  object: KubernetesObject | undefined,
   nowMs: number,
-): Promise<boolean> {
-  const object = await objects.get(resource, namespace, name);
-  if (object === undefined || object.metadata.uid !== uid) return false;
-  const { deletionTimestamp } = object.metadata;
-  return deletionTimestamp === undefined || Date.parse(deletionTimestamp) >= nowMs - deletedObjectGraceMs;
+): string | undefined {
+  const isAccount = resource === 'serviceaccounts';
+  const invalidated = 'service account token has been invalidated';
+  if (object === undefined) return isAccount ? `serviceaccounts ${JSON.stringify(reference.name)} not found` : invalidated;
+  const { namespace, uid, deletionTimestamp } = object.metadata;
+  if (uid !== reference.uid) {
+    const kind = isAccount ? 'service account' : resource.slice(0, -1);
+    const claim = isAccount ? 'claim' : `service account ${kind} ref claim`;
+    return `${kind} UID (${uid}) does not match ${claim} (${reference.uid})`;
+  }
+  if (deletionTimestamp === undefined || Date.parse(deletionTimestamp) >= nowMs - deletedObjectGraceMs) return undefined;
+  return isAccount ? `service account ${namespace}/${reference.name} has been deleted` : invalidated;
 }

@@ -1,20 +1,19 @@
 import type { Clock } from '@flotilla/base';
 import type { JWTPayload } from 'jose';
 import { tokenClockSkewSeconds } from '../../../limits.js';
-import { credentialIdKey, serviceAccountUserPrefix, type UserInfo } from '../../../requests/user-info.js';
+import { credentialIdKey, type UserInfo } from '../../../requests/user-info.js';
 import type { TokenKey } from '../../service-account-keys.js';
-import type { TokenAuthenticator, TokenIdentity } from '../authenticator.js';
+import { type TokenAuthenticator, type TokenIdentity, TokenRejectedError } from '../authenticator.js';
 import { unverifiedPart } from '../jwt-parts.js';
-import { type BoundClaims, type BoundObjects, boundObjectsLive, readClaims } from './claims.js';
-import { legacyIdentity, legacyIssuer } from './legacy.js';
+import { type BoundClaims, checkBoundObjects, readClaims } from './claims.js';
+import { type LegacyTokenOptions, legacyIdentity, legacyIssuer } from './legacy.js';
 import { serviceAccountUser } from './user.js';
 
-export interface ServiceAccountOptions {
+export interface ServiceAccountOptions extends LegacyTokenOptions {
   readonly keys: readonly TokenKey[];
   readonly issuers: readonly string[];
   /** Whom tokens have to address to be taken by this API server. */
   readonly audiences: readonly string[];
-  readonly objects: BoundObjects;
   readonly clock: Clock;
   /** A token is used beyond the lifetime that was asked for: its client does not read it again from its file. */
   onStale(): void;
@@ -31,44 +30,55 @@ export function serviceAccountAuthenticator(options: ServiceAccountOptions): Tok
     async authenticateToken(token, wanted) {
       const issuer = unverifiedPart(token, 1)?.['iss'];
       if (typeof issuer !== 'string') return undefined;
-      const keys = keysFor(token, byId, options.keys);
-      if (issuer === legacyIssuer) return authenticateLegacy(token, keys, wanted, options);
-      return options.issuers.includes(issuer) ? authenticateBound(token, keys, wanted, options) : undefined;
+      if (issuer !== legacyIssuer && !options.issuers.includes(issuer)) return undefined;
+      const payload = await verifySignature(token, keysFor(token, byId, options.keys));
+      if (payload === undefined) return undefined;
+      const nowMs = options.clock.wallMs();
+      checkTimes(payload, nowMs);
+      const isLegacy = issuer === legacyIssuer;
+      // A legacy token has no audience and is meant for the API server.
+      const addressed = isLegacy ? options.audiences : [payload.aud ?? []].flat();
+      const audiences = commonAudiences(addressed, wanted.length === 0 ? options.audiences : wanted);
+      const identity = isLegacy ? legacyIdentity(token, payload, options) : boundIdentity(payload, options, nowMs);
+      return { ...(await identity), audiences };
     },
   };
 }
 
-async function authenticateBound(
-  token: string,
-  keys: readonly TokenKey[],
-  wanted: readonly string[],
-  options: ServiceAccountOptions,
-): Promise<TokenIdentity | undefined> {
-  const audiences = wanted.length === 0 ? options.audiences : wanted;
-  const expected = { issuer: [...options.issuers], audience: [...audiences], requiredClaims: ['exp', 'sub'] };
-  const nowMs = options.clock.wallMs();
-  const payload = await verify(token, keys, { ...expected, currentDate: new Date(nowMs) });
-  const claims = payload === undefined ? undefined : readClaims(payload);
-  if (payload === undefined || claims === undefined) return undefined;
-  if (payload.sub !== `${serviceAccountUserPrefix}${claims.namespace}:${claims.serviceAccount.name}`) return undefined;
-  if (!(await boundObjectsLive(claims, options.objects, nowMs))) return undefined;
-  if (claims.warnAfter !== undefined && claims.warnAfter * 1_000 < nowMs) options.onStale();
-  const addressed = typeof payload.aud === 'string' ? [payload.aud] : (payload.aud ?? []);
-  return {
-    user: serviceAccountUser(claims.namespace, claims.serviceAccount, extraOf(claims, payload)),
-    audiences: audiences.filter((audience) => addressed.includes(audience)),
-  };
+/** @throws TokenRejectedError */
+function checkTimes({ exp, nbf, iat }: JWTPayload, nowMs: number): void {
+  const earliest = nowMs / 1_000 - tokenClockSkewSeconds;
+  const latest = nowMs / 1_000 + tokenClockSkewSeconds;
+  if (nbf !== undefined && !(nbf <= latest)) throw new TokenRejectedError('service account token is not valid yet');
+  if (exp !== undefined && !(exp > earliest)) throw new TokenRejectedError('service account token has expired');
+  if (iat !== undefined && !(iat <= latest)) throw new TokenRejectedError('service account token is issued in the future');
 }
 
-async function authenticateLegacy(
-  token: string,
-  keys: readonly TokenKey[],
-  wanted: readonly string[],
-  { objects, audiences, clock }: ServiceAccountOptions,
-): Promise<TokenIdentity | undefined> {
-  const nowMs = clock.wallMs();
-  const payload = await verify(token, keys, { issuer: legacyIssuer, currentDate: new Date(nowMs) });
-  return payload === undefined ? undefined : legacyIdentity(token, payload, objects, { audiences, wanted, nowMs });
+/** @throws TokenRejectedError if there is none */
+function commonAudiences(addressed: readonly string[], wanted: readonly string[]): readonly string[] {
+  const common = wanted.filter((audience) => addressed.includes(audience));
+  if (common.length > 0) return common;
+  const list = (audiences: readonly string[]) => `[${audiences.map((audience) => JSON.stringify(audience)).join(' ')}]`;
+  throw new TokenRejectedError(`token audiences ${list(addressed)} is invalid for the target audiences ${list(wanted)}`);
+}
+
+/** @throws TokenRejectedError */
+async function boundIdentity(
+  payload: JWTPayload,
+  options: ServiceAccountOptions,
+  nowMs: number,
+): Promise<Omit<TokenIdentity, 'audiences'>> {
+  const claims = readClaims(payload);
+  if (claims === undefined || payload.exp === undefined)
+    throw new TokenRejectedError('service account token claims are incomplete');
+  const user = serviceAccountUser(claims.namespace, claims.serviceAccount, extraOf(claims, payload));
+  if (payload.sub !== user.username) throw new TokenRejectedError('sub claim is invalid');
+  await checkBoundObjects(claims, options.objects, nowMs);
+  if (claims.warnAfter === undefined || claims.warnAfter * 1_000 >= nowMs) return { user };
+  options.onStale();
+  const staleSeconds = Math.floor(nowMs / 1_000) - claims.warnAfter;
+  const note = `subject: ${user.username}, seconds after warning threshold: ${staleSeconds}`;
+  return { user, annotations: { 'authentication.k8s.io/stale-token': note } };
 }
 
 function extraOf({ pod, node }: BoundClaims, payload: JWTPayload): UserInfo['extra'] {
@@ -91,18 +101,13 @@ function keysFor(token: string, byId: ReadonlyMap<string, TokenKey>, all: readon
   return key === undefined ? all : [key];
 }
 
-async function verify(
-  token: string,
-  keys: readonly TokenKey[],
-  expected: { issuer: string | string[]; audience?: string[]; requiredClaims?: string[]; currentDate: Date },
-): Promise<JWTPayload | undefined> {
-  const { jwtVerify } = await import('jose'); // only clusters that use tokens pay for loading it
+/** @returns undefined if none of the keys has signed the token */
+async function verifySignature(token: string, keys: readonly TokenKey[]): Promise<JWTPayload | undefined> {
+  const { compactVerify, decodeJwt } = await import('jose'); // only clusters that use tokens pay for loading it
   for (const { key, algorithm } of keys) {
     try {
-      const options = { ...expected, algorithms: [algorithm], clockTolerance: tokenClockSkewSeconds };
-      const { payload } = await jwtVerify(token, key, options);
-      const untilSeconds = expected.currentDate.getTime() / 1_000 + tokenClockSkewSeconds;
-      return payload.iat !== undefined && payload.iat > untilSeconds ? undefined : payload; // issued in the future
+      await compactVerify(token, key, { algorithms: [algorithm] });
+      return decodeJwt(token);
     } catch {
       // another key may have signed it
     }

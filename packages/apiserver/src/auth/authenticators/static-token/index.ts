@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { ConfigError } from '@flotilla/process';
-import { authenticatedGroup, type UserInfo } from '../../../requests/user-info.js';
+import { type UserInfo, withAuthenticatedGroup } from '../../../requests/user-info.js';
 import type { TokenAuthenticator } from '../authenticator.js';
 
 /**
@@ -22,7 +22,7 @@ export function staticTokenAuthenticator(csv: string, path: string): TokenAuthen
       .split(',')
       .map((group) => group.trim())
       .filter((group) => group !== '');
-    users.set(key, { username, uid, groups: [...named, authenticatedGroup], extra: {} });
+    users.set(key, { username, uid, groups: withAuthenticatedGroup(username, named), extra: {} });
   }
   return {
     name: 'tokenfile',

@@ -1,6 +1,6 @@
 import { isRecord } from '@flotilla/api';
 import { errorMessage, type Logger } from '@flotilla/base';
-import { authenticatedGroup } from '../../../requests/user-info.js';
+import { withAuthenticatedGroup } from '../../../requests/user-info.js';
 import type { ReviewClient } from '../../../webhooks/review-client.js';
 import { text, texts } from '../../reviews/review.js';
 import type { TokenAuthenticator } from '../authenticator.js';
@@ -27,7 +27,7 @@ export function webhookAuthenticator(client: ReviewClient, apiAudiences: readonl
         user: {
           username: text(user['username']),
           uid: text(user['uid']),
-          groups: [...new Set([...texts(user['groups']), authenticatedGroup])],
+          groups: withAuthenticatedGroup(text(user['username']), texts(user['groups'])),
           extra: Object.fromEntries(extra.map(([key, values]) => [key, texts(values)])),
         },
       };

@@ -1,0 +1,24 @@
+import type { IncomingHttpHeaders } from 'node:http';
+
+/** As in client-go. */
+const retryAfterAttemptsMax = 10;
+
+/** A webhook's response with a status other than 2xx. */
+export class HttpStatusError extends Error {
+  readonly code: number;
+  /** Set if the webhook is overloaded or failing, and says when to try again. */
+  readonly retryAfterMs: number | undefined;
+
+  constructor(message: string, code: number, headers: IncomingHttpHeaders) {
+    super(message);
+    this.code = code;
+    const seconds = String(headers['retry-after']);
+    const isTemporary = code === 429 || code >= 500;
+    this.retryAfterMs = isTemporary && /^\d{1,6}$/.test(seconds) ? Number(seconds) * 1_000 : undefined;
+  }
+}
+
+/** Retries only what the webhook has asked for with `Retry-After`. */
+export function retryAfterMs(error: unknown, failures: number): number | undefined {
+  return error instanceof HttpStatusError && failures <= retryAfterAttemptsMax ? error.retryAfterMs : undefined;
+}
