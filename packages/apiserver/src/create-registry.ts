@@ -123,6 +123,9 @@ function contextOf(options: RegistryOptions): RegistryContext {
     cached: ({ group, plural }) => readers.of(find(group, plural)),
     live: async ({ group, plural }, namespace, name) =>
       (await objects.get(keys.object(find(group, plural), namespace, name)))?.object,
+    async synchronize({ group, plural }, signal) {
+      await caches.of(find(group, plural)).snapshotAt(await caches.revision.read(), signal);
+    },
     replace: ({ group, plural }, changes) => {
       const definition = find(group, plural);
       return objects.replaceAll(

@@ -45,7 +45,7 @@ export function addAmounts(a: Amounts, b: Amounts): Amounts {
   return sum;
 }
 
-function largerAmounts(a: Amounts, b: Amounts): Amounts {
+export function largerAmounts(a: Amounts, b: Amounts): Amounts {
   const result: Record<string, string> = { ...a };
   for (const [name, amount] of Object.entries(b)) {
     if (!Object.hasOwn(result, name) || compareQuantities(amount, result[name] ?? '0') > 0) result[name] = amount;

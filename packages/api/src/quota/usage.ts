@@ -1,9 +1,9 @@
-import type { PersistentVolumeClaim, Pod, Service } from '../generated/types.js';
+import type { Container, PersistentVolumeClaim, Pod, PodSpec, Service } from '../generated/types.js';
 import { storageClassOf } from '../kinds/storage/class-name.js';
 import type { Draft, GroupResource, KubernetesObject } from '../objects.js';
-import { type Amounts, addAmounts, isOfWholePods, podAmounts } from '../pods/pod-amounts.js';
+import { type Amounts, addAmounts, isOfWholePods, largerAmounts, podAmounts } from '../pods/pod-amounts.js';
 import { isExtended, isHugePages } from '../validation/resource-names.js';
-import { compareQuantities } from '../values/quantity.js';
+import { compareQuantities, parseQuantity, quantityText } from '../values/quantity.js';
 import { durationMs, parseTime } from '../values/time.js';
 import { countName, storageClassSuffix } from './tracked.js';
 
@@ -23,13 +23,38 @@ export function quotaUsageOf(resource: GroupResource, object: Draft<KubernetesOb
 /** A pod that has ended takes nothing but its place in the store. */
 function podUsage(pod: Draft<Pod>, nowMs: number): Usage {
   if (!isCharged(pod, nowMs)) return {};
-  const spec = pod.spec ?? {};
+  const spec = effectiveSpec(pod);
   const overhead = (spec.overhead ?? {}) as Amounts; // decoded as quantities by now
   const limits = podAmounts(spec, 'limits');
-  const limited = Object.entries(overhead).filter(([name]) => Object.hasOwn(limits, name));
+  const limited = Object.entries(overhead).filter(([name]) => compareQuantities(limits[name] ?? '0', 0) !== 0);
   return {
     pods: '1',
     ...computeUsage(addAmounts(podAmounts(spec, 'requests'), overhead), addAmounts(limits, Object.fromEntries(limited))),
+  };
+}
+
+/**
+ * During a resize, a container is charged the larger of what it requests and what it still holds.
+ * An infeasible resize will never be applied, so it is not charged.
+ */
+function effectiveSpec({ spec = {}, status = {} }: Draft<Pod>): Draft<PodSpec> {
+  const statuses = [...(status.containerStatuses ?? []), ...(status.initContainerStatuses ?? [])];
+  const isInfeasible = status.conditions?.some(({ type, reason }) => type === 'PodResizePending' && reason === 'Infeasible');
+  const largest = (...lists: readonly (object | undefined)[]) =>
+    lists.reduce<Amounts>((result, list) => largerAmounts(result, (list ?? {}) as Amounts), {}); // decoded as quantities
+  const effective = (container: Draft<Container>): Draft<Container> => {
+    const { resources: held, allocatedResources } = statuses.find(({ name }) => name === container.name) ?? {};
+    if (held === undefined) return container;
+    const wanted = isInfeasible === true ? undefined : container.resources;
+    const requests = largest(wanted?.requests, held.requests, allocatedResources);
+    return { ...container, resources: { requests, limits: largest(wanted?.limits, held.limits) } };
+  };
+  return {
+    ...spec,
+    containers: (spec.containers ?? []).map(effective),
+    initContainers: (spec.initContainers ?? []).map((container) =>
+      container.restartPolicy === 'Always' ? effective(container) : container,
+    ),
   };
 }
 
@@ -108,8 +133,15 @@ function claimUsage(claim: Draft<PersistentVolumeClaim>): Usage {
   // A claim that shrinks again after an expansion that failed keeps what it has been given.
   const larger = requested !== undefined && allocated !== undefined && compareQuantities(allocated, requested) > 0;
   const storage = larger ? allocated : requested;
-  const usage = { persistentvolumeclaims: '1', ...(storage === undefined ? {} : { 'requests.storage': storage }) };
+  const usage = { persistentvolumeclaims: '1', ...(storage === undefined ? {} : { 'requests.storage': wholeBytes(storage) }) };
   if (className === '') return usage;
   const ofClass = Object.entries(usage).map(([name, amount]) => [`${className}${storageClassSuffix}${name}`, amount]);
   return { ...usage, ...Object.fromEntries(ofClass) };
+}
+
+/** Rounds up: `1.1Gi` is not an integer. */
+function wholeBytes(text: string): string {
+  const { nano, format } = parseQuantity(text);
+  const fraction = nano % 1_000_000_000n;
+  return fraction <= 0n ? text : quantityText({ nano: nano - fraction + 1_000_000_000n, format });
 }

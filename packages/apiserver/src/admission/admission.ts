@@ -39,6 +39,8 @@ export interface AdmissionReads {
   cached(resource: Resource): CachedReader | Promise<CachedReader>;
   /** From the store by quorum: for decisions that a stale cache would get wrong. */
   live(resource: Resource, namespace: string, name: string): Promise<KubernetesObject | undefined>;
+  /** Waits until the cache has every write that was acknowledged before the call. */
+  synchronize(resource: Resource, signal: AbortSignal): Promise<void>;
   /**
    * Writes objects of one resource in one transaction, provided that each is still as it was seen.
    * @returns them as written; undefined when one was not, and nothing is written

@@ -62,8 +62,8 @@ export function allPlugins(options: PluginOptions): readonly AdmissionPlugin[] {
   const { webhooks: client, authorizer: access, clock, random, log } = options;
   const webhooks = { client, access, clock, log, metrics: options.admissionMetrics };
   return [
-    namespaceLifecycle(),
-    limitRanger(),
+    namespaceLifecycle(clock),
+    limitRanger(clock),
     serviceAccount({ clock, random }),
     nodeRestriction(access),
     taintNodesByCondition(),
@@ -155,15 +155,18 @@ export function admissionPlugins(options: PluginOptions): readonly AdmissionPlug
     issuedCertificate(),
     certificateConditionTimes(options.clock),
   ];
+  // Quota is charged last: a charge for a rejected request would stay until the next recount.
+  const isQuota = ({ name }: AdmissionPlugin) => name === 'ResourceQuota';
   const devices = [deviceSelectors(), deviceAdminAccess()];
   const privileged = options.allowPrivileged ? [] : [privilegedContainers()];
   return [
     ...certificates,
-    ...chosen,
+    ...chosen.filter((plugin) => !isQuota(plugin)),
     rbacEscalation(options.authorizer),
     checkExpressions(),
     ...devices,
     ...privileged,
     unsupportedFeatures(),
+    ...chosen.filter(isQuota),
   ];
 }

@@ -132,8 +132,9 @@ async function matchResources(
   const { definitions } = reads.catalogue;
   if (!objectMatches(objectSelector, request)) return undefined;
   const shown = resourceRules.length === 0 ? request.definition : matchRules(resourceRules, request, definitions, matchPolicy);
-  if (shown === undefined || !(await namespaceMatches(namespaceSelector, request, reads))) return undefined;
-  return matchRules(excludeResourceRules, request, definitions, matchPolicy) === undefined ? shown : undefined;
+  if (shown === undefined || matchRules(excludeResourceRules, request, definitions, matchPolicy) !== undefined) return undefined;
+  // Last, so that an excluded request cannot fail because its namespace is missing.
+  return (await namespaceMatches(namespaceSelector, request, reads)) ? shown : undefined;
 }
 
 function isConfigurationError(error: unknown): error is Error {

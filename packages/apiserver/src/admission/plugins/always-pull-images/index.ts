@@ -15,13 +15,19 @@ export function alwaysPullImages(): AdmissionPlugin {
 
     mutate(request) {
       for (const { container } of governed(request)) container.imagePullPolicy = 'Always';
+      for (const { image } of imageVolumes(request)) image.pullPolicy = 'Always';
     },
 
     validate(request) {
-      const found = governed(request).find(({ container }) => container.imagePullPolicy !== 'Always');
+      const found = [
+        ...governed(request).map(({ container, path }) => ({
+          policy: container.imagePullPolicy,
+          path: `${path}.imagePullPolicy`,
+        })),
+        ...imageVolumes(request).map(({ image, path }) => ({ policy: image.pullPolicy, path: `${path}.pullPolicy` })),
+      ].find(({ policy }) => policy !== 'Always');
       if (found === undefined) return;
-      const value = JSON.stringify(found.container.imagePullPolicy);
-      throw refused(request, `${found.path}.imagePullPolicy: Unsupported value: ${value}: supported values: "Always"`);
+      throw refused(request, `${found.path}: Unsupported value: ${JSON.stringify(found.policy)}: supported values: "Always"`);
     },
   };
 }
@@ -30,6 +36,12 @@ export function alwaysPullImages(): AdmissionPlugin {
 function governed({ object, old }: AdmissionRequest) {
   const before = new Set(containersOf(old).map(({ container }) => container.image));
   return containersOf(object).filter(({ container }) => !before.has(container.image));
+}
+
+/** Only of a new pod, because volumes are immutable. */
+function imageVolumes({ object, old }: AdmissionRequest) {
+  const volumes = old === undefined ? ((object as Draft<Pod>).spec?.volumes ?? []) : []; // handles() admits only pods
+  return volumes.flatMap(({ image }, i) => (image === undefined ? [] : [{ image, path: `spec.volumes[${i}].image` }]));
 }
 
 function containersOf(pod: object | undefined) {

@@ -4,7 +4,7 @@ import type { AdmissionPlugin } from '../../admission.js';
 import { refused } from '../rejection.js';
 import { isSigningRequest, maySigner, signerOf } from './signing-request.js';
 
-/** Who issues a certificate, or says that it failed, has to have `sign` on its signer. */
+/** Changing the certificate or the conditions of a request needs `sign` on its signer. */
 export function certificateSigning(authorizer: Authorizer): AdmissionPlugin {
   return {
     name: 'CertificateSigning',
@@ -21,6 +21,6 @@ export function certificateSigning(authorizer: Authorizer): AdmissionPlugin {
 }
 
 function sameOutcome(now: CertificateSigningRequest, before: CertificateSigningRequest): boolean {
-  const failed = ({ status }: CertificateSigningRequest) => status?.conditions?.find(({ type }) => type === 'Failed');
-  return now.status?.certificate === before.status?.certificate && equalJson(failed(now) ?? null, failed(before) ?? null);
+  const conditions = ({ status }: CertificateSigningRequest) => status?.conditions ?? [];
+  return now.status?.certificate === before.status?.certificate && equalJson(conditions(now), conditions(before));
 }

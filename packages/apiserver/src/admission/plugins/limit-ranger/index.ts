@@ -1,5 +1,7 @@
 import type { Draft, KubernetesObject, LimitRange, PersistentVolumeClaim, Pod } from '@flotilla/api';
+import type { Clock } from '@flotilla/base';
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../../admission.js';
+import { RecentNames } from '../recent-names.js';
 import { refused } from '../rejection.js';
 import { applyLimitDefaults } from './defaults.js';
 import { claimLimitProblems, podLimitProblems } from './problems.js';
@@ -7,7 +9,19 @@ import { claimLimitProblems, podLimitProblems } from './problems.js';
 const limitRanges = { group: '', plural: 'limitranges' } as const;
 
 /** Containers get the namespace's usual requests and limits; what is asked for stays within its bounds. */
-export function limitRanger(): AdmissionPlugin {
+export function limitRanger(clock: Clock): AdmissionPlugin {
+  const confirmedEmpty = new RecentNames(clock);
+
+  /** A manifest often creates a namespace, its LimitRange and pods in a row, faster than the cache follows. */
+  async function rangesOf({ namespace, signal }: AdmissionRequest, reads: AdmissionReads): Promise<readonly LimitRange[]> {
+    const cached = async () => [...(await reads.cached(limitRanges)).list(namespace)] as LimitRange[]; // read as such
+    const ranges = await cached();
+    if (ranges.length > 0 || confirmedEmpty.has(namespace)) return ranges;
+    await reads.synchronize(limitRanges, signal);
+    confirmedEmpty.add(namespace);
+    return cached();
+  }
+
   return {
     name: 'LimitRanger',
     handles({ operation, definition, subresource }) {
@@ -34,11 +48,6 @@ export function limitRanger(): AdmissionPlugin {
       }
     },
   };
-}
-
-async function rangesOf({ namespace }: AdmissionRequest, reads: AdmissionReads): Promise<readonly LimitRange[]> {
-  const ranges = (await reads.cached(limitRanges)).list(namespace) as Iterable<LimitRange>; // read as such
-  return [...ranges];
 }
 
 function problemsOf(object: Draft<KubernetesObject> | undefined, storagePath: string, range: LimitRange): readonly string[] {

@@ -1,5 +1,7 @@
 import { type Namespace, StatusError, statusErrors } from '@flotilla/api';
+import type { Clock } from '@flotilla/base';
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../../admission.js';
+import { RecentNames } from '../recent-names.js';
 import { refused } from '../rejection.js';
 
 /** Namespaces without which no cluster works. */
@@ -7,26 +9,29 @@ const immortal: ReadonlySet<string> = new Set(['default', 'kube-system', 'kube-p
 const namespaces = { group: '', plural: 'namespaces' } as const;
 
 /** Nothing is created in a namespace that does not exist or is going away, and some namespaces never go. */
-export function namespaceLifecycle(): AdmissionPlugin {
+export function namespaceLifecycle(clock: Clock): AdmissionPlugin {
+  /** Deleted through this server, whose cache may not show that yet. */
+  const deleted = new RecentNames(clock);
   return {
     name: 'NamespaceLifecycle',
     handles: ({ operation, definition }) =>
       operation === 'CREATE' ? definition.namespaced : operation === 'DELETE' && definition.storagePath === 'namespaces',
 
+    /** Runs first, so that no webhook sees a request that is rejected here. */
     async mutate(request, reads) {
-      if (request.operation === 'CREATE') await checkExists(request, reads);
-    },
-
-    validate({ operation, name }) {
-      if (operation !== 'DELETE' || !immortal.has(name)) return;
-      throw statusErrors.forbidden({ group: '', resource: 'namespaces' }, name, 'this namespace may not be deleted');
+      const { operation, name, namespace } = request;
+      if (operation === 'CREATE') return checkExists(request, reads, deleted.has(namespace));
+      if (immortal.has(name)) {
+        throw statusErrors.forbidden({ group: '', resource: 'namespaces' }, name, 'this namespace may not be deleted');
+      }
+      deleted.add(name);
     },
   };
 }
 
-async function checkExists(request: AdmissionRequest, reads: AdmissionReads): Promise<void> {
+async function checkExists(request: AdmissionRequest, reads: AdmissionReads, isCacheStale: boolean): Promise<void> {
   const { namespace: name } = request;
-  const cached = (await reads.cached(namespaces)).get('', name);
+  const cached = isCacheStale ? undefined : (await reads.cached(namespaces)).get('', name);
   // A namespace that this server has not heard of may just have been created through another.
   const found = (cached ?? (await reads.live(namespaces, '', name))) as Namespace | undefined; // read as one
   if (found === undefined) throw statusErrors.notFound({ group: '', resource: 'namespaces' }, name);

@@ -24,7 +24,10 @@ export function ownerReferencesPermissionEnforcement(authorizer: Authorizer): Ad
           throw refused(request, `cannot set an ownerRef on a resource you can't delete: ${reason}, <nil>`);
         }
       }
-      for (const owner of newBlocking(owners, before)) await checkBlocking(authorizer, request, reads, owner);
+      const blocking = newBlocking(owners, before);
+      // An administrator may also name an owner whose kind is aggregated, or not served yet.
+      if (blocking.length === 0 || (await denial(authorizer, request, anyFinalizers)) === undefined) return;
+      for (const owner of blocking) await checkBlocking(authorizer, request, reads, owner);
     },
   };
 }
@@ -63,8 +66,16 @@ async function checkBlocking(
 }
 
 interface Target extends Pick<Attributes, 'namespace' | 'name' | 'subresource' | 'verb'> {
-  readonly definition: Definition;
+  readonly definition: Pick<Definition, 'group' | 'version' | 'plural'>;
 }
+
+const anyFinalizers: Target = {
+  definition: { group: '*', version: '*', plural: '*' },
+  namespace: '',
+  name: '*',
+  subresource: 'finalizers',
+  verb: 'update',
+};
 
 /** @returns undefined when the user may, else why not */
 async function denial(

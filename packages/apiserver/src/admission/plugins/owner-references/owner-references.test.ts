@@ -17,6 +17,7 @@ const reads: AdmissionReads = {
   catalogue: new LiveCatalogue(servedDefinitions),
   cached: () => Promise.reject(new Error('nothing is read')),
   live: () => Promise.reject(new Error('nothing is read')),
+  synchronize: () => Promise.reject(new Error('nothing is read')),
   replace: () => Promise.reject(new Error('nothing is written')),
 };
 
@@ -70,4 +71,10 @@ describe('OwnerReferencesPermissionEnforcement', () => {
   for (const [name, now, before, may, expected] of rows) {
     test(name, async () => assert.equal(await outcome(now, before, may), expected));
   }
+});
+
+test('a user who may set every finalizer may block an owner of an unknown kind', async () => {
+  const unknown = [{ ...blocking, kind: 'NotServedYet' }];
+  assert.match(await outcome(unknown, undefined, []), /cannot find RESTMapping/);
+  assert.equal(await outcome(unknown, undefined, ['update */finalizers *']), await outcome([], undefined, []));
 });

@@ -1,5 +1,6 @@
 import {
   type Draft,
+  equalJson,
   type KubernetesObject,
   type LevelVersion,
   levelVersionText,
@@ -52,8 +53,12 @@ export function podSecurity(config?: PodSecurityConfig): AdmissionPlugin {
 function exemptionOf({ namespace, user, definition, object }: AdmissionRequest, config: PodSecurityConfig): string | undefined {
   if (config.exemptNamespaces.includes(namespace)) return 'namespace';
   if (config.exemptUsernames.includes(user.username)) return 'user';
-  const runtimeClass = podPartsOf(definition.storagePath, object)?.spec?.runtimeClassName;
-  return runtimeClass && config.exemptRuntimeClasses.includes(runtimeClass) ? 'runtimeClass' : undefined;
+  return hasExemptRuntimeClass(definition.storagePath, object, config) ? 'runtimeClass' : undefined;
+}
+
+function hasExemptRuntimeClass(storagePath: string, object: object | undefined, config?: PodSecurityConfig): boolean {
+  const runtimeClass = podPartsOf(storagePath, object)?.spec?.runtimeClassName ?? '';
+  return runtimeClass !== '' && config?.exemptRuntimeClasses.includes(runtimeClass) === true;
 }
 
 async function checkNamespace(request: AdmissionRequest, reads: AdmissionReads, config?: PodSecurityConfig): Promise<void> {
@@ -65,11 +70,21 @@ async function checkNamespace(request: AdmissionRequest, reads: AdmissionReads, 
   if (errors.length > 0 && text(errors) !== text(before.errors)) {
     throw statusErrors.invalid({ group: '', kind: 'Namespace' }, request.name || object?.metadata?.name || '', errors);
   }
-  if (old === undefined || !isStricter(policy.enforce, before.policy.enforce)) return;
-  const name = old.metadata.name ?? '';
-  if (config?.exemptNamespaces.includes(name))
-    return notes?.warn(`namespace "${name}" is exempt from Pod Security, and its policy will be ignored`);
-  const found = (await reads.cached(pods)).list(name);
+  if (old !== undefined && !isStricter(policy.enforce, before.policy.enforce)) return;
+  const name = object?.metadata?.name ?? '';
+  if (config?.exemptNamespaces.includes(name)) {
+    const ignored = (['enforce', 'audit', 'warn'] as const)
+      .filter(
+        (mode) =>
+          policy[mode].level !== 'privileged' && [mode, `${mode}-version`].some((key) => annotationPrefix + key in labels),
+      )
+      .map((mode) => `${mode}=${levelVersionText(policy[mode])}`);
+    if (ignored.length > 0 && !equalJson(policy, config.defaults))
+      notes?.warn(`namespace "${name}" is exempt from Pod Security, and the policy (${ignored.join(', ')}) will be ignored`);
+    return;
+  }
+  if (old === undefined) return;
+  const found = [...(await reads.cached(pods)).list(name)].filter((pod) => !hasExemptRuntimeClass('pods', pod, config));
   for (const warning of warningsOnPods(name, policy.enforce, found)) notes?.warn(warning);
 }
 

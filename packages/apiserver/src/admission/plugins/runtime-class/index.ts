@@ -1,4 +1,4 @@
-import { cloneJson, compareQuantities, type Draft, equalJson, type Pod, type RuntimeClass } from '@flotilla/api';
+import { cloneJson, compareQuantities, type Draft, type Pod, type RuntimeClass, type Toleration } from '@flotilla/api';
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../../admission.js';
 import { refused } from '../rejection.js';
 
@@ -72,9 +72,25 @@ function addScheduling(request: AdmissionRequest, pod: Draft<Pod>, { scheduling 
     nodeSelector[key] = value;
   }
   if (Object.keys(nodeSelector).length > 0) spec.nodeSelector = nodeSelector;
-  const own = spec.tolerations ?? [];
-  const added = cloneJson(scheduling.tolerations ?? []).filter(
-    (wanted) => !own.some((toleration) => equalJson(toleration, wanted)),
+  const tolerations = withoutRedundant([...(spec.tolerations ?? []), ...cloneJson(scheduling.tolerations ?? [])]);
+  if (tolerations.length > 0) spec.tolerations = tolerations;
+}
+
+/**
+ * Drops each toleration that another one covers; of equivalent ones, the first stays. Otherwise the
+ * default 300 s would evict a pod whose class tolerates an unreachable node for longer.
+ */
+function withoutRedundant(all: readonly Draft<Toleration>[]): Draft<Toleration>[] {
+  return all.filter((one, i) => !all.some((other, j) => j !== i && covers(other, one) && (j < i || !covers(one, other))));
+}
+
+function covers(wide: Draft<Toleration>, narrow: Draft<Toleration>): boolean {
+  const { key = '', effect = '', value = '', tolerationSeconds: seconds } = wide;
+  const isAnyValue = wide.operator === 'Exists';
+  return (
+    (key === (narrow.key ?? '') || (key === '' && isAnyValue)) &&
+    (isAnyValue || (narrow.operator !== 'Exists' && value === (narrow.value ?? ''))) &&
+    (effect === '' || effect === narrow.effect) &&
+    (seconds === undefined || (narrow.tolerationSeconds !== undefined && narrow.tolerationSeconds <= seconds))
   );
-  if (added.length > 0) spec.tolerations = [...own, ...added];
 }

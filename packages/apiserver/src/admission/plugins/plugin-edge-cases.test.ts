@@ -1,0 +1,106 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { kinds, podSecurityPolicyOf } from '@flotilla/api';
+import { ManualClock } from '@flotilla/base';
+import { type Loose, pod } from '../../testing/registries.js';
+import type { AdmissionPlugin } from '../admission.js';
+import { alwaysPullImages } from './always-pull-images/index.js';
+import { certificateSigning } from './certificates/signing.js';
+import { limitRanger } from './limit-ranger/index.js';
+import { namespaceLifecycle } from './namespace-lifecycle/index.js';
+import { admissionPlugins } from './plugins.js';
+import { podSecurity } from './pod-security/index.js';
+import { runtimeClass } from './runtime-class/index.js';
+
+/** A cache with these objects, whatever the resource. */
+const cacheOf = (objects: readonly Loose[], more: object = {}): Loose => ({
+  cached: () => ({ get: () => objects[0], list: () => objects }),
+  ...more,
+});
+
+/** Runs both phases, by default for the creation of a pod. @returns the warnings */
+async function admit(plugin: AdmissionPlugin, particulars: object, reads: Loose): Promise<string[]> {
+  const warnings: string[] = [];
+  const notes = { warn: (text: string) => warnings.push(text), annotate() {} };
+  const request: Loose = {
+    operation: 'CREATE',
+    definition: kinds.pods,
+    subresource: '',
+    namespace: 'ns',
+    name: 'p',
+    notes,
+    ...particulars,
+  };
+  await plugin.mutate?.(request, reads, { number: 0, requireAnother() {} });
+  await plugin.validate?.(request, reads);
+  return warnings;
+}
+
+test('NamespaceLifecycle does not trust the cache for 30 s after it has admitted a deletion', async () => {
+  const clock = new ManualClock();
+  const plugin = namespaceLifecycle(clock);
+  const reads = cacheOf([{ metadata: {} }], { live: async () => ({ metadata: {}, status: { phase: 'Terminating' } }) });
+  await admit(plugin, { operation: 'DELETE', definition: kinds.namespaces, name: 'ns' }, reads);
+  await assert.rejects(admit(plugin, { object: pod('p') }, reads), /being terminated/);
+  clock.advance(30_000);
+  await admit(plugin, { object: pod('p') }, reads);
+});
+
+test('LimitRanger applies a range that its cache did not have yet, and checks for that once in 30 s', async () => {
+  const plugin = limitRanger(new ManualClock());
+  const ranges: Loose[] = [];
+  const range = { spec: { limits: [{ type: 'Container', default: { cpu: '1' } }] } };
+  const object: Loose = pod('p');
+  await admit(plugin, { object }, cacheOf(ranges, { synchronize: async () => ranges.push(range) }));
+  assert.deepEqual(object.spec.containers[0].resources.limits, { cpu: '1' });
+  await admit(plugin, { object: pod('p') }, cacheOf([], { synchronize: assert.fail }));
+});
+
+test('AlwaysPullImages covers image volumes', async () => {
+  const object: Loose = pod('p', { spec: { volumes: [{ name: 'v', image: { reference: 'private', pullPolicy: 'Never' } }] } });
+  await admit(alwaysPullImages(), { object }, {});
+  assert.equal(object.spec.volumes[0].image.pullPolicy, 'Always');
+});
+
+test("RuntimeClass replaces the tolerations that the class's cover", async () => {
+  const unreachable = { key: 'node.kubernetes.io/unreachable', operator: 'Exists', effect: 'NoExecute' };
+  const own = { key: 'a', value: 'b' };
+  const tolerations = [own, { ...unreachable, tolerationSeconds: 300 }];
+  const object: Loose = pod('p', { spec: { runtimeClassName: 'r', tolerations } });
+  await admit(
+    runtimeClass(),
+    { object },
+    cacheOf([{ scheduling: { tolerations: [unreachable, own, { key: 'a', value: 'c' }] } }]),
+  );
+  assert.deepEqual(object.spec.tolerations, [own, unreachable, { key: 'a', value: 'c' }]);
+});
+
+test('CertificateSigning requires the permission to sign for any change of the conditions', async () => {
+  const nobody: Loose = { authorize: () => ({ verdict: 'no-opinion', reason: '' }) };
+  const old = { spec: { signerName: 'example.com/a' } };
+  const object = { ...old, status: { conditions: [{ type: 'Issuing', status: 'True' }] } };
+  await assert.rejects(admit(certificateSigning(nobody), { old, object }, {}), /not permitted to sign/);
+  await admit(certificateSigning(nobody), { old, object: old }, {});
+});
+
+test('PodSecurity warns of labels on an exempt namespace, and not of pods with an exempt runtime class', async () => {
+  const defaults = podSecurityPolicyOf({}).policy;
+  const plugin = podSecurity({ defaults, exemptNamespaces: ['exempt'], exemptUsernames: [], exemptRuntimeClasses: ['kata'] });
+  const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' };
+  const definition = kinds.namespaces;
+  assert.deepEqual(await admit(plugin, { definition, object: { metadata: { name: 'exempt', labels } } }, {}), [
+    'namespace "exempt" is exempt from Pod Security, and the policy (enforce=restricted:latest) will be ignored',
+  ]);
+  const update = { definition, old: { metadata: { name: 'ns' } }, object: { metadata: { name: 'ns', labels } } };
+  assert.deepEqual(await admit(plugin, update, cacheOf([pod('p', { spec: { runtimeClassName: 'kata' } })])), []);
+});
+
+test('quota is charged after every check that can reject the request', () => {
+  const options: Loose = {
+    enableAdmissionPlugins: [],
+    disableAdmissionPlugins: [],
+    allowPrivileged: false,
+    clock: new ManualClock(),
+  };
+  assert.equal(admissionPlugins(options).at(-1)?.name, 'ResourceQuota');
+});
