@@ -5,22 +5,31 @@ import { mkdirSync, mkdtempSync, rmSync, statfsSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
+import { silentLogger } from '@flotilla/base';
 import { eventually, fileRequires, privileged } from '@flotilla/testing';
 import { findLeader, type MemberProcess, startCluster } from '../testing/process-cluster.js';
+import { openDatabase } from './level-database.js';
 
 const { test } = fileRequires(privileged);
 
-/** A cluster whose first member has a disk of its own, of `mebibytes`. */
-function startOnSmallDisk(t: TestContext, mebibytes: number, net: string, size: number) {
+/** Mounts a disk of `mebibytes` at `n1` in a new directory. `unmount` removes both. */
+function mountSmallDisk(mebibytes: number) {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-full-'));
   const disk = join(folder, 'n1');
   mkdirSync(disk);
   execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${mebibytes}m`, 'tmpfs', disk]);
-  const members = startCluster(t, { net, size, flags: ['--log-level', 'info'], folder });
-  t.after(() => {
+  const unmount = () => {
     execFileSync('umount', [disk]);
     rmSync(folder, { recursive: true });
-  });
+  };
+  return { folder, disk, unmount };
+}
+
+/** A cluster whose first member has a disk of its own, of `mebibytes`. */
+function startOnSmallDisk(t: TestContext, mebibytes: number, net: string, size: number) {
+  const { folder, disk, unmount } = mountSmallDisk(mebibytes);
+  const members = startCluster(t, { net, size, flags: ['--log-level', 'info'], folder });
+  t.after(unmount);
   return { members, disk };
 }
 
@@ -75,25 +84,51 @@ test('a member of three with a full disk is done without, and comes back when th
   await eventually(async () => assert.match((await full.get('big-99')) ?? '', / x/), 40_000);
 });
 
-test('on a small disk the log leaves room for data, and what is done against NOSPACE makes some', {
-  timeout: 120_000,
-}, async (t) => {
-  // The alarm leaves a quarter free. On 128 MiB, LevelDB's own compactions can use all of that.
-  const { members, disk } = startOnSmallDisk(t, 192, '127.21.38', 1);
-  const [alone] = members;
-  assert(alone !== undefined);
-  await findLeader([alone]);
-  const value = randomBytes(600_000).toString('base64'); // what LevelDB cannot compress
-  let puts = 0;
-  await assert.rejects(async () => {
-    for (; puts < 1_000; puts++) await alone.put(`k${puts % 10}`, value, 60_000);
-  }, /database space exceeded/);
-  assert.ok(puts > 60, `${puts} puts of 800 kB found room on 192 MiB`);
-  const { header } = await alone.call('/v3/kv/range', { key: 'YQ==' });
-  await alone.call('/v3/kv/compaction', { revision: (header as { revision: string }).revision, physical: true });
-  await alone.call('/v3/maintenance/defragment', {}, 60_000);
-  assert.ok(freeBytes(disk) > 96 * 1_048_576, `${freeBytes(disk)} bytes are free`);
-  await disarm(alone);
-  await alone.put('after', 'all');
-  assert.equal(await alone.get('k7'), value);
+// The alarm leaves a quarter of the disk free, but LevelDB's compactions or another program can use that up.
+for (const [name, net, isFilled] of [
+  ['compaction and defrag free a small disk after NOSPACE', '127.21.38', false],
+  ['compaction and defrag free a small disk that another program has filled after NOSPACE', '127.21.39', true],
+] as const) {
+  test(name, { timeout: 120_000 }, async (t) => {
+    const { members, disk } = startOnSmallDisk(t, 128, net, 1);
+    const [alone] = members;
+    assert(alone !== undefined);
+    await findLeader([alone]);
+    const value = randomBytes(600_000).toString('base64'); // LevelDB cannot compress it
+    let puts = 0;
+    await assert.rejects(async () => {
+      for (; puts < 1_000; puts++) await alone.put(`k${puts % 10}`, value, 60_000);
+    }, /database space exceeded/);
+    assert.ok(puts > 40, `${puts} puts of 800 kB found room on 128 MiB`);
+    const filler = join(disk, 'filler');
+    if (isFilled) assert.throws(() => writeFileSync(filler, Buffer.alloc(128 * 1_048_576)), { code: 'ENOSPC' });
+    const { header } = await alone.call('/v3/kv/range', { key: 'YQ==' });
+    await alone.call('/v3/kv/compaction', { revision: (header as { revision: string }).revision, physical: true }, 60_000);
+    await alone.call('/v3/maintenance/defragment', {}, 60_000);
+    rmSync(filler, { force: true });
+    assert.ok(freeBytes(disk) > 64 * 1_048_576, `${freeBytes(disk)} bytes are free`);
+    await disarm(alone);
+    await alone.put('after', 'all');
+    assert.equal(await alone.get('k7'), value);
+  });
+}
+
+test('the database recovers from a compaction whose unfinished output filled the disk', async (t) => {
+  const { disk, unmount } = mountSmallDisk(96);
+  const database = await openDatabase(disk, silentLogger);
+  t.after(() => database.close().finally(unmount));
+  const key = (index: number) => Uint8Array.of(1, index);
+  const values = Array.from({ length: 20 }, () => randomBytes(1_000_000));
+  await database.write(values.map((value, index) => ({ type: 'put', key: key(index), value })));
+  await database.compact();
+  writeFileSync(join(disk, 'filler'), Buffer.alloc(freeBytes(disk) - 15_000_000));
+  // These keys overlap every table, so the compaction rewrites 20 MB.
+  const touchEnds = () => database.write([key(0), key(19)].map((key) => ({ type: 'del', key })));
+  await touchEnds();
+  await database.compact();
+  assert.equal(freeBytes(disk), 0);
+  await assert.rejects(touchEnds(), /No space left/);
+
+  await database.write(values.flatMap((_, index) => (index === 7 ? [] : [{ type: 'del', key: key(index) }])));
+  assert.deepEqual(Buffer.from(database.getSync(key(7))!), values[7]);
 });

@@ -6,11 +6,18 @@ import { StoreError } from '@flotilla/mvcc';
 import { ConfigError } from '@flotilla/process';
 import { Level } from 'level';
 import { pageBytes, pageEntriesMax, reopenBytesMin } from '../limits.js';
+import { findAbandonedTables, type TableFile } from './abandoned-tables.js';
 import { DamagedValueError } from './checked-value.js';
 import type { Change, Database, DatabaseSnapshot, KeyRange, Page } from './database.js';
 
 type Bytes = Uint8Array;
 type LevelSnapshot = ReturnType<Level<Bytes, Bytes>['snapshot']>;
+
+/** In Node.js, `level` is classic-level, which has methods that the portable types lack. */
+type ClassicLevel = Level<Bytes, Bytes> & {
+  compactRange(start: Bytes, end: Bytes): Promise<void>;
+  getProperty(name: string): string;
+};
 
 interface LevelIterator {
   nextv(size: number): Promise<[Bytes, Bytes][]>;
@@ -134,9 +141,17 @@ class LevelDatabase implements Database {
   /** @throws Error `ENOSPC` where opening would find no room: closed, the database could not even be read */
   async #reopen(): Promise<void> {
     const { bavail, bsize } = await statfs(this.#folder);
-    if (bavail * bsize < reopenBytesMin)
+    const level = this.#level as ClassicLevel;
+    // A failed open leaves the database closed, and without a description.
+    const description = this.available ? level.getProperty('leveldb.sstables') : undefined;
+    const abandoned = async (): Promise<TableFile[]> =>
+      description === undefined ? [] : findAbandonedTables(this.#folder, description);
+    const reclaimableBytes = (await abandoned()).reduce((sum, { bytes }) => sum + bytes, 0);
+    if (bavail * bsize + reclaimableBytes < reopenBytesMin)
       throw Object.assign(new Error('ENOSPC: no space left on device, open'), { code: 'ENOSPC' });
     await this.#level.close();
+    // Searched again, because a compaction may have been running until the close.
+    if (bavail * bsize < reopenBytesMin) for (const { path } of await abandoned()) await rm(path);
     await this.#level.open();
     this.#broken = false;
   }
@@ -150,10 +165,8 @@ class LevelDatabase implements Database {
   }
 
   async compact(): Promise<void> {
-    // The types are those that every platform's `level` has; in Node.js it is classic-level, which can do this.
     await this.#mend();
-    const level = this.#level as Level<Bytes, Bytes> & { compactRange(start: Bytes, end: Bytes): Promise<void> };
-    await level.compactRange(Uint8Array.of(0), Uint8Array.of(0xff));
+    await (this.#level as ClassicLevel).compactRange(Uint8Array.of(0), Uint8Array.of(0xff));
   }
 
   async sizeBytes(): Promise<number> {
