@@ -1,4 +1,5 @@
 import { setMaxListeners } from 'node:events';
+import { Agent } from 'node:https';
 import { seededRandom, silentLogger } from '@flotilla/base';
 import { createMetrics, parseFeatureGates, type ReloadingTls, reloadingTls, systemClock, tlsPolicy } from '@flotilla/process';
 import { Command } from 'commander';
@@ -78,6 +79,8 @@ export class TestServer {
   readonly #stop: AbortController;
   readonly #kubelets: KubeletClient;
   readonly proxyIdentity: ProxyIdentity;
+  /** A TLS handshake costs more than most requests. */
+  readonly #agent = new Agent({ keepAlive: true });
 
   private constructor(
     registries: Registries,
@@ -188,11 +191,14 @@ export class TestServer {
 
   /** One request; a body that is not text is sent as JSON. */
   call(path: string, { as = adminPair, ...request }: Call = {}): Promise<Reply> {
-    return httpsCall(`${this.url}${path}`, { ...request, tls: tlsOf(as) });
+    return httpsCall(`${this.url}${path}`, { agent: this.#agent, ...request, tls: tlsOf(as) });
   }
 
   async close(): Promise<void> {
-    await this.server.close();
+    const closed = this.server.close();
+    for (const socket of Object.values(this.#agent.freeSockets).flat()) socket?.destroy();
+    await closed;
+    this.#agent.destroy();
     this.#stop.abort();
     await this.registries.close();
     await this.#kubelets.close();

@@ -26,7 +26,7 @@ export interface Reply {
   readonly json: Loose;
 }
 
-/** One request on a connection of its own; a body that is not text is sent as JSON. For tests. */
+/** One request, on its own connection unless an agent is given; a body that is not text is sent as JSON. For tests. */
 export function httpsCall(url: string, options: HttpsRequest): Promise<Reply> {
   const { method = 'GET', body, headers = {}, tls, target, agent = false } = options;
   const payload = body === undefined || typeof body === 'string' || Buffer.isBuffer(body) ? body : jsonText(body);
