@@ -6,7 +6,7 @@ import type { Browser, Page } from 'playwright-core';
 import { assertAccessible } from './harness/accessibility.js';
 import { findBrowser, startBrowser } from './harness/browser.js';
 import { flotilla, TestCluster } from './harness/cluster.js';
-import { run } from './harness/command.js';
+import { output, run } from './harness/command.js';
 import { namespaceHosts, recentKubectl } from './harness/requirements.js';
 import { webPagePod } from './harness/web-page-pod.js';
 
@@ -371,10 +371,12 @@ describe('the dashboard in a real browser', () => {
 
   test('the fault lab breaks a process and a host, slows others down, and undoes it', async () => {
     const kilobytesPerSecond = async () => {
+      // One curl with one connection, so that starting processes does not limit the rate.
+      const url = `${cluster.apiUrl}/api/v1/nodes/node-1/proxy/metrics`;
+      const count = Math.ceil(300_000 / (await cluster.curl('/api/v1/nodes/node-1/proxy/metrics')).body.length);
+      const args = ['-sSf', ...(await cluster.curlCredentials()), ...Array.from({ length: count }, () => url)];
       const sinceMs = performance.now();
-      let bytes = 0;
-      while (bytes < 300_000) bytes += (await cluster.curl('/api/v1/nodes/node-1/proxy/metrics')).body.length;
-      return bytes / (performance.now() - sinceMs);
+      return (await output('curl', args)).length / (performance.now() - sinceMs);
     };
     await page.getByRole('link', { name: 'Fault lab' }).click();
     await page.getByRole('button', { name: 'Pause scheduler-1' }).click();
@@ -390,7 +392,10 @@ describe('the dashboard in a real browser', () => {
     assert.ok(slowly < 150, `${slowly} kB/s, and a megabit a second is 125`);
     await node.getByRole('button', { name: 'Restore speed' }).click();
     await node.getByRole('button', { name: 'Slow down' }).waitFor();
-    await eventually('the host is faster again', async () => assert.ok((await kilobytesPerSecond()) > slowly));
+    await eventually('the host sends at twice the throttled rate', async () => {
+      const rate = await kilobytesPerSecond();
+      assert.ok(rate > 250, `${rate} kB/s`);
+    });
     await node.getByRole('button', { name: 'Cut off' }).click();
     await node.getByRole('button', { name: 'Reconnect' }).waitFor();
     assert.match((await cluster.flotilla('lab hosts')).stdout, /^node-1 +cut$/m);
