@@ -7,10 +7,11 @@ import { output } from '../harness/command.js';
 
 const cache = join(checkout, '.tools/test/machines');
 const timeoutMs = 15 * 60_000;
-const release = '916e5b5';
 
 /** A shallow clone lacks it. */
-export const releaseInHistory: Requirement = probe(`commit ${release}`, 'git', '-C', checkout, 'cat-file', '-e', release);
+export function releaseInHistory(release: string): Requirement {
+  return probe(`commit ${release}`, 'git', '-C', checkout, 'cat-file', '-e', release);
+}
 
 /** @param create fills a new directory, which enters the cache only when it is complete */
 async function cached(name: string, create: (directory: string) => Promise<unknown>): Promise<string> {
@@ -41,8 +42,8 @@ export async function pack(source: string, directory: string): Promise<string> {
   return tarball;
 }
 
-/** The package of the last release, built from the git history. */
-export async function releasedPackage(): Promise<string> {
+/** The package of a release, built from the git history. */
+export async function releasedPackage(release: string): Promise<string> {
   const built = await cached(release, async (directory) => {
     const source = join(directory, 'source');
     // The user's real home directory has the npm settings.

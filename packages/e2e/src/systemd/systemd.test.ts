@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { silentLogger } from '@flotilla/base';
 import { ApiClient, loadKubeconfig } from '@flotilla/client';
 import { systemClock, systemRandom } from '@flotilla/process';
-import { eventually, fileRequires, longRun, program, requires } from '@flotilla/testing';
+import { eventually, fileRequires, longRun, program, releaseRun, requires } from '@flotilla/testing';
 import { AcknowledgedWriter } from '../harness/acknowledged-writer.js';
 import { releasedPackage, releaseInHistory } from './artifacts.js';
 import { Fleet, systemdHosts } from './fleet.js';
@@ -22,12 +22,17 @@ describe('machines with systemd', () => {
   });
   after(() => fleet?.end());
 
-  describe('three control planes and a node, without a virtual IP', requires(releaseInHistory), () => {
+  for (const [release, ...tier] of [['4241dfd'], ['916e5b5', releaseRun]] as const) {
+    const name = `three control planes and a node of ${release}, without a virtual IP`;
+    describe(name, requires(...tier, releaseInHistory(release)), () => upgradedCluster(release));
+  }
+
+  function upgradedCluster(release: string): void {
     let cp1: SystemdHost, cp2: SystemdHost, cp3: SystemdHost, node: SystemdHost;
     const history = async () => (await node.output('cat /srv/log')).replaceAll('\n', ' ');
     const copies = async () => Number((await node.run("pgrep -cfx 'sleep 99999'")).stdout);
     before(async () => {
-      const released = await releasedPackage();
+      const released = await releasedPackage(release);
       const add = (name: string) => fleet.add('container', name, released);
       [cp1, cp2, cp3, node] = await Promise.all([add('cp1'), add('cp2'), add('cp3'), add('node')]);
       await cp1.output('flotilla init');
@@ -42,7 +47,7 @@ describe('machines with systemd', () => {
     });
     after(() => fleet.removeHosts());
 
-    test('a rolling upgrade from the last release keeps the API responding and loses nothing', async (t) => {
+    test('a rolling upgrade from the release keeps the API responding and loses nothing', async (t) => {
       const servers = [cp1, cp2, cp3].map(({ address }) => `https://${address}:6443`);
       const connection = await loadKubeconfig(fleet.kubeconfig, { servers });
       const client = new ApiClient({ connection, clock: systemClock, random: systemRandom, log: silentLogger });
@@ -132,11 +137,11 @@ describe('machines with systemd', () => {
       const printed = await node.output((await cp2.output(joinCommand)).replace(cp1.address, cp2.address));
       assert.match(printed, /Cause: conntrack is not installed\n +Fix: +apt install conntrack/);
     });
-  });
+  }
 
   test(
     'a VM joins, enforces limits with cgroup v2, and recovers from a power cut',
-    requires(program('qemu-system-x86_64')),
+    requires(releaseRun, program('qemu-system-x86_64')),
     async () => {
       const [controlPlane, vm] = await Promise.all([fleet.add('container', 'cp'), fleet.add('vm', 'vm')]);
       await controlPlane.output('flotilla init');
