@@ -1,5 +1,6 @@
 """Pods by python3-kubernetes: streams, logs, a client inside a pod, an election. Each step asserts; the exit code tells."""
 
+import os
 import sys
 import threading
 
@@ -14,11 +15,10 @@ namespace = "python-pods"
 core.create_namespace({"metadata": {"name": namespace}})
 
 inside = """
-import os
 from kubernetes import client
 from kubernetes.config.incluster_config import InClusterConfigLoader
 
-secrets = os.environ["FLOTILLA_ROOT"] + "/var/run/secrets/kubernetes.io/serviceaccount/"
+secrets = "/var/run/secrets/kubernetes.io/serviceaccount/"
 InClusterConfigLoader(token_filename=secrets + "token", cert_filename=secrets + "ca.crt").load_and_set()
 namespace = open(secrets + "namespace").read()
 try:
@@ -29,7 +29,7 @@ except client.ApiException as error:
 
 
 def container(name, *command, **more):
-    return {"name": name, "image": "any", "command": command, **more}
+    return {"name": name, "image": "localhost/tools:1", "command": command, **more}
 
 
 def pod(name, *containers, **more):
@@ -52,13 +52,22 @@ echo = "while read line; do echo got $line; done; exec sleep 1000000"
 pod(
     "web",
     container("main", "sh", "-c", echo, stdin=True),
-    container("serves", "sh", "-c", "exec python3 -u -m http.server --bind $POD_IP 8080"),
+    container("serves", "sh", "-c", "httpd -f -vv -p 8080 -h /www & until wget -qO /dev/null 127.0.0.1:8080; do sleep 0.1; done; echo Serving HTTP; wait"),
 )
-pod("inside", container("main", "/usr/bin/python3", "-c", inside), serviceAccountName="robot", restartPolicy="Never")
+# The image has no Python, so the pod mounts the machine's.
+system = [name for name in ["usr", "lib", "lib64"] if os.path.exists(f"/{name}")]
+mounts = [{"name": name, "mountPath": f"/{name}", "readOnly": True} for name in system]
+pod(
+    "inside",
+    container("main", "/usr/bin/python3", "-c", inside, volumeMounts=mounts),
+    volumes=[{"name": name, "hostPath": {"path": f"/{name}"}} for name in system],
+    serviceAccountName="robot",
+    restartPolicy="Never",
+)
 wait_for("web", "Running")
 
 # exec: to its end, and talking back and forth.
-command = ["sh", "-c", "echo $POD_NAME; echo oh >&2; exit 7"]
+command = ["sh", "-c", "echo $HOSTNAME; echo oh >&2; exit 7"]
 connect = core.connect_get_namespaced_pod_exec
 talk = stream(connect, "web", namespace, container="main", command=command, stdout=True, stderr=True, _preload_content=False)
 talk.run_forever(timeout=20)
@@ -102,9 +111,9 @@ socket.sendall(b"GET /python HTTP/1.0\r\n\r\n")
 answer = b""
 while chunk := socket.recv(65536):
     answer += chunk
-assert answer.startswith(b"HTTP/1.0 404 "), answer
+assert answer.startswith(b"HTTP/1.1 404 "), answer
 assert tunnel.error(8080) is None
-wait_for_line("GET /python")
+wait_for_line("url:/python")
 
 # Logs: a part, and as they come.
 assert core.read_namespaced_pod_log("web", namespace, container="main", limit_bytes=3) == "got"

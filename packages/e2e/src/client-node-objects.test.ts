@@ -14,11 +14,12 @@ import {
   type V1ConfigMap,
   Watch,
 } from '@kubernetes/client-node';
-import { checkout, TestCluster } from './harness/cluster.js';
+import { checkout, type TestCluster } from './harness/cluster.js';
+import { sharedCluster, useSharedCluster } from './harness/shared-cluster.js';
 
-const { after, before, test } = fileRequires(longRun);
+const { after, before, test } = fileRequires(longRun, sharedCluster);
 
-const namespace = 'default';
+const namespace = 'client-node-objects';
 const group = 'example.com';
 const version = 'v1';
 const plural = 'boats';
@@ -30,7 +31,7 @@ let objects: KubernetesObjectApi;
 let custom: CustomObjectsApi;
 
 before(async () => {
-  cluster = await TestCluster.start({ bare: true, nodes: 1, controlPlanes: 1 });
+  cluster = await useSharedCluster('one node', namespace);
   config = new KubeConfig();
   config.loadFromFile(cluster.kubeconfig);
   objects = KubernetesObjectApi.makeApiClient(config);

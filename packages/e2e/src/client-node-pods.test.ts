@@ -20,12 +20,14 @@ import {
   topPods,
   type V1Status,
 } from '@kubernetes/client-node';
-import { TestCluster } from './harness/cluster.js';
+import { checkout, type TestCluster } from './harness/cluster.js';
 import { startMetricsServer, usage } from './harness/metrics-server.js';
+import { sharedCluster, useSharedCluster } from './harness/shared-cluster.js';
+import { indexPage, serveHttp, toolsImage } from './harness/tools-image.js';
 
-const { after, before, test } = fileRequires(longRun);
+const { after, before, test } = fileRequires(longRun, sharedCluster);
 
-const namespace = 'default';
+const namespace = 'client-node-pods';
 const pod = 'talks';
 let cluster: TestCluster;
 let config: KubeConfig;
@@ -33,13 +35,13 @@ let core: CoreV1Api;
 
 const container = (name: string, script: string, more: object = {}) => ({
   name,
-  image: 'any',
+  image: toolsImage,
   command: ['sh', '-c', script],
   ...more,
 });
 
 before(async () => {
-  cluster = await TestCluster.start({ bare: true, nodes: 1, controlPlanes: 1 });
+  cluster = await useSharedCluster('one node', namespace);
   config = new KubeConfig();
   config.loadFromFile(cluster.kubeconfig);
   core = config.makeApiClient(CoreV1Api);
@@ -48,7 +50,7 @@ before(async () => {
       stdin: true,
       resources: { requests: { cpu: '10m' } },
     }),
-    container('serves', 'exec python3 -m http.server --bind $POD_IP 8080'),
+    container('serves', serveHttp),
   ];
   await core.createNamespacedPod({
     namespace,
@@ -82,7 +84,7 @@ async function execute(command: readonly string[], stdin: PassThrough | null = n
 }
 
 test('exec: output, errors, exit code', async () => {
-  const { status, stdout, stderr } = await execute(['sh', '-c', 'echo $POD_NAME; echo oh >&2; exit 7']);
+  const { status, stdout, stderr } = await execute(['sh', '-c', 'echo $HOSTNAME; echo oh >&2; exit 7']);
   assert.deepEqual([stdout, stderr, status.status, status.reason], ['talks\n', 'oh\n', 'Failure', 'NonZeroExitCode']);
   assert.deepEqual(status.details?.causes, [{ reason: 'ExitCode', message: '7' }]);
   assert.equal((await execute(['true'])).status.status, 'Success');
@@ -131,7 +133,7 @@ test('portForward: HTTP through it', async () => {
   assert.ok(typeof socket !== 'function', 'it was told not to come back');
   input.write('GET / HTTP/1.0\r\n\r\n');
   await new Promise((resolve) => socket.on('close', resolve));
-  assert.match(out.text(), /^HTTP\/1\.0 200 OK\r\n[\s\S]*Directory listing/);
+  assert.match(out.text(), new RegExp(`^HTTP/1\\.[01] 200 OK\r\n[^]*${indexPage}$`));
   assert.equal(err.text(), '');
 });
 
@@ -139,13 +141,16 @@ test('log: a part, what follows, and a container that is not there', async () =>
   const log = new Log(config);
   const tail = collected();
   await log.log(namespace, pod, 'main', tail.stream, { tailLines: 1, timestamps: true });
-  await eventually('the last line', () => assert.match(tail.text(), /^\d{4}-\S+Z heard one\n$/));
+  // Standard output and standard error are separate pipes, so either line may be the last.
+  const lines = (await core.readNamespacedPodLog({ namespace, name: pod, container: 'main' })).trimEnd().split('\n');
+  assert.deepEqual(lines.toSorted(), ['got one', 'heard one']);
+  await eventually('the last line', () => assert.match(tail.text(), new RegExp(`^\\d{4}-\\S+Z ${lines.at(-1)}\n$`)));
   const followed = collected();
   const following = await log.log(namespace, pod, 'serves', followed.stream, { follow: true, sinceSeconds: 1_000 });
   try {
-    await eventually('what was said', () => assert.match(followed.text(), /GET \/ HTTP\/1\.0" 200/));
-    await execute(['sh', '-c', 'python3 -c "import urllib.request; urllib.request.urlopen(\'http://$POD_IP:8080/?again\')"']);
-    await eventually('what is said', () => assert.match(followed.text(), /GET \/\?again/));
+    await eventually('what was said', () => assert.match(followed.text(), /url:\/\n.*response:200/));
+    await execute(['wget', '-qO-', 'http://127.0.0.1:8080/again']);
+    await eventually('what is said', () => assert.match(followed.text(), /url:\/again/));
   } finally {
     following.abort();
   }
@@ -153,11 +158,11 @@ test('log: a part, what follows, and a container that is not there', async () =>
   assert.ok(refused instanceof ApiException && refused.code === 400, String(refused));
 });
 
-test('metrics, of an extension API server', async () => {
+test('metrics, of an extension API server', async (t) => {
   const metrics = new Metrics(config);
   const missing = await metrics.getNodeMetrics().catch((error: unknown) => error);
   assert.ok(missing instanceof ApiException, String(missing)); // it cannot read that there is no such group: that is told in plain text
-  await startMetricsServer(cluster, { [pod]: ['main', 'serves'] });
+  t.after(await startMetricsServer(cluster, namespace, { [pod]: ['main', 'serves'] }));
   const { items } = await metrics.getNodeMetrics();
   assert.deepEqual(
     items.map(({ metadata, usage }) => [metadata.name, usage]),
@@ -192,7 +197,7 @@ test('inside a pod, with the token of its service account', async () => {
   const script = `
     import { CoreV1Api, KubeConfig } from ${JSON.stringify(import.meta.resolve('@kubernetes/client-node'))};
     const config = new KubeConfig();
-    config.loadFromCluster(process.env.FLOTILLA_ROOT);
+    config.loadFromCluster();
     const core = config.makeApiClient(CoreV1Api);
       const { namespace } = config.getContextObject(config.currentContext);
     const { items } = await core.listNamespacedConfigMap({ namespace });
@@ -206,8 +211,15 @@ test('inside a pod, with the token of its service account', async () => {
   const roleRef = { apiGroup: 'rbac.authorization.k8s.io', kind: 'Role', name: 'inside' };
   const subjects = [{ kind: 'ServiceAccount', name: 'inside', namespace }];
   await rbac.createNamespacedRoleBinding({ namespace, body: { metadata: { name: 'inside' }, roleRef, subjects } });
-  const command = [process.execPath, '--input-type=module', '-e', script];
-  const spec = { serviceAccountName: 'inside', restartPolicy: 'Never', containers: [{ name: 'c', image: 'none', command }] };
+  const command = ['node', '--input-type=module', '-e', script];
+  const spec = {
+    serviceAccountName: 'inside',
+    restartPolicy: 'Never',
+    containers: [
+      { name: 'c', image: 'flotilla/hello', command, volumeMounts: [{ name: 'modules', mountPath: checkout, readOnly: true }] },
+    ],
+    volumes: [{ name: 'modules', hostPath: { path: checkout } }],
+  };
   await core.createNamespacedPod({ namespace, body: { metadata: { name: 'inside' }, spec } });
   const phase = await eventually('it ran', async () => {
     const { status } = await core.readNamespacedPod({ namespace, name: 'inside' });
@@ -218,5 +230,5 @@ test('inside a pod, with the token of its service account', async () => {
   assert.equal(phase, 'Succeeded', said);
   const [listed, refused] = JSON.parse(said);
   assert.equal(listed, true);
-  assert.match(refused, /User "system:serviceaccount:default:inside" cannot list resource "secrets"/);
+  assert.match(refused, /User "system:serviceaccount:client-node-pods:inside" cannot list resource "secrets"/);
 });

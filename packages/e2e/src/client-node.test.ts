@@ -12,18 +12,19 @@ import {
   type V1Status,
   Watch,
 } from '@kubernetes/client-node';
-import { TestCluster } from './harness/cluster.js';
+import type { TestCluster } from './harness/cluster.js';
 import { output } from './harness/command.js';
+import { sharedCluster, useSharedCluster } from './harness/shared-cluster.js';
 
-const { after, before, test } = fileRequires(longRun, program('curl'));
+const { after, before, test } = fileRequires(longRun, sharedCluster, program('curl'));
 
-const namespace = 'default';
+const namespace = 'client-node';
 let cluster: TestCluster;
 let config: KubeConfig;
 let core: CoreV1Api;
 
 before(async () => {
-  cluster = await TestCluster.start({ bare: true, nodes: 1, controlPlanes: 1 });
+  cluster = await useSharedCluster('one node', namespace);
   config = new KubeConfig();
   config.loadFromFile(cluster.kubeconfig);
   core = config.makeApiClient(CoreV1Api);
@@ -133,7 +134,7 @@ test('selectors of labels and fields, in every spelling', async () => {
     ['tier,!track', undefined, ['sel-b']],
     ['track notin (canary)', undefined, ['sel-a', 'sel-b']],
     ['tier=web', 'metadata.name!=sel-a', ['sel-b']],
-    [undefined, 'metadata.name=sel-c,metadata.namespace=default', ['sel-c']],
+    [undefined, `metadata.name=sel-c,metadata.namespace=${namespace}`, ['sel-c']],
   ] as const) {
     const selectors = {
       labelSelector: ['test=selectors', ...(labelSelector === undefined ? [] : [labelSelector])].join(','),

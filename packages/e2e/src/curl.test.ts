@@ -4,22 +4,23 @@ import { readFileSync } from 'node:fs';
 import { eventually, fileRequires, program } from '@flotilla/testing';
 import { WebSocket } from 'ws';
 import { parse } from 'yaml';
-import { checkout, TestCluster } from './harness/cluster.js';
+import { checkout, type TestCluster } from './harness/cluster.js';
 import { output } from './harness/command.js';
+import { sharedCluster, useSharedCluster } from './harness/shared-cluster.js';
 
-const { after, before, describe, test } = fileRequires(program('curl'));
+const { after, before, describe, test } = fileRequires(sharedCluster, program('curl'));
 
 interface Event {
   readonly type: string;
   readonly object: { readonly metadata: { readonly name: string; readonly resourceVersion: string } };
 }
 
-const configMaps = '/api/v1/namespaces/default/configmaps';
+const configMaps = '/api/v1/namespaces/curl/configmaps';
 
 describe('plain curl', () => {
   let cluster: TestCluster;
   before(async () => {
-    cluster = await TestCluster.start({ bare: true, nodes: 1, controlPlanes: 1 });
+    cluster = await useSharedCluster('one node', 'curl');
   });
   after(() => cluster?.wipe());
 
@@ -61,20 +62,20 @@ describe('plain curl', () => {
     const [deployment] = readFileSync(`${checkout}/packages/examples/hello.yaml`, 'utf8')
       .split(/^---$/m)
       .filter((text) => text.includes('kind: Deployment'));
-    const deployments = '/apis/apps/v1/namespaces/default/deployments';
+    const deployments = '/apis/apps/v1/namespaces/curl/deployments';
     const created = await post(deployments, deployment, 'application/yaml');
     assert.equal(created.code, 201, created.body);
     assert.equal((await post(deployments, parse(deployment!))).code, 409);
     await eventually('three pods run', async () => {
       const { body } = await cluster.curl(
-        '/api/v1/namespaces/default/pods?labelSelector=app%3Dhello&fieldSelector=status.phase%3DRunning',
+        '/api/v1/namespaces/curl/pods?labelSelector=app%3Dhello&fieldSelector=status.phase%3DRunning',
       );
       assert.equal(names(body).length, 3);
     });
     assert.equal((await cluster.curl(`${deployments}/hello`, '-X', 'DELETE')).code, 200);
     await eventually('everything of it is gone', async () => {
-      assert.deepEqual(names((await cluster.curl('/api/v1/namespaces/default/pods')).body), []);
-      assert.deepEqual(names((await cluster.curl('/apis/apps/v1/namespaces/default/replicasets')).body), []);
+      assert.deepEqual(names((await cluster.curl('/api/v1/namespaces/curl/pods')).body), []);
+      assert.deepEqual(names((await cluster.curl('/apis/apps/v1/namespaces/curl/replicasets')).body), []);
     });
   });
 
@@ -219,7 +220,7 @@ describe('plain curl', () => {
         422,
         'Invalid',
         /Deployment\.apps "x" is invalid: spec\.replicas: Invalid value: -1: must be greater than or equal to 0/,
-        '/apis/apps/v1/namespaces/default/deployments',
+        '/apis/apps/v1/namespaces/curl/deployments',
       ],
     ];
     for (const [what, body, code, reason, message, path] of cases) {
@@ -265,7 +266,7 @@ describe('plain curl', () => {
     test('a token that nobody issued, and no credentials at all', async () => {
       const anonymous = async (...args: string[]) => {
         const ca = (await cluster.curlCredentials()).slice(0, 2);
-        const text = await output('curl', ['-sS', ...ca, ...args, `${cluster.apiUrl}/api/v1/namespaces/default/pods`]);
+        const text = await output('curl', ['-sS', ...ca, ...args, `${cluster.apiUrl}/api/v1/namespaces/curl/pods`]);
         return JSON.parse(text) as { code: number; reason: string; message: string };
       };
       const forged = await anonymous('-H', 'Authorization: Bearer forged');

@@ -3,13 +3,19 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ConfigMap, kinds, type Namespace, type Pod, StatusError } from '@flotilla/api';
 import type { ApiClient, WatchEvent } from '@flotilla/client';
-import { eventually, fileRequires, longRun, program, recordDuration } from '@flotilla/testing';
+import { eventually, fileRequires, isolatedNetwork, longRun, program, recordDuration } from '@flotilla/testing';
 import { AcknowledgedWriter } from './harness/acknowledged-writer.js';
 import { type ProcessStatus, TestCluster } from './harness/cluster.js';
 import { output } from './harness/command.js';
-import { recentKubectl } from './harness/requirements.js';
+import { namespaceHosts, recentKubectl } from './harness/requirements.js';
 
-const { after, afterEach, before, beforeEach, describe, test } = fileRequires(longRun, recentKubectl, program('curl', 'etcdctl'));
+const { after, afterEach, before, beforeEach, describe, test } = fileRequires(
+  longRun,
+  isolatedNetwork,
+  namespaceHosts,
+  recentKubectl,
+  program('curl', 'etcdctl'),
+);
 
 /** Short leases and grace periods: what is tested is that they are kept, not how long a default is. */
 const leaseSeconds = 6;
@@ -34,7 +40,7 @@ describe('what must survive, while a client writes without pause', () => {
   let rows = 0;
 
   before(async () => {
-    cluster = await TestCluster.start({ componentArgs });
+    cluster = await TestCluster.start({ hosts: 'namespaces', componentArgs });
     client = await cluster.client();
   });
   after(() => cluster?.wipe());
@@ -313,7 +319,7 @@ describe('what must survive, while a client writes without pause', () => {
     assert.deepEqual(containerPids(name), pids);
   });
 
-  /** The processes whose environment says that they are a pod of the example on this kubelet's node. */
+  /** The example's containers on this kubelet's node. The runner's sandbox hides the processes of other clusters. */
   function containerPids(kubelet: string): number[] {
     const node = `node-${kubelet.split('-')[1]}`;
     return readdirSync('/proc')
@@ -322,10 +328,7 @@ describe('what must survive, while a client writes without pause', () => {
       .filter((pid) => {
         try {
           const environ = readFileSync(`/proc/${pid}/environ`, 'utf8');
-          return (
-            environ.includes(`NODE_NAME=${node}\0`) &&
-            environ.includes(cluster.nodeAddress(Number(kubelet.split('-')[1])).replace(/\.1$/, '.'))
-          );
+          return environ.includes(`NODE_NAME=${node}\0`);
         } catch {
           return false; // ended meanwhile
         }

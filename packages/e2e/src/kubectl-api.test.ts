@@ -3,18 +3,20 @@ import { spawn } from 'node:child_process';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { eventually, fileRequires, longRun } from '@flotilla/testing';
-import { TestCluster } from './harness/cluster.js';
+import type { TestCluster } from './harness/cluster.js';
 import { run } from './harness/command.js';
 import { type KubectlBinary, kubectlBinaries } from './harness/kubectl.js';
 import { recentKubectl } from './harness/requirements.js';
+import { sharedCluster, useSharedCluster } from './harness/shared-cluster.js';
+import { toolsImage } from './harness/tools-image.js';
 
-const { after, before, describe, test } = fileRequires(longRun, recentKubectl);
+const { after, before, describe, test } = fileRequires(longRun, sharedCluster, recentKubectl);
 
-const sleeper = { name: 'main', image: 'any', command: ['sh', '-c', 'exec sleep 1000000'] };
+const sleeper = { name: 'main', image: toolsImage, command: ['sh', '-c', 'exec sleep 1000000'] };
 
 let cluster: TestCluster;
 before(async () => {
-  cluster = await TestCluster.start({ bare: true, nodes: 1, controlPlanes: 1 });
+  cluster = await useSharedCluster('one node', 'kubectl-api');
 });
 after(() => cluster?.wipe());
 

@@ -3,16 +3,17 @@ import { randomUUID } from 'node:crypto';
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually, fileRequires, longRun, program } from '@flotilla/testing';
-import { TestCluster } from './harness/cluster.js';
+import type { TestCluster } from './harness/cluster.js';
 import { run } from './harness/command.js';
 import { type KubectlBinary, kubectlBinaries } from './harness/kubectl.js';
 import { recentKubectl } from './harness/requirements.js';
+import { sharedCluster, useSharedCluster } from './harness/shared-cluster.js';
 
-const { after, before, describe, test } = fileRequires(longRun, recentKubectl, program('openssl'));
+const { after, before, describe, test } = fileRequires(longRun, sharedCluster, recentKubectl, program('openssl'));
 
 let cluster: TestCluster;
 before(async () => {
-  cluster = await TestCluster.start({ bare: true, nodes: 1, controlPlanes: 1 });
+  cluster = await useSharedCluster('one node', 'kubectl-crd');
 });
 after(() => cluster?.wipe());
 
@@ -35,7 +36,7 @@ function extended({ path }: KubectlBinary, number: number): void {
     return file;
   };
   const boat = (version: string, name: string, spec: object) => ({
-    ...{ apiVersion: `${group}/${version}`, kind: 'Boat', metadata: { name, namespace: 'default' }, spec },
+    ...{ apiVersion: `${group}/${version}`, kind: 'Boat', metadata: { name, namespace: 'kubectl-crd' }, spec },
   });
 
   test('a definition is served as soon as it is established', async () => {

@@ -2,16 +2,17 @@ import assert from 'node:assert/strict';
 import { chmodSync, copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually, fileRequires, longRun, program } from '@flotilla/testing';
-import { checkout, TestCluster } from './harness/cluster.js';
+import { checkout, type TestCluster } from './harness/cluster.js';
 import { output, run } from './harness/command.js';
 import { type KubectlBinary, kubectlBinaries } from './harness/kubectl.js';
 import { recentKubectl } from './harness/requirements.js';
+import { sharedCluster, useSharedCluster } from './harness/shared-cluster.js';
 
-const { after, before, describe, test } = fileRequires(longRun, recentKubectl, program('openssl'));
+const { after, before, describe, test } = fileRequires(longRun, sharedCluster, recentKubectl, program('openssl'));
 
 let cluster: TestCluster;
 before(async () => {
-  cluster = await TestCluster.start({ bare: true, nodes: 1, controlPlanes: 1 });
+  cluster = await useSharedCluster('one node', 'kubectl-files');
 });
 after(() => cluster?.wipe());
 

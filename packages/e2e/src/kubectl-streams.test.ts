@@ -5,20 +5,23 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { eventually, fileRequires, longRun, program } from '@flotilla/testing';
-import { TestCluster } from './harness/cluster.js';
+import type { TestCluster } from './harness/cluster.js';
 import { type CommandOptions, run } from './harness/command.js';
 import { type KubectlBinary, kubectlBinaries } from './harness/kubectl.js';
 import { startMetricsServer } from './harness/metrics-server.js';
 import { recentKubectl } from './harness/requirements.js';
+import { sharedCluster, useSharedCluster } from './harness/shared-cluster.js';
+import { indexPage, serveHttp, toolsImage } from './harness/tools-image.js';
 
-const { after, before, describe, test } = fileRequires(longRun, recentKubectl, program('curl', 'script'));
+const { after, before, describe, test } = fileRequires(longRun, sharedCluster, recentKubectl, program('curl', 'script'));
 
 let cluster: TestCluster;
+let stopMetricsServer: (() => Promise<void>) | undefined;
 before(async () => {
-  cluster = await TestCluster.start({ bare: true, nodes: 1, controlPlanes: 1 });
+  cluster = await useSharedCluster('one node', 'kubectl-streams');
   const container = (name: string, script: string, more: object = {}) => ({
     name,
-    image: 'any',
+    image: toolsImage,
     command: ['sh', '-c', script],
     ...more,
   });
@@ -29,7 +32,7 @@ before(async () => {
     spec: { nodeName: 'node-1', terminationGracePeriodSeconds: 0, containers },
   });
   const items = [
-    pod('web', container('main', 'exec python3 -m http.server --bind $POD_IP 8080'), container('other', 'exec sleep 1000000')),
+    pod('web', container('main', serveHttp), container('other', 'exec sleep 1000000')),
     pod(
       'reads',
       container('main', 'while read line; do echo got $line; done; echo end of input; sleep 1000000', { stdin: true }),
@@ -41,13 +44,16 @@ before(async () => {
         container('b', `echo other ${i}; exec sleep 1000000`),
       ),
     ),
-    pod('restarts', container('main', 'echo run; while [ ! -e "$FLOTILLA_ROOT/go" ]; do sleep 0.05; done; echo bye')),
+    pod('restarts', container('main', 'echo run; while [ ! -e /go ]; do sleep 0.05; done; echo bye')),
   ];
   await cluster.kubectl(['apply', '-f', '-'], { stdin: JSON.stringify({ apiVersion: 'v1', kind: 'List', items }) });
   await cluster.kubectl(['wait', 'pods', '--all', '--for=condition=Ready', '--timeout=60s']);
-  await startMetricsServer(cluster, { web: ['main', 'other'] });
+  stopMetricsServer = await startMetricsServer(cluster, 'kubectl-streams', { web: ['main', 'other'] });
 });
-after(() => cluster?.wipe());
+after(async () => {
+  await stopMetricsServer?.();
+  await cluster?.wipe();
+});
 
 for (const binary of kubectlBinaries()) describe(`kubectl ${binary.version}`, () => streams(binary));
 
@@ -71,12 +77,12 @@ function streams({ path, version }: KubectlBinary): void {
   };
 
   test('exec: output, errors, exit code, the environment of the container', async () => {
-    const done = await command(['exec', 'web', '-c', 'main', '--', 'sh', '-c', 'echo $POD_NAME; echo oh >&2; exit 7']);
+    const done = await command(['exec', 'web', '-c', 'main', '--', 'sh', '-c', 'echo $HOSTNAME; echo oh >&2; exit 7']);
     assert.deepEqual([done.code, done.stdout], [7, 'web\n']);
     assert.match(done.stderr, /^oh\n(?:.*\n)?command terminated with exit code 7\n$/);
     const missing = await command(['exec', 'web', '-c', 'main', '--', '/no/such/program']);
     assert.notEqual(missing.code, 0);
-    assert.match(missing.stderr, /exec: "\/no\/such\/program": no such file or directory/);
+    assert.match(missing.stderr, /exec: "\/no\/such\/program": (?:stat \S+ )?no such file or directory/);
     assert.match((await command(['exec', 'web', '-c', 'none', '--', 'true'])).stderr, /container none is not valid for pod web/);
   });
 
@@ -129,7 +135,7 @@ function streams({ path, version }: KubectlBinary): void {
         return found;
       });
       const answers = await Promise.all(Array.from({ length: 8 }, () => run('curl', ['-sS', `http://127.0.0.1:${port}/`])));
-      for (const { code, stdout, stderr } of answers) assert.ok(code === 0 && stdout.includes('Directory listing'), stderr);
+      for (const { code, stdout, stderr } of answers) assert.ok(code === 0 && stdout.includes(indexPage), stderr);
     } finally {
       child.kill();
     }
@@ -171,9 +177,19 @@ function streams({ path, version }: KubectlBinary): void {
 
   test('debug: a container joins the pod, with its own log and exec', async () => {
     const name = `debugger-${version.replace('.', '-')}`;
-    await succeeds(['debug', 'web', '--image=any', '-c', name, '--', 'sh', '-c', 'echo looking at $POD_NAME; exec sleep 100000']);
+    await succeeds([
+      'debug',
+      'web',
+      `--image=${toolsImage}`,
+      '-c',
+      name,
+      '--',
+      'sh',
+      '-c',
+      'echo looking at $HOSTNAME; exec sleep 100000',
+    ]);
     await eventually('its log', async () => assert.equal(await succeeds(['logs', 'web', '-c', name]), 'looking at web\n'));
-    assert.equal(await succeeds(['exec', 'web', '-c', name, '--', 'sh', '-c', 'echo $POD_NAME']), 'web\n');
+    assert.equal(await succeeds(['exec', 'web', '-c', name, '--', 'sh', '-c', 'echo $HOSTNAME']), 'web\n');
     const state = `jsonpath={.status.ephemeralContainerStatuses[?(@.name=="${name}")].state.running.startedAt}`;
     await eventually('its status', async () => assert.match(await succeeds(['get', 'pod', 'web', '-o', state]), /^\d{4}-/));
   });
@@ -188,18 +204,39 @@ function streams({ path, version }: KubectlBinary): void {
     // It speaks late, so that kubectl is attached by then; where it is not, kubectl shows the log, which says the same.
     const script = `sh -c 'sleep 2; tty; echo bye; sleep 1'`;
     const name = `once-${version.replace('.', '-')}`;
-    const once = await terminal('run', name, '-it', '--rm', '--restart=Never', '--image=any', '--command', '--', script);
+    const once = await terminal(
+      'run',
+      name,
+      '-it',
+      '--rm',
+      '--restart=Never',
+      `--image=${toolsImage}`,
+      '--command',
+      '--',
+      script,
+    );
     assert.match(once.stdout, /\/dev\/pts\/\d+\r\n[\s\S]*bye\r\n[\s\S]*pod "once-[^"]+" deleted/);
     assert.equal(once.code, 0);
-    const debugged = await terminal('debug', '-it', 'web', '--image=any', '--target=main', '--', script);
+    const debugged = await terminal('debug', '-it', 'web', `--image=${toolsImage}`, '--target=main', '--', script);
     assert.match(debugged.stdout, /\/dev\/pts\/\d+\r\n[\s\S]*bye\r\n/);
   });
 
   test('debug: a copy of a pod, and a pod on a node', async () => {
     const copy = `copy-${version.replace('.', '-')}`;
-    await succeeds(['debug', 'web', `--copy-to=${copy}`, '--image=any', '-c', 'extra', '--', 'sh', '-c', 'echo in a copy']);
+    await succeeds([
+      'debug',
+      'web',
+      `--copy-to=${copy}`,
+      `--image=${toolsImage}`,
+      '-c',
+      'extra',
+      '--',
+      'sh',
+      '-c',
+      'echo in a copy',
+    ]);
     assert.equal(await succeeds(['get', 'pod', copy, '-o', 'jsonpath={.spec.containers[*].name}']), 'main other extra');
-    const printed = await succeeds(['debug', 'node/node-1', '--image=any', '--', 'sh', '-c', 'echo on a node']);
+    const printed = await succeeds(['debug', 'node/node-1', `--image=${toolsImage}`, '--', 'sh', '-c', 'echo on a node']);
     const debugger_ = /debugging pod (\S+) with container debugger on node node-1/.exec(printed)?.[1] ?? '';
     await eventually('it ran', async () => assert.equal(await succeeds(['logs', debugger_]), 'on a node\n'));
     await succeeds(['delete', 'pod', copy, debugger_]);
@@ -220,8 +257,8 @@ function streams({ path, version }: KubectlBinary): void {
         assert.ok(found !== undefined, printed.text);
         return `http://${found}`;
       });
-      const listing = await run('curl', ['-sS', `${url}/api/v1/namespaces/default/pods/web:8080/proxy/`]);
-      assert.match(listing.stdout, /Directory listing/);
+      const listing = await run('curl', ['-sS', `${url}/api/v1/namespaces/kubectl-streams/pods/web:8080/proxy/`]);
+      assert.equal(listing.stdout, indexPage);
       const healthy = await run('curl', ['-sS', `${url}/api/v1/nodes/node-1/proxy/healthz`]);
       assert.equal(healthy.stdout, 'ok');
       assert.equal(await succeeds(['--server', url, 'exec', 'web', '-c', 'main', '--', 'echo', 'through']), 'through\n');

@@ -1,15 +1,17 @@
 import assert from 'node:assert/strict';
 import { eventually, fileRequires, longRun } from '@flotilla/testing';
-import { TestCluster } from './harness/cluster.js';
+import type { TestCluster } from './harness/cluster.js';
 import { FolderStorage, folderDriver, folderManifest, kubeletFolders } from './harness/folder-storage.js';
 import { startMetricsServer } from './harness/metrics-server.js';
 import { recentKubectl } from './harness/requirements.js';
+import { sharedCluster, useSharedCluster } from './harness/shared-cluster.js';
+import { toolsImage } from './harness/tools-image.js';
 
-const { after, before, test } = fileRequires(longRun, recentKubectl);
+const { after, before, test } = fileRequires(longRun, sharedCluster, recentKubectl);
 
 let cluster: TestCluster;
 before(async () => {
-  cluster = await TestCluster.start({ bare: true });
+  cluster = await useSharedCluster('three nodes', 'workloads');
 });
 after(() => cluster?.wipe());
 
@@ -34,7 +36,7 @@ const apps = (kind: string, name: string, spec: object) => ({
   spec: { selector: { matchLabels: { app: name } }, template: template(name), ...spec },
 });
 const job = (command: readonly string[]) => ({
-  template: { spec: { restartPolicy: 'Never', containers: [{ name: 'c', image: 'any', command }] } },
+  template: { spec: { restartPolicy: 'Never', containers: [{ name: 'c', image: toolsImage, command }] } },
 });
 
 test('a StatefulSet rolls out, and back', async () => {
@@ -78,10 +80,10 @@ test('the volume of a CSI driver is made, attached, mounted, and moves with its 
   t.after(() => storage.stop());
   const claim = { accessModes: ['ReadWriteOnce'], storageClassName: 'folders', resources: { requests: { storage: '1Gi' } } };
   const writer = (nodeName: string) => {
-    const command = ['sh', '-c', 'echo "$NODE" >> ./data/log; exec sleep 1000'];
+    const command = ['sh', '-c', 'echo "$NODE" >> /data/log; exec sleep 1000'];
     const env = [{ name: 'NODE', value: nodeName }];
     const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'box' } }];
-    const container = { name: 'c', image: 'any', command, env, volumeMounts: [{ name: 'data', mountPath: '/data' }] };
+    const container = { name: 'c', image: toolsImage, command, env, volumeMounts: [{ name: 'data', mountPath: '/data' }] };
     const nodeSelector = { 'kubernetes.io/hostname': nodeName };
     const spec = { terminationGracePeriodSeconds: 0, nodeSelector, containers: [container], volumes };
     return { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'writer' }, spec };
@@ -103,7 +105,7 @@ test('the volume of a CSI driver is made, attached, mounted, and moves with its 
     assert.equal(await attached(), node);
     if (node === 'node-1') await kubectl('delete', 'pod', 'writer');
   }
-  assert.equal(await kubectl('exec', 'writer', '--', 'cat', './data/log'), 'node-1\nnode-2\n');
+  assert.equal(await kubectl('exec', 'writer', '--', 'cat', '/data/log'), 'node-1\nnode-2\n');
   await kubectl('delete', 'pod', 'writer');
   await eventually('nothing stays attached', async () => assert.equal(await attached(), ''));
 });
@@ -122,9 +124,9 @@ test('a claim gets the volume that suits it', async () => {
   });
 });
 
-test('an autoscaler acts on what the metrics server says', async () => {
+test('an autoscaler acts on what the metrics server says', async (t) => {
   const names = ['busy-0', 'busy-1', 'busy-2'];
-  await startMetricsServer(cluster, Object.fromEntries(names.map((name) => [name, ['c']])));
+  t.after(await startMetricsServer(cluster, 'workloads', Object.fromEntries(names.map((name) => [name, ['c']]))));
   const busy = template('busy', { resources: { requests: { memory: '100Mi' } } });
   await apply(apps('StatefulSet', 'busy', { template: busy }));
   await kubectl('rollout', 'status', 'sts/busy', '--timeout=60s');

@@ -3,12 +3,14 @@ import { spawn } from 'node:child_process';
 import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually, fileRequires, longRun } from '@flotilla/testing';
-import { checkout, TestCluster } from './harness/cluster.js';
+import { checkout, type TestCluster } from './harness/cluster.js';
 import { run } from './harness/command.js';
 import { type KubectlBinary, kubectlBinaries } from './harness/kubectl.js';
 import { recentKubectl } from './harness/requirements.js';
+import { sharedCluster, useSharedCluster } from './harness/shared-cluster.js';
+import { toolsImage } from './harness/tools-image.js';
 
-const { after, before, describe, test } = fileRequires(longRun, recentKubectl);
+const { after, before, describe, test } = fileRequires(longRun, sharedCluster, recentKubectl);
 
 const hello = join(checkout, 'packages/examples/hello.yaml');
 
@@ -17,7 +19,7 @@ for (const binary of kubectlBinaries()) describe(`kubectl ${binary.version}`, ()
 function verbs({ path }: KubectlBinary): void {
   let cluster: TestCluster;
   before(async () => {
-    cluster = await TestCluster.start({ bare: true });
+    cluster = await useSharedCluster('three nodes', 'kubectl');
   });
   after(() => cluster?.wipe());
 
@@ -27,6 +29,7 @@ function verbs({ path }: KubectlBinary): void {
     assert.notEqual(code, 0, `kubectl ${args.join(' ')} succeeded`);
     return stderr;
   };
+  const nodeIp = (n: number) => kubectl('get', 'node', `node-${n}`, '-o', 'jsonpath={.status.addresses[0].address}');
   const podNames = async () =>
     (await kubectl('get', 'pods', '-l', 'app=hello', '-o', 'jsonpath={.items[*].metadata.name}'))
       .split(' ')
@@ -60,7 +63,7 @@ function verbs({ path }: KubectlBinary): void {
     );
     assert.equal(lines.length, 4);
     for (const [i, line] of lines.slice(1).entries())
-      assert.match(line, new RegExp(`^node-${i + 1} +Ready +.*${cluster.nodeAddress(i + 1)}`));
+      assert.match(line, new RegExp(`^node-${i + 1} +Ready +.*${await nodeIp(i + 1)} `));
   });
 
   test('apply, rollout status, get all, describe', async () => {
@@ -71,10 +74,10 @@ function verbs({ path }: KubectlBinary): void {
     );
     assert.match(await kubectl('apply', '-f', hello), /deployment\.apps\/hello unchanged\nservice\/hello unchanged/);
     const all = await kubectl('get', 'all', '-A');
-    assert.match(all, /default +deployment\.apps\/hello +3\/3 +3 +3 +/);
-    assert.match(all, /default +service\/hello +NodePort +127\.\S+ +<none> +80:30080\/TCP/);
-    assert.match(all, /default +replicaset\.apps\/hello-\S+ +3 +3 +3 /);
-    assert.equal(all.match(/default +pod\/hello-\S+ +1\/1 +Running/g)?.length, 3);
+    assert.match(all, /kubectl +deployment\.apps\/hello +3\/3 +3 +3 +/);
+    assert.match(all, /kubectl +service\/hello +NodePort +10\.96\.\S+ +<none> +80:30080\/TCP/);
+    assert.match(all, /kubectl +replicaset\.apps\/hello-\S+ +3 +3 +3 /);
+    assert.equal(all.match(/kubectl +pod\/hello-\S+ +1\/1 +Running/g)?.length, 3);
     assert.match(
       await kubectl('describe', 'deployment', 'hello'),
       /Replicas: +3 desired \| 3 updated \| 3 total \| 3 available \| 0 unavailable[\s\S]*ScalingReplicaSet/,
@@ -83,7 +86,7 @@ function verbs({ path }: KubectlBinary): void {
     const described = await kubectl('describe', 'pod', pod!);
     for (const part of [/Status: +Running/, /Controlled By: +ReplicaSet\/hello-/, /Events:[\s\S]*Scheduled[\s\S]*Started/])
       assert.match(described, part);
-    assert.match(await kubectl('describe', 'service', 'hello'), /Endpoints: +127\.\S+:8080/);
+    assert.match(await kubectl('describe', 'service', 'hello'), /Endpoints: +10\.244\.\S+:8080/);
     assert.match(await kubectl('describe', 'node', 'node-1'), /Ready +True[\s\S]*Non-terminated Pods/);
   });
 
@@ -135,13 +138,12 @@ function verbs({ path }: KubectlBinary): void {
     const edited = await cluster.kubectl(['edit', 'configmap', 'notes'], { binary: path, env: { EDITOR: editor } });
     assert.equal(edited, 'configmap/notes edited\n');
     assert.equal(await kubectl('get', 'configmap', 'notes', '-o', 'jsonpath={.data.c}'), 'edited');
-    assert.match(await kubectl('delete', 'configmap', 'notes'), /^configmap "notes" deleted( from default namespace)?\n$/);
+    assert.match(await kubectl('delete', 'configmap', 'notes'), /^configmap "notes" deleted( from kubectl namespace)?\n$/);
     assert.match(await fails('get', 'configmap', 'notes'), /Error from server \(NotFound\): configmaps "notes" not found/);
   });
 
   test('logs and logs -f', async () => {
     const [pod] = await podNames();
-    const ip = await kubectl('get', 'pod', pod!, '-o', 'jsonpath={.status.podIP}');
     const following = spawn(path, ['logs', '-f', pod!], { env: { ...process.env, KUBECONFIG: cluster.kubeconfig } });
     let followed = '';
     following.stdout.on('data', (chunk) => {
@@ -151,7 +153,7 @@ function verbs({ path }: KubectlBinary): void {
       await eventually('the start shows', () => assert.notEqual(followed, ''));
       const before = followed.length;
       await eventually('a request shows', async () => {
-        await (await fetch(`http://${ip}:8080/`)).text();
+        await kubectl('get', '--raw', `/api/v1/namespaces/kubectl/pods/${pod}:8080/proxy/`);
         assert.ok(followed.length > before);
       });
     } finally {
@@ -177,7 +179,7 @@ function verbs({ path }: KubectlBinary): void {
     const before = await podNames();
     assert.match(
       await kubectl('delete', 'pod', before[0]!),
-      new RegExp(`^pod "${before[0]}" deleted( from default namespace)?\n$`),
+      new RegExp(`^pod "${before[0]}" deleted( from kubectl namespace)?\n$`),
     );
     await eventually('three pods, one of them new', async () => {
       const now = await podNames();
@@ -194,20 +196,20 @@ function verbs({ path }: KubectlBinary): void {
     assert.deepEqual(sets.map((line) => line.split(/ +/)[1]).sort(), ['0', '3']);
   });
 
-  test('a command of any image runs; an image without one says what to do', async () => {
+  test('run reports the exit code of a command, and an image that cannot be pulled', async () => {
     await kubectl(
       'run',
       'once',
-      '--image=busybox',
+      `--image=${toolsImage}`,
       '--restart=Never',
       '--command',
       '--',
       'sh',
       '-c',
-      'echo from $POD_IP; exit 3',
+      'echo from $(hostname -i); exit 3',
     );
     await becomes('pod/once', '{.status.phase}', 'Failed');
-    assert.match(await kubectl('logs', 'once'), /^from 127\./);
+    assert.match(await kubectl('logs', 'once'), /^from 10\.244\./);
     assert.equal(
       await kubectl('get', 'pod', 'once', '-o', 'jsonpath={.status.containerStatuses[0].state.terminated.exitCode}'),
       '3',
@@ -216,12 +218,12 @@ function verbs({ path }: KubectlBinary): void {
     await eventually('ErrImagePull shows', async () =>
       assert.match(await kubectl('get', 'pod', 'unknown'), /ErrImagePull|ImagePullBackOff/),
     );
-    assert.match(await kubectl('describe', 'pod', 'unknown'), /Failed to pull image "nginx".*command/);
+    assert.match(await kubectl('describe', 'pod', 'unknown'), /Failed to pull image "nginx": .*docker\.io/);
     await kubectl('delete', 'pod', 'once', 'unknown');
   });
 
   test('a container that dies is started again, with its back-off counted', async () => {
-    await kubectl('run', 'dies', '--image=any', '--command', '--', 'sh', '-c', 'sleep 0.2; exit 1');
+    await kubectl('run', 'dies', `--image=${toolsImage}`, '--command', '--', 'sh', '-c', 'sleep 0.2; exit 1');
     await eventually('it was restarted', async () => {
       assert.match(await kubectl('get', 'pod', 'dies', '--no-headers'), /dies +\d\/1 +(Error|CrashLoopBackOff|Running) +[1-9]/);
     });
@@ -231,7 +233,7 @@ function verbs({ path }: KubectlBinary): void {
   test('delete the Deployment: pods and ReplicaSets go too', async () => {
     assert.match(
       await kubectl('delete', '-f', hello),
-      /deployment\.apps "hello" deleted( from default namespace)?\nservice "hello" deleted/,
+      /deployment\.apps "hello" deleted( from kubectl namespace)?\nservice "hello" deleted/,
     );
     await eventually('nothing is left', async () => {
       assert.equal(await kubectl('get', 'pods,replicasets', '-l', 'app=hello', '-o', 'name'), '');

@@ -3,13 +3,15 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileRequires, longRun, program, requires } from '@flotilla/testing';
-import { TestCluster } from './harness/cluster.js';
+import type { TestCluster } from './harness/cluster.js';
 import { output, run } from './harness/command.js';
 import { recentKubectl } from './harness/requirements.js';
+import { sharedCluster, useSharedCluster } from './harness/shared-cluster.js';
+import { toolsImage } from './harness/tools-image.js';
 
-const { after, before, describe, test } = fileRequires(longRun, recentKubectl);
+const { after, before, describe, test } = fileRequires(longRun, sharedCluster, recentKubectl);
 
-const container = (script: string) => `{name: main, image: none, command: [/bin/sh, -c, ${JSON.stringify(script)}]}`;
+const container = (script: string) => `{name: main, image: "${toolsImage}", command: [/bin/sh, -c, ${JSON.stringify(script)}]}`;
 const chart: Readonly<Record<string, string>> = {
   'Chart.yaml': 'apiVersion: v2\nname: shop\nversion: 1.0.0\n',
   'values.yaml': 'replicas: 1\nmessage: hello\n',
@@ -59,10 +61,11 @@ describe('tools that people bring along', () => {
       await mkdir(join(folder, 'shop', name, '..'), { recursive: true });
       await writeFile(join(folder, 'shop', name), text);
     }
-    cluster = await TestCluster.start({ bare: true, nodes: 1, controlPlanes: 1 });
+    cluster = await useSharedCluster('one node', 'kubernetes-tools');
     env = { KUBECONFIG: cluster.kubeconfig, HOME: folder };
   });
   after(async () => {
+    await cluster?.kubectl(['delete', 'namespace', 'flux-system', '--ignore-not-found']);
     await cluster?.wipe();
     if (folder !== undefined) await rm(folder, { recursive: true, force: true });
   });

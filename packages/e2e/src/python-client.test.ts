@@ -1,13 +1,18 @@
 import { join } from 'node:path';
 import { fileRequires, longRun, probe } from '@flotilla/testing';
-import { checkout, TestCluster } from './harness/cluster.js';
+import { checkout, type TestCluster } from './harness/cluster.js';
 import { output } from './harness/command.js';
+import { sharedCluster, useSharedCluster } from './harness/shared-cluster.js';
 
-const { after, before, test } = fileRequires(longRun, probe('python3-kubernetes', '/usr/bin/python3', '-c', 'import kubernetes'));
+const { after, before, test } = fileRequires(
+  longRun,
+  sharedCluster,
+  probe('python3-kubernetes', '/usr/bin/python3', '-c', 'import kubernetes'),
+);
 
 let cluster: TestCluster;
 before(async () => {
-  cluster = await TestCluster.start({ bare: true, nodes: 1, controlPlanes: 1 });
+  cluster = await useSharedCluster('one node', 'python-client');
 });
 after(() => cluster?.wipe());
 

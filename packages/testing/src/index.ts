@@ -1,5 +1,4 @@
 export * from './eventually.js';
-export { printOnFailure } from './failure-details.js';
 export * from './file-requires.js';
 export * from './find-program.js';
 export * from './free-port.js';
@@ -7,3 +6,4 @@ export * from './host-network.js';
 export { codeIn, markdownPages } from './markdown.js';
 export * from './record-duration.js';
 export * from './requirements.js';
+export { afterAllFiles, printOnFailure } from './runner-hooks.js';

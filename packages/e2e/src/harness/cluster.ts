@@ -1,13 +1,15 @@
-import { readdirSync, readFileSync, rmSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { mkdtemp, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { kinds } from '@flotilla/api';
 import { type Clock, type Random, silentLogger } from '@flotilla/base';
 import { ApiClient, loadKubeconfig } from '@flotilla/client';
-import { eventually } from '@flotilla/testing';
+import { eventually, printOnFailure } from '@flotilla/testing';
 import { type CommandOptions, type CommandResult, output, run } from './command.js';
 import { kubectlBinaries } from './kubectl.js';
+import { logTails } from './log-tails.js';
 import type { OrdinaryUser } from './ordinary-user.js';
 
 /** The executable under test, as users run it. */
@@ -70,9 +72,14 @@ export class TestCluster {
   readonly #clients: ApiClient[] = [];
   #credentials: Promise<readonly string[]> | undefined;
 
-  private constructor(stateDir: string, ranges: Ranges, options: ClusterOptions, upOutput: string) {
+  /** Set in a view of a shared cluster. */
+  readonly #namespace: string | undefined;
+  #stopPrinting = (): void => {};
+
+  private constructor(stateDir: string, ranges: Ranges, options: ClusterOptions, upOutput: string, namespace?: string) {
     this.stateDir = stateDir;
-    this.kubeconfig = join(stateDir, 'kubeconfig');
+    this.kubeconfig = join(stateDir, namespace === undefined ? 'kubeconfig' : `kubeconfig-${namespace}`);
+    this.#namespace = namespace;
     this.apiUrl = `https://127.0.0.1:${ranges.apiPort}`;
     this.upOutput = upOutput;
     this.#ranges = ranges;
@@ -87,12 +94,25 @@ export class TestCluster {
     const { code, stdout, stderr } = await runFlotilla(options.user, upArgs(stateDir, ranges, options));
     const cluster = new TestCluster(stateDir, ranges, options, stdout);
     if (code !== 0) {
-      const events = await run('kubectl', ['get', 'events', '-A', `--kubeconfig=${cluster.kubeconfig}`], { timeoutMs: 10_000 });
-      const logs = `${events.stdout}\n${cluster.logTails()}`;
+      const logs = await cluster.#eventsAndLogs();
       await cluster.wipe();
       throw new Error(`up exited with ${code}\n${stdout}${stderr}\n${logs}`);
     }
+    cluster.#stopPrinting = printOnFailure(() => cluster.#eventsAndLogs());
     return cluster;
+  }
+
+  /** @returns a view of the cluster whose kubeconfig selects a new namespace, and whose `wipe` deletes that namespace */
+  async createNamespace(name: string): Promise<TestCluster> {
+    const view = new TestCluster(this.stateDir, this.#ranges, this.#options, this.upOutput, name);
+    const config = readFileSync(this.kubeconfig, 'utf8').replace(/^( +)user: \S+$/m, `$&\n$1namespace: ${name}`);
+    await writeFile(view.kubeconfig, config, { mode: 0o600 });
+    const client = await view.client();
+    await client.resource(kinds.namespaces).create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name }, spec: {} });
+    await eventually(`namespace ${name} has its service account`, () =>
+      client.resource(kinds.serviceAccounts).get('default', { namespace: name }),
+    );
+    return view;
   }
 
   /** `up` on the same folder with the same flags, as after a crash or a reboot. */
@@ -187,19 +207,31 @@ export class TestCluster {
 
   /** The ends of all log files, for a failure's message. */
   logTails(lines = 5): string {
-    const folder = join(this.stateDir, 'logs');
-    try {
-      return readdirSync(folder)
-        .map((file) => `--- ${file}\n${readFileSync(join(folder, file), 'utf8').trimEnd().split('\n').slice(-lines).join('\n')}`)
-        .join('\n');
-    } catch {
-      return '(no logs)';
-    }
+    return logTails(join(this.stateDir, 'logs'), lines);
   }
 
-  /** Stops everything and deletes the folder. */
+  async #eventsAndLogs(): Promise<string> {
+    const args = ['get', 'events', '-A', '--sort-by=.lastTimestamp', `--kubeconfig=${this.kubeconfig}`];
+    const events = await run('kubectl', args, { timeoutMs: 10_000 }).then(
+      ({ stdout, stderr }) => stdout + stderr,
+      (error: unknown) => `failed to list events: ${error}`,
+    );
+    return [...events.split('\n').slice(-30), this.logTails()].join('\n');
+  }
+
+  async #deleteNamespace(name: string): Promise<void> {
+    const namespaces = (await this.client()).resource(kinds.namespaces);
+    await namespaces.delete(name);
+    const isGone = async () => (await namespaces.list({ fieldSelector: `metadata.name=${name}` })).items.length === 0;
+    await eventually(`namespace ${name} is deleted`, isGone, 60_000);
+  }
+
+  /** Stops the cluster and deletes its directory. A view deletes only its namespace. */
   async wipe(): Promise<void> {
-    await Promise.all(this.#clients.map((client) => client.close()));
+    const closeClients = () => Promise.all(this.#clients.map((client) => client.close()));
+    if (this.#namespace !== undefined) return this.#deleteNamespace(this.#namespace).finally(closeClients);
+    this.#stopPrinting();
+    await closeClients();
     const { code, stderr } = await this.flotilla('down', '--wipe', '--force');
     if (code !== 0) {
       rmSync(this.stateDir, { recursive: true, force: true });

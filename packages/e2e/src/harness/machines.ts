@@ -5,9 +5,10 @@ import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { containerdConfiguration } from '@flotilla/kubelet/testing';
-import { eventually } from '@flotilla/testing';
+import { eventually, printOnFailure } from '@flotilla/testing';
 import { checkout, flotilla } from './cluster.js';
 import { type CommandResult, output, run } from './command.js';
+import { logTails } from './log-tails.js';
 
 interface Machine {
   readonly name: string;
@@ -48,6 +49,11 @@ export class TestMachines {
   readonly #cgroup: string;
   /** Mounted from outside, so that they outlive their machines. */
   readonly #disks: string[] = [];
+  readonly #stopPrinting = printOnFailure(async () =>
+    [...this.#machines.keys()]
+      .map((name) => `=== ${name}\n${logTails(join(this.#folder, name, 'lib/flotilla/logs'))}`)
+      .join('\n'),
+  );
 
   private constructor(folder: string, bridge: Holder, machines: Map<string, Machine>) {
     this.#folder = folder;
@@ -233,6 +239,7 @@ export class TestMachines {
   }
 
   async end(): Promise<void> {
+    this.#stopPrinting();
     for (const { holder } of this.#machines.values()) await kill(holder);
     await kill(this.#bridge);
     await eventually('no control group is left', () =>

@@ -4,7 +4,6 @@ import type { TestCluster } from './cluster.js';
 const apiVersion = 'metrics.k8s.io/v1beta1';
 const root = `/apis/${apiVersion}`;
 const name = 'metrics-server';
-const namespace = 'default';
 
 /** What every node and every container of a pod is said to use. */
 export const usage = { cpu: '250m', memory: '100Mi' };
@@ -12,27 +11,35 @@ export const usage = { cpu: '250m', memory: '100Mi' };
 /** Answers what it was given for a path; nothing else is there. */
 const script = `
 const { readFileSync } = require('node:fs');
-const { ANSWERS, FLOTILLA_ROOT, POD_IP } = process.env;
-const answers = JSON.parse(ANSWERS);
-const [cert, key] = ['tls.crt', 'tls.key'].map((file) => readFileSync(FLOTILLA_ROOT + '/tls/' + file));
+const answers = JSON.parse(process.env.ANSWERS);
+const [cert, key] = ['tls.crt', 'tls.key'].map((file) => readFileSync('/tls/' + file));
 require('node:https').createServer({ cert, key }, ({ url }, response) => {
   const answer = answers[url.replace(/\\?.*/, '')];
   response.writeHead(answer === undefined ? 404 : 200, { 'content-type': 'application/json' });
   response.end(JSON.stringify(answer ?? { kind: 'Status', apiVersion: 'v1', status: 'Failure', code: 404, reason: 'NotFound' }));
-}).listen(8443, POD_IP);
+}).listen(8443);
 `;
 
 /**
  * An extension API server for metrics.k8s.io, as a pod behind a Service and an APIService, like the metrics server of real clusters.
- * @param pods in the namespace `default`, with the names of their containers
+ *
+ * @param pods in `namespace`, with the names of their containers
+ * @returns a function that deletes the APIService
  */
-export async function startMetricsServer(cluster: TestCluster, pods: Readonly<Record<string, readonly string[]>>): Promise<void> {
+export async function startMetricsServer(
+  cluster: TestCluster,
+  namespace: string,
+  pods: Readonly<Record<string, readonly string[]>>,
+): Promise<() => Promise<void>> {
   const authority = new TestAuthority('metrics');
   const { cert, key } = authority.issue({ commonName: name, hosts: [`${name}.${namespace}.svc`] });
   const metadata = { name, namespace, labels: { app: name } };
   const container = {
-    ...{ name, image: 'any', command: [process.execPath, '-e', script], ports: [{ containerPort: 8443 }] },
-    env: [{ name: 'ANSWERS', value: JSON.stringify(answers(pods)) }],
+    name,
+    image: 'flotilla/hello',
+    command: ['node', '-e', script],
+    ports: [{ containerPort: 8443 }],
+    env: [{ name: 'ANSWERS', value: JSON.stringify(answers(namespace, pods)) }],
     volumeMounts: [{ name: 'tls', mountPath: '/tls' }],
     readinessProbe: { tcpSocket: { port: 8443 }, periodSeconds: 1 },
   };
@@ -54,9 +61,10 @@ export async function startMetricsServer(cluster: TestCluster, pods: Readonly<Re
   ];
   await cluster.kubectl(['apply', '-f', '-'], { stdin: JSON.stringify({ apiVersion: 'v1', kind: 'List', items }) });
   await cluster.kubectl(['wait', 'apiservice/v1beta1.metrics.k8s.io', '--for=condition=Available', '--timeout=30s']);
+  return async () => void (await cluster.kubectl(['delete', 'apiservice/v1beta1.metrics.k8s.io']));
 }
 
-function answers(pods: Readonly<Record<string, readonly string[]>>): object {
+function answers(namespace: string, pods: Readonly<Record<string, readonly string[]>>): object {
   const at = { timestamp: new Date().toISOString(), window: '10s' };
   const list = (kind: string, items: readonly object[]) => ({ kind, apiVersion, metadata: {}, items });
   const ofPods = Object.entries(pods).map(([pod, containers]) => ({

@@ -2,7 +2,7 @@
 import { createRequire } from 'node:module';
 import { after, afterEach, describe, type TestContext } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { failureDetails } from '../failure-details.js';
+import { failureDetails, runCleanups } from '../runner-hooks.js';
 
 /** How long sockets, timers and child processes may take to close after the last test. */
 const exitDeadlineMs = 20_000;
@@ -25,9 +25,9 @@ if (files.length === 1) {
 }
 
 // Registered last, so that it follows the files' own hooks.
-after(() => {
-  setTimeout(() => {
-    console.error(`The tests have finished, but these keep the process alive: ${process.getActiveResourcesInfo().join(', ')}`);
-    process.exit(1);
-  }, exitDeadlineMs).unref();
-});
+after(() => runCleanups().finally(() => setTimeout(exitWithLeak, exitDeadlineMs).unref()));
+
+function exitWithLeak(): void {
+  console.error(`The tests have finished, but these keep the process alive: ${process.getActiveResourcesInfo().join(', ')}`);
+  process.exit(1);
+}

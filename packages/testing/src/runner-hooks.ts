@@ -15,3 +15,14 @@ export function printOnFailure(details: Details): () => void {
 export async function failureDetails(): Promise<readonly string[]> {
   return Promise.all([...sources].map((details) => details().catch((error: unknown) => `failed to collect details: ${error}`)));
 }
+
+const cleanups: (() => Promise<void>)[] = [];
+
+/** Registers the cleanup of something that the test files of one process share. */
+export function afterAllFiles(cleanup: () => Promise<void>): void {
+  cleanups.push(cleanup);
+}
+
+export async function runCleanups(): Promise<void> {
+  await Promise.all(cleanups.splice(0).map((cleanup) => cleanup()));
+}

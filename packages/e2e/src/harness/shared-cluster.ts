@@ -1,0 +1,39 @@
+import { afterAllFiles, program, type Requirement } from '@flotilla/testing';
+import { TestCluster } from './cluster.js';
+import { namespaceHosts } from './requirements.js';
+import { loadToolsImage } from './tools-image.js';
+
+const nodeCounts = { 'one node': 1, 'three nodes': 3 } as const;
+type Shape = keyof typeof nodeCounts;
+
+const clusters = new Map<Shape, Promise<TestCluster>>();
+
+/** For `useSharedCluster`. */
+export const sharedCluster: Requirement = () => program('busybox')() ?? namespaceHosts();
+
+/**
+ * Creates a namespace in a cluster with one control plane, the default runtime, `toolsImage` and no metrics server.
+ *
+ * The runner gives the files that name the same shape one process, and they run one after another. A file may disturb the
+ * cluster, but must restore it and delete the cluster-scoped objects that could affect others.
+ *
+ * @returns a view whose kubeconfig selects the namespace, and whose `wipe` deletes only the namespace
+ */
+export async function useSharedCluster(shape: Shape, namespace: string): Promise<TestCluster> {
+  const cluster = clusters.get(shape) ?? start(nodeCounts[shape]);
+  clusters.set(shape, cluster);
+  return (await cluster).createNamespace(namespace);
+}
+
+async function start(nodes: number): Promise<TestCluster> {
+  const cluster = await TestCluster.start({
+    hosts: 'namespaces',
+    controlPlanes: 1,
+    nodes,
+    bare: true,
+    upArgs: ['--disable=metrics'],
+  });
+  afterAllFiles(() => cluster.wipe());
+  await loadToolsImage(cluster);
+  return cluster;
+}
