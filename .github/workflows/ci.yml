@@ -10,6 +10,11 @@ permissions:
 
 jobs:
   test:
+    name: scripts/test ${{ matrix.tier }}
+    strategy:
+      fail-fast: false
+      matrix:
+        tier: ['', all, release]
     runs-on: ubuntu-latest
     # The tests install Debian packages, and create namespaces, mounts and cgroups.
     container:
@@ -19,8 +24,8 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with:
-          fetch-depth: 0 # the upgrade test builds the last release from the history
+          fetch-depth: 0 # the upgrade test builds releases from the history
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - run: git config --system safe.directory '*' && .ci/run
+      - run: git config --system safe.directory '*' && scripts/test ${{ matrix.tier }}
