@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        tier: ['', all, release]
+        tier: ["", all, release]
     runs-on: ubuntu-latest
     # The tests install Debian packages, and create namespaces, mounts and cgroups.
     container:
