@@ -58,8 +58,8 @@ export function mountSuite(test: EngineTest): void {
       const sandbox = await subject.runtime.runPodSandbox(pod('web'));
       const id = await subject.runtime.createContainer(sandbox.id, { ...shell(subject, 'true'), mounts });
       await symlink(outside, join(outer, 'swapped'));
-      // An OCI runtime resolves the link inside the container; the fallback refuses it.
-      await subject.runtime.startContainer(id).catch((error: Error) => assert.match(error.message, /symbolic link/));
+      // runc resolves the link inside the container; crun and the fallback refuse to start it.
+      await subject.runtime.startContainer(id).catch((error: Error) => assert.match(error.message, /symbolic link|swapped/));
       await untilState(subject, id, 'CONTAINER_EXITED');
       assert.deepEqual(readdirSync(outside), []);
     });
