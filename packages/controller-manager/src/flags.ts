@@ -33,7 +33,7 @@ export interface Flags extends ElectedDaemonFlags {
   readonly clusterSigningCertFile?: string;
   readonly clusterSigningKeyFile?: string;
   readonly clusterSigningDuration: number;
-  readonly reservedServingHosts: readonly string[];
+  readonly reservedServingHosts?: readonly string[];
   readonly serviceAccountPrivateKeyFile?: string;
   readonly horizontalPodAutoscalerSyncPeriod: number;
   readonly horizontalPodAutoscalerDownscaleStabilization: number;
@@ -141,7 +141,7 @@ function autoscalingOf(flags: Flags): ManagerSettings['autoscaling'] & object {
   };
 }
 
-function reservedHostsOf({ reservedServingHosts }: Flags): readonly string[] {
+function reservedHostsOf({ reservedServingHosts = [] }: Flags): readonly string[] {
   try {
     new HostSet(reservedServingHosts);
   } catch (error) {

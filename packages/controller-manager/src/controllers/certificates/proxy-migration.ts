@@ -42,7 +42,7 @@ export const proxyMigrationController: Controller = {
  * The subjects that still need a legacy binding. Nodes describe themselves, so the result never
  * covers more than the binding does now. Subjects that an administrator added stay.
  */
-export function remainingSubjects({ metadata, subjects = [] }: ClusterRoleBinding, nodes: readonly Node[]): Subjects {
+function remainingSubjects({ metadata, subjects = [] }: ClusterRoleBinding, nodes: readonly Node[]): Subjects {
   const waiting = nodes.filter(
     (node) => !isControlPlane(node) && node.metadata.annotations?.[proxyIdentity.annotation] === undefined,
   );
