@@ -14,6 +14,15 @@ export class WireWriter {
     this.#tag(number, wireTypes.bytes).int64s(values.map(toLong));
   }
 
+  double(number: number, value: number): void {
+    this.#tag(number, wireTypes.fixed64).double(value);
+  }
+
+  /** Starts a field of `length` bytes, which the caller sends after the result of `finish`. */
+  bytesHeader(number: number, length: number): void {
+    this.#tag(number, wireTypes.bytes).uint32(length);
+  }
+
   fixed64(number: number, value: bigint): void {
     this.#tag(number, wireTypes.fixed64).fixed64(toLong(value));
   }

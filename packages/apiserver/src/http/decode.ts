@@ -6,7 +6,8 @@ import type { BodyField } from '../requests/registry.js';
 import type { Exchange } from './exchange.js';
 import { duplicateFields, fieldsOf, scanJson } from './json-scan.js';
 import { jsonType, protobufType, yamlType } from './negotiation.js';
-import { loadProtobuf } from './protobuf/load.js';
+import { decodeProtobuf } from './protobuf/decode-protobuf.js';
+import { openEnvelope } from './protobuf/envelope.js';
 import { readBody } from './read-body.js';
 
 /** A decoded body and what its parser noticed, such as duplicate fields. */
@@ -52,9 +53,8 @@ async function typedBody(exchange: Exchange): Promise<{ readonly type: string; r
   return { type, bytes: await readBody(exchange) };
 }
 
-async function decodeBytes(exchange: Exchange, type: string, bytes: Buffer, wanted: string, model: string): Promise<Body> {
-  const { value, problems, fields } =
-    type === protobufType ? await parseProtobuf(bytes, wanted, model) : parse(bytes, type, wanted);
+function decodeBytes(exchange: Exchange, type: string, bytes: Buffer, wanted: string, model: string): Body {
+  const { value, problems, fields } = type === protobufType ? parseProtobuf(bytes, wanted, model) : parse(bytes, type, wanted);
   const object = value ?? {};
   exchange.audit?.requestObject(object);
   if (!isRecord(object))
@@ -126,8 +126,7 @@ function parse(bytes: Buffer, type: string, wanted: string): Body {
   return readJson(text, bytes, wanted);
 }
 
-async function parseProtobuf(bytes: Buffer, wanted: string, model: string): Promise<Body> {
-  const { decodeProtobuf, openEnvelope } = await loadProtobuf();
+function parseProtobuf(bytes: Buffer, wanted: string, model: string): Body {
   try {
     const envelope = openEnvelope(bytes);
     const { apiVersion, kind } = envelope;

@@ -12,7 +12,9 @@ for (const [accept, expected] of [
   ['application/*', 'json'],
   ['application/json', 'json'],
   ['application/json, */*', 'json'],
-  ['application/vnd.kubernetes.protobuf,application/json', 'json'],
+  ['application/vnd.kubernetes.protobuf,application/json', 'protobuf'],
+  ['application/json,application/vnd.kubernetes.protobuf', 'json'],
+  ['application/vnd.kubernetes.protobuf;as=Table;v=v1;g=meta.k8s.io,application/json', 'json'],
   ['application/cbor,application/json;q=0.9', 'json'],
   ['application/yaml', 'yaml'],
   ['text/html, application/yaml;q=0.5', 'yaml'],
@@ -41,7 +43,7 @@ test('what is no row of a table is never one', () => {
 for (const accept of [
   'text/html',
   'application/json;q=0',
-  'application/vnd.kubernetes.protobuf',
+  'application/vnd.kubernetes.protobuf;as=Table;v=v1;g=meta.k8s.io',
   'application/json;as=Chair;v=v1;g=meta.k8s.io',
 ]) {
   test(`not acceptable: ${accept}`, () => {

@@ -1,9 +1,9 @@
-import { statusErrors } from '@flotilla/api';
+import { type Definition, statusErrors } from '@flotilla/api';
 import { acceptCacheEntriesMax } from '../limits.js';
 
 /** What the client wants an answer to look like, from its Accept header. */
 export interface Rendering {
-  readonly format: 'json' | 'yaml';
+  readonly format: 'json' | 'yaml' | 'protobuf';
   /** A transformation by the server: a table for people, or metadata alone. */
   readonly as: 'Table' | 'PartialObjectMetadata' | undefined;
   /** Of meta.k8s.io, for the transformed answer: `v1` or `v1beta1`. */
@@ -13,9 +13,8 @@ export interface Rendering {
 
 export const jsonType = 'application/json';
 export const yamlType = 'application/yaml';
-/** Understood in bodies, because Go clients send it by default; answers are JSON, which all of them accept. */
 export const protobufType = 'application/vnd.kubernetes.protobuf';
-const served: readonly string[] = [jsonType, yamlType];
+const contentTypes = { json: jsonType, yaml: yamlType, protobuf: protobufType } as const;
 
 export const plainJson: Rendering = { format: 'json', as: undefined, metaVersion: 'v1', contentType: jsonType };
 
@@ -25,34 +24,53 @@ export interface MediaRange {
   readonly quality: number;
 }
 
-const remembered = new Map<string, Rendering>();
+/** What a response can be besides JSON, YAML and metadata, which has all three formats. */
+interface Offer {
+  readonly protobuf: boolean;
+  readonly tables: boolean;
+  /** Earlier results, by Accept header. */
+  readonly chosen: Map<string, Rendering>;
+}
+
+const builtIn: Offer = { protobuf: true, tables: true, chosen: new Map() };
+const custom: Offer = { protobuf: false, tables: true, chosen: new Map() };
+const tableless: Offer = { protobuf: true, tables: false, chosen: new Map() };
 
 /**
- * Chooses among the accepted types; clients that would rather have protobuf or CBOR name JSON too.
+ * Chooses the first accepted type that a built-in kind has.
  * `application/json;as=Table;v=v1;g=meta.k8s.io,application/json` → JSON, as a table.
  * @throws StatusError NotAcceptable
  */
 export function negotiate(accept: string | undefined): Rendering {
-  if (accept === undefined || accept === '' || accept === '*/*' || accept === jsonType) return plainJson;
-  const known = remembered.get(accept);
-  if (known !== undefined) return known;
-  for (const range of parseAccept(accept)) {
-    const rendering = renderingOf(range);
-    if (rendering === undefined) continue;
-    if (remembered.size < acceptCacheEntriesMax) remembered.set(accept, rendering);
-    return rendering;
-  }
-  throw statusErrors.notAcceptable(served);
+  return choose(accept, builtIn);
 }
 
-/** As `negotiate`, for what is no row of any table: answers of reviews, bindings, tokens. */
+/** Like `negotiate`, for responses that have no table: those of reviews, bindings and tokens. */
 export function negotiateObject(accept: string | undefined): Rendering {
-  const rendering = negotiate(accept);
-  if (rendering.as !== 'Table') return rendering;
-  const others = parseAccept(accept ?? '').filter(({ parameters }) => parameters['as'] !== 'Table');
-  const found = others.map(renderingOf).find((other) => other !== undefined);
-  if (found === undefined) throw statusErrors.notAcceptable(served);
-  return found;
+  return choose(accept, tableless);
+}
+
+/** Like `negotiate`, for any resource. Of a custom resource, only the scale has protobuf. */
+export function negotiateResource(
+  accept: string | undefined,
+  { schema }: Pick<Definition, 'schema'>,
+  subresource: string,
+): Rendering {
+  if (subresource === 'binding' || subresource === 'eviction') return negotiateObject(accept);
+  return choose(accept, schema === undefined || subresource === 'scale' ? builtIn : custom);
+}
+
+function choose(accept: string | undefined, offer: Offer): Rendering {
+  if (accept === undefined || accept === '' || accept === '*/*' || accept === jsonType) return plainJson;
+  const known = offer.chosen.get(accept);
+  if (known !== undefined) return known;
+  for (const range of parseAccept(accept)) {
+    const rendering = renderingOf(range, offer);
+    if (rendering === undefined) continue;
+    if (offer.chosen.size < acceptCacheEntriesMax) offer.chosen.set(accept, rendering);
+    return rendering;
+  }
+  throw statusErrors.notAcceptable(offer.protobuf ? Object.values(contentTypes) : [jsonType, yamlType]);
 }
 
 /** The media ranges of an Accept header, the preferred first. */
@@ -75,11 +93,14 @@ function parseRange(text: string): MediaRange {
   return { type: type.toLowerCase(), parameters, quality: Number.isFinite(quality) ? quality : 0 };
 }
 
-function renderingOf({ type, parameters }: MediaRange): Rendering | undefined {
+function renderingOf({ type, parameters }: MediaRange, offer: Offer): Rendering | undefined {
   const format = formatOf(type);
   if (format === undefined) return undefined;
   const as = parameters['as'];
-  const contentType = format === 'yaml' ? yamlType : jsonType;
+  const contentType = contentTypes[format];
+  if (format === 'protobuf' && as === undefined && !offer.protobuf) return undefined;
+  if (as === 'Table' && (format === 'protobuf' || !offer.tables)) return undefined;
+  if (format === 'json' && as === undefined) return plainJson;
   if (as === undefined) return { format, as: undefined, metaVersion: 'v1', contentType };
   const metaVersion = parameters['v'] ?? '';
   if (parameters['g'] !== 'meta.k8s.io' || (metaVersion !== 'v1' && metaVersion !== 'v1beta1')) return undefined;
@@ -87,7 +108,8 @@ function renderingOf({ type, parameters }: MediaRange): Rendering | undefined {
   return { format, as: as === 'Table' ? 'Table' : 'PartialObjectMetadata', metaVersion, contentType };
 }
 
-function formatOf(type: string): 'json' | 'yaml' | undefined {
+function formatOf(type: string): Rendering['format'] | undefined {
+  if (type === protobufType) return 'protobuf';
   if (type === jsonType || type === '*/*' || type === 'application/*') return 'json';
   return type === yamlType || type === 'application/x-yaml' || type === 'text/yaml' ? 'yaml' : undefined;
 }

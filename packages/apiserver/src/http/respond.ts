@@ -21,21 +21,23 @@ import type { ListAnswer, ObjectAnswer } from '../requests/registry.js';
 import { drained } from './drained.js';
 import { ClientGoneError, type Exchange } from './exchange.js';
 import type { Response } from './message.js';
-import { jsonType, negotiate, plainJson, type Rendering, yamlType } from './negotiation.js';
+import { jsonType, negotiate, negotiateResource, plainJson, type Rendering } from './negotiation.js';
+import type { TypeMeta } from './protobuf/envelope.js';
+import { encodeList, encodeObject, modelOf } from './protobuf/responses.js';
 import { setWarnings } from './warning-header.js';
 
 const gzipAsync = promisify(gzip);
 
 /** Answers with one object, as the client wants it: as it is, as a table or as metadata alone. */
 export async function respondObject(exchange: Exchange, definition: Definition, answer: ObjectAnswer): Promise<void> {
-  const rendering = negotiate(exchange.header('accept'));
+  const rendering = negotiateResource(exchange.header('accept'), definition, exchange.info.subresource);
   if (exchange.audit !== undefined && exchange.method !== 'GET' && answer.object.kind === 'Status') {
     exchange.audit.succeeded(answer.object);
   }
   if (rendering === plainJson && !wantsPretty(exchange))
     return sendBytes(exchange, answer.code, rendering.contentType, answer.bytes);
   if (rendering.as === undefined || answer.object.kind === 'Status')
-    return respondValue(exchange, answer.code, answer.object, rendering);
+    return respondValue(exchange, answer.code, answer.object, rendering, definition);
   const value =
     rendering.as === 'Table'
       ? table(exchange, definition, [answer.object], versionOf(answer.object), rendering)
@@ -50,7 +52,8 @@ function versionOf({ metadata: { resourceVersion } }: KubernetesObject): ListMet
 
 /** Answers with a list. Plain JSON is made of the items' cached bytes, never of one string. */
 export async function respondList(exchange: Exchange, definition: Definition, answer: ListAnswer): Promise<void> {
-  const rendering = negotiate(exchange.header('accept'));
+  const rendering = negotiateResource(exchange.header('accept'), definition, exchange.info.subresource);
+  if (rendering.format === 'protobuf') return respondProtobufList(exchange, definition, answer, rendering);
   if (rendering.as === undefined) {
     if (rendering.format === 'json' && !wantsPretty(exchange)) {
       return sendPieces(exchange, 200, rendering.contentType, answer.chunks());
@@ -70,6 +73,23 @@ export async function respondList(exchange: Exchange, definition: Definition, an
           items: objects.map((object) => ({ ...partialObjectMetadata(object), apiVersion })),
         };
   return respondValue(exchange, 200, value, rendering);
+}
+
+async function respondProtobufList(
+  exchange: Exchange,
+  definition: Definition,
+  answer: ListAnswer,
+  rendering: Rendering,
+): Promise<void> {
+  const { metadata, items } = answer;
+  const isPartial = rendering.as !== undefined;
+  const apiVersion = isPartial ? `meta.k8s.io/${rendering.metaVersion}` : answer.apiVersion;
+  const head = { kind: isPartial ? 'PartialObjectMetadataList' : answer.kind, apiVersion, metadata };
+  const objectOf = ({ object }: ListAnswer['items'][number]) =>
+    isPartial ? { ...partialObjectMetadata(object), apiVersion } : object;
+  if (exchange.audit?.wantsResponse === true) exchange.audit.responseText(jsonText({ ...head, items: items.map(objectOf) }));
+  const pieces = await encodeList(head, items, objectOf, isPartial ? 'PartialObjectMetadata' : definition.model);
+  return sendPieces(exchange, 200, rendering.contentType, pieces.values());
 }
 
 function table(
@@ -92,11 +112,26 @@ export function includeObjectOf(exchange: Exchange): 'None' | 'Metadata' | 'Obje
   throw statusErrors.badRequest(`Unable to convert to Table as requested: ${error.field}: ${error.message}`);
 }
 
-/** Answers with any value, as JSON or YAML. */
-export async function respondValue(exchange: Exchange, code: number, value: unknown, rendering: Rendering): Promise<void> {
-  if (rendering.format === 'yaml' && exchange.audit?.wantsResponse === true) exchange.audit.responseText(jsonText(value));
-  const text = rendering.format === 'yaml' ? stringifyYaml(value) : jsonText(value, wantsPretty(exchange) ? 2 : 0);
-  return sendBytes(exchange, code, rendering.contentType, Buffer.from(text));
+/**
+ * Responds with any value. For protobuf it must be an object of a built-in kind.
+ * @param definition names the model, where it differs from the kind
+ */
+export async function respondValue(
+  exchange: Exchange,
+  code: number,
+  value: object,
+  rendering: Rendering,
+  definition?: Definition,
+): Promise<void> {
+  const { format, contentType } = rendering;
+  if (format === 'json')
+    return sendBytes(exchange, code, contentType, Buffer.from(jsonText(value, wantsPretty(exchange) ? 2 : 0)));
+  if (exchange.audit?.wantsResponse === true) exchange.audit.responseText(jsonText(value));
+  return sendBytes(exchange, code, contentType, encode(value, rendering, definition));
+}
+
+function encode(value: TypeMeta, { format }: Rendering, definition?: Definition): Buffer {
+  return format === 'protobuf' ? encodeObject(value, modelOf(value, definition)) : Buffer.from(stringifyYaml(value));
 }
 
 /** The one place where a failure becomes bytes. `error` may be anything that was thrown. */
@@ -108,26 +143,27 @@ export function respondError(exchange: Exchange, error: unknown): void {
     return;
   }
   setWarnings(exchange);
-  sendStatus(response, failure, { headOnly: exchange.method === 'HEAD', asYaml: wantsYaml(exchange) });
+  sendStatus(response, failure, { headOnly: exchange.method === 'HEAD', rendering: errorRendering(exchange) });
 }
 
-function wantsYaml(exchange: Exchange): boolean {
+function errorRendering(exchange: Exchange): Rendering {
   try {
-    return negotiate(exchange.header('accept')).format === 'yaml';
+    return negotiate(exchange.header('accept'));
   } catch {
-    return false; // it may be what has failed
+    return plainJson; // it may be what has failed
   }
 }
 
 /** Writes a Status; used too where there is no exchange yet, such as for a path that cannot be decoded. */
-export function sendStatus(response: Response, failure: StatusError, { headOnly = false, asYaml = false } = {}): void {
-  const bytes = Buffer.from(asYaml ? stringifyYaml(failure.status) : `${JSON.stringify(failure.status)}\n`);
+export function sendStatus(response: Response, failure: StatusError, { headOnly = false, rendering = plainJson } = {}): void {
+  const bytes =
+    rendering.format === 'json' ? Buffer.from(`${JSON.stringify(failure.status)}\n`) : encode(failure.status, rendering);
   const { retryAfterSeconds = 0 } = failure.details ?? {};
   if (retryAfterSeconds > 0) response.setHeader('retry-after', String(retryAfterSeconds));
   // A body that was refused halfway would be taken for the next request; HTTP/2 keeps them apart.
   const refusedHalfway = !response.req.complete && response.req.httpVersionMajor < 2;
   if (refusedHalfway) response.setHeader('connection', 'close');
-  response.setHeader('content-type', asYaml ? yamlType : jsonType);
+  response.setHeader('content-type', rendering.contentType);
   response.setHeader('content-length', bytes.length);
   response.setHeader('cache-control', 'no-cache, private');
   response.writeHead(failure.code);

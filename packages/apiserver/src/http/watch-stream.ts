@@ -1,23 +1,23 @@
 import type { Duplex } from 'node:stream';
-import { type Definition, type KubernetesObject, partialObjectMetadata, statusErrors, tableOf } from '@flotilla/api';
+import { type Definition, statusErrors } from '@flotilla/api';
 import { type Clock, type Random, randomInt } from '@flotilla/base';
 import { WebSocket, WebSocketServer } from 'ws';
 import { readerStallMs, watchBufferBytesMax, watchTimeoutMaxMs, watchTimeoutMinMs } from '../limits.js';
-import { watchEvent } from '../storage/cache-event.js';
-import { encodedOnce } from '../storage/encoded-once.js';
-import type { WatchAnswer, WatchEvent } from '../storage/watch-event.js';
+import type { WatchAnswer } from '../storage/watch-event.js';
 import { drained } from './drained.js';
 import { ClientGoneError, type Exchange } from './exchange.js';
 import type { Response } from './message.js';
 import type { RequestMetrics } from './metrics.js';
-import { jsonType, negotiate, type Rendering } from './negotiation.js';
+import { jsonType, negotiateResource, protobufType } from './negotiation.js';
 import { numberParameter } from './query-parameters.js';
-import { includeObjectOf } from './respond.js';
+import { type Frame, watchEncoder } from './watch-encoding.js';
+
+const protobufStreamType = `${protobufType};stream=watch`;
 
 /** Where events go: a chunked response or a WebSocket. */
 interface Sink {
   /** Resolves when the connection can take more; rejects when it is gone or its reader has stalled. */
-  send(events: readonly WatchEvent[]): Promise<void> | undefined;
+  send(events: readonly Frame[]): Promise<void> | undefined;
   end(): void;
   /** Cuts the connection: what was sent is not all there was. */
   fail(): void;
@@ -49,9 +49,10 @@ export class WatchStreams {
 
   /** Sends events until the client leaves, its time is up, the watch ends or the server stops. */
   async serve(exchange: Exchange, definition: Definition, start: () => Promise<WatchAnswer>): Promise<void> {
-    const rendering = negotiate(exchange.header('accept'));
-    if (rendering.format === 'yaml') throw statusErrors.notAcceptable([`${jsonType};stream=watch`]);
-    const encode = encoderFor(exchange, definition, rendering);
+    const rendering = negotiateResource(exchange.header('accept'), definition, exchange.info.subresource);
+    if (rendering.format === 'yaml') throw statusErrors.notAcceptable([`${jsonType};stream=watch`, protobufStreamType]);
+    const encode = watchEncoder(exchange, definition, rendering);
+    const isBinary = rendering.format === 'protobuf';
     const timeoutMs = this.#timeoutMs(exchange);
     const answer = await start();
     this.#open.add(answer);
@@ -59,7 +60,10 @@ export class WatchStreams {
     if (this.#closing) answer.close();
     let sink: Sink | undefined;
     try {
-      sink = exchange.upgrade === undefined ? responseSink(exchange.response, this.#clock) : await this.#accept(exchange, answer);
+      sink =
+        exchange.upgrade === undefined
+          ? responseSink(exchange.response, this.#clock, isBinary)
+          : await this.#accept(exchange, answer, isBinary);
       exchange.started();
       const sending = this.#metrics.watching(exchange.info);
       for await (const batch of answer) {
@@ -97,7 +101,7 @@ export class WatchStreams {
     return randomInt(this.#random, watchTimeoutMinMs, watchTimeoutMaxMs);
   }
 
-  #accept({ upgrade }: Exchange, answer: WatchAnswer): Promise<Sink> {
+  #accept({ upgrade }: Exchange, answer: WatchAnswer, isBinary: boolean): Promise<Sink> {
     return new Promise((resolve, reject) => {
       if (upgrade === undefined || upgrade.socket.destroyed) return reject(new ClientGoneError('the watch client disconnected'));
       // A handshake that fails is answered on the socket, which then closes.
@@ -107,7 +111,7 @@ export class WatchStreams {
       });
       upgrade.detach();
       this.#webSockets.handleUpgrade(upgrade.request, upgrade.socket, upgrade.head, (socket) => {
-        resolve(webSocketSink(socket, upgrade.socket, answer, this.#clock));
+        resolve(webSocketSink(socket, upgrade.socket, answer, this.#clock, isBinary));
       });
     });
   }
@@ -116,8 +120,8 @@ export class WatchStreams {
 /** Browsers cannot set headers on a WebSocket, so a token may come as a subprotocol: it is never echoed. */
 export const bearerProtocol = 'base64url.bearer.authorization.k8s.io.';
 
-function responseSink(response: Response, clock: Clock): Sink {
-  response.setHeader('content-type', 'application/json');
+function responseSink(response: Response, clock: Clock, isBinary: boolean): Sink {
+  response.setHeader('content-type', isBinary ? protobufStreamType : jsonType);
   response.setHeader('cache-control', 'no-cache, private');
   response.writeHead(200);
   response.flushHeaders();
@@ -137,8 +141,15 @@ function responseSink(response: Response, clock: Clock): Sink {
   };
 }
 
-/** One event a text frame. Text that the client sends is ignored; its close ends the watch. */
-function webSocketSink(socket: WebSocket, connection: Pick<Duplex, 'cork' | 'uncork'>, answer: WatchAnswer, clock: Clock): Sink {
+/** One message per event. Whatever the client sends is ignored; its close ends the watch. */
+function webSocketSink(
+  socket: WebSocket,
+  connection: Pick<Duplex, 'cork' | 'uncork'>,
+  answer: WatchAnswer,
+  clock: Clock,
+  isBinary: boolean,
+): Sink {
+  const options = { binary: isBinary, compress: false };
   socket.on('close', () => answer.close());
   socket.on('error', () => answer.close());
   return {
@@ -147,14 +158,14 @@ function webSocketSink(socket: WebSocket, connection: Pick<Duplex, 'cork' | 'unc
       const last = events.length - 1;
       if (socket.bufferedAmount < watchBufferBytesMax) {
         connection.cork(); // all of a batch in one record
-        for (const { bytes } of events) socket.send(bytes, textFrame);
+        for (const { bytes } of events) socket.send(bytes, options);
         connection.uncork();
         return undefined;
       }
       return new Promise((resolve, reject) => {
         const cancelStall = clock.after(readerStallMs, () => socket.terminate());
         events.forEach(({ bytes }, i) => {
-          socket.send(bytes, textFrame, (error) => {
+          socket.send(bytes, options, (error) => {
             if (i !== last) return;
             cancelStall();
             if (error) reject(new ClientGoneError('the watch client disconnected'));
@@ -166,35 +177,4 @@ function webSocketSink(socket: WebSocket, connection: Pick<Duplex, 'cork' | 'unc
     end: () => socket.close(1000),
     fail: () => socket.terminate(),
   };
-}
-
-const textFrame = { binary: false, compress: false };
-
-type Encode = (batch: readonly WatchEvent[]) => readonly WatchEvent[];
-
-/** Events as they are cached, or each turned into what the client asked for; only then is anything encoded per watcher. */
-function encoderFor(exchange: Exchange, definition: Definition, rendering: Rendering): Encode {
-  if (rendering.as === undefined) return (batch) => batch;
-  const apiVersion = `meta.k8s.io/${rendering.metaVersion}`;
-  if (rendering.as === 'PartialObjectMetadata') {
-    return (batch) => batch.map((event) => encodeEvent(event, (object) => ({ ...partialObjectMetadata(object), apiVersion })));
-  }
-  const includeObject = includeObjectOf(exchange);
-  let columns = true;
-  return (batch) =>
-    batch.map((event) =>
-      encodeEvent(event, (object) => {
-        const metadata = { resourceVersion: object.metadata.resourceVersion ?? '' };
-        const table = { ...tableOf(definition, [object], Date.now(), { metadata, includeObject, columns }), apiVersion };
-        columns = false;
-        return table;
-      }),
-    );
-}
-
-function encodeEvent(event: WatchEvent, transform: (object: Parameters<typeof partialObjectMetadata>[0]) => unknown): WatchEvent {
-  if (event.type === 'ERROR') return event;
-  // Only an ERROR carries a Status; every other event carries an object of the kind that is watched.
-  const object = transform(event.object as Parameters<typeof partialObjectMetadata>[0]);
-  return watchEvent(event.type, encodedOnce(object as KubernetesObject)); // written, and never looked into
 }

@@ -4,7 +4,7 @@ import { decodeBody, decodeDeleteOptions, decodePatch } from '../http/decode.js'
 import { deleteOptions } from '../http/delete-options.js';
 import type { Exchange } from '../http/exchange.js';
 import { listParameters } from '../http/list-options.js';
-import { negotiate, negotiateObject } from '../http/negotiation.js';
+import { negotiateResource } from '../http/negotiation.js';
 import { booleanParameter } from '../http/query-parameters.js';
 import { respondList, respondObject } from '../http/respond.js';
 import type { WatchStreams } from '../http/watch-stream.js';
@@ -26,7 +26,7 @@ export async function runVerb(
 ): Promise<void> {
   const { info } = exchange;
   // What could not be answered is not done either.
-  (info.subresource === 'binding' || info.subresource === 'eviction' ? negotiateObject : negotiate)(exchange.header('accept'));
+  negotiateResource(exchange.header('accept'), definition, info.subresource);
   const mayCreate = () => authorizeCreate(exchange, authorizer);
   const context: RequestContext = { user: exchange.user, signal: exchange.signal, notes: exchange, mayCreate };
   const namespace = definition.namespaced && info.namespace !== '' ? info.namespace : undefined;

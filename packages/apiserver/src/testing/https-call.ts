@@ -20,6 +20,8 @@ export interface Reply {
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
   /** Of the body, after a compression is undone. */
   readonly text: string;
+  /** The same, undecoded. */
+  readonly bytes: Buffer;
   /** Of the body, as it came over the wire. */
   readonly sentBytes: number;
   /** The body, when it is JSON. */
@@ -53,12 +55,14 @@ export function httpsCall(url: string, options: HttpsRequest): Promise<Reply> {
         response.on('error', reject);
         response.on('end', () => {
           const sent = Buffer.concat(chunks);
-          const text = (response.headers['content-encoding'] === 'gzip' ? gunzipSync(sent) : sent).toString('utf8');
+          const bytes = response.headers['content-encoding'] === 'gzip' ? gunzipSync(sent) : sent;
+          const text = bytes.toString('utf8');
           const isJson = response.headers['content-type']?.startsWith('application/json') === true && text !== '';
           resolve({
             code: response.statusCode ?? 0,
             headers: response.headers,
             text,
+            bytes,
             sentBytes: sent.length,
             // Not before it is asked for: the answer of a watch has many lines.
             get json() {

@@ -32,10 +32,8 @@ export function integer(number: number, value: number | bigint): Buffer {
 }
 
 export function double(number: number, value: number): Buffer {
-  const bytes = Buffer.alloc(8);
-  bytes.writeDoubleLE(value);
   const writer = new WireWriter();
-  writer.fixed64(number, bytes.readBigUInt64LE());
+  writer.double(number, value);
   return writer.finish();
 }
 

@@ -1,4 +1,4 @@
-import { bytes, Message, one, text, WireError } from '@flotilla/protobuf';
+import { bytes, Message, one, text, WireError, WireWriter } from '@flotilla/protobuf';
 
 const magic = Buffer.from('k8s\0');
 
@@ -25,4 +25,18 @@ export function openEnvelope(body: Buffer): Envelope {
   if (body.length === magic.length) throw new WireError('empty body');
   const { typeMeta: type, raw } = unknown.decode(body.subarray(magic.length));
   return { apiVersion: type?.apiVersion ?? '', kind: type?.kind ?? '', raw: Buffer.from(raw) };
+}
+
+export interface TypeMeta {
+  readonly apiVersion?: string | undefined;
+  readonly kind?: string | undefined;
+}
+
+/** Returns the bytes that precede an encoded object of `rawLength` bytes. Nothing follows it. */
+export function envelopeStart({ apiVersion = '', kind = '' }: TypeMeta, rawLength: number): Buffer {
+  const writer = new WireWriter();
+  writer.raw(magic);
+  writer.bytes(1, typeMeta.encode({ apiVersion, kind }));
+  writer.bytesHeader(2, rawLength);
+  return writer.finish();
 }

@@ -45,7 +45,14 @@ class DefinitionComparison {
 
   /** Some schemas bring the other server down, or one request to it. */
   #askBoth(path: string, request?: Parameters<Ask>[1]): Promise<[Reply, Reply]> {
-    const brokenOff: Reply = { code: 0, headers: {}, text: 'the server breaks off', sentBytes: 0, json: undefined };
+    const brokenOff: Reply = {
+      code: 0,
+      headers: {},
+      text: 'the server breaks off',
+      bytes: Buffer.alloc(0),
+      sentBytes: 0,
+      json: undefined,
+    };
     const { ours, theirs } = this.#run.servers;
     return Promise.all([ours(path, request), theirs(path, request).catch(() => brokenOff)]);
   }

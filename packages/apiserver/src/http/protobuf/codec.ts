@@ -1,2 +1,0 @@
-export { decodeProtobuf } from './decode-protobuf.js';
-export { openEnvelope } from './envelope.js';

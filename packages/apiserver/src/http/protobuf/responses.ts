@@ -1,0 +1,80 @@
+import { setImmediate } from 'node:timers/promises';
+import type { Definition } from '@flotilla/api';
+import { WireWriter } from '@flotilla/protobuf';
+import { writeModel } from './encode-protobuf.js';
+import { envelopeStart, type TypeMeta } from './envelope.js';
+
+/** The model of a response. Subresources and errors respond with kinds that are named like theirs. */
+export function modelOf({ kind = '' }: TypeMeta, definition?: Pick<Definition, 'kind' | 'model'>): string {
+  return kind === definition?.kind ? definition.model : kind;
+}
+
+/** Encodes an object in its envelope. */
+export function encodeObject(object: TypeMeta, model: string): Buffer {
+  const writer = new WireWriter();
+  writeObject(writer, object, model);
+  const raw = writer.finish();
+  return Buffer.concat([envelopeStart(object, raw.length), raw]);
+}
+
+function writeObject(writer: WireWriter, object: object, model: string): void {
+  const fields = object as Readonly<Record<string, unknown>>; // plain JSON
+  if (model !== 'PartialObjectMetadata') {
+    writeModel(writer, fields, model);
+    return;
+  }
+  writer.begin(1);
+  writeObject(writer, fields['metadata'] ?? {}, 'ObjectMeta');
+  writer.end();
+}
+
+/** Items encoded between two turns of the event loop: a few milliseconds of work for pods. */
+const itemsPerPiece = 100;
+
+export interface ListHead extends TypeMeta {
+  readonly metadata: object;
+}
+
+/**
+ * Encodes a list in its envelope, and lets other requests run meanwhile.
+ * @param objectOf is called for one item at a time, so that only a few are decoded at once
+ * @returns pieces to be sent in order
+ */
+export async function encodeList<Item>(
+  head: ListHead,
+  items: readonly Item[],
+  objectOf: (item: Item) => object,
+  model: string,
+): Promise<readonly Buffer[]> {
+  // Only this version's list has its fields the other way round.
+  const isSwapped = head.apiVersion === 'meta.k8s.io/v1beta1';
+  const pieces: Buffer[] = [];
+  let writer = new WireWriter();
+  writer.begin(isSwapped ? 2 : 1);
+  writeObject(writer, head.metadata, 'ListMeta');
+  writer.end();
+  for (const [index, item] of items.entries()) {
+    if (index > 0 && index % itemsPerPiece === 0) {
+      pieces.push(writer.finish());
+      writer = new WireWriter();
+      await setImmediate();
+    }
+    writer.begin(isSwapped ? 1 : 2);
+    writeObject(writer, objectOf(item), model);
+    writer.end();
+  }
+  pieces.push(writer.finish());
+  const length = pieces.reduce((sum, piece) => sum + piece.length, 0);
+  const [first = Buffer.alloc(0), ...others] = pieces;
+  return [Buffer.concat([envelopeStart(head, length), first]), ...others];
+}
+
+/** Encodes a `WatchEvent`, which has no envelope; the object in it has one. */
+export function encodeWatchEvent(type: string, object: TypeMeta, model: string): Buffer {
+  const writer = new WireWriter();
+  writer.text(1, type);
+  writer.begin(2);
+  writer.bytes(1, encodeObject(object, model));
+  writer.end();
+  return writer.finish();
+}

@@ -1,0 +1,71 @@
+import { type Definition, type KubernetesObject, partialObjectMetadata, tableOf } from '@flotilla/api';
+import { watchEvent } from '../storage/cache-event.js';
+import { encodedOnce } from '../storage/encoded-once.js';
+import type { WatchEvent } from '../storage/watch-event.js';
+import type { Exchange } from './exchange.js';
+import type { Rendering } from './negotiation.js';
+import { encodeWatchEvent, modelOf } from './protobuf/responses.js';
+import { includeObjectOf } from './respond.js';
+
+/** An event as it is sent. */
+export type Frame = Pick<WatchEvent, 'bytes' | 'chunk'>;
+
+type Encode<Result> = (batch: readonly WatchEvent[]) => readonly Result[];
+
+/** Returns the function that turns a watch's events into what its client accepts. */
+export function watchEncoder(exchange: Exchange, definition: Definition, rendering: Rendering): Encode<Frame> {
+  const transform = transformerOf(exchange, definition, rendering);
+  if (rendering.format !== 'protobuf') return transform;
+  const frames: Encode<Frame> = (batch) => transform(batch).map((event) => protobufFrame(event, definition));
+  if (exchange.upgrade === undefined) return frames;
+  // A WebSocket message has a length of its own.
+  return (batch) => frames(batch).map(({ bytes, chunk }) => ({ bytes: bytes.subarray(lengthBytes), chunk }));
+}
+
+/** Cached events are shared by all watchers; tables and metadata are encoded per watcher. */
+function transformerOf(exchange: Exchange, definition: Definition, rendering: Rendering): Encode<WatchEvent> {
+  if (rendering.as === undefined) return (batch) => batch;
+  const apiVersion = `meta.k8s.io/${rendering.metaVersion}`;
+  if (rendering.as === 'PartialObjectMetadata') {
+    return (batch) => batch.map((event) => transformed(event, (object) => ({ ...partialObjectMetadata(object), apiVersion })));
+  }
+  const includeObject = includeObjectOf(exchange);
+  let columns = true;
+  return (batch) =>
+    batch.map((event) =>
+      transformed(event, (object) => {
+        const metadata = { resourceVersion: object.metadata.resourceVersion ?? '' };
+        const table = { ...tableOf(definition, [object], Date.now(), { metadata, includeObject, columns }), apiVersion };
+        columns = false;
+        return table;
+      }),
+    );
+}
+
+function transformed(event: WatchEvent, transform: (object: KubernetesObject) => unknown): WatchEvent {
+  if (event.type === 'ERROR') return event;
+  // Only an ERROR carries a Status; every other event carries an object of the kind that is watched.
+  const object = transform(event.object as KubernetesObject);
+  return watchEvent(event.type, encodedOnce(object as KubernetesObject)); // written, and never looked into
+}
+
+/** In an HTTP stream, each protobuf event follows its big-endian length. */
+const lengthBytes = 4;
+const chunkEnd = Buffer.from('\r\n');
+
+/** An event is encoded once for all its watchers, and the bytes are freed with it. */
+const protobufFrames = new WeakMap<WatchEvent, Frame>();
+
+function protobufFrame(event: WatchEvent, definition: Definition): Frame {
+  const known = protobufFrames.get(event);
+  if (known !== undefined) return known;
+  const { type, object } = event;
+  const message = encodeWatchEvent(type, object, type === 'ERROR' ? 'Status' : modelOf(object, definition));
+  const length = Buffer.alloc(lengthBytes);
+  length.writeUInt32BE(message.length);
+  const size = Buffer.from(`${(lengthBytes + message.length).toString(16)}\r\n`);
+  const chunk = Buffer.concat([size, length, message, chunkEnd]);
+  const frame = { bytes: chunk.subarray(size.length, -chunkEnd.length), chunk };
+  protobufFrames.set(event, frame);
+  return frame;
+}
