@@ -50,6 +50,8 @@ const doubling = Array.from({ length: 20 }, (_, i) => `a${i + 1}: &a${i + 1} [*a
 const halfDeep = (inner: string) => '['.repeat(depthMax / 2) + inner + ']'.repeat(depthMax / 2);
 const rejected: readonly (readonly [fault: string, text: string, message: RegExp])[] = [
   ['bad indentation', 'a: 1\n b: 2', /^yaml: line 2: /],
+  ['a Markdown fence', '```yaml\na: 1\n```', /remove the Markdown code fence/],
+  ['a non-breaking space', 'a:\xa01\nb: 2', /replace the non-breaking space/],
   ['an unknown alias', 'a: *x', /unidentified alias/],
   ['a recursive alias', 'a: &x [*x]', /contains itself/],
   ['aliases that double a list', `a0: &a0 [x]\n${doubling}`, /excessive aliasing/],

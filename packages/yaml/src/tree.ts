@@ -73,15 +73,22 @@ function buildTrees(text: string, marker: string | undefined): readonly YamlNode
     return loadAll(text, null, options).map((root) => builder.nodeOf(root, 0));
   } catch (error) {
     if (!(error instanceof YAMLException)) throw error;
-    throw new YamlError(reasonOf(error), text, error.mark.position);
+    throw new YamlError(reasonOf(error, text), text, error.mark.position);
   }
 }
 
 const tooDeep = `exceeded max depth of ${depthMax}`;
 
-function reasonOf({ reason }: YAMLException): string {
+function reasonOf({ reason, mark }: YAMLException, text: string): string {
   if (reason.startsWith('nesting exceeded')) return tooDeep;
   if (reason.startsWith('null byte')) return 'found a null byte; save the file as UTF-8, or as UTF-16 with a byte order mark';
+  // Text that was copied from a web page. The parser notices it on the same line or the next.
+  const lines = text
+    .slice(0, mark.position + 3)
+    .split('\n')
+    .slice(-2);
+  if (lines.some((line) => line.startsWith('```'))) return `${reason}; remove the Markdown code fence`;
+  if (lines.some((line) => line.includes('\xa0'))) return `${reason}; replace the non-breaking space on or above this line`;
   return reason;
 }
 
