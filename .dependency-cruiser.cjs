@@ -244,7 +244,8 @@ module.exports = {
   ],
   options: {
     doNotFollow: { path: 'node_modules' },
-    exclude: { path: '/(dist|bundle|generated)/|^packages/[^/]+/(scripts|vite)' },
+    // The YAML libraries live in dist/ too, and one-yaml-module must see them.
+    exclude: { path: '^(?!.*node_modules/(js-)?yaml/).*/(dist|bundle|generated)/|^packages/[^/]+/(scripts|vite)' },
     tsPreCompilationDeps: true,
     tsConfig: { fileName: 'tsconfig.base.json' },
     enhancedResolveOptions: {
