@@ -17,3 +17,5 @@ export const openPortsMax = 10_000;
 export const diskTimeoutMs = 2_000;
 /** A disk is full when less than both of these is available. */
 export const fullDisk = { bytes: 256 * 1024 * 1024, fraction: 0.02 };
+/** When no store member passes its probe, one read of at most this long confirms that quorum is lost. */
+export const quorumReadTimeoutMs = 3_000;

@@ -1,4 +1,4 @@
-import { apiVersionOf, type Persisted, type Pod, type ResourceNames, StatusError } from '@flotilla/api';
+import { apiVersionOf, type Persisted, type Pod, type ResourceNames } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { analyseCluster, analyseInfrastructure, analyseObject } from './analysers.js';
@@ -68,15 +68,11 @@ async function clusterReport(
   analyse: (view: View) => readonly Finding[],
   namespace: string | undefined,
 ): Promise<Report> {
-  let findings: readonly Finding[];
-  try {
-    findings = await snapshot.settle(analyse);
-  } catch (error) {
-    // Without quorum, the API server still reports the health of the store's members.
-    const fatal = error instanceof StatusError && error.code >= 500 ? await snapshot.settle(storeQuorumProblems) : [];
-    if (fatal.length === 0) throw error;
+  // Without quorum, the API server still reports the health of the store's members.
+  const fatal = namespace === undefined ? await snapshot.settle(storeQuorumProblems) : [];
+  if (fatal.length > 0 && !(await snapshot.canRead()))
     return { summary: 'Nothing else can be checked until the store has quorum.', findings: fatal, skipped: [] };
-  }
+  const findings = await snapshot.settle(analyse);
   const scope =
     snapshot.skipped.size > 0
       ? ' in the resources that you may read'

@@ -9,7 +9,15 @@ import {
   StatusError,
 } from '@flotilla/api';
 import { type ApiClient, resourcePath } from '@flotilla/client';
-import { diskTimeoutMs, logBytesMax, logLinesMax, openPortsMax, podRequestsMax, podRequestTimeoutMs } from './limits.js';
+import {
+  diskTimeoutMs,
+  logBytesMax,
+  logLinesMax,
+  openPortsMax,
+  podRequestsMax,
+  podRequestTimeoutMs,
+  quorumReadTimeoutMs,
+} from './limits.js';
 import type { Disk, View } from './view.js';
 
 export interface SnapshotOptions {
@@ -58,6 +66,15 @@ export class Snapshot implements View {
       this.#missing.clear();
       await Promise.all(missing.map(async ([key, load]) => this.#loaded.set(key, await load())));
     }
+  }
+
+  /** Whether a read that needs the store succeeds soon. */
+  canRead(): Promise<boolean> {
+    const signal = AbortSignal.timeout(quorumReadTimeoutMs);
+    return this.#client.request({ method: 'GET', path: '/api/v1/namespaces', query: { limit: 1 }, signal }).then(
+      () => true,
+      (error: unknown) => hasReason(error, 'Forbidden'),
+    );
   }
 
   list<T extends KubernetesObject>(type: ResourceType<T>, namespace?: string): readonly Persisted<T>[] | undefined {

@@ -2,7 +2,7 @@ import { compareText } from '@flotilla/base';
 import { type Name, rootName, textOf } from '../wire/name.js';
 import { readSnippet, type ServerBlock, type Snippet } from './snippet.js';
 
-export interface KeyReport extends Pick<Snippet, 'error' | 'ignored'> {
+interface KeyReport extends Pick<Snippet, 'error' | 'ignored'> {
   readonly key: string;
 }
 

@@ -12,7 +12,7 @@ export function lastLogLine(state: StateDir, name: string): string {
   const lines = readFileSync(file, 'utf8').trimEnd().split('\n').slice(-lastLines);
   const plain = lines.findLast((line) => line.startsWith('Error: '));
   if (plain !== undefined) return plain;
-  return lines.at(-1) ?? 'the log is empty';
+  return lines.at(-1) || 'the log is empty';
 }
 
 /** The fields of a log record that describe a problem. */

@@ -54,6 +54,13 @@ test('tells a lost store member from a lost API server', () => {
   );
 });
 
+test('blames no store member if every probe timed out while the API works', () => {
+  assert.match(
+    report([...members(false, false, false), slice('kubernetes', 1, 3)]),
+    /^The API server beside store member cp2[^\n]*$/,
+  );
+});
+
 test('reports a store without quorum when other requests fail', async () => {
   const request = async ({ path }: { path: string }) => {
     if (path !== '/api/v1/componentstatuses') throw new StatusError(500, 'InternalError', 'etcdserver: no leader');

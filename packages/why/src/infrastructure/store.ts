@@ -43,9 +43,11 @@ export function storeQuorumProblems(view: View): readonly Finding[] {
 
 /** Store members that are down, and API servers beside them. */
 export function storeProblems(view: View): readonly Finding[] {
-  const members = membersOf(view);
-  // If every probe failed although the API works, the probes timed out on a busy host.
-  if (members.length < 2 || members.every(({ error }) => error !== undefined)) return [];
+  const probed = membersOf(view);
+  if (probed.length < 2) return [];
+  // If every probe failed although the API works, they timed out on a busy host and prove nothing.
+  const isInconclusive = probed.every(({ error }) => error !== undefined);
+  const members = isInconclusive ? probed.map((member) => ({ ...member, error: undefined })) : probed;
   const apiServers = readyAddresses(view, 'default', 'kubernetes') ?? [];
   const isStacked = apiServers.length > 0 && apiServers.every((one) => members.some(({ address }) => address === one));
   return members.flatMap(({ status, title, address, error }) => {
