@@ -142,7 +142,7 @@ const directoryLayers = {
 
   proxy: [['kernel-table', 'plan'], ['policies', 'routes', 'service-health'], ['dataplane'], ['host']],
 
-  runtimes: [['local'], ['builtin', 'cri', 'process']],
+  runtimes: [['pinned'], ['local'], ['builtin', 'cri', 'process']],
 
   scheduling: [['cache', 'storage'], ['framework'], ['plugins']],
 

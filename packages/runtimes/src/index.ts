@@ -1,7 +1,7 @@
+export { bindPinned } from './bind-mount.js';
 export { chooseRuntime } from './choose-runtime.js';
 export type { Housekeeping } from './housekeeping.js';
 export { mountNfs, mountTmpfs, readMounts, shareMountOf, unmountBelow } from './mount-table.js';
-export { bindPinned } from './pinned/bind-mount.js';
 export { findLogDirectory } from './pinned/log-directory.js';
 export { type EntryName, ignoreCodes, PinnedPath } from './pinned/pinned-path.js';
 export { removeEntry, removeTree, walkTree } from './pinned/walk-tree.js';

@@ -6,10 +6,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { privileged, requires } from '@flotilla/testing';
+import { bindPinned } from '../bind-mount.js';
 import { LogWriter } from '../local/log-writer.js';
 import { removeLogs } from '../local/remove-logs.js';
 import { mountTmpfs, unmountBelow } from '../mount-table.js';
-import { bindPinned } from './bind-mount.js';
 import { PinnedPath } from './pinned-path.js';
 import { removeTree, walkTree } from './walk-tree.js';
 

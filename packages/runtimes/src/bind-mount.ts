@@ -1,9 +1,9 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { runProgram } from '../builtin/run-program.js';
-import { unmountBelow } from '../mount-table.js';
-import type { PinnedPath } from './pinned-path.js';
-import { removeTree } from './walk-tree.js';
+import { runProgram } from './builtin/run-program.js';
+import { unmountBelow } from './mount-table.js';
+import type { PinnedPath } from './pinned/pinned-path.js';
+import { removeTree } from './pinned/walk-tree.js';
 
 /**
  * Mounts a pinned file or directory, with the mounts below it, in place of whatever is at `target`.
