@@ -1,0 +1,33 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import type { AddressInfo } from 'node:net';
+import { test } from 'node:test';
+import { ManualClock } from '@flotilla/base';
+import { WebSocketServer } from 'ws';
+import type { MemberEvents } from '../failover/member-connection.js';
+import { Connection } from './connection.js';
+import { FrameBatch, frameTypes, writeHello } from './frames.js';
+
+test('a member that is silent for 6 s is given up', async (t) => {
+  const member = new WebSocketServer({ host: '127.0.0.1', port: 0 });
+  t.after(() => member.close());
+  member.on('connection', (socket) => {
+    const batch = new FrameBatch((message) => socket.send(message));
+    batch.add(frameTypes.hello, 0, (w) => writeHello(w, { memberId: 1n, requestBytesMax: 1_024, takesTraces: false }));
+    batch.flush();
+  });
+  await once(member, 'listening');
+  const clock = new ManualClock();
+  const reasons: string[] = [];
+  await new Promise<void>((opened) => {
+    const events: Partial<MemberEvents<Uint8Array>> = { opened, closed: (reason) => void reasons.push(reason) };
+    const { port } = member.address() as AddressInfo;
+    const connection = new Connection(`http://127.0.0.1:${port}`, undefined, clock, events as MemberEvents<Uint8Array>);
+    t.after(() => connection.close());
+  });
+
+  clock.advance(5_999);
+  assert.equal(reasons.length, 0);
+  clock.advance(1);
+  assert.deepEqual(reasons, ['the member stopped responding']);
+});
