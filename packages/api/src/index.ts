@@ -84,6 +84,7 @@ export { type CronFields, type CronSchedule, parseCronSchedule, scheduleProblem 
 export { needsHealthCheck, needsNodePorts } from './kinds/core/service-traffic.js';
 export { mandatoryFlowSchemas, mandatoryPriorityLevels } from './kinds/flowcontrol/mandatory.js';
 export { definitionOf, definitionOfKind, definitions, kinds } from './kinds/kinds.js';
+export { networkPods, proxyIdentity } from './kinds/proxy-identity.js';
 export { type ResourceNames, type ResourceType, resourceTypes } from './kinds/resource-types.js';
 export { systemPriorityClasses } from './kinds/scheduling/priority-class.js';
 export { currentCertificateAnnotation, reservedNameReason } from './kinds/serving-request.js';
@@ -118,7 +119,6 @@ export {
 export { claimNameOf, claimNamesOf } from './pods/claim-names.js';
 export { isMirror, mirrorAnnotation } from './pods/mirror.js';
 export { type Amounts, addAmounts, podAmounts } from './pods/pod-amounts.js';
-export { networkPods, proxyIdentity } from './pods/proxy-identity.js';
 export { chargeQuotas, type QuotaRequest } from './quota/charge.js';
 export { type CountedObjects, recountQuota } from './quota/recount.js';
 export { quotaNamesOf } from './quota/tracked.js';

@@ -1,5 +1,5 @@
 import type { Pod } from '../generated/types.js';
-import type { ResourceType } from '../kinds/resource-types.js';
+import type { ResourceType } from './resource-types.js';
 
 /** How a node's proxy authenticates. */
 export const proxyIdentity = {
