@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Event, kinds, type Persisted, type Pod, type Toleration } from '@flotilla/api';
 import { eventually } from '@flotilla/testing';
+import type { Controller } from '../../controller.js';
 import { startControllers } from '../../testing/running-controllers.js';
 import { taintEvictionController } from './index.js';
 
@@ -49,4 +50,27 @@ test('pods leave a node that somebody taints by hand, each when its toleration e
   const told = () => (cluster.storage.list(kinds.events, namespace) as readonly Persisted<Event>[]).map(({ message }) => message);
   await eventually('one stays', () => told().includes('Cancelling deletion of Pod default/never'));
   assert.equal(told().filter((message) => message?.startsWith('Marking for deletion Pod')).length, 2);
+});
+
+test('a failed eviction is retried without a new countdown', async (t) => {
+  // After the first reconcile the clock stands at the end of the toleration, so a new countdown would never end.
+  let reads = 0;
+  const controller: Controller = {
+    ...taintEvictionController,
+    start: (context) =>
+      taintEvictionController.start({ ...context, clock: { ...context.clock, monotonicMs: () => (reads++ === 0 ? 0 : 1_000) } }),
+  };
+  const { cluster, stop } = await startControllers([controller], {
+    prepare({ storage }) {
+      storage.create(kinds.nodes, '', { metadata: { name: 'n' }, spec: { taints: [{ key: 'k', effect: 'NoExecute' }] } });
+      const spec = { nodeName: 'n', containers: [{ name: 'c', image: 'i' }], tolerations: [tolerate(1)] };
+      storage.create(kinds.pods, namespace, { metadata: { name: 'p' }, spec });
+    },
+  });
+  t.after(stop);
+  const { storage } = cluster;
+  let failures = 0;
+  cluster.fault = (line) => (line.startsWith('DELETE') && ++failures <= 2 ? { code: 403, reason: 'Forbidden' } : undefined);
+  await eventually('the pod is deleted', () => storage.list(kinds.pods, namespace).length === 0);
+  assert.equal(failures, 3);
 });

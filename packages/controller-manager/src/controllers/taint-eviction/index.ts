@@ -12,11 +12,12 @@ import {
 } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { noExecuteTaintsOf } from '../../shared/taints.js';
-import { evictionTimeMs } from './plan.js';
+import { type EvictionPlan, planEviction } from './plan.js';
 
 interface Leaving {
   readonly pod: Persisted<Pod>;
-  readonly sinceMs: number;
+  /** In monotonic time. Undefined once the pod has been deleted. */
+  readonly plan: EvictionPlan | undefined;
 }
 
 interface TaintEvictionDeps {
@@ -24,7 +25,7 @@ interface TaintEvictionDeps {
   readonly nodes: ObjectReader<Node>;
   readonly podClient: ResourceClient<Pod>;
   readonly recorder: EventRecorder;
-  /** Pods that will have to leave, by key: since when that is known. */
+  /** Pods whose eviction is planned or done, by key. */
   readonly leaving: Map<string, Leaving>;
   readonly clock: Clock;
 }
@@ -61,28 +62,23 @@ async function reconcile(key: string, deps: TaintEvictionDeps, signal: AbortSign
   const { leaving, recorder } = deps;
   const pod = deps.pods.get(key);
   const known = leaving.get(key);
-  const stay = () => {
-    if (known === undefined) return;
-    leaving.delete(key);
-    recorder.normal(known.pod, 'TaintManagerEviction', `Cancelling deletion of Pod ${key}`);
-  };
+  const isSamePod = known !== undefined && known.pod.metadata.uid === pod?.metadata.uid;
   if (pod?.metadata.deletionTimestamp !== undefined) return done;
+  if (isSamePod && known.plan === undefined) return done; // the cache does not show the deletion yet
   const node = deps.nodes.get(pod?.spec.nodeName ?? '');
-  const nowMs = deps.clock.wallMs();
-  const sinceMs = known?.pod.metadata.uid === pod?.metadata.uid ? known?.sinceMs : undefined;
-  const leaveMs =
-    pod === undefined || node === undefined ? undefined : evictionTimeMs(pod, noExecuteTaintsOf(node), sinceMs ?? nowMs);
-  if (pod === undefined || leaveMs === undefined) {
-    stay();
+  const nowMs = deps.clock.monotonicMs();
+  const plan = pod && node && planEviction(pod, noExecuteTaintsOf(node), isSamePod ? known.plan : undefined, nowMs);
+  if (pod === undefined || plan === undefined) {
+    leaving.delete(key);
+    if (known?.plan !== undefined) recorder.normal(known.pod, 'TaintManagerEviction', `Cancelling deletion of Pod ${key}`);
     return done;
   }
-  if (leaveMs > nowMs) {
-    leaving.set(key, { pod, sinceMs: sinceMs ?? nowMs });
-    return { requeueAfterMs: leaveMs - nowMs };
-  }
-  leaving.delete(key);
+  // The plan outlives a failed eviction, so that the retry does not start a new countdown.
+  leaving.set(key, { pod, plan });
+  if (plan.atMs > nowMs) return { requeueAfterMs: plan.atMs - nowMs };
   recorder.normal(pod, 'TaintManagerEviction', `Marking for deletion Pod ${key}`);
   await evict(pod, deps, signal);
+  leaving.set(key, { pod, plan: undefined });
   return done;
 }
 
@@ -94,6 +90,7 @@ async function evict(pod: Persisted<Pod>, { podClient, clock }: TaintEvictionDep
     await podClient.patchStatus(name, patch, { namespace, type: 'strategic', signal });
     await podClient.delete(name, { namespace, preconditions: { uid }, signal });
   } catch (error) {
-    if (!hasReason(error, 'NotFound', 'Conflict')) throw error;
+    // After a conflict, the retry sees whether the pod was replaced.
+    if (!hasReason(error, 'NotFound')) throw error;
   }
 }

@@ -1,29 +1,43 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Toleration } from '@flotilla/api';
-import { evictionTimeMs } from './plan.js';
+import type { Pod, Taint, Toleration } from '@flotilla/api';
+import { notReadyTaint, unreachableTaint } from '../../shared/taints.js';
+import { planEviction } from './plan.js';
 
-const addedMs = Date.parse('2026-01-01T00:00:00Z');
-const nowMs = addedMs + 5_000;
-const taint = { key: 'k', value: 'v', effect: 'NoExecute', timeAdded: '2026-01-01T00:00:00Z' };
+const nowMs = 5_000;
+const taint = (key: string): Taint => ({ key, value: 'v', effect: 'NoExecute', timeAdded: '1970-01-01T00:00:00Z' });
+const tolerate = (key: string, tolerationSeconds: number): Toleration => ({ key, operator: 'Exists', tolerationSeconds });
+const podWith = (tolerations: readonly Toleration[]): Pod => ({
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: {},
+  spec: { containers: [], tolerations },
+});
 
 for (const [what, tolerations, expected] of [
-  ['leaves at once what it does not tolerate', [], nowMs],
-  ['stays for good with a toleration without limit', [{ key: 'k', operator: 'Exists' }], undefined],
-  ['stays for as long as it tolerates', [{ key: 'k', operator: 'Exists', tolerationSeconds: 300 }], addedMs + 300_000],
-  ['takes the shortest of several', [{ operator: 'Exists' }, { key: 'k', value: 'v', tolerationSeconds: 60 }], addedMs + 60_000],
+  ['is evicted at once without a toleration', [], nowMs],
+  ['stays with a toleration without limit', [{ key: 'k', operator: 'Exists' }], undefined],
+  ['gets its whole toleration, however old the taint is', [tolerate('k', 300)], nowMs + 300_000],
+  ['stays if its first matching toleration has no limit', [{ operator: 'Exists' }, tolerate('k', 60)], undefined],
+  ['follows its first matching toleration', [tolerate('k', 90), tolerate('k', 60)], nowMs + 90_000],
   ['does not confuse values', [{ key: 'k', value: 'other' }], nowMs],
   ['does not confuse effects', [{ key: 'k', operator: 'Exists', effect: 'NoSchedule' }], nowMs],
-  ['reads a negative limit as none at all', [{ operator: 'Exists', tolerationSeconds: -1 }], addedMs],
+  ['is evicted at once with a negative limit', [tolerate('k', -1)], nowMs],
 ] as const) {
   test(`a pod ${what}`, () => {
-    const pod = {
-      apiVersion: 'v1',
-      kind: 'Pod',
-      metadata: {},
-      spec: { containers: [], tolerations: tolerations as readonly Toleration[] },
-    };
-    assert.equal(evictionTimeMs(pod, [taint], nowMs), expected);
-    assert.equal(evictionTimeMs(pod, [], nowMs), undefined);
+    assert.equal(planEviction(podWith(tolerations), [taint('k')], undefined, nowMs)?.atMs, expected);
+    assert.equal(planEviction(podWith(tolerations), [], undefined, nowMs), undefined);
   });
 }
+
+test('the countdown continues when a node goes from not ready to unreachable', () => {
+  const pod = podWith([tolerate(notReadyTaint, 300), tolerate(unreachableTaint, 300)]);
+  const first = planEviction(pod, [taint(notReadyTaint)], undefined, 0);
+  assert.equal(planEviction(pod, [taint(unreachableTaint)], first, 200_000)?.atMs, 300_000);
+});
+
+test('a second taint has its own countdown', () => {
+  const pod = podWith([tolerate('a', 3_600), tolerate('b', 60)]);
+  const first = planEviction(pod, [taint('a')], undefined, 0);
+  assert.equal(planEviction(pod, [taint('a'), taint('b')], first, 200_000)?.atMs, 260_000);
+});

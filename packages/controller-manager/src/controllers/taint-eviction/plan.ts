@@ -1,25 +1,43 @@
-import { durationMs, type Pod, type Taint, type Toleration } from '@flotilla/api';
+import { durationMs, type Pod, type Taint } from '@flotilla/api';
 import { tolerates } from '@flotilla/controller-kit';
+import { notReadyTaint, unreachableTaint } from '../../shared/taints.js';
 
-/**
- * When a pod must leave its node: a wall clock time in milliseconds; undefined: never.
- * @param sinceMs from when on tolerations of taints run that do not say since when they are there: `kubectl taint` makes such
- */
-export function evictionTimeMs(pod: Pod, noExecute: readonly Taint[], sinceMs: number): number | undefined {
-  let earliestMs: number | undefined;
-  for (const taint of noExecute) {
-    const leaveMs = timeFor(taint, pod.spec.tolerations ?? [], sinceMs);
-    if (leaveMs !== undefined && (earliestMs === undefined || leaveMs < earliestMs)) earliestMs = leaveMs;
-  }
-  return earliestMs;
+export interface EvictionPlan {
+  /** When the pod must be deleted. */
+  readonly atMs: number;
+  /** When the pod was first seen under each taint that limits its stay, by taint key. */
+  readonly sinceMs: ReadonlyMap<string, number>;
 }
 
-function timeFor(taint: Taint, tolerations: readonly Toleration[], knownMs: number): number | undefined {
-  const matching = tolerations.filter((toleration) => tolerates(toleration, taint));
-  if (matching.length === 0) return knownMs;
-  const limits = matching.map(({ tolerationSeconds }) => tolerationSeconds).filter((seconds) => seconds !== undefined);
-  if (limits.length === 0) return undefined;
-  const sinceMs = Date.parse(taint.timeAdded ?? '');
-  // Of several tolerations the shortest counts; negative is as good as zero.
-  return (Number.isNaN(sinceMs) ? knownMs : sinceMs) + Math.max(0, Math.min(...limits.map(durationMs)));
+/**
+ * Plans a pod's eviction. A toleration runs from when the pod is first seen under the taint, not from the
+ * taint's `timeAdded`, which may be older than the pod.
+ * @param previous the last plan for this pod
+ * @returns undefined if the pod may stay
+ */
+export function planEviction(
+  pod: Pod,
+  noExecute: readonly Taint[],
+  previous: EvictionPlan | undefined,
+  nowMs: number,
+): EvictionPlan | undefined {
+  const sinceMs = new Map<string, number>();
+  let atMs = Number.POSITIVE_INFINITY;
+  for (const taint of noExecute) {
+    const limitMs = toleratedMs(pod, taint);
+    if (limitMs === undefined) continue;
+    // A node that alternates between not ready and unreachable must not restart the countdown.
+    const key = taint.key === unreachableTaint ? notReadyTaint : taint.key;
+    const startMs = previous?.sinceMs.get(key) ?? nowMs;
+    sinceMs.set(key, startMs);
+    atMs = Math.min(atMs, startMs + limitMs);
+  }
+  return sinceMs.size === 0 ? undefined : { atMs, sinceMs };
+}
+
+/** The first matching toleration decides. Undefined means no limit. */
+function toleratedMs({ spec }: Pod, taint: Taint): number | undefined {
+  const toleration = spec.tolerations?.find((one) => tolerates(one, taint));
+  if (toleration === undefined) return 0;
+  return toleration.tolerationSeconds === undefined ? undefined : Math.max(0, durationMs(toleration.tolerationSeconds));
 }
