@@ -3,6 +3,7 @@ import { AssertionError, sleep } from '@flotilla/base';
 import type { ResourceClient } from '@flotilla/client';
 import { disruptionTarget, podIsTerminal } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
+import { tryEach } from '../../shared/try-each.js';
 import { planPodGc } from './plan.js';
 
 /** As often as Kubernetes. All it costs is a walk over the cache. */
@@ -26,15 +27,23 @@ export const podGcController: Controller = {
       const missing = new Set(plan.orphaned.map(({ spec }) => spec.nodeName ?? ''));
       for (const name of missingSince.keys()) if (!missing.has(name)) missingSince.delete(name);
       for (const name of missing) if (!missingSince.has(name)) missingSince.set(name, clock.monotonicMs());
-      for (const pod of [...plan.abandoned, ...plan.terminated]) await remove(pod, [], clients.pods, signal);
-      for (const name of missing) {
-        if (clock.monotonicMs() - (missingSince.get(name) ?? 0) < quarantineMs) continue;
-        if (await exists(name, clients.nodes, signal)) continue;
-        for (const pod of plan.orphaned.filter(({ spec }) => spec.nodeName === name)) {
+      const removeAll = (all: readonly Persisted<Pod>[]) => tryEach(all, signal, (pod) => remove(pod, [], clients.pods, signal));
+      const removeOrphans = async (name: string) => {
+        if (clock.monotonicMs() - (missingSince.get(name) ?? 0) < quarantineMs) return;
+        if (await exists(name, clients.nodes, signal)) return;
+        const orphans = plan.orphaned.filter(({ spec }) => spec.nodeName === name);
+        await tryEach(orphans, signal, (pod) => {
           const why = disruptionTarget(pod, 'DeletionByPodGC', 'PodGC: node no longer exists', clock.wallMs());
-          await remove(pod, [why], clients.pods, signal);
-        }
-      }
+          return remove(pod, [why], clients.pods, signal);
+        });
+      };
+      // Terminated pods come last: there may be thousands, and no replacement waits for them.
+      const steps = [
+        () => removeAll(plan.abandoned),
+        () => tryEach(missing, signal, removeOrphans),
+        () => removeAll(plan.terminated),
+      ];
+      await tryEach(steps, signal, (step) => step());
     };
     return async (signal) => {
       while (!signal.aborted) {
@@ -65,10 +74,10 @@ async function remove(
   pods: ResourceClient<Pod>,
   signal: AbortSignal,
 ): Promise<void> {
-  const { name, namespace, uid } = pod.metadata;
+  const { name, namespace, uid, generation } = pod.metadata;
   try {
     if (!podIsTerminal(pod)) {
-      const status = { phase: 'Failed', ...(conditions.length > 0 && { conditions }) };
+      const status = { phase: 'Failed', observedGeneration: generation, ...(conditions.length > 0 && { conditions }) };
       await pods.patchStatus(name, { metadata: { uid }, status }, { namespace, type: 'strategic', signal });
     }
     await pods.delete(name, { namespace, gracePeriodSeconds: 0, preconditions: { uid }, signal });

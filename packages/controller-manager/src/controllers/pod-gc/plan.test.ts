@@ -45,3 +45,13 @@ test('finds pods of nodes that are gone, pods that nobody will end, and the olde
   assert.deepEqual(names(plan.terminated), ['ended-7', 'ended-8']);
   assert.deepEqual(names(planPodGc({ pods, nodes, terminatedMax: 0 }).terminated), []);
 });
+
+test('deletes evicted pods before older ones, and breaks ties by name', () => {
+  const evicted = { ...pod('evicted-9'), status: { phase: 'Failed', reason: 'Evicted' } };
+  const pods = [pod('b-1', undefined, { phase: 'Failed' }), pod('a-1', undefined, { phase: 'Failed' }), evicted];
+  const { terminated } = planPodGc({ pods, nodes: new Map(), terminatedMax: 1 });
+  assert.deepEqual(
+    terminated.map(({ metadata }) => metadata.name),
+    ['evicted-9', 'a-1'],
+  );
+});

@@ -16,7 +16,7 @@ export interface PodGcPlan {
   readonly orphaned: readonly Persisted<Pod>[];
   /** Nobody will ever end them: they have no node, or one that an administrator declared out of service. */
   readonly abandoned: readonly Persisted<Pod>[];
-  /** The oldest of too many. */
+  /** The surplus: evicted pods first, then the oldest. */
   readonly terminated: readonly Persisted<Pod>[];
 }
 
@@ -31,8 +31,17 @@ export function planPodGc({ pods, nodes, terminatedMax }: PodGcView): PodGcPlan 
   const others = new Set([...orphaned, ...abandoned]);
   const ended = pods.filter((pod) => podIsTerminal(pod) && pod.metadata.deletionTimestamp === undefined && !others.has(pod));
   const excess = terminatedMax > 0 ? Math.max(0, ended.length - terminatedMax) : 0;
-  const byAge = [...ended].sort((a, b) => a.metadata.creationTimestamp.localeCompare(b.metadata.creationTimestamp));
-  return { orphaned, abandoned, terminated: byAge.slice(0, excess) };
+  return { orphaned, abandoned, terminated: excess === 0 ? [] : ended.sort(deletionOrder).slice(0, excess) };
+}
+
+/** Evicted pods go first, so that a wave of evictions does not displace the finished pods of Jobs. */
+function deletionOrder(a: Persisted<Pod>, b: Persisted<Pod>): number {
+  const isEvicted = ({ status }: Pod) => status?.phase === 'Failed' && status.reason === 'Evicted';
+  return (
+    Number(isEvicted(b)) - Number(isEvicted(a)) ||
+    a.metadata.creationTimestamp.localeCompare(b.metadata.creationTimestamp) ||
+    a.metadata.name.localeCompare(b.metadata.name)
+  );
 }
 
 function isBound(nodeName: string | undefined): nodeName is string {

@@ -1,0 +1,23 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { kinds } from '@flotilla/api';
+import { eventually } from '@flotilla/testing';
+import { startControllers } from '../../testing/running-controllers.js';
+import { podGcController } from './index.js';
+
+test('a pod that cannot be deleted does not keep the others', async (t) => {
+  const { cluster, stop } = await startControllers([podGcController], {
+    settings: { terminatedPodsMax: 1 },
+    prepare(fake) {
+      fake.fault = (line) => (/^DELETE .*\/pods\/a\b/.test(line) ? { code: 403, reason: 'Forbidden' } : undefined);
+      for (const name of ['a', 'b', 'c']) {
+        const spec = { containers: [{ name: 'c', image: 'i' }] };
+        const pod = fake.storage.create(kinds.pods, 'default', { metadata: { name }, spec });
+        fake.storage.update(kinds.pods, 'default', name, { ...pod, status: { phase: 'Succeeded' } }, true);
+      }
+    },
+  });
+  t.after(stop);
+  const names = () => cluster.storage.list(kinds.pods, 'default').map(({ metadata }) => metadata.name);
+  await eventually('b is deleted', () => assert.deepEqual(names(), ['a', 'c']));
+});
