@@ -1,6 +1,7 @@
 import { equalJson, type KubernetesObject, type Persisted } from '@flotilla/api';
 import type { ServedResource } from '@flotilla/client';
 import type { Controller } from '../../controller.js';
+import { OwnerSet } from './owner-set.js';
 import { isDeletingInForeground, isOrphaning } from './plan.js';
 import { reconcile } from './reconcile.js';
 import { GarbageResources, idOf, isCollectable } from './resources.js';
@@ -16,6 +17,7 @@ export const garbageCollector: Controller = {
     const controller = newController(name, { workers });
     const { queue } = controller;
     const resources = new GarbageResources(clock);
+    const deleted = new OwnerSet();
     const dependentsOf = ({ metadata }: Persisted) =>
       resources.dependentsOf(metadata.uid).map(({ resource, object }) => resources.keyOf(idOf(resource, object)));
     const ownersOf = ({ metadata }: Persisted) =>
@@ -38,7 +40,11 @@ export const garbageCollector: Controller = {
           equalJson(before.metadata.ownerReferences, object.metadata.ownerReferences)
             ? itself(object)
             : [...itself(object), ...ownersOf(before)],
-        delete: (object) => [...dependentsOf(object), ...ownersOf(object)],
+        delete(object) {
+          const dependents = dependentsOf(object);
+          if (dependents.length > 0) deleted.add(idOf(resource, object));
+          return [...dependents, ...ownersOf(object)];
+        },
       });
       const remove = () => {
         resources.remove(resource);
@@ -52,7 +58,8 @@ export const garbageCollector: Controller = {
       resources,
       queue,
       log,
-      absent: new Set<string>(),
+      absent: new OwnerSet(),
+      deleted,
       places: new Map<string, string>(),
       strays: new Set<string>(),
       recorder: recorder(name),

@@ -1,8 +1,10 @@
-import type { OwnerReference, Persisted } from '@flotilla/api';
+import { equalJson, hasReason, type OwnerReference, type Persisted } from '@flotilla/api';
 import type { Logger } from '@flotilla/base';
 import type { ApiClient, ServedResource } from '@flotilla/client';
 import { done, type EventRecorder, type ReconcileResult, type WorkQueue } from '@flotilla/controller-kit';
 import { isAbsence } from '../../shared/not-found.js';
+import { tryEach } from '../../shared/try-each.js';
+import type { OwnerSet } from './owner-set.js';
 import {
   blocks,
   foregroundFinalizer,
@@ -20,8 +22,10 @@ export interface GarbageDeps {
   readonly resources: GarbageResources;
   readonly queue: WorkQueue;
   readonly log: Logger;
-  /** Uids that were verified to be gone: a uid never comes back. */
-  readonly absent: Set<string>;
+  /** Owners that a live read did not find. */
+  readonly absent: OwnerSet;
+  /** Owners whose deletion was watched. Decides only when their kind is no longer served, as after a CRD is deleted. */
+  readonly deleted: OwnerSet;
   /** The namespaces where owners are, by uid, of those that their dependents did not find. */
   readonly places: Map<string, string | undefined>;
   /** Uids of dependents that were told of an owner in another namespace. */
@@ -29,8 +33,11 @@ export interface GarbageDeps {
   readonly recorder: EventRecorder;
 }
 
-/** Bounds what is remembered of uids; a big owner's dependents ask for the same uid one after the other. */
-const absentMax = 1_000;
+/** Bounds `places` and `strays`. */
+const rememberedMax = 1_000;
+
+/** How often to check an owner that exists but is not in the cache, which may never report its deletion. */
+const uncachedOwnerMs = 30_000;
 
 /** How soon to look whether all caches are filled. */
 const lookAgainMs = 100;
@@ -48,54 +55,78 @@ export async function reconcile(key: string, deps: GarbageDeps, signal: AbortSig
   for (const owner of owners) if (deps.resources.resourceOf(owner) === undefined) deps.resources.awaitOwner(owner, key);
   if (!id.resource.namespaced) for (const owner of owners) tellStray(owner, cached, deps);
   if (owners.every((owner) => stateInCache(owner, id, deps) === 'present')) return done;
-  await collect(id, deps, signal);
-  return done;
+  const isKept = await collect(id, deps, signal);
+  return isKept ? { requeueAfterMs: uncachedOwnerMs } : done;
 }
 
-/** The cache made us suspicious; only what the server says now counts. */
-async function collect(id: ObjectId, deps: GarbageDeps, signal: AbortSignal): Promise<void> {
+/**
+ * Confirms with live reads that owners are gone, then deletes the object or removes those references.
+ * @returns whether all owners exist after all
+ */
+async function collect(id: ObjectId, deps: GarbageDeps, signal: AbortSignal): Promise<boolean> {
   const live = await getLive(id, deps, signal);
-  if (live === undefined || live.metadata.deletionTimestamp !== undefined) return;
+  if (live === undefined || live.metadata.deletionTimestamp !== undefined) return false;
   const states: { owner: OwnerReference; state: OwnerState }[] = [];
   for (const owner of live.metadata.ownerReferences ?? []) states.push({ owner, state: await stateOf(owner, id, deps, signal) });
   for (const { owner, state } of states) if (state === 'absent') tellStray(owner, live, deps);
   const verdict = judge(live, states, deps.resources.dependentsOf(id.uid).length > 0);
-  const { name, namespace, uid, resourceVersion } = live.metadata;
   if (verdict.do === 'disown') await disown(id.resource, live, verdict.uids, deps, signal);
-  if (verdict.do !== 'delete') return;
+  if (verdict.do === 'delete') await deleteUnlessAdopted(id, live, verdict.propagationPolicy, deps, signal);
+  return verdict.do === 'keep';
+}
+
+async function deleteUnlessAdopted(
+  id: ObjectId,
+  { metadata }: Persisted,
+  propagationPolicy: 'Background' | 'Foreground' | 'Orphan',
+  deps: GarbageDeps,
+  signal: AbortSignal,
+): Promise<void> {
+  const { name, namespace, uid, resourceVersion } = metadata;
   deps.log.debug({ resource: id.resource.plural, namespace, name }, 'deleting an object whose owners no longer exist');
-  const { propagationPolicy } = verdict;
-  // The resourceVersion: nobody has adopted it since we looked.
-  const preconditions = { uid, resourceVersion };
-  await ignoringAbsence(
-    deps.client.resource(id.resource).delete(name, { namespace, propagationPolicy, preconditions, signal }),
-    name,
-  );
+  const remove = (preconditions: { readonly uid: string; readonly resourceVersion?: string }) =>
+    ignoringAbsence(
+      deps.client.resource(id.resource).delete(name, { namespace, propagationPolicy, preconditions, signal }),
+      name,
+    );
+  try {
+    await remove({ uid, resourceVersion });
+  } catch (error) {
+    if (!hasReason(error, 'Conflict')) throw error;
+    // An object that is updated constantly would always conflict. Only a change of its owners matters.
+    const latest = await getLive(id, deps, signal);
+    if (!equalJson(latest?.metadata.ownerReferences, metadata.ownerReferences)) throw error;
+    await remove({ uid });
+  }
 }
 
 function stateInCache(owner: OwnerReference, dependent: ObjectId, deps: GarbageDeps): OwnerState {
   const id = ownerId(owner, dependent, deps);
-  if (id === undefined) return 'present'; // as far as we can tell
+  if (id === undefined) return stateWithoutResource(owner, dependent, deps);
   const object = deps.resources.get(id);
   if (object === undefined) return 'absent';
   return isDeletingInForeground(object) ? 'waiting' : 'present';
 }
 
 async function stateOf(owner: OwnerReference, dependent: ObjectId, deps: GarbageDeps, signal: AbortSignal): Promise<OwnerState> {
-  if (deps.absent.has(owner.uid)) return 'absent';
+  if (deps.absent.has(owner, dependent.namespace)) return 'absent';
   const id = ownerId(owner, dependent, deps);
-  if (id === undefined) return 'present';
+  if (id === undefined) return stateWithoutResource(owner, dependent, deps);
   const live = await getLive(id, deps, signal);
   if (live !== undefined) return isDeletingInForeground(live) ? 'waiting' : 'present';
-  if (deps.absent.size >= absentMax) deps.absent.clear();
-  deps.absent.add(owner.uid);
+  deps.absent.add(id);
   return 'absent';
+}
+
+/** An owner that cannot be read counts as present, unless its deletion was watched. */
+function stateWithoutResource(owner: OwnerReference, dependent: ObjectId, deps: GarbageDeps): OwnerState {
+  return deps.deleted.has(owner, dependent.namespace) ? 'absent' : 'present';
 }
 
 /** Says once of each dependent that its owner is there, but in another namespace. */
 function tellStray(owner: OwnerReference, dependent: Persisted, { places, strays, resources, recorder }: GarbageDeps): void {
   const { namespace = '', uid } = dependent.metadata;
-  for (const known of [places, strays]) if (known.size >= absentMax) known.clear();
+  for (const known of [places, strays]) if (known.size >= rememberedMax) known.clear();
   if (!places.has(owner.uid)) places.set(owner.uid, resources.namespaceOf(owner));
   const where = places.get(owner.uid);
   if (where === undefined || where === namespace || strays.has(uid)) return;
@@ -118,6 +149,10 @@ async function deleteDependents(
   deps: GarbageDeps,
   signal: AbortSignal,
 ): Promise<ReconcileResult> {
+  // Dependents that do not block the owner are deleted too; the owner just does not wait for them.
+  for (const { resource, object: dependent } of deps.resources.dependentsOf(id.uid)) {
+    if (dependent.metadata.deletionTimestamp === undefined) deps.queue.add(deps.resources.keyOf(idOf(resource, dependent)));
+  }
   const blockingOf = (uid: string) => deps.resources.dependentsOf(uid).filter((dependent) => blocks(dependent.object, uid));
   const blocking = blockingOf(id.uid);
   if (blocking.length === 0) {
@@ -132,9 +167,6 @@ async function deleteDependents(
     const owners = object.metadata.ownerReferences?.map((owner) => ({ ...owner, blockOwnerDeletion: false })) ?? [];
     await setOwners(id.resource, object, owners, deps, signal);
   }
-  for (const { resource, object: dependent } of blocking) {
-    if (dependent.metadata.deletionTimestamp === undefined) deps.queue.add(deps.resources.keyOf(idOf(resource, dependent)));
-  }
   return done; // each dependent that goes wakes its owner
 }
 
@@ -144,9 +176,9 @@ async function orphanDependents(
   deps: GarbageDeps,
   signal: AbortSignal,
 ): Promise<ReconcileResult> {
-  for (const { resource, object: dependent } of deps.resources.dependentsOf(id.uid)) {
-    await disown(resource, dependent, [id.uid], deps, signal);
-  }
+  await tryEach(deps.resources.dependentsOf(id.uid), signal, (dependent) =>
+    disown(dependent.resource, dependent.object, [id.uid], deps, signal),
+  );
   await removeFinalizer(id.resource, object, orphanFinalizer, deps, signal);
   return done;
 }

@@ -117,7 +117,7 @@ export function idOf(resource: ServedResource, { metadata }: Persisted): ObjectI
 
 /** Events own nothing and are owned by nothing, but there are many of them. */
 export function isCollectable({ kind, verbs }: ServedResource): boolean {
-  return kind !== 'Event' && ['list', 'watch', 'delete', 'patch'].every((verb) => verbs.includes(verb));
+  return kind !== 'Event' && ['list', 'watch', 'delete'].every((verb) => verbs.includes(verb));
 }
 
 function kindText(group: string, kind: string): string {

@@ -1,0 +1,96 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { kinds, type OwnerReference, type Persisted } from '@flotilla/api';
+import { eventually } from '@flotilla/testing';
+import { startControllers } from '../../testing/running-controllers.js';
+import { garbageCollector } from './index.js';
+
+const namespace = 'default';
+const refused = { code: 403, reason: 'Forbidden' };
+const missing: OwnerReference = { apiVersion: 'v1', kind: 'ConfigMap', name: 'missing', uid: 'missing' };
+const referenceTo = ({ metadata }: Persisted): OwnerReference => ({ ...missing, name: metadata.name, uid: metadata.uid });
+
+async function start(t: TestContext) {
+  const { cluster, stop } = await startControllers([garbageCollector]);
+  t.after(stop);
+  const { storage } = cluster;
+  const create = (name: string, ownerReferences: readonly OwnerReference[] = [], finalizers: readonly string[] = []) =>
+    storage.create(kinds.configMaps, namespace, { metadata: { name, ownerReferences, finalizers } });
+  const find = (name: string) => storage.list(kinds.configMaps, namespace).find(({ metadata }) => metadata.name === name);
+  const update = (name: string, changes: object) => {
+    const old = storage.get(kinds.configMaps, namespace, name);
+    storage.update(kinds.configMaps, namespace, name, { ...old, metadata: { ...old.metadata, ...changes } }, false);
+  };
+  return { cluster, storage, create, find, update };
+}
+
+test("a wrong reference to an owner does not get the owner's real dependents deleted", async (t) => {
+  const { create, find } = await start(t);
+  const owner = referenceTo(create('owner'));
+  create('wrong', [{ ...owner, name: 'typo' }]);
+  await eventually('the object with the wrong reference is deleted', () => find('wrong') === undefined);
+  create('real', [owner, missing]);
+  await eventually('only the missing owner is removed', () => assert.deepEqual(find('real')?.metadata.ownerReferences, [owner]));
+});
+
+test('a dependent that is updated before every delete is still deleted', async (t) => {
+  const { cluster, create, find, update } = await start(t);
+  let updates = 0;
+  cluster.fault = (line) => {
+    if (line.startsWith('DELETE')) update('busy', { labels: { update: String(++updates) } });
+    return undefined;
+  };
+  create('busy', [missing]);
+  await eventually('it is deleted', () => find('busy') === undefined);
+});
+
+test('a dependent that is adopted just before its delete is kept', async (t) => {
+  const { cluster, create, find, update } = await start(t);
+  const owner = referenceTo(create('owner'));
+  cluster.fault = (line) => {
+    if (line.startsWith('DELETE')) update('adopted', { ownerReferences: [missing, owner] });
+    return undefined;
+  };
+  create('adopted', [missing]);
+  await eventually('it has its new owner', () => assert.deepEqual(find('adopted')?.metadata.ownerReferences, [owner]));
+});
+
+test('a foreground deletion deletes non-blocking dependents while it waits for a blocking one', async (t) => {
+  const { storage, create, find } = await start(t);
+  const owner = referenceTo(create('owner'));
+  create('blocking', [{ ...owner, blockOwnerDeletion: true }], ['example.com/hold']);
+  create('other', [owner]);
+  create('marker', [missing]);
+  await eventually('the collector has seen them', () => find('marker') === undefined);
+  storage.delete(kinds.configMaps, namespace, 'owner', { propagationPolicy: 'Foreground' });
+  await eventually('the other dependent is deleted', () => find('other') === undefined);
+  assert.ok(find('owner'));
+});
+
+test('a dependent that cannot be orphaned keeps its owner, but not the other dependents', async (t) => {
+  const { cluster, storage, create, find } = await start(t);
+  cluster.fault = (line) => (/^PATCH .*\/first\b/.test(line) ? refused : undefined);
+  const owner = referenceTo(create('owner'));
+  create('first', [owner]);
+  create('second', [owner]);
+  storage.delete(kinds.configMaps, namespace, 'owner', { propagationPolicy: 'Orphan' });
+  await eventually('the second is orphaned', () => assert.deepEqual(find('second')!.metadata.ownerReferences ?? [], []));
+  assert.ok(find('owner'));
+});
+
+test("a dependent is deleted although its deleted owner's kind is no longer served", async (t) => {
+  const { cluster, storage, create, find } = await start(t);
+  const { metadata } = storage.create(kinds.secrets, namespace, { metadata: { name: 'owner' } });
+  create('dependent', [{ apiVersion: 'v1', kind: 'Secret', name: 'owner', uid: metadata.uid }]);
+  create('marker', [missing]);
+  await eventually('the collector has seen them', () => find('marker') === undefined);
+  const isOwnerRead = (line: string) => /^GET .*\/secrets\/owner/.test(line);
+  cluster.fault = (line) => (isOwnerRead(line) ? { code: 404, reason: 'NotFound' } : undefined);
+  storage.delete(kinds.secrets, namespace, 'owner', {});
+  await eventually('the owner cannot be read', () => cluster.requests.some(isOwnerRead));
+  cluster.definitions.delete(kinds.secrets);
+  // Any new APIService makes the controllers repeat discovery.
+  const spec = { group: 'example.com', version: 'v1', groupPriorityMinimum: 1, versionPriority: 1 };
+  storage.create(kinds.apiServices, '', { metadata: { name: 'v1.example.com' }, spec });
+  await eventually('the dependent is deleted', () => find('dependent') === undefined);
+});

@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type KubernetesObject, kinds } from '@flotilla/api';
+import { discover, type Informer } from '@flotilla/client';
+import { FakeCluster } from '@flotilla/client/testing';
+import { testContext } from '../../testing/context.js';
+import { OwnerSet } from './owner-set.js';
+import { reconcile } from './reconcile.js';
+import { GarbageResources, idOf, isCollectable } from './resources.js';
+
+test('a dependent is checked again while its owner exists but is not in the cache', async (t) => {
+  const cluster = await FakeCluster.start();
+  t.after(() => cluster.stop());
+  const { storage } = cluster;
+  const { client, clock, log, recorder, newController } = testContext(cluster.client());
+  const { signal } = new AbortController();
+  const { uid } = storage.create(kinds.configMaps, 'default', { metadata: { name: 'owner' } }).metadata;
+  const ownerReferences = [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'owner', uid }];
+  const dependent = storage.create(kinds.configMaps, 'default', { metadata: { name: 'dependent', ownerReferences } });
+  const resource = (await discover(client, signal)).resources.find(({ kind }) => kind === 'ConfigMap')!;
+  assert.ok(isCollectable({ ...resource, verbs: ['list', 'watch', 'delete'] }));
+  const cache: Partial<Informer<KubernetesObject>> = {
+    hasSynced: true,
+    get: (key) => (key === 'default/dependent' ? dependent : undefined),
+    list: () => [dependent],
+    byIndex: () => [],
+  };
+  const resources = new GarbageResources(clock);
+  resources.add(resource, cache as Informer<KubernetesObject>);
+  const deps = {
+    client,
+    resources,
+    log,
+    queue: newController('test').queue,
+    absent: new OwnerSet(),
+    deleted: new OwnerSet(),
+    places: new Map<string, string>(),
+    strays: new Set<string>(),
+    recorder: recorder('test'),
+  };
+  const run = () => reconcile(resources.keyOf(idOf(resource, dependent)), deps, signal);
+
+  assert.notEqual((await run()).requeueAfterMs, undefined);
+  storage.delete(kinds.configMaps, 'default', 'owner', {});
+  assert.equal((await run()).requeueAfterMs, undefined);
+  assert.deepEqual(storage.list(kinds.configMaps, 'default'), []);
+});
