@@ -57,6 +57,12 @@ describe('conditions of a namespace that is being deleted', () => {
     });
   }
 
+  test('a new message keeps the transition time', () => {
+    const withPods = (count: number) => ({ ...nothing, remaining: new Map([['pods.', count]]) });
+    const later = conditionsAfter(conditionsAfter(fine, withPods(2), now), withPods(1), '2026-01-03T00:00:00Z');
+    assert.equal(later.find(({ type }) => type === 'NamespaceContentRemaining')?.lastTransitionTime, now);
+  });
+
   test('conditions of others stay', () => {
     const other = { type: 'Other', status: 'True', reason: 'R', message: 'm', lastTransitionTime: now };
     assert.deepEqual(conditionsAfter([other], nothing, now)[0], other);

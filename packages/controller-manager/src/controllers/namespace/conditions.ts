@@ -34,7 +34,7 @@ const fine = {
   },
 } as const;
 
-/** The conditions of a namespace that is being deleted, in Kubernetes' words. What has not changed keeps its `lastTransitionTime`. */
+/** The conditions of a namespace that is being deleted, in Kubernetes' words. `lastTransitionTime` moves only with the status. */
 export function conditionsAfter(
   before: readonly NamespaceCondition[],
   report: EmptyingReport,
@@ -47,7 +47,8 @@ export function conditionsAfter(
     const condition = { type, status: bad === undefined ? 'False' : 'True', ...(bad ?? good) };
     const old = before.find((one) => one.type === type);
     const same = old?.status === condition.status && old.reason === condition.reason && old.message === condition.message;
-    return same ? old : { ...condition, lastTransitionTime: now };
+    const since = old?.status === condition.status ? old.lastTransitionTime : undefined;
+    return same ? old : { ...condition, lastTransitionTime: since ?? now };
   });
   return [...others, ...ours];
 }

@@ -1,5 +1,6 @@
 import { type KubernetesObject, StatusError } from '@flotilla/api';
 import type { ApiClient, Discovery, ResourceClient, ServedResource } from '@flotilla/client';
+import { tryEach } from '../../shared/try-each.js';
 import type { EmptyingReport } from './conditions.js';
 
 type Tally = Map<string, number>;
@@ -47,23 +48,41 @@ async function emptyOf(
   try {
     const before = await client.list({ namespace, limit: 1, signal });
     if (before.items.length === 0) return [];
-    if (verbs.includes('deletecollection')) {
-      await client.deleteCollection({ namespace, propagationPolicy: 'Background', signal });
-    } else await deleteEach(client, namespace, signal);
+    const isDeleted = verbs.includes('deletecollection') && (await deleteCollection(client, namespace, signal));
+    if (!isDeleted) await deleteEach(client, namespace, signal);
     return (await client.list({ namespace, signal })).items;
   } catch (error) {
-    // Its definition has gone meanwhile, and all its objects with it.
-    if (error instanceof StatusError && error.code === 404) return [];
+    // Its definition has gone meanwhile, and all its objects with it; or it cannot be listed after all.
+    if (isUnserved(error)) return [];
+    throw error;
+  }
+}
+
+/** @returns false if the server does not support it, although discovery says so */
+async function deleteCollection(
+  client: ResourceClient<KubernetesObject>,
+  namespace: string,
+  signal: AbortSignal,
+): Promise<boolean> {
+  try {
+    await client.deleteCollection({ namespace, propagationPolicy: 'Background', signal });
+    return true;
+  } catch (error) {
+    if (isUnserved(error)) return false;
     throw error;
   }
 }
 
 async function deleteEach(client: ResourceClient<KubernetesObject>, namespace: string, signal: AbortSignal): Promise<void> {
-  for (const { metadata } of (await client.list({ namespace, signal })).items) {
+  await tryEach((await client.list({ namespace, signal })).items, signal, async ({ metadata }) => {
     try {
       await client.delete(metadata.name, { namespace, propagationPolicy: 'Background', signal });
     } catch (error) {
-      if (!(error instanceof StatusError && error.code === 404)) throw error;
+      if (!isUnserved(error)) throw error;
     }
-  }
+  });
+}
+
+function isUnserved(error: unknown): boolean {
+  return error instanceof StatusError && (error.code === 404 || error.code === 405);
 }

@@ -3,7 +3,7 @@ import { only } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { reconcile } from './reconcile.js';
 
-const workers = 2;
+const workers = 10;
 
 /** Deletes the contents of a terminating namespace, then finalizes it. */
 export const namespaceController: Controller = {
@@ -12,7 +12,9 @@ export const namespaceController: Controller = {
   start({ client, informers, served, newController }) {
     const namespaces = informers.informer(resourceTypes.namespaces);
     const terminating = (key = '') => (namespaces.get(key)?.metadata.deletionTimestamp === undefined ? [] : [key]);
-    const deps = { client, namespaces, served };
+    const terminatingSince = new Map<string, number>();
+    namespaces.addHandler({ deleted: ({ metadata }) => void terminatingSince.delete(metadata.uid) });
+    const deps = { client, namespaces, served, terminatingSince };
     // Pods terminate gracefully; all other objects are deleted immediately.
     return newController('namespace-controller', { workers })
       .watches(namespaces, ({ metadata }) => terminating(metadata.name))

@@ -10,28 +10,45 @@ export interface NamespaceDeps {
   readonly client: ApiClient;
   readonly namespaces: ObjectReader<Namespace>;
   readonly served: ServedResources;
+  /** When each terminating namespace was first reconciled, by UID, in monotonic time. */
+  readonly terminatingSince: Map<string, number>;
 }
 
 /** For what does not tell when it is gone, such as objects that wait for somebody's finalizer. */
 const lookAgainMs = 5_000;
+/**
+ * Objects can still appear after a namespace is deleted: a create may be in flight, or another API server's cache
+ * may lag. Only a pass that starts this much later proves that the namespace is empty.
+ */
+const settleMs = 5_000;
 
 /**
  * Empties a namespace that is being deleted, and lets it go when nothing is left.
  * @throws the first thing that could not be deleted or discovered: to be tried again
  */
 export async function reconcile(key: string, deps: NamespaceDeps, signal: AbortSignal): Promise<ReconcileResult> {
-  const namespace = deps.namespaces.get(key);
-  if (namespace?.metadata.deletionTimestamp === undefined) return done;
-  if (namespace.spec?.finalizers?.includes('kubernetes') !== true) return done;
+  const cached = deps.namespaces.get(key);
+  if (cached === undefined || !needsEmptying(cached)) return done;
+  const nowMs = deps.client.clock.monotonicMs();
+  const sinceMs = deps.terminatingSince.get(cached.metadata.uid) ?? nowMs;
+  deps.terminatingSince.set(cached.metadata.uid, sinceMs);
   // What was defined a moment ago may be in there already.
   const discovery = await deps.served.refresh(signal);
+  // Contents are deleted by namespace name, and the cache may show a namespace that has since been recreated.
+  const namespace = await unlessGone(deps.client.resource(resourceTypes.namespaces).get(key, { signal }));
+  if (namespace?.metadata.uid !== cached.metadata.uid || !needsEmptying(namespace)) return done;
   const report = await empty(deps.client, key, discovery, signal);
   const told = await tell(namespace, report, deps, signal);
   const [failure] = [...report.failures, ...report.undiscovered.values()];
   if (failure !== undefined) throw failure;
   if (report.remaining.size > 0) return { requeueAfterMs: lookAgainMs };
-  if (told !== undefined) await finalize(told, deps, signal);
+  if (nowMs < sinceMs + settleMs) return { requeueAfterMs: sinceMs + settleMs - deps.client.clock.monotonicMs() };
+  if (told?.spec?.finalizers?.includes('kubernetes') === true) await finalize(told, deps, signal);
   return done;
+}
+
+function needsEmptying({ metadata, spec }: Namespace): boolean {
+  return metadata.deletionTimestamp !== undefined && (spec?.finalizers ?? []).length > 0;
 }
 
 /** @returns the namespace as it is now; undefined: gone */

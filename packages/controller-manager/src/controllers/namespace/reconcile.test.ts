@@ -1,0 +1,68 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { kinds, type Namespace, type Persisted } from '@flotilla/api';
+import type { ObjectReader } from '@flotilla/client';
+import { FakeCluster } from '@flotilla/client/testing';
+import { testContext } from '../../testing/context.js';
+import { reconcile } from './reconcile.js';
+
+const name = 'team';
+const settledMs = Number.NEGATIVE_INFINITY;
+
+/** A terminating namespace with one ConfigMap, and a cache that never changes. */
+async function start(t: TestContext) {
+  const cluster = await FakeCluster.start();
+  t.after(() => cluster.stop());
+  const { storage } = cluster;
+  const client = cluster.client();
+  storage.create(kinds.namespaces, '', { metadata: { name, finalizers: ['example.com/hold'] } });
+  const cached = storage.delete(kinds.namespaces, '', name, {}) as Persisted<Namespace>;
+  const addConfigMap = () => storage.create(kinds.configMaps, name, { metadata: { generateName: 'map-' } });
+  addConfigMap();
+  const namespaces: Pick<ObjectReader<Namespace>, 'get'> = { get: () => cached };
+  const terminatingSince = new Map<string, number>();
+  const deps = {
+    client,
+    namespaces: namespaces as ObjectReader<Namespace>,
+    served: testContext(client).served,
+    terminatingSince,
+  };
+  return {
+    cluster,
+    addConfigMap,
+    run: () => reconcile(name, deps, new AbortController().signal),
+    settle: () => terminatingSince.set(cached.metadata.uid, settledMs),
+    configMaps: () => storage.list(kinds.configMaps, name).length,
+    isFinalized: () => cluster.requests.some((line) => line.endsWith('/finalize')),
+  };
+}
+
+test('a namespace is emptied at once, but finalized only after late objects are deleted too', async (t) => {
+  const { run, settle, addConfigMap, configMaps, isFinalized } = await start(t);
+  assert.notEqual((await run()).requeueAfterMs, undefined);
+  assert.equal(configMaps(), 0);
+  assert.equal(isFinalized(), false);
+  addConfigMap();
+  settle();
+  await run();
+  assert.equal(configMaps(), 0);
+  assert.equal(isFinalized(), true);
+});
+
+test('a stale cache does not get the contents of a recreated namespace deleted', async (t) => {
+  const { cluster, run, configMaps } = await start(t);
+  const old = cluster.storage.get(kinds.namespaces, '', name);
+  cluster.storage.update(kinds.namespaces, '', name, { ...old, metadata: { ...old.metadata, finalizers: [] } }, false);
+  cluster.storage.create(kinds.namespaces, '', { metadata: { name } });
+  await run();
+  assert.equal(configMaps(), 1);
+});
+
+for (const code of [404, 405]) {
+  test(`objects are deleted one by one if deleting the collection returns ${code}`, async (t) => {
+    const { cluster, run, configMaps } = await start(t);
+    cluster.fault = (line) => (/^DELETE .*\/configmaps(\?|$)/.test(line) ? { code, reason: 'Unsupported' } : undefined);
+    await run();
+    assert.equal(configMaps(), 0);
+  });
+}
