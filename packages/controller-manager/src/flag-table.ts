@@ -34,10 +34,6 @@ export const flagTable: FlagTable = [
      endpointslice-updates-batch-period mirroring-endpointslice-updates-batch-period`,
   ),
   ignoredFlags('the size of EndpointSlices is fixed', 'max-endpoints-per-slice=100 mirroring-max-endpoints-per-subset=1000'),
-  ignoredFlags(
-    'the rate and thresholds for evicting pods from unhealthy nodes are fixed',
-    'large-cluster-size-threshold node-eviction-rate secondary-node-eviction-rate unhealthy-zone-threshold node-startup-grace-period',
-  ),
   ignoredFlags('unused legacy tokens are not deleted', 'legacy-service-account-token-clean-up-period'),
   ignoredFlags(
     'there are no in-tree provisioners, recyclers or FlexVolume drivers',

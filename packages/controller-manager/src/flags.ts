@@ -12,12 +12,13 @@ import {
   listFlag,
 } from '@flotilla/process';
 import { HostSet } from './controllers/certificates/host-set.js';
+import { addNodeEvictionFlags, type NodeEvictionFlags, nodeEvictionOf } from './node-eviction-flags.js';
 import type { ManagerSettings } from './settings.js';
 
 type Command = Parameters<typeof booleanFlag>[0];
 
 /** The flags as they are parsed; durations are milliseconds. */
-export interface Flags extends ElectedDaemonFlags {
+export interface Flags extends ElectedDaemonFlags, NodeEvictionFlags {
   readonly useServiceAccountCredentials: boolean;
   readonly nodeCidrMaskSizeIpv4?: number;
   readonly controllers: readonly string[];
@@ -28,6 +29,7 @@ export interface Flags extends ElectedDaemonFlags {
   readonly allocateNodeCidrs: boolean;
   readonly nodeMonitorPeriod: number;
   readonly nodeMonitorGracePeriod: number;
+  readonly nodeStartupGracePeriod: number;
   readonly terminatedPodGcThreshold: number;
   readonly rootCaFile?: string;
   readonly clusterSigningCertFile?: string;
@@ -69,8 +71,10 @@ export function addFlags(command: Command, lease: string): void {
   booleanFlag(command, 'allocate-node-cidrs', 'allocate a pod CIDR from --cluster-cidr to each node', false);
   durationFlag(command, 'cluster-signing-duration', 'maximum validity of signed certificates', '8760h');
   listFlag(command, 'reserved-serving-hosts', 'hosts that no kubelet is certified for: NAME, *.DOMAIN, IP, FIRST-LAST or CIDR');
-  durationFlag(command, 'node-monitor-period', 'how often a node without heartbeats is checked', '5s');
+  durationFlag(command, 'node-monitor-period', 'how often a node that is not Ready is checked', '5s');
   durationFlag(command, 'node-monitor-grace-period', 'time without heartbeats after which a node is marked Unknown', '40s');
+  durationFlag(command, 'node-startup-grace-period', 'the grace period of a node that has not posted its status yet', '1m0s');
+  addNodeEvictionFlags(command);
   const autoscaler = 'horizontal-pod-autoscaler';
   durationFlag(command, `${autoscaler}-sync-period`, 'how often autoscalers read their metrics', '15s');
   durationFlag(command, `${autoscaler}-downscale-stabilization`, 'default stabilization window for scaling down', '5m0s');
@@ -117,6 +121,8 @@ export function settingsOf(
     allocateNodeCidrs: flags.allocateNodeCidrs,
     nodeMonitorPeriodMs: flags.nodeMonitorPeriod,
     nodeMonitorGracePeriodMs: flags.nodeMonitorGracePeriod,
+    nodeStartupGracePeriodMs: flags.nodeStartupGracePeriod,
+    nodeEviction: nodeEvictionOf(flags),
     terminatedPodsMax: flags.terminatedPodGcThreshold,
     rootCa,
     serviceAccountKey,

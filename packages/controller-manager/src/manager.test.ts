@@ -16,6 +16,7 @@ const settings: ManagerSettings = {
   allocateNodeCidrs: true,
   nodeMonitorPeriodMs: 50,
   nodeMonitorGracePeriodMs: 1_500,
+  nodeEviction: { rate: 10, secondaryRate: 1, largeZoneSize: 50, unhealthyShare: 0.55 },
   terminatedPodsMax: 100,
   rootCa: 'PEM',
   signing: undefined,

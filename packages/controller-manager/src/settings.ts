@@ -1,4 +1,5 @@
 import type { AutoscalingSettings } from './controllers/horizontal-pod-autoscaler/settings.js';
+import type { NodeEvictionSettings } from './controllers/node-lifecycle/settings.js';
 
 /** With what certificate requests are signed. */
 export interface SigningSettings {
@@ -17,6 +18,10 @@ export interface ManagerSettings {
   readonly disabledControllers?: ReadonlySet<string>;
   readonly nodeMonitorPeriodMs: number;
   readonly nodeMonitorGracePeriodMs: number;
+  /** Undefined: as in Kubernetes. */
+  readonly nodeStartupGracePeriodMs?: number;
+  /** Undefined: as in Kubernetes. */
+  readonly nodeEviction?: NodeEvictionSettings;
   readonly terminatedPodsMax: number;
   /** PEM text that `kube-root-ca.crt` shows in every namespace. */
   readonly rootCa: string | undefined;

@@ -1,9 +1,12 @@
-import { type Lease, type Node, type Persisted, resourceTypes } from '@flotilla/api';
+import { equalJson, type Lease, type Node, type Persisted, resourceTypes } from '@flotilla/api';
 import { byNodeName, keyOf, nodeNameIndex } from '@flotilla/client';
 import { only } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
+import { nodeIsReady } from '../../shared/node-is-ready.js';
+import { EvictionLimiter } from './eviction-limiter.js';
 import { Heartbeats } from './heartbeats.js';
 import { isUnknown, nodeLeaseNamespace, reconcile } from './reconcile.js';
+import { defaultNodeEviction, defaultStartupGraceMs } from './settings.js';
 
 const workers = 4;
 
@@ -17,6 +20,7 @@ export const nodeLifecycleController: Controller = {
     const leases = informers.informer(resourceTypes.leases, { namespace: nodeLeaseNamespace });
     const pods = informers.informer(resourceTypes.pods);
     pods.addIndex(nodeNameIndex, byNodeName);
+    const limiter = new EvictionLimiter(() => nodes.list(), settings.nodeEviction ?? defaultNodeEviction, clock, log);
 
     // A heartbeat enqueues only an Unknown node. Other nodes are requeued when their grace period expires.
     const recordHeartbeat = (lease: Persisted<Lease>) => {
@@ -31,11 +35,17 @@ export const nodeLifecycleController: Controller = {
       added(node) {
         record(node, 'RegisteredNode', `Registered Node ${node.metadata.name} in Controller`);
         heartbeats.seeNode(node);
+        limiter.invalidate();
       },
-      updated: (_before, node) => heartbeats.seeNode(node),
+      updated(before, node) {
+        heartbeats.seeNode(node);
+        const sameLabels = equalJson(before.metadata.labels, node.metadata.labels);
+        if (!sameLabels || nodeIsReady(before) !== nodeIsReady(node)) limiter.invalidate();
+      },
       deleted(node) {
         record(node, 'RemovingNode', `Removing Node ${node.metadata.name} from Controller`);
         heartbeats.forget(node.metadata.name);
+        limiter.invalidate();
       },
     });
 
@@ -46,13 +56,17 @@ export const nodeLifecycleController: Controller = {
       podClient: client.resource(resourceTypes.pods),
       leaseClient: client.resource(resourceTypes.leases),
       heartbeats,
+      limiter,
       graceMs: settings.nodeMonitorGracePeriodMs,
+      startupGraceMs: settings.nodeStartupGracePeriodMs ?? defaultStartupGraceMs,
       periodMs: settings.nodeMonitorPeriodMs,
       recorder: events,
       clock,
       log,
     };
-    const run = newController('node-lifecycle-controller', { workers })
+    // A write that keeps failing must not delay the node's next heartbeat check.
+    const retry = { baseMs: 5, maxMs: settings.nodeMonitorPeriodMs };
+    const run = newController('node-lifecycle-controller', { workers, retry })
       .for(nodes, only('create', 'update'))
       .watches(leases, { create: recordHeartbeat, update: (_before, lease) => recordHeartbeat(lease) })
       .complete((key, signal) => reconcile(key, deps, signal));

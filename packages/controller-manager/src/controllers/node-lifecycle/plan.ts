@@ -8,6 +8,15 @@ export function readyStatusOf(node: Node): string {
   return conditionOf(node, 'Ready')?.status ?? 'Unknown';
 }
 
+export function hasPostedStatus(node: Node): boolean {
+  return conditionOf(node, 'Ready') !== undefined;
+}
+
+/** Whether the node has a NoExecute taint of this controller. */
+export function isEvicting(node: Node): boolean {
+  return taintsOf(node).some((taint) => taint.effect === 'NoExecute' && isOurs(taint));
+}
+
 function conditionOf(node: Node, type: string): NodeCondition | undefined {
   return node.status?.conditions?.find((condition) => condition.type === type);
 }
@@ -28,7 +37,7 @@ export function silentConditions(node: Node, nowMs: number): readonly NodeCondit
       status: 'Unknown',
       reason: old === undefined ? 'NodeStatusNeverUpdated' : 'NodeStatusUnknown',
       message: old === undefined ? 'Kubelet never posted node status.' : 'Kubelet stopped posting node status.',
-      lastHeartbeatTime: old?.lastHeartbeatTime ?? now,
+      lastHeartbeatTime: old?.lastHeartbeatTime ?? node.metadata.creationTimestamp ?? now,
       lastTransitionTime: now,
     };
   });
@@ -38,7 +47,7 @@ export function silentConditions(node: Node, nowMs: number): readonly NodeCondit
 
 /**
  * The taints that follow from what the node says of itself; all others are kept.
- * @param evict whether pods may be driven off: not when every node is silent, since then the fault is likely ours
+ * @param evict whether a node that is not Ready gets the NoExecute taint too
  * @returns undefined when the node has just these
  */
 export function planTaints(node: Node, evict: boolean, nowMs: number): readonly Taint[] | undefined {

@@ -2,9 +2,12 @@ import { hasReason, type Lease, type Node, type Persisted, type Pod, type PodCon
 import type { Clock, Logger } from '@flotilla/base';
 import { nodeNameIndex, type ObjectReader, type ResourceClient } from '@flotilla/client';
 import { done, type EventRecorder, podCondition, podIsReady, type ReconcileResult, timestamp } from '@flotilla/controller-kit';
+import { nodeIsReady } from '../../shared/node-is-ready.js';
 import { unlessGone } from '../../shared/not-found.js';
+import { tryEach } from '../../shared/try-each.js';
+import type { EvictionLimiter } from './eviction-limiter.js';
 import type { Heartbeats } from './heartbeats.js';
-import { planLabels, planTaints, readyStatusOf, silentConditions } from './plan.js';
+import { hasPostedStatus, isEvicting, planLabels, planTaints, readyStatusOf, silentConditions } from './plan.js';
 
 export interface NodeLifecycleDeps {
   readonly nodes: ObjectReader<Node>;
@@ -13,7 +16,10 @@ export interface NodeLifecycleDeps {
   readonly podClient: ResourceClient<Pod>;
   readonly leaseClient: ResourceClient<Lease>;
   readonly heartbeats: Heartbeats;
+  readonly limiter: EvictionLimiter;
   readonly graceMs: number;
+  /** Replaces `graceMs` until the node has a Ready condition. */
+  readonly startupGraceMs: number;
   readonly periodMs: number;
   readonly recorder: EventRecorder;
   readonly clock: Clock;
@@ -22,28 +28,35 @@ export interface NodeLifecycleDeps {
 
 export const nodeLeaseNamespace = 'kube-node-lease';
 
-/** Tells of a node whose kubelet went silent, keeps its taints in step with its conditions, and its pods out of Services. */
+/** Marks a node without heartbeats as Unknown and its pods as not ready, and derives its taints from its conditions. */
 export async function reconcile(name: string, deps: NodeLifecycleDeps, signal: AbortSignal): Promise<ReconcileResult> {
   const node = deps.nodes.get(name);
   if (node === undefined) return done;
-  const labels = planLabels(node);
-  if (labels !== undefined) {
-    await deps.nodeClient.patch(name, { metadata: { uid: node.metadata.uid, labels } }, { type: 'merge', signal });
-  }
   const silentMs = deps.heartbeats.silentMs(name);
-  if (silentMs < deps.graceMs) {
-    await writeTaints(node, deps, signal);
-    return { requeueAfterMs: deps.graceMs - silentMs };
-  }
-  const conditions = silentConditions(node, deps.clock.wallMs());
+  const graceLeftMs = (hasPostedStatus(node) ? deps.graceMs : deps.startupGraceMs) - silentMs;
+  const isSilent = graceLeftMs <= 0;
+  const conditions = isSilent ? silentConditions(node, deps.clock.wallMs()) : undefined;
   if (conditions !== undefined) {
     if (await livesAfterAll(node, deps, signal)) return { requeueAfterMs: deps.periodMs };
     await declareSilent(node, conditions, silentMs, deps, signal);
-    return done; // the change of the node's status brings us here again
+    return done; // the status update requeues the node
   }
-  await writeTaints(node, deps, signal);
-  await markPodsNotReady(name, deps, signal);
-  return { requeueAfterMs: deps.periodMs };
+  const evictInMs = msUntilEviction(node, deps.limiter);
+  const steps = [
+    () => writeTaints(node, evictInMs === 0, deps, signal),
+    ...(isSilent ? [() => markPodsNotReady(name, deps, signal)] : []),
+    () => writeLabels(node, deps, signal),
+  ];
+  await tryEach(steps, signal, (step) => step());
+  if (nodeIsReady(node)) return { requeueAfterMs: graceLeftMs };
+  // The taints of an unhealthy node also depend on the other nodes, whose changes do not enqueue it.
+  return { requeueAfterMs: Math.min(deps.periodMs, ...[graceLeftMs, evictInMs].filter((ms) => ms > 0)) };
+}
+
+/** @returns 0 if the node is to have a NoExecute taint now; Infinity if none is planned */
+function msUntilEviction(node: Persisted<Node>, limiter: EvictionLimiter): number {
+  if (limiter.isFullDisruption() || nodeIsReady(node) || !hasPostedStatus(node)) return Number.POSITIVE_INFINITY;
+  return isEvicting(node) ? 0 : limiter.acquire(node);
 }
 
 /** Our watches may have stalled rather than the kubelet: ask, before pods are driven off. */
@@ -71,21 +84,27 @@ async function declareSilent(
   deps.log.warn({ node: name, silentMs }, 'the node missed its heartbeats; marking it Unknown');
   const patch = { metadata: { uid, resourceVersion }, status: { conditions } };
   await deps.nodeClient.patchStatus(name, patch, { type: 'merge', signal });
-  deps.recorder.normal(node, 'NodeNotReady', `Node ${name} status is now: NodeNotReady`);
+  if (nodeIsReady(node)) deps.recorder.normal(node, 'NodeNotReady', `Node ${name} status is now: NodeNotReady`);
 }
 
-async function writeTaints(node: Persisted<Node>, deps: NodeLifecycleDeps, signal: AbortSignal): Promise<void> {
-  const anyAlive = deps.nodes.list().some((one) => deps.heartbeats.silentMs(one.metadata.name) < deps.graceMs);
-  const taints = planTaints(node, anyAlive, deps.clock.wallMs());
+async function writeLabels(node: Persisted<Node>, deps: NodeLifecycleDeps, signal: AbortSignal): Promise<void> {
+  const labels = planLabels(node);
+  if (labels === undefined) return;
+  const { name, uid } = node.metadata;
+  await deps.nodeClient.patch(name, { metadata: { uid, labels } }, { type: 'merge', signal });
+}
+
+async function writeTaints(node: Persisted<Node>, evict: boolean, deps: NodeLifecycleDeps, signal: AbortSignal): Promise<void> {
+  const taints = planTaints(node, evict, deps.clock.wallMs());
   if (taints === undefined) return;
   const { name, uid, resourceVersion } = node.metadata;
   await deps.nodeClient.patch(name, { metadata: { uid, resourceVersion }, spec: { taints } }, { type: 'merge', signal });
 }
 
-/** Nobody else can say it of them any more. */
+/** Takes the pods out of their Services, which their kubelet can no longer do. */
 async function markPodsNotReady(nodeName: string, deps: NodeLifecycleDeps, signal: AbortSignal): Promise<void> {
   const now = timestamp(deps.clock.wallMs());
-  for (const pod of deps.pods.byIndex(nodeNameIndex, nodeName).filter(podIsReady)) {
+  await tryEach(deps.pods.byIndex(nodeNameIndex, nodeName).filter(podIsReady), signal, async (pod) => {
     const old = podCondition(pod, 'Ready');
     const next: PodCondition = { ...old, type: 'Ready', status: 'False', lastTransitionTime: now };
     const conditions = (pod.status?.conditions ?? []).map((condition) => (condition === old ? next : condition));
@@ -93,7 +112,7 @@ async function markPodsNotReady(nodeName: string, deps: NodeLifecycleDeps, signa
     const patch = { metadata: { uid, resourceVersion }, status: { conditions } };
     const patched = await unlessGone(deps.podClient.patchStatus(name, patch, { namespace, type: 'merge', signal }));
     if (patched !== undefined) deps.recorder.warning(pod, 'NodeNotReady', 'Node is not ready');
-  }
+  });
 }
 
 export function isUnknown(node: Node): boolean {

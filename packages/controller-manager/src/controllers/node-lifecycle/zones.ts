@@ -1,0 +1,43 @@
+import type { Node } from '@flotilla/api';
+import { nodeIsReady } from '../../shared/node-is-ready.js';
+import type { NodeEvictionSettings } from './settings.js';
+
+export interface ZoneRates {
+  /** No node is Ready. The fault is probably not the nodes', and evicted pods could go nowhere. */
+  readonly isFullDisruption: boolean;
+  /** Nodes per second that may be tainted, by zone. Lacks zones whose nodes are all excluded. */
+  readonly rates: ReadonlyMap<string, number>;
+}
+
+const exclusionLabel = 'node.kubernetes.io/exclude-disruption';
+/** Fewer unhealthy nodes never make a partial disruption, whatever their share. */
+const disruptedNodesMin = 3;
+
+/** The node's region and zone. Nodes without these labels share one zone. */
+export function zoneOf({ metadata: { labels = {} } }: Node): string {
+  const label = (name: string) =>
+    labels[`failure-domain.beta.kubernetes.io/${name}`] ?? labels[`topology.kubernetes.io/${name}`] ?? '';
+  return `${label('region')}/${label('zone')}`;
+}
+
+export function zoneRates(nodes: readonly Node[], settings: NodeEvictionSettings): ZoneRates {
+  const counted = nodes.filter(({ metadata }) => metadata.labels?.[exclusionLabel] === undefined);
+  const zones = new Map<string, { size: number; unhealthy: number }>();
+  for (const node of counted) {
+    const zone = zones.get(zoneOf(node)) ?? { size: 0, unhealthy: 0 };
+    zone.size++;
+    if (!nodeIsReady(node)) zone.unhealthy++;
+    zones.set(zoneOf(node), zone);
+  }
+  return {
+    isFullDisruption: counted.length > 0 && !counted.some(nodeIsReady),
+    rates: new Map([...zones].map(([name, { size, unhealthy }]) => [name, rateOf(size, unhealthy, settings)])),
+  };
+}
+
+function rateOf(size: number, unhealthy: number, settings: NodeEvictionSettings): number {
+  // A zone that is lost entirely is evacuated to the other zones at the normal rate.
+  const isPartialDisruption = unhealthy < size && unhealthy >= disruptedNodesMin && unhealthy / size >= settings.unhealthyShare;
+  if (!isPartialDisruption) return settings.rate;
+  return size > settings.largeZoneSize ? settings.secondaryRate : 0;
+}

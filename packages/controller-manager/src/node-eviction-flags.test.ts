@@ -1,0 +1,29 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { daemonCommand } from '@flotilla/process';
+import { type Flags, settingsOf } from './flags.js';
+import { daemon } from './main.js';
+
+function settingsWith(...args: string[]) {
+  const command = daemonCommand(daemon);
+  command.parseOptions(args);
+  return settingsOf(command.opts<Flags>(), { rootCa: undefined, serviceAccountKey: undefined });
+}
+
+test('the node eviction flags reach the settings', () => {
+  const { nodeEviction, nodeStartupGracePeriodMs } = settingsWith(
+    '--node-eviction-rate=0',
+    '--secondary-node-eviction-rate=0.5',
+    '--large-cluster-size-threshold=7',
+    '--unhealthy-zone-threshold=0.3',
+    '--node-startup-grace-period=2m',
+  );
+  assert.deepEqual(nodeEviction, { rate: 0, secondaryRate: 0.5, largeZoneSize: 7, unhealthyShare: 0.3 });
+  assert.equal(nodeStartupGracePeriodMs, 120_000);
+});
+
+test('a rate that is not a number is rejected', () => {
+  for (const text of ['fast', ' ']) {
+    assert.throws(() => settingsWith(`--node-eviction-rate=${text}`), /--node-eviction-rate must be a number/);
+  }
+});
