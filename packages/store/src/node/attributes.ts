@@ -13,7 +13,10 @@ export interface Attributes {
   readonly clientUrls: readonly string[];
 }
 
-/** A member's name and client URLs, which it tells the others through the log when they do not know them. */
+/**
+ * Publishes this member's name and client URLs through the Raft log when the membership has
+ * different values.
+ */
 export class AttributePublisher {
   readonly #id: bigint;
   readonly #own: Attributes;
@@ -35,7 +38,7 @@ export class AttributePublisher {
     this.#log = log;
   }
 
-  /** To be called whenever there is a leader. */
+  /** Call whenever a leader becomes known. */
   publish(): void {
     const { name, clientUrls } = this.#own;
     const known = this.#storage.membership.get(this.#id);
@@ -49,9 +52,9 @@ export class AttributePublisher {
       });
   }
 
-  /** What some member published was committed. */
+  /** Applies a committed entry with any member's attributes. */
   apply(payload: Uint8Array): void {
-    const { id, name, clientUrls } = JSON.parse(Buffer.from(payload).toString()) as Published; // made by `publish`
+    const { id, name, clientUrls } = JSON.parse(Buffer.from(payload).toString()) as Published; // encoded by `publish`
     this.#storage.membership.published(parseId(id), name, clientUrls);
     this.#storage.membershipChanged = true;
   }

@@ -1,16 +1,16 @@
 import { crc32 } from 'node:zlib';
 import { Slabs } from '@flotilla/process';
 
-/** What lies in the database is not what was written there. */
+/** A value read from the database is corrupt. */
 export class DamagedValueError extends Error {
   override readonly name = 'DamagedValueError';
 }
 
 const checksumBytes = 4;
-/** Until they are written to the database, together with their neighbours. */
+/** Holds encoded values, which live only until their batch is written to the database. */
 const slabs = new Slabs();
 
-/** Every value lies in the database behind a checksum of it and its key. */
+/** Prefixes the value with a CRC-32 of its key and value. Every value is stored in this form. */
 export function protect(key: Uint8Array, value: Uint8Array): Uint8Array {
   const stored = slabs.take(checksumBytes + value.length);
   stored.set(value, checksumBytes);
@@ -19,7 +19,8 @@ export function protect(key: Uint8Array, value: Uint8Array): Uint8Array {
 }
 
 /**
- * @returns a view on what `protect` was given
+ * Verifies the checksum of a stored value.
+ * @returns a view of the value that was passed to `protect`
  * @throws DamagedValueError
  */
 export function verify(key: Uint8Array, stored: Uint8Array): Uint8Array {
@@ -28,7 +29,7 @@ export function verify(key: Uint8Array, stored: Uint8Array): Uint8Array {
   return value;
 }
 
-/** Without a view of its own: it is asked for every value that is read. */
+/** Reads the stored checksum without allocating a view, since this runs on every read. */
 function checksumOf(stored: Uint8Array): number {
   const low = ((stored[1] ?? 0) << 16) | ((stored[2] ?? 0) << 8) | (stored[3] ?? 0);
   return (((stored[0] ?? 0) << 24) | low) >>> 0;

@@ -1,27 +1,27 @@
 /**
- * The ordered key-value database under the applied state. Reads see every write that was begun before them. The real one
- * is `level`; the simulation's loses what was not synced.
+ * The ordered key-value database that stores the applied state. Reads see every write that started
+ * before them. Production uses `level`; the simulated database loses unsynced writes.
  */
 export interface Database {
-  /** False for the moments in which it is opened anew after a write failed. */
+  /** False while the database is being reopened after a failed write. */
   readonly available: boolean;
-  /** @throws StoreError `unavailable` while it is not */
+  /** @throws StoreError `unavailable` while `available` is false */
   getSync(key: Uint8Array): Uint8Array | undefined;
-  /** What lies in `range`, in key order, as of the call or of `snapshot`. */
+  /** Iterates over `range` in key order, as of the call or of `snapshot`. */
   pages(range: KeyRange, snapshot?: DatabaseSnapshot): AsyncIterable<Page>;
-  /** All of it or nothing, and on disk when this returns. After an error it may be tried again. */
+  /** Writes a batch atomically and durably. May be retried after an error. */
   write(changes: readonly Change[]): Promise<void>;
   clear(range: KeyRange): Promise<void>;
-  /** What the database holds now, to be read later; close it. */
+  /** Takes a point-in-time read snapshot. The caller must close it. */
   snapshot(): DatabaseSnapshot;
-  /** Gives the space of what was deleted back to the file system. After an error it may be tried again. */
+  /** Releases the space of deleted keys to the file system. May be retried after an error. */
   compact(): Promise<void>;
-  /** What it takes on disk, in bytes. */
+  /** Returns the size on disk. */
   sizeBytes(): Promise<number>;
   close(): Promise<void>;
 }
 
-/** Some entries in key order: what is read at once, as a promise for each would cost more than the entry itself. */
+/** A batch of entries in key order. A promise per entry would cost more than reading the entry. */
 export type Page = readonly (readonly [key: Uint8Array, value: Uint8Array])[];
 
 export type Change =

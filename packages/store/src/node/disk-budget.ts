@@ -9,25 +9,25 @@ import {
   unflushedBytesCeiling,
 } from '../limits.js';
 
-/** What a member may take of its disk beside its database. */
+/** Limits on a member's disk use, apart from its database. */
 export interface DiskBudget {
-  /** The log is compacted early when its files hold this much. */
+  /** The Raft log is compacted early when the WAL files exceed this size. */
   readonly logBytesMax: number;
-  /** A segment of the log. */
+  /** Size of a WAL segment. */
   readonly segmentBytes: number;
-  /** Applied, and not yet in the database: until it is, the log cannot let go of it. */
+  /** Limit on applied but unflushed data, whose log entries cannot be compacted yet. */
   readonly unflushedBytesMax: number;
-  /** Accepted by a leader, and not yet in the log. */
+  /** Limit on proposals that a leader has accepted but not yet committed. */
   readonly uncommittedBytesMax: number;
-  /** NOSPACE goes up when less than this is left. */
+  /** The NOSPACE alarm is raised when free space falls below this. */
   readonly freeBytesMin: number;
 }
 
 /**
- * Most of the disk, and most of what the quota says the operator expects, is for the database: a log as on a large disk would leave
- * a small one no room, and would not get smaller by what is done against NOSPACE.
- * @param diskBytes of the whole file system
- * @param quotaBytes `--quota-backend-bytes`; 0: none
+ * Scales the WAL limits to the disk and the quota, leaving most of both to the database. A WAL
+ * sized for a large disk would fill a small one, and the remedies for NOSPACE would not shrink it.
+ * @param diskBytes total size of the file system
+ * @param quotaBytes `--quota-backend-bytes`; 0 means no quota
  */
 export function diskBudget(diskBytes: number, quotaBytes: number): DiskBudget {
   const share = Math.min(diskBytes / 8, quotaBytes > 0 ? quotaBytes / 8 : Number.POSITIVE_INFINITY);
@@ -41,7 +41,7 @@ export function diskBudget(diskBytes: number, quotaBytes: number): DiskBudget {
   };
 }
 
-/** The size of the file system that `dir` lies on. */
+/** Returns the total size of the file system that contains `dir`. */
 export async function diskBytesOf(dir: string): Promise<number> {
   const { blocks, bsize } = await statfs(dir);
   return blocks * bsize;

@@ -4,8 +4,8 @@ const fileName = 'reserve';
 const chunkBytes = 1024 * 1024;
 
 /**
- * A file that only takes up space. When the disk is full it is given up: what must still be written, above all the word
- * that the disk is full, then fits.
+ * A ballast file that reserves disk space. It is deleted when the disk is full, so that essential
+ * writes, above all the NOSPACE alarm, still fit.
  */
 export class DiskReserve {
   readonly #files: Files;
@@ -19,7 +19,7 @@ export class DiskReserve {
     this.#held = held;
   }
 
-  /** Holds the reserve if there is room for it. */
+  /** Creates the reserve file if it is missing and there is room for it. */
   static async open(files: Files, bytes: number): Promise<DiskReserve> {
     const reserve = new DiskReserve(files, bytes, (await files.list()).includes(fileName));
     await reserve.restore();
@@ -30,7 +30,7 @@ export class DiskReserve {
     return this.#held;
   }
 
-  /** @returns false when there is nothing to give up any more */
+  /** @returns false if the reserve is not held */
   async release(): Promise<boolean> {
     if (!this.#held) return false;
     this.#held = false;
@@ -38,7 +38,10 @@ export class DiskReserve {
     return true;
   }
 
-  /** Takes the space back, once there is twice as much: others are writing too. Calls while one is under way share it. */
+  /**
+   * Recreates the reserve once twice its size is free, which leaves room for other writers.
+   * Concurrent calls share one attempt.
+   */
   async restore(): Promise<void> {
     if (this.#held) return;
     this.#restoring ??= this.#fill().finally(() => {

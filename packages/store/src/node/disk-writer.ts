@@ -7,40 +7,41 @@ export interface DiskWriterOptions {
   readonly reserve: DiskReserve;
   readonly clock: Clock;
   readonly log: Logger;
-  /** The disk is full: said once each time it fills up. */
+  /** Called once each time the disk fills up. */
   readonly onFull: () => void;
 }
 
 /**
- * What is written: to the log, to the state behind it, or for somebody who waits for an answer. A full disk is waited out, but for the
- * last, who is told. What room there is goes to the log first: that the disk is full has to stand in it before puts are refused.
+ * The kind of write: `log` (WAL), `state` (applied state) or `asked` (a client waits for it). On a
+ * full disk, `log` and `state` writes are retried, while `asked` writes fail. The WAL has first
+ * claim on the reserve, because puts are rejected only once the NOSPACE alarm is in the log.
  */
 export type WriteKind = 'log' | 'state' | 'asked';
 
-/** Does writes, waits out a full disk, and tells of a slow one. */
+/** Runs disk writes, retries them while the disk is full, and logs slow WAL writes. */
 export class DiskWriter {
   readonly #options: DiskWriterOptions;
   #full = false;
   #restoreAtMs = 0;
   #closed = false;
   readonly #wakeAll = new Set<() => void>();
-  /** Observes the seconds of each write of the log. */
+  /** Receives the duration of each WAL write. */
   onWrite: (seconds: number) => void = () => {};
-  /** Observes the seconds of each write of the state. */
+  /** Receives the duration of each state write. */
   onFlush: (seconds: number) => void = () => {};
 
   constructor(options: DiskWriterOptions) {
     this.#options = options;
   }
 
-  /** The last that was heard of the disk is that it takes nothing. */
+  /** True from a disk-full error until the reserve has been restored. */
   get full(): boolean {
     return this.#full;
   }
 
   /**
-   * Runs `write` until the disk has taken it: a full disk is tried again and again.
-   * @throws whatever else goes wrong; NOSPACE to who asked for it; a full disk's error once this is closed
+   * Runs `write`, retrying for as long as the disk is full.
+   * @throws NOSPACE for an `asked` write; the disk-full error after `close`; any other write error
    */
   async run(kind: WriteKind, write: () => Promise<void>): Promise<void> {
     for (let attempt = 1; ; attempt++) {
@@ -55,7 +56,7 @@ export class DiskWriter {
     }
   }
 
-  /** Waits for nothing any more. */
+  /** Stops retrying and wakes all writes that wait for disk space. */
   close(): void {
     this.#closed = true;
     for (const wake of this.#wakeAll) wake();
@@ -86,7 +87,10 @@ export class DiskWriter {
     }
   }
 
-  /** @returns whether there is some; what waits otherwise has waited */
+  /**
+   * @returns true if the reserve was released; otherwise false, after the retry delay unless the
+   *   write is `asked`
+   */
   async #makeRoom(kind: WriteKind, attempt: number): Promise<boolean> {
     const { reserve, log, onFull } = this.#options;
     if (!this.#full) {
@@ -113,7 +117,10 @@ export class DiskWriter {
     });
   }
 
-  /** A write came through. Whether there is room again, only taking the reserve back can tell; that is not for every write. */
+  /**
+   * Called after a successful write to a full disk. Only restoring the reserve proves that there is
+   * space again, and that is tried at most once per `diskFullRetryMs`.
+   */
   async #recovered(): Promise<void> {
     const { reserve, clock, log } = this.#options;
     if (clock.monotonicMs() < this.#restoreAtMs) return;

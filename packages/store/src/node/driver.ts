@@ -25,41 +25,48 @@ export interface DriverOptions<S extends StateMachine<unknown>> {
   readonly machine: S;
   readonly clock: Clock;
   readonly log: Logger;
-  /** Runs work when what has arrived by now is taken in: setImmediate in a process, where that is what all sockets had to say. */
+  /**
+   * Runs `work` after pending input is processed. Production uses setImmediate, which runs after
+   * all ready sockets have been read.
+   */
   readonly defer: (work: () => void) => void;
   readonly tickMs: number;
   readonly snapshotCount: number;
-  /** The log is compacted early when it takes this much of the disk. */
+  /** The Raft log is compacted early when the WAL exceeds this size. */
   readonly logBytesMax: number;
-  /** Nothing more is applied while this much waits to be written to the database. */
+  /** Applying pauses while this many bytes wait to be flushed to the database. */
   readonly unflushedBytesMax: number;
   readonly events: DriverEvents;
 }
 
-/** What the driver tells the rest of the node, always from within its loop. */
+/** Callbacks from the driver to the rest of the node, always called from the driver's loop. */
 interface DriverEvents {
   send(message: Message): void;
-  /** The state that the database holds now is to be sent. */
+  /** Requests that a snapshot of the current database contents be sent. */
   sendSnapshot(message: SnapshotMessage): void;
   /** A normal entry to apply. */
   apply(entry: Entry): void;
   confChanged(change: ConfChange): void;
-  /** Everything up to here has been applied. */
+  /** All entries up to `index` have been applied. */
   applied(index: number): void;
-  /** An entry of a later term than any before comes next. */
+  /** Called before the first entry of a higher term is applied. */
   termReached(term: number): void;
   readState(context: number, index: number): void;
   roleChanged(leader: NodeId, leading: boolean): void;
   snapshotInstalled(term: number): void;
   logWritten(): void;
-  /** The disk failed, or an invariant broke: the process must end. */
+  /** The disk failed or an invariant was violated; the process must exit. */
   fatal(error: unknown): void;
 }
 
 /**
- * Where Raft meets the disk and the network. Three things go on side by side, each one at a time: the loop itself, which
- * sends and applies and never waits; the log's synced writes, one batch of whatever gathered during the last; and the
- * flushes of the applied state. A disk that stalls stops the second and third alone: members stay in touch.
+ * Connects Raft to the disk and the network. Three activities run concurrently, each of them
+ * serially:
+ * - the Ready loop, which sends messages and applies entries and never blocks;
+ * - synced WAL writes, each batching the entries that arrived during the previous write;
+ * - flushes of the applied state.
+ *
+ * A stalled disk blocks only the last two, so members keep exchanging messages.
  */
 export class Driver<S extends StateMachine<unknown>> {
   readonly #options: DriverOptions<S>;
@@ -74,7 +81,7 @@ export class Driver<S extends StateMachine<unknown>> {
   #leader: NodeId = noNode;
   #leading = false;
   #snapshotRequests: SnapshotMessage[] = [];
-  /** The state that a snapshot message, stepped in, stands for. */
+  /** The received state that belongs to the snapshot message last stepped into Raft. */
   staged: StagedSnapshot | undefined;
 
   constructor(options: DriverOptions<S>) {
@@ -87,7 +94,10 @@ export class Driver<S extends StateMachine<unknown>> {
     this.wake();
   }
 
-  /** Something was given to Raft. Runs after whatever else arrives in this turn of the event loop. */
+  /**
+   * Schedules the Ready loop after Raft received input. It runs after all other input of this event
+   * loop turn.
+   */
   wake(): void {
     if (this.#scheduled || this.#closed) return;
     this.#scheduled = true;
@@ -97,7 +107,7 @@ export class Driver<S extends StateMachine<unknown>> {
     });
   }
 
-  /** Finishes the write under way, puts everything applied on disk, and stops. */
+  /** Waits for writes in progress, flushes the applied state and stops. */
   async close(): Promise<void> {
     this.#cancelTick?.();
     this.#cancelFlush?.();
@@ -107,7 +117,10 @@ export class Driver<S extends StateMachine<unknown>> {
     if (!failed) await this.#options.storage.flush();
   }
 
-  /** Gives back the space of everything in the log that the state on disk has too, and that no follower is waiting for. */
+  /**
+   * Frees the WAL space of entries that are flushed to the database and that no active follower
+   * still needs.
+   */
   async shrinkLog(): Promise<void> {
     const { raft, storage, disk } = this.#options;
     await disk.run('asked', () => storage.flush());
@@ -147,7 +160,7 @@ export class Driver<S extends StateMachine<unknown>> {
 
   get #mayApply(): boolean {
     const { storage, disk, unflushedBytesMax } = this.#options;
-    // A full disk lets nothing be flushed, and among what is to be applied is the word that it is full.
+    // Keep applying on a full disk: no flush can succeed, and the NOSPACE alarm must be applied.
     return (storage.state.unflushedBytes < unflushedBytesMax || disk.full) && storage.database.available;
   }
 
@@ -239,7 +252,7 @@ export class Driver<S extends StateMachine<unknown>> {
     this.#options.events.roleChanged(leader, leading);
   }
 
-  /** Flushes, compacts and starts snapshots, whatever is due, beside everything else. */
+  /** Starts any due flush, log compaction or snapshot send in the background. */
   #keepHouse(): void {
     const { storage, clock } = this.#options;
     if (this.#housekeeping !== undefined || this.#closed) return;
@@ -280,7 +293,7 @@ export class Driver<S extends StateMachine<unknown>> {
     this.#flushDue = false;
     if (flush || (compactTo ?? 0) > storage.flushed.index) await disk.run('state', () => storage.flush());
     if (this.#closed) return;
-    // At this very moment the database holds what `flushed` says.
+    // At this point the database contents match `storage.flushed` exactly.
     for (const message of this.#snapshotRequests.splice(0)) this.#options.events.sendSnapshot(message);
     if (compactTo !== undefined) this.#compact(compactTo);
     if (storage.fenced && !raft.fenced) {
@@ -289,7 +302,10 @@ export class Driver<S extends StateMachine<unknown>> {
     }
   }
 
-  /** @returns up to where the log may go; undefined while it is short enough, or a snapshot is about to move it on by itself */
+  /**
+   * @returns the index to compact the log to; undefined if the log is short enough or a pending
+   *   snapshot will replace it
+   */
   #compactionIndex(): number | undefined {
     const { raft, storage, snapshotCount, logBytesMax } = this.#options;
     if (raft.pendingSnapshot !== undefined) return undefined;
@@ -303,14 +319,17 @@ export class Driver<S extends StateMachine<unknown>> {
 
   #compact(index: number): void {
     const { raft, storage, log } = this.#options;
-    // A snapshot that came meanwhile moves the log on by itself.
+    // A snapshot that arrived in the meantime replaces the log anyway.
     if (raft.pendingSnapshot !== undefined || index > storage.flushed.index || index <= storage.logStart.index) return;
     storage.compact(raft.compact(index));
     log.info({ 'compact-index': index }, 'compacted Raft logs');
   }
 }
 
-/** Up to where all followers have the log that a leader hears from: whoever lacks more would need the whole state. */
+/**
+ * Returns the lowest match index of the recently active followers. Compacting beyond it would force
+ * a snapshot transfer.
+ */
 function reachedByFollowers({ progress }: RaftStatus): number {
   let index = Number.POSITIVE_INFINITY;
   for (const { match, recentActive } of progress.values()) if (recentActive) index = Math.min(index, match);

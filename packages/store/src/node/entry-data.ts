@@ -1,8 +1,8 @@
 import { logSlabs } from './log-slabs.js';
 
 /**
- * What a normal log entry carries: kind u8, the proposing member u64, its number for the proposal u64, the payload.
- * Member and number let the proposer find the client that waits.
+ * The data of a normal log entry: kind u8, proposer's member ID u64, proposal ID u64, payload. The
+ * two IDs let the proposer find the waiting client request.
  */
 export interface EntryData {
   readonly kind: (typeof kinds)[number];
@@ -13,7 +13,7 @@ export interface EntryData {
 
 const headerBytes = 17;
 
-/** By their number in the log. */
+/** The array index is the kind's number in the log. */
 const kinds = ['command', 'publish', 'relocate'] as const;
 
 export function encodeEntryData({ kind, proposer, id, payload }: EntryData): Uint8Array {

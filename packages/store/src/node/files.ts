@@ -1,27 +1,28 @@
 /**
- * The few things that a member asks of the folder that its log lies in. The real one is `node:fs`; the simulation's loses,
- * tears and damages what real disks do. Names are plain file names within the folder. Every call rejects with the
- * operating system's error, whose `code` says what is wrong (`ENOSPC`, `EIO`).
+ * The file system operations that a member needs for its WAL directory. Production uses `node:fs`;
+ * the simulation injects lost, torn and corrupt writes. Names are plain file names within the
+ * directory. Calls reject with the operating system's error, whose `code` gives the cause
+ * (`ENOSPC`, `EIO`).
  */
 export interface Files {
-  /** Names, in no order. */
+  /** Lists the file names, in no particular order. */
   list(): Promise<readonly string[]>;
   read(name: string): Promise<Uint8Array>;
-  /** A new, empty file; its name is durable after `syncFolder`. */
+  /** Creates an empty file. Its directory entry is durable after `syncFolder`. */
   create(name: string): Promise<AppendFile>;
-  /** An existing file, to go on at its end. */
+  /** Opens an existing file for appending. */
   open(name: string): Promise<AppendFile>;
   remove(name: string): Promise<void>;
-  /** What the disk has left for us. */
+  /** Returns the disk space available to this process. */
   freeBytes(): Promise<number>;
-  /** Makes created and removed names durable. */
+  /** Fsyncs the directory, which makes file creations and removals durable. */
   syncFolder(): Promise<void>;
 }
 
-/** A file that only grows, except that a torn end may be cut off. Calls must not overlap. */
+/** An append-only file, except that a torn tail may be truncated. Calls must not overlap. */
 export interface AppendFile {
   readonly size: number;
-  /** All of it or an error; after an error some of it may be there. Durable only after `sync`. */
+  /** Appends all bytes, or rejects and may leave a partial write. Durable only after `sync`. */
   append(bytes: Uint8Array): Promise<void>;
   truncate(size: number): Promise<void>;
   sync(): Promise<void>;

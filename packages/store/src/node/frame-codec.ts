@@ -10,8 +10,8 @@ interface Codec<Type extends Message['type']> {
 }
 
 /**
- * A message is type u8, from u64, to u64, term f64, then what the type has, big endian. It tells its own end: a WebSocket
- * frame holds as many as were sent at once.
+ * Encodes a Raft message, big endian: type u8, from u64, to u64, term f64, then the fields of the
+ * type. Messages are self-delimiting, so one WebSocket frame can carry a whole batch.
  */
 export function encodeMessage(message: Message): Buffer {
   const writer = new FrameWriter();
@@ -19,12 +19,12 @@ export function encodeMessage(message: Message): Buffer {
   writer.id(message.from);
   writer.id(message.to);
   writer.number(message.term);
-  const codec = codecs[message.type] as Codec<Message['type']>; // the table's type pairs them
+  const codec = codecs[message.type] as Codec<Message['type']>; // the type of `codecs` matches codec to message
   codec.write(writer, message);
   return writer.finish();
 }
 
-/** @throws RangeError on bytes that are not a run of what `encodeMessage` made */
+/** @throws RangeError if the bytes are not a sequence of messages from `encodeMessage` */
 export function decodeMessages(bytes: Buffer): Message[] {
   const reader = new FrameReader(bytes);
   const messages: Message[] = [];
@@ -37,7 +37,7 @@ function decodeMessage(reader: FrameReader): Message {
   if (type === undefined) throw new RangeError('frame: unknown message type');
   const [from, to, term] = [reader.id(), reader.id(), reader.number()];
   const body = codecs[type].read(reader);
-  return { type, from, to, term, ...body } as Message; // the table's type pairs type and body
+  return { type, from, to, term, ...body } as Message; // the type of `codecs` matches body to type
 }
 
 const none = { write() {}, read: () => ({}) };
@@ -153,7 +153,7 @@ const codecs: { readonly [Type in Message['type']]: Codec<Type> } = {
   },
 };
 
-const types = Object.keys(codecs) as Message['type'][]; // the table has every type and nothing else
+const types = Object.keys(codecs) as Message['type'][]; // `codecs` has exactly one key per message type
 
 function writeConf(writer: FrameWriter, conf: ConfState): void {
   for (const ids of [conf.voters, conf.votersOutgoing, conf.learners, conf.learnersNext]) {

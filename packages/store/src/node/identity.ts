@@ -9,9 +9,9 @@ export interface Identity {
   readonly name: string;
 }
 
-/** Who this member is and in which cluster, and the members to begin with when the data directory is empty. */
+/** The member's identity and the initial members, which apply if the data directory is empty. */
 export interface Bootstrap extends Identity {
-  /** Empty for a member that joins an existing cluster: the leader sends it everything. */
+  /** Empty for a member that joins an existing cluster: it gets the membership from the leader. */
   readonly initialMembers: readonly ClusterMember[];
 }
 

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 
-/** As etcd prints ids: hexadecimal without leading zeros. */
+/** Formats an ID as etcd does: hexadecimal without leading zeros. */
 export function formatId(id: bigint): string {
   return id.toString(16);
 }
@@ -9,7 +9,7 @@ export function parseId(text: string): bigint {
   return BigInt(`0x${text}`);
 }
 
-/** The same on every member that starts with the same `--initial-cluster` and token. */
+/** Derives a member ID. All members with the same `--initial-cluster` and token get the same ID. */
 export function memberId(peerUrls: readonly string[], clusterToken: string): bigint {
   return hash([...peerUrls].sort().join(''), clusterToken);
 }

@@ -19,8 +19,9 @@ export interface Joining {
 }
 
 /**
- * Asks a running cluster who this member is in it: it must have been added before (`etcdctl member add`).
- * @throws ConfigError when no member answers, or none knows this one
+ * Fetches the member list of a running cluster and finds this member's ID in it. The member must
+ * have been added first (`etcdctl member add`).
+ * @throws ConfigError if no member responds, or this member is not in the list
  */
 export async function askToJoin(request: JoinRequest, tls: ReloadingTls | undefined): Promise<Joining> {
   const failures: string[] = [];
@@ -49,5 +50,5 @@ function joiningOf(request: JoinRequest, cluster: DescribedCluster, url: string)
 }
 
 async function askMembers(url: string, tls: ReloadingTls | undefined): Promise<DescribedCluster> {
-  return (await getFromPeer(`${url}/members`, tls, dialTimeoutMs)) as DescribedCluster; // PeerListener's answer
+  return (await getFromPeer(`${url}/members`, tls, dialTimeoutMs)) as DescribedCluster; // PeerListener's response
 }

@@ -2,7 +2,7 @@
  * The one ordered key space of a member's database:
  *
  * ```
- * 0x00 name               facts about this member: identity, applied index, membership, vote, fence
+ * 0x00 name               this member's metadata: identity, applied index, membership, vote, fence
  * 0x01 number u64         a mark of each of the last writes; see MarkedDatabase
  * 0x02 generation u32 key the applied state; installing a snapshot moves to the next generation
  * ```
@@ -28,7 +28,7 @@ export const stateStart: Uint8Array = Buffer.of(statePrefix);
 export const stateEnd: Uint8Array = Buffer.of(statePrefix + 1);
 export const stateKeyOffset = 5;
 
-/** The key of the state as it lies in the database; without `key`, where the generation begins. */
+/** Returns the database key of a state key; without `key`, the start of the generation's range. */
 export function stateKey(generation: number, key: Uint8Array = new Uint8Array(0)): Uint8Array {
   const full = Buffer.allocUnsafe(stateKeyOffset + key.length);
   full.writeUInt8(statePrefix, 0);

@@ -2,13 +2,13 @@ import type { Cancel } from '@flotilla/base';
 import { type NodeId, noNode } from '@flotilla/raft';
 import type { Leadership } from '../member.js';
 
-/** Who leads, as this member last heard, and who wants to know. */
+/** Tracks the last known leader and notifies listeners of changes. */
 export class LeadershipWatch {
   readonly #self: NodeId;
   readonly #term: () => number;
   readonly #listeners = new Set<(leadership: Leadership) => void>();
   #leader: NodeId = noNode;
-  /** How often another leader was seen. */
+  /** Number of leader changes seen. */
   changes = 0;
 
   constructor(self: NodeId, term: () => number) {

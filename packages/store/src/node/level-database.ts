@@ -25,9 +25,9 @@ interface LevelIterator {
 }
 
 /**
- * Opens the database of a member under its data directory, making both where there are none. One that cannot be read is
- * put aside: the member then asks the others for its state.
- * @throws ConfigError when the folder cannot be written, or another process has it open
+ * Opens the member's database under its data directory, creating both if they are missing. A
+ * corrupt database is moved aside, and the member then recovers its state from its peers.
+ * @throws ConfigError if the directory is not writable, or another process has it open
  */
 export async function openDatabase(dataDir: string, log: Logger): Promise<Database> {
   const folder = join(dataDir, 'member', 'db');
@@ -56,7 +56,7 @@ export async function openDatabase(dataDir: string, log: Logger): Promise<Databa
   }
 }
 
-/** @throws what LevelDB says */
+/** @throws LevelDB's underlying error */
 async function openLevel(folder: string): Promise<Level<Bytes, Bytes>> {
   const level = new Level<Bytes, Bytes>(folder, { keyEncoding: 'view', valueEncoding: 'view' });
   await level.open().catch((error: unknown) => {
@@ -66,8 +66,8 @@ async function openLevel(folder: string): Promise<Level<Bytes, Bytes>> {
 }
 
 /**
- * Pages of what an iterator finds. The next is read, on another thread, while one is looked at.
- * @throws DamagedValueError where LevelDB finds a table that it cannot read
+ * Yields the iterator's entries in pages, prefetching the next page on another thread.
+ * @throws DamagedValueError if LevelDB finds a corrupt table
  */
 async function* readAhead(iterator: LevelIterator): AsyncGenerator<Page> {
   try {
@@ -76,7 +76,7 @@ async function* readAhead(iterator: LevelIterator): AsyncGenerator<Page> {
       const page = await next;
       if (page.length === 0) return;
       next = iterator.nextv(pageEntriesMax);
-      next.catch(() => {}); // told when it is awaited, if it is
+      next.catch(() => {}); // the error surfaces if and when the page is awaited
       yield page;
     }
   } catch (error) {
@@ -108,7 +108,7 @@ class LevelDatabase implements Database {
   }
 
   pages({ from, to }: KeyRange, snapshot?: DatabaseSnapshot): AsyncIterable<Page> {
-    // Whatever `snapshot` made, and nothing else, comes back here.
+    // Callers pass only objects that `snapshot()` returned.
     const view = snapshot === undefined ? {} : { snapshot: snapshot as LevelSnapshot };
     return readAhead(this.#level.iterator({ gte: from, lt: to, highWaterMarkBytes: pageBytes, ...view }));
   }
@@ -129,7 +129,10 @@ class LevelDatabase implements Database {
     }
   }
 
-  /** What LevelDB writes behind a write that failed may be unreadable later: it has to begin a new file. */
+  /**
+   * Reopens the database after a failed write. Records that LevelDB appends to its log after a
+   * failure may be unreadable later, so it must start a new log file.
+   */
   async #mend(): Promise<void> {
     if (!this.#broken) return;
     this.#reopening ??= this.#reopen().finally(() => {
@@ -138,7 +141,10 @@ class LevelDatabase implements Database {
     await this.#reopening;
   }
 
-  /** @throws Error `ENOSPC` where opening would find no room: closed, the database could not even be read */
+  /**
+   * @throws Error `ENOSPC` if there is too little space to reopen; the database then stays open, so
+   *   that it can still be read
+   */
   async #reopen(): Promise<void> {
     const { bavail, bsize } = await statfs(this.#folder);
     const level = this.#level as ClassicLevel;
@@ -172,7 +178,7 @@ class LevelDatabase implements Database {
   async sizeBytes(): Promise<number> {
     let bytes = 0;
     for (const name of await readdir(this.#folder)) {
-      // A table may be deleted between listing and looking.
+      // A table may be deleted between readdir and stat.
       bytes += await stat(join(this.#folder, name)).then(
         (found) => found.size,
         () => 0,

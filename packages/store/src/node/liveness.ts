@@ -2,7 +2,7 @@ import type { Cancel, Clock } from '@flotilla/base';
 import type { WebSocket } from 'ws';
 import { peerPingMs } from '../limits.js';
 
-/** Ends a connection whose other side stopped answering without closing it, so that it is dialled anew. */
+/** Pings the peer and terminates the connection if no pong arrives, so that it is redialed. */
 export function watchLiveness(socket: WebSocket, clock: Clock): void {
   let answered = true;
   let cancel: Cancel = () => {};

@@ -16,9 +16,9 @@ export interface LogEntriesOptions<S extends StateMachine<unknown>> {
   readonly proposals: Proposals<unknown>;
   readonly clock: Clock;
   readonly log: Logger;
-  /** Something was given to Raft. */
+  /** Wakes the driver after Raft received input. */
   readonly wake: () => void;
-  /** Members are to be found elsewhere now. */
+  /** Called when a member's peer URLs have changed. */
   readonly onRelocated: () => void;
 }
 
@@ -27,7 +27,9 @@ interface Relocation {
   readonly peerUrls: readonly string[];
 }
 
-/** What stands in the log beside changes of the membership: clients' commands, and what members say of where they are. */
+/**
+ * Proposes and applies normal log entries: client commands, member attributes and peer URL updates.
+ */
 export class LogEntries<S extends StateMachine<unknown>> {
   readonly #options: LogEntriesOptions<S>;
   readonly attributes: AttributePublisher;
@@ -41,7 +43,7 @@ export class LogEntries<S extends StateMachine<unknown>> {
   }
 
   command(payload: Uint8Array, signal?: AbortSignalLike): Promise<ReturnType<S['apply']>> {
-    return this.#propose('command', payload, signal) as Promise<ReturnType<S['apply']>>; // what `apply` answered to this very command
+    return this.#propose('command', payload, signal) as Promise<ReturnType<S['apply']>>; // the result of `apply` for this command
   }
 
   async relocate(id: bigint, peerUrls: readonly string[]): Promise<void> {
@@ -49,7 +51,7 @@ export class LogEntries<S extends StateMachine<unknown>> {
     await this.#propose('relocate', Buffer.from(JSON.stringify(relocation)));
   }
 
-  /** It was committed. */
+  /** Applies a committed entry. */
   apply({ index, data }: Entry): void {
     const { self, machine, proposals, clock } = this.#options;
     const { kind, proposer, id, payload } = decodeEntryData(data);
@@ -74,7 +76,7 @@ export class LogEntries<S extends StateMachine<unknown>> {
 
   #relocated(payload: Uint8Array): void {
     const { storage, onRelocated } = this.#options;
-    const { id, peerUrls } = JSON.parse(Buffer.from(payload).toString()) as Relocation; // made by `relocate`
+    const { id, peerUrls } = JSON.parse(Buffer.from(payload).toString()) as Relocation; // encoded by `relocate`
     storage.membership.relocated(parseId(id), peerUrls);
     storage.membershipChanged = true;
     onRelocated();

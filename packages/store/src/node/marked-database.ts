@@ -1,24 +1,25 @@
 import type { Change, Database, DatabaseSnapshot, KeyRange, Page } from './database.js';
 import { markKey } from './keys.js';
 
-/** Four times what LevelDB gathers in a log before it begins another. */
+/** Four times the size at which LevelDB starts a new log file. */
 const bytesMarked = 16_777_216;
 const noBytes = new Uint8Array(0);
 
 interface Mark {
   readonly number: number;
-  /** Of the write that it marks. */
+  /** Size of the marked write. */
   readonly bytes: number;
 }
 
 /**
- * Finds out whether writes are missing. LevelDB passes over what it cannot read of its own log when it opens, and says
- * nothing. Therefore writes go one after the other, and each leaves a mark with its number: a gap between the marks tells
- * that a write is missing. Marks go when so much has been written since that LevelDB's log has moved on.
+ * Detects lost writes. On open, LevelDB silently skips unreadable records of its own log. Writes
+ * are therefore serialized, and each stores a mark with its sequence number: a gap in the marks
+ * reveals a lost write. A mark is deleted once so much has been written after it that LevelDB has
+ * rotated its log.
  */
 export class MarkedDatabase implements Database {
   readonly #database: Database;
-  /** False: what the database holds is not what was written. */
+  /** False if a lost write was detected on open. */
   readonly intact: boolean;
   readonly #marks: Mark[];
   #markedBytes = 0;
@@ -28,7 +29,7 @@ export class MarkedDatabase implements Database {
   private constructor(database: Database, numbers: readonly number[]) {
     this.#database = database;
     this.intact = numbers.every((number, i) => i === 0 || number === (numbers[i - 1] ?? 0) + 1);
-    // Marks with a gap between them must not be found again: they go with the first write.
+    // After a gap, the first write deletes the old marks, so that the gap is not detected again.
     this.#marks = numbers.map((number) => ({ number, bytes: this.intact ? 0 : bytesMarked }));
     this.#markedBytes = this.#marks.reduce((sum, { bytes }) => sum + bytes, 0);
     this.#last = numbers.at(-1) ?? 0;
@@ -56,7 +57,7 @@ export class MarkedDatabase implements Database {
 
   write(changes: readonly Change[]): Promise<void> {
     const written = this.#writing.then(() => this.#write(changes));
-    this.#writing = written.catch(() => {}); // told to whoever asked for it
+    this.#writing = written.catch(() => {}); // the caller gets the error from `written`
     return written;
   }
 
@@ -73,7 +74,8 @@ export class MarkedDatabase implements Database {
     try {
       await this.write([]);
     } catch {
-      // LevelDB compacts nothing once it found no room to, and tells only whoever writes next; another write opens it anew.
+      // After running out of space, LevelDB stops compacting and reports the error only to the next
+      // write. The write after that reopens the database.
       await this.write([]);
       await this.#database.compact();
       await this.write([]);
@@ -102,7 +104,7 @@ export class MarkedDatabase implements Database {
     this.#markedBytes += bytes - old.reduce((sum, each) => sum + each.bytes, 0);
   }
 
-  /** The oldest marks, as many as can go once another `bytes` are written. */
+  /** Returns the oldest marks, which can be deleted once another `bytes` have been written. */
   #needless(bytes: number): readonly Mark[] {
     let left = this.#markedBytes + bytes;
     const kept = this.#marks.findIndex((mark) => {

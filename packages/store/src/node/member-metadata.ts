@@ -6,21 +6,27 @@ import { type FactName, factKey } from './keys.js';
 import { Membership } from './membership.js';
 import type { LogIdentity } from './wal/write-ahead-log.js';
 
-/** The place in the log up to which the state machine has everything. */
+/** The last log entry that the state machine has applied. */
 export interface Applied {
   readonly index: number;
   readonly term: number;
 }
 
-/** Whom this member voted for in its term. The log has it too; a damaged end of the log must not cost a vote. */
+/**
+ * This member's vote in its current term. Stored in the database as well as the WAL, so that a
+ * corrupt WAL tail cannot lose it.
+ */
 export interface Vote {
   readonly term: number;
   readonly vote: NodeId;
 }
 
-/** What the database says about the member itself. */
+/** The member's own metadata in the database. */
 export interface Facts {
-  /** Whose data this is: the log says so as well, unless its first record is damaged. Absent in directories of before it was written here. */
+  /**
+   * The owner of the data directory, in case the WAL's first record, which also names it, is
+   * corrupt. Absent in data directories written by older versions.
+   */
   readonly identity: LogIdentity | undefined;
   readonly applied: Applied;
   readonly generation: number;
@@ -41,7 +47,7 @@ export function readFacts(database: Database): Facts | undefined {
   const vote = read(database, 'vote');
   const fence = read(database, 'fence');
   return {
-    identity: identity === undefined ? undefined : (JSON.parse(identity.toString()) as LogIdentity), // as `identityChange` wrote it
+    identity: identity === undefined ? undefined : (JSON.parse(identity.toString()) as LogIdentity), // see `identityChange`
     applied: { index: applied.readDoubleBE(0), term: applied.readDoubleBE(8) },
     generation: applied.readUInt32BE(16),
     membership: Membership.decode(membership),

@@ -38,7 +38,10 @@ export interface MemberNodeOptions<S extends StateMachine<unknown>> {
   readonly reserve: DiskReserve;
   readonly machine: S;
   readonly newTransport: (events: TransportEvents) => Transport;
-  /** GETs a page of another member's peer listener. @throws Error when it does not answer */
+  /**
+   * GETs a path from another member's peer listener.
+   * @throws Error if the member does not respond
+   */
   readonly ask: AskMember;
   readonly heartbeatMs: number;
   readonly electionMs: number;
@@ -46,7 +49,7 @@ export interface MemberNodeOptions<S extends StateMachine<unknown>> {
   /** See `DriverOptions`. */
   readonly logBytesMax: number;
   readonly unflushedBytesMax: number;
-  /** Refuse changes of members that would put the quorum at risk. */
+  /** Rejects membership changes that would put the quorum at risk. */
   readonly strictReconfigCheck: boolean;
   readonly requestBytesMax: number;
   readonly clock: Clock;
@@ -54,11 +57,11 @@ export interface MemberNodeOptions<S extends StateMachine<unknown>> {
   /** See `DriverOptions`. */
   readonly defer: (work: () => void) => void;
   readonly log: Logger;
-  /** The disk failed, or an invariant broke: the process must end. */
+  /** The disk failed or an invariant was violated; the process must exit. */
   readonly onFatal: (error: unknown) => void;
 }
 
-/** One running member: Raft, its disk, its peers, and the requests of clients that wait for them. */
+/** A running member: its Raft node, storage, peer transport and pending client requests. */
 export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
   readonly id: bigint;
   readonly clusterId: bigint;
@@ -82,7 +85,7 @@ export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
   readonly counts = { heartbeatSendFailures: 0, promotions: 0 };
   /** Called each time the disk fills up. */
   onDiskFull: () => void = () => {};
-  /** Called after each write of the log. */
+  /** Called after each WAL write. */
   onLogWritten: () => void = () => {};
 
   constructor(options: MemberNodeOptions<S>) {
@@ -95,7 +98,7 @@ export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
     this.#raft = raft;
     this.#storage = storage;
     const timeoutMs = requestTimeoutMs + 2 * options.electionMs;
-    // A timeout is at most twice the election timeout; the votes take a moment as well.
+    // The randomized timeout is at most twice the election timeout, and voting takes time too.
     const leaderWaitMs = 2.5 * options.electionMs;
     const firstId = BigInt(randomInt(random, 0, 2 ** 30)) << 32n;
     this.proposals = new Proposals(clock, { pendingMax: pendingProposalsMax, timeoutMs, leaderWaitMs }, firstId);
@@ -125,8 +128,8 @@ export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
   }
 
   /**
-   * @param contacts for a member that has just joined, and does not know the others yet
-   * @throws ConfigError when a peer port cannot be bound
+   * @param contacts the peers to dial if this member has just joined and has no membership yet
+   * @throws ConfigError if a peer port cannot be bound
    */
   async start(contacts: readonly ClusterMember[]): Promise<void> {
     await this.transport.listen();
@@ -167,7 +170,10 @@ export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
     };
   }
 
-  /** Looks up how large the database is; reading its folder is not for every status request. */
+  /**
+   * Refreshes the cached database size. Scanning the directory is too costly for every status
+   * request.
+   */
   async measureDatabase(): Promise<void> {
     this.#databaseBytes = await this.#storage.database.sizeBytes();
   }
@@ -178,7 +184,7 @@ export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
     await this.measureDatabase();
   }
 
-  /** What was written to the log, in bytes. */
+  /** Bytes written to the WAL since it was opened. */
   get logBytesWritten(): number {
     return this.#storage.wal.writtenBytes;
   }
@@ -219,7 +225,10 @@ export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
     await this.changes.moveLeader(target, this.leadership, clock, 3 * electionMs);
   }
 
-  /** Before a planned stop: another member takes over at once, instead of after an election timeout. */
+  /**
+   * Transfers leadership before a graceful shutdown, so that the cluster need not wait for an
+   * election timeout.
+   */
   async handOver(): Promise<void> {
     const successor = this.changes.successor();
     if (successor === undefined) return;
@@ -304,7 +313,10 @@ export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
     this.#campaignIfPossible();
   }
 
-  /** At the start of a cluster there is nobody to be loyal to: no need to wait a whole election timeout. */
+  /**
+   * Campaigns early once a quorum is connected. A starting cluster has no leader to disrupt, so it
+   * need not wait a full election timeout.
+   */
   #campaignIfPossible(): void {
     const { voters } = this.#raft.status().conf;
     const connected = this.#connected();
@@ -327,7 +339,10 @@ export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
     return connected;
   }
 
-  /** Clients whose requests are under way get their answers first, and the others hear that the change is committed. */
+  /**
+   * Exits after a delay, so that in-flight requests get their responses and peers learn that the
+   * removal is committed.
+   */
   #removed(): void {
     const { clock, log, onFatal } = this.#options;
     this.#cancelEnd ??= clock.after(removedDelayMs, () => onFatal(new ConfigError(removedEndText)));
@@ -338,7 +353,7 @@ export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
     this.driver.staged = staged;
     const { term } = this.#raft;
     this.#tell(() => this.#raft.step({ type: 'snapshot', from, to: this.id, term, snapshot: staged.meta }));
-    // Raft may know better: the log caught up by itself.
+    // Raft may ignore the snapshot if the log has caught up in the meantime.
     if (this.#raft.pendingSnapshot !== staged.meta) this.driver.staged = undefined;
   }
 

@@ -8,33 +8,33 @@ import type { StagedSnapshot } from './snapshot-transfer.js';
 import { StateStorage } from './state-storage.js';
 import type { LogStart, WriteAheadLog } from './wal/write-ahead-log.js';
 
-/** The state in the database: as of which entry, with which members. */
+/** Describes the state in the database: its applied index, generation and membership. */
 export interface FlushedState extends Applied {
   readonly generation: number;
   readonly membership: Uint8Array;
 }
 
 /**
- * Everything a member has on disk: the log, one synced write a batch, and behind it the database with the applied
- * state, flushed now and then. What a crash takes from the state is applied again from the log.
+ * A member's persistent storage: the WAL, with one synced write per batch, and the database with
+ * the applied state, which is flushed periodically. State lost in a crash is replayed from the WAL.
  */
 export class MemberStorage {
   readonly identity: Identity;
   readonly database: Database;
   readonly state: StateStorage;
   readonly wal: WriteAheadLog;
-  /** As they were when the storage was opened. */
+  /** The metadata as of when the storage was opened. */
   readonly facts: Facts;
   membership: Membership;
   /** Members or their attributes changed since the last flush. */
   membershipChanged = false;
-  /** What the state machine has; the database may be behind. */
+  /** The state machine's applied index. The database may lag behind it. */
   applied: Applied;
   #flushed: FlushedState;
   #flushing: Promise<void> | undefined;
   #fence: Fence | undefined;
 
-  /** @param facts what the database says */
+  /** @param facts the metadata read from the database */
   constructor(identity: Identity, database: Database, log: WriteAheadLog, facts: Facts) {
     this.identity = identity;
     this.database = database;
@@ -51,12 +51,12 @@ export class MemberStorage {
     return this.wal.start;
   }
 
-  /** What the database holds. */
+  /** The state as of the last flush. */
   get flushed(): FlushedState {
     return this.#flushed;
   }
 
-  /** True while a crash would make the state machine apply something again from the log. */
+  /** True if there are unflushed changes, which a crash would cause to be replayed from the WAL. */
   get dirty(): boolean {
     return this.applied.index > this.#flushed.index || this.membershipChanged;
   }
@@ -66,12 +66,16 @@ export class MemberStorage {
    * @throws the operating system's error; after `ENOSPC` it may be tried again
    */
   async persist({ entries, hardState, voted }: Write): Promise<void> {
-    // First the vote: were it last, and the log's record of it damaged later, nothing would tell that it was given.
+    // Store the vote in the database first. Otherwise a crash followed by corruption of the WAL
+    // record would leave no trace of the vote.
     if (voted) await this.database.write([voteChange(hardState)]);
     await this.wal.append({ hardState, entries });
   }
 
-  /** Brings the database up to what is applied. Calls while one is under way wait for another one after it. */
+  /**
+   * Flushes the applied state to the database. A call during a flush waits for it and then flushes
+   * again.
+   */
   async flush(): Promise<void> {
     while (this.#flushing !== undefined) await this.#flushing;
     if (!this.dirty && this.state.unflushedBytes === 0) return;
@@ -81,18 +85,18 @@ export class MemberStorage {
     await this.#flushing;
   }
 
-  /** The log now begins behind `start`; the database has its entries up to there. */
+  /** Discards log entries up to `start`, which must already be flushed to the database. */
   compact(start: LogStart): void {
     this.wal.compact(start);
   }
 
   /**
-   * The staged state takes the place of the applied one, and the log begins behind it.
-   * @param reload called at the very moment when reads see the new state
+   * Replaces the applied state with the staged snapshot and resets the log to start after it.
+   * @param reload called synchronously when reads switch to the new state
    */
   async install(write: Write, staged: StagedSnapshot, reload: () => Promise<void>): Promise<void> {
     while (this.#flushing !== undefined) await this.#flushing;
-    // No flush may come between: it would tell half of it.
+    // Block flushes, which would persist a half-installed snapshot.
     this.#flushing = this.#install(write, staged, reload).finally(() => {
       this.#flushing = undefined;
     });
@@ -114,12 +118,12 @@ export class MemberStorage {
     await dropOtherGenerations(this.database, generation);
   }
 
-  /** Whether the disk says that it lost entries. */
+  /** True while a fence on disk records that log entries were lost. */
   get fenced(): boolean {
     return this.#fence !== undefined;
   }
 
-  /** The log has back what it lost. */
+  /** Removes the fence once the lost log entries have been recovered. */
   async liftFence(): Promise<void> {
     if (this.#fence === undefined) return;
     this.#fence = undefined;
@@ -150,7 +154,7 @@ export class MemberStorage {
   }
 }
 
-/** States of snapshots that were never completed, or that were replaced. */
+/** Deletes the state of incomplete or superseded snapshots. */
 export async function dropOtherGenerations(database: Database, generation: number): Promise<void> {
   await database.clear({ from: stateStart, to: stateKey(generation) });
   await database.clear({ from: stateKey(generation + 1), to: stateEnd });

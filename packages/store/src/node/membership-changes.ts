@@ -12,19 +12,22 @@ export type AskMember = (member: ClusterMember, path: string) => Promise<unknown
 
 interface ChangeContext {
   readonly peerUrls?: readonly string[];
-  /** The proposal that waits for it. */
+  /** ID of the proposal that waits for this change. */
   readonly proposal: string;
 }
 
-/** A page of the peer listener, where a leader tells whether the learner `id` has come far enough to be promoted. */
+/**
+ * Peer endpoint where the leader reports whether the learner `id` has caught up enough to be
+ * promoted.
+ */
 export const inSyncPath = '/members/in-sync';
 
-/** A member that does not lead answers nothing. */
+/** Empty if the responding member is not the leader. */
 interface InSyncAnswer {
   readonly inSync?: boolean;
 }
 
-/** Adding, promoting and removing members, and moving the leadership. Errors are etcd's. */
+/** Adds, promotes and removes members, and transfers leadership. Errors match etcd's. */
 export class MembershipChanges {
   readonly #raft: RaftNode;
   readonly #storage: MemberStorage;
@@ -32,7 +35,7 @@ export class MembershipChanges {
   readonly #wake: () => void;
   readonly #ask: AskMember;
 
-  /** @param ask GETs a page of another member's peer listener */
+  /** @param ask GETs a path from another member's peer listener */
   constructor(raft: RaftNode, storage: MemberStorage, proposals: Proposals<unknown>, wake: () => void, ask: AskMember) {
     this.#raft = raft;
     this.#storage = storage;
@@ -62,7 +65,10 @@ export class MembershipChanges {
     await this.#propose({ type: 'add-voter', node: id }, {});
   }
 
-  /** The voter to hand the leadership to: the one that has most of the log; undefined when this is not the leader, or alone. */
+  /**
+   * Picks the leadership transferee: the active voter with the highest match index. Returns
+   * undefined if this member is not the leader or there is no other active voter.
+   */
   successor(): bigint | undefined {
     const { id, role, progress, conf } = this.#raft.status();
     if (role !== 'leader') return undefined;
@@ -70,7 +76,9 @@ export class MembershipChanges {
     return others.sort((a, b) => (progress.get(b)?.match ?? 0) - (progress.get(a)?.match ?? 0))[0];
   }
 
-  /** @throws StoreError when this member does not lead, or the target does not take over in time */
+  /**
+   * @throws StoreError if this member is not the leader, or the target does not take over in time
+   */
   async moveLeader(target: bigint, leadership: LeadershipWatch, clock: Clock, timeoutMs: number): Promise<void> {
     const { role, conf } = this.#raft.status();
     if (role !== 'leader') throw new StoreError('failed-precondition', 'etcdserver: not leader');
@@ -91,37 +99,40 @@ export class MembershipChanges {
     });
   }
 
-  /** Answers `GET /members/in-sync?id=…`. */
+  /** Handles `GET /members/in-sync?id=…`. */
   async answerInSync(query: URLSearchParams): Promise<InSyncAnswer> {
     const { role } = this.#raft.status();
     return role === 'leader' ? { inSync: !this.#lagsBehind(parseId(query.get('id') ?? '')) } : {};
   }
 
-  /** When there is no answer, the proposal goes its way: the leader does not pass it on if it may not be. */
+  /**
+   * Whether the leader reports that the learner is not in sync. Without a response the promotion is
+   * proposed anyway, since the leader checks again in `passesOn`.
+   */
   async #leaderRefuses({ members }: ClusterView, learner: bigint): Promise<boolean> {
     const { id, leader: leaderId } = this.#raft.status();
     const leader = members.find((member) => member.id === leaderId);
     if (leader === undefined || leader.id === id) return false;
     const asked = this.#ask(leader, `${inSyncPath}?id=${formatId(learner)}`).catch(() => ({}));
-    return ((await asked) as InSyncAnswer).inSync === false; // `answerInSync` made it
+    return ((await asked) as InSyncAnswer).inSync === false; // see `answerInSync`
   }
 
   /**
-   * Whether the leader may pass on what another member proposes: only here is it known how far a learner has come. Whoever
-   * did not ask before it proposed gives up after a while.
+   * Whether the leader accepts a forwarded conf change. It drops the promotion of a lagging
+   * learner, whose progress only the leader knows. The dropped proposal then times out.
    */
   passesOn(change: ConfChange): boolean {
     const { learners } = this.#raft.status().conf;
     return !change.steps.some(({ type, node }) => type === 'add-voter' && learners.includes(node) && this.#lagsBehind(node));
   }
 
-  /** By etcd's measure; nobody but the leader can tell. */
+  /** Uses etcd's threshold of 90%. Always false on a non-leader, which tracks no progress. */
   #lagsBehind(learner: bigint): boolean {
     const { progress, committed } = this.#raft.status();
     return progress.size > 0 && (progress.get(learner)?.match ?? 0) < committed * 0.9;
   }
 
-  /** A change was applied: whoever asked for it here may go on. */
+  /** Resolves the local proposal, if any, that waits for the applied conf change. */
   applied(change: ConfChange): void {
     if (change.steps.length === 0) return;
     const { proposal } = decodeContext(change.context);

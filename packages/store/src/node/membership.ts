@@ -16,20 +16,23 @@ interface StoredMembership {
   votersOutgoing: string[];
   learners: string[];
   learnersNext: string[];
-  /** Absent in what was written before there was any need to tell. */
+  /** Absent in data written by older versions. */
   removed?: string[];
 }
 
-/** etcd's words, which a member that is not one any more ends with. */
+/** etcd's error message, with which a removed member exits. */
 export const removedText = 'the member has been permanently removed from the cluster';
 export const removedEndText = `${removedText}; the data-dir used by this member must be removed`;
 
-/** What the driver puts into a membership change beside the ids. */
+/** The context of a conf change that adds a member. */
 interface AddedMember {
   readonly peerUrls: readonly string[];
 }
 
-/** The members as of the applied index: who votes is Raft's conf state, where they are is ours. */
+/**
+ * The cluster membership as of the applied index: Raft's conf state plus each member's name and
+ * URLs.
+ */
 export class Membership {
   readonly #members = new Map<bigint, ClusterMember>();
   readonly #removed = new Set<bigint>();
@@ -53,7 +56,10 @@ export class Membership {
     return this.list().find((member) => member.id === id);
   }
 
-  /** A membership change was applied. @param conf what Raft made of it */
+  /**
+   * Applies a conf change.
+   * @param conf Raft's resulting conf state
+   */
   changed(change: ConfChange, conf: ConfState): void {
     for (const { type, node } of change.steps) {
       if (type === 'remove') this.#remove(node);
@@ -68,19 +74,19 @@ export class Membership {
     this.#members.set(id, { id, name: '', peerUrls, clientUrls: [], isLearner: false });
   }
 
-  /** A member told its name and where clients find it. */
+  /** Records a member's published name and client URLs. */
   published(id: bigint, name: string, clientUrls: readonly string[]): void {
     const member = this.#members.get(id);
     if (member !== undefined) this.#members.set(id, { ...member, name, clientUrls });
   }
 
-  /** A member moved. */
+  /** Updates a member's peer URLs. */
   relocated(id: bigint, peerUrls: readonly string[]): void {
     const member = this.#members.get(id);
     if (member !== undefined) this.#members.set(id, { ...member, peerUrls });
   }
 
-  /** Whether there once was such a member; ids do not come back. */
+  /** Whether the ID belongs to a removed member. IDs are never reused. */
   wasRemoved(id: bigint): boolean {
     return this.#removed.has(id);
   }
@@ -108,7 +114,7 @@ export class Membership {
   }
 
   static decode(bytes: Uint8Array): Membership {
-    const stored = JSON.parse(Buffer.from(bytes).toString()) as StoredMembership; // our own encoding
+    const stored = JSON.parse(Buffer.from(bytes).toString()) as StoredMembership; // written by `encode`
     const conf: ConfState = {
       voters: stored.voters.map(parseId),
       votersOutgoing: stored.votersOutgoing.map(parseId),

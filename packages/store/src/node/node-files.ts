@@ -5,7 +5,7 @@ import type { AppendFile, Files } from './files.js';
 
 const { O_CREAT, O_DSYNC, O_RDWR, O_TRUNC } = constants;
 
-/** A real folder, made if it is not there. */
+/** Implements `Files` on a real directory, which is created if it is missing. */
 export function nodeFiles(folder: string): Files {
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   return {
@@ -16,7 +16,8 @@ export function nodeFiles(folder: string): Files {
     },
     async open(name) {
       const handle = await open(join(folder, name), O_RDWR | O_DSYNC);
-      // A process that was killed in a write may have left bytes that the disk does not have yet, and that count once they are read.
+      // A process killed during a write may have left unsynced bytes. Sync them, because they are
+      // treated as durable once they have been read.
       await handle.datasync();
       return new NodeAppendFile(handle, (await handle.stat()).size);
     },
@@ -36,11 +37,11 @@ export function nodeFiles(folder: string): Files {
   };
 }
 
-/** With O_DSYNC the kernel returns from a write when it is durable: one trip to the thread pool instead of two. */
+/** Uses O_DSYNC, so a write returns once it is durable: one thread pool round trip, not two. */
 class NodeAppendFile implements AppendFile {
   readonly #handle: FileHandle;
   #size: number;
-  /** Cutting the file short is not durable by itself. */
+  /** Whether a truncation is unsynced. O_DSYNC does not cover truncation. */
   #cut = false;
 
   constructor(handle: FileHandle, size: number) {

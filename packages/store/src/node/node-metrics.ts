@@ -7,7 +7,7 @@ import type { MemberNode } from './member-node.js';
 
 const fsyncBucketsSeconds = [0.001, 0.002, 0.004, 0.008, 0.016, 0.032, 0.064, 0.128, 0.256, 0.512, 1.024, 2.048, 4.096, 8.192];
 
-/** Registers what a member tells about itself, under etcd's names. Values are read when they are scraped. */
+/** Registers the member's metrics under etcd's names. Values are read at scrape time. */
 export function registerNodeMetrics<S extends StateMachine<unknown>>(metrics: Metrics, member: MemberNode<S>): void {
   const registers = [metrics.registry];
   const gauge = (name: string, help: string, read: () => number) =>
@@ -133,7 +133,7 @@ function registerPeers<S extends StateMachine<unknown>>(registers: Metrics['regi
   });
 }
 
-/** How consensus stands, which etcd does not tell: what one looks at to see an election, or how far a member is behind. */
+/** Registers Raft metrics that etcd lacks, for observing elections and replication lag. */
 function registerRaft<S extends StateMachine<unknown>>(registers: Metrics['registry'][], member: MemberNode<S>): void {
   const gauge = (
     name: string,

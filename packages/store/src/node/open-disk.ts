@@ -5,11 +5,11 @@ import type { Bootstrap } from './identity.js';
 import { forgetState, type OpenedStorage, openStorage, type StorageParts } from './open-storage.js';
 
 export interface OpenDiskOptions<S extends StateMachine<unknown>> {
-  /** What the flags say; or, for a joining member, asks the cluster. */
+  /** The identity from the flags or, for a joining member, a function that queries the cluster. */
   readonly bootstrap: Bootstrap | (() => Promise<Bootstrap>);
   readonly forceNewCluster: boolean;
   readonly openMachine: (backend: Backend) => Promise<S>;
-  /** What is kept free for when the disk is full. */
+  /** Size of the reserve file, which is released when the disk is full. */
   readonly reserveBytes: number;
 }
 
@@ -19,8 +19,9 @@ export interface OpenedDisk<S> extends OpenedStorage {
 }
 
 /**
- * Opens what a member has on disk, and the machine on its state; a damaged state is forgotten, for the leader to send it again.
- * @throws ConfigError when the disk's contents cannot be used
+ * Opens the member's storage and its state machine. Corrupt state is discarded, so that the leader
+ * sends a snapshot.
+ * @throws ConfigError if the data directory cannot be used
  */
 export async function openDisk<S extends StateMachine<unknown>>(
   parts: StorageParts,

@@ -25,7 +25,7 @@ import { stateChange } from './state-storage.js';
 import { type OpenedLog, segmentName, WriteAheadLog } from './wal/write-ahead-log.js';
 
 export interface StorageParts {
-  /** For messages. */
+  /** Used only in error and log messages. */
   readonly dataDir: string;
   readonly files: Files;
   readonly database: Database;
@@ -38,10 +38,12 @@ export interface OpenedStorage {
 }
 
 /**
- * Opens what a member has on disk, or makes it.
- * @param bootstrap what the flags say; or, for a joining member, asks the cluster, when the directory is empty
- * @param forceNewCluster makes this member the only one of its cluster, whoever the others were (`--force-new-cluster`)
- * @throws ConfigError when the directory belongs to another member or cluster, or is damaged and nobody can give back what is lost
+ * Opens the member's storage, or creates it.
+ * @param bootstrap the identity from the flags or, for a joining member, a function that queries
+ *   the cluster if the data directory is empty
+ * @param forceNewCluster removes all other members (`--force-new-cluster`)
+ * @throws ConfigError if the directory belongs to another member or cluster, or is corrupt and
+ *   there is no peer to recover from
  */
 export async function openStorage(
   parts: StorageParts,
@@ -82,8 +84,8 @@ function tell({ cutBytes, damages }: OpenedLog, log: Logger): void {
 }
 
 /**
- * The database turned out to be damaged: forgets the applied state, to get it back from the leader.
- * @throws ConfigError when there is nobody to get it back from
+ * Discards the applied state of a corrupt database, so that it is recovered from the leader.
+ * @throws ConfigError if there is no other member to recover from
  */
 export function forgetState(parts: StorageParts, { storage, restored }: OpenedStorage): Promise<OpenedStorage> {
   const { database, identity, membership, wal } = storage;
@@ -96,10 +98,16 @@ export function forgetState(parts: StorageParts, { storage, restored }: OpenedSt
 
 const remedy = 'restore it from a snapshot, or remove this member from the cluster and add it again with an empty data directory';
 const nobody: ConfState = { voters: [], votersOutgoing: [], learners: [], learnersNext: [] };
-/** A cluster begins as if its members had been agreed on in entry 1, which was then compacted: late joiners get them with a snapshot. */
+/**
+ * A new cluster starts as if its membership had been committed in entry 1 and then compacted, so
+ * members that join later receive it in a snapshot.
+ */
 const firstApplied: Applied = { index: 1, term: 1 };
 
-/** Nothing has been promised yet: a crash came between the database and the log of a new member. */
+/**
+ * Whether the member has not voted or applied anything yet, as after a crash between creating its
+ * database and its WAL.
+ */
 function isNew({ applied, vote, fence }: Facts): boolean {
   return applied.index <= firstApplied.index && vote.term <= firstApplied.term && fence === undefined;
 }
@@ -123,8 +131,8 @@ async function created(parts: StorageParts, bootstrap: Bootstrap): Promise<Opene
 }
 
 /**
- * Makes the storage of a new member.
- * @param applied the entry whose state `pairs` are; the log begins behind it
+ * Creates the storage of a new member.
+ * @param applied the entry that `pairs` is the state of; the log starts after it
  * @param pairs the backend's keys and values
  */
 export async function createStorage(
@@ -165,7 +173,7 @@ async function fill(
   await database.write(changes);
 }
 
-/** Writes down what was found, if anything had to be mended, and goes on from there. */
+/** Persists the repairs, if any, and returns the opened storage. */
 async function restart(parts: StorageParts, wal: WriteAheadLog, identity: Identity, healed: Healed): Promise<OpenedStorage> {
   const { dataDir, database, log } = parts;
   const { facts, contents, mended } = healed;
@@ -176,7 +184,7 @@ async function restart(parts: StorageParts, wal: WriteAheadLog, identity: Identi
     );
   }
   if (mended) {
-    // The fence first: once the damage is cut out of the log, nothing else tells of it.
+    // Write the fence first: resetting the WAL removes the only other evidence of the lost entries.
     await database.write([
       ...[identityChange(identity), appliedChange(applied, generation), membershipChange(membership)],
       ...[voteChange(vote), fenceChange(fence)],
@@ -196,6 +204,6 @@ async function restart(parts: StorageParts, wal: WriteAheadLog, identity: Identi
 }
 
 function isAlone({ memberId }: Identity, { membership }: Facts): boolean {
-  const known = membership.list(); // empty: this member had joined, and asks those it joined
+  const known = membership.list(); // empty for a joined member, which recovers from the cluster
   return known.length > 0 && known.every((member) => member.id === memberId);
 }

@@ -3,7 +3,7 @@ import { WebSocket } from 'ws';
 import { dialTimeoutMs, peerFrameBytesMax } from '../limits.js';
 import { identityHeaders, type PeerIdentity } from './peer-identity.js';
 
-/** The other side knows this member as one that was removed from the cluster. */
+/** The peer reported that this member has been removed from the cluster. */
 export class RemovedError extends Error {
   override readonly name = 'RemovedError';
 }
@@ -11,7 +11,7 @@ export class RemovedError extends Error {
 /**
  * Connects to another member.
  * @param path `/raft/stream` or `/raft/snapshot`
- * @throws Error with the other side's words when it refuses
+ * @throws Error with the peer's message if it rejects the connection
  */
 export function dialPeer(
   url: string,
@@ -24,7 +24,7 @@ export function dialPeer(
     headers: identityHeaders(self, to),
     perMessageDeflate: false,
     handshakeTimeout: dialTimeoutMs,
-    generateMask() {}, // masks protect proxies from scripts in browsers; with zeros both sides spare themselves a pass over all bytes
+    generateMask() {}, // masks protect proxies from browser scripts; a zero mask saves both sides a pass over the data
     maxPayload: peerFrameBytesMax,
     ...(tls?.current() ?? {}),
   });

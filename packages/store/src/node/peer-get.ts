@@ -3,9 +3,9 @@ import { get as httpsGet } from 'node:https';
 import type { ReloadingTls } from '@flotilla/process';
 
 /**
- * GETs a page of a member's peer listener.
- * @returns its JSON
- * @throws Error with the text of an answer that is no success; when nothing comes for `timeoutMs`
+ * Sends a GET request to a member's peer listener.
+ * @returns the parsed JSON response
+ * @throws Error with the response body if the status is not 200, or after `timeoutMs` of inactivity
  */
 export function getFromPeer(url: string, tls: ReloadingTls | undefined, timeoutMs: number): Promise<unknown> {
   const get = url.startsWith('https:') ? httpsGet : httpGet;

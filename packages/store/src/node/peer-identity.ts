@@ -1,7 +1,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { formatId } from './ids.js';
 
-/** Who talks to whom in which cluster: told in the headers of every connection between members. */
+/** The cluster and member IDs, sent in the headers of every peer connection. */
 export interface PeerIdentity {
   readonly clusterId: bigint;
   readonly memberId: bigint;
@@ -20,7 +20,7 @@ export function identityHeaders(self: PeerIdentity, to: bigint): Record<string, 
   };
 }
 
-/** @returns who connects, or why it may not */
+/** @returns the ID of the connecting member, or the reason to reject it */
 export function checkIdentity(headers: IncomingHttpHeaders, self: PeerIdentity): bigint | Refusal {
   const cluster = headers['x-etcd-cluster-id'];
   const to = headers['x-raft-to'];

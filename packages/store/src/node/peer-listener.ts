@@ -16,10 +16,12 @@ export interface PeerListenerOptions {
   readonly tls: ReloadingTls | undefined;
   readonly self: PeerIdentity;
   readonly log: Logger;
-  /** Whether this id once was a member and was removed. */
+  /** Whether the ID belongs to a removed member. */
   readonly isRemoved: (id: bigint) => boolean;
   readonly members: () => readonly ClusterMember[];
-  /** What else is answered to a GET, by path, as JSON. A failure is told in its text. */
+  /**
+   * Additional GET handlers by path, which respond with JSON. An error becomes a plain-text 400.
+   */
   readonly pages: PeerPages;
   /** A member connected: `path` is `/raft/stream` or `/raft/snapshot`. */
   readonly onConnection: (from: bigint, path: string, socket: WebSocket) => void;
@@ -29,7 +31,10 @@ export type PeerPages = Readonly<Record<string, (query: URLSearchParams) => Prom
 
 const paths = ['/raft/stream', '/raft/snapshot'];
 
-/** Listens for other members. Plain requests are answered for `/members`, which a joining member asks, and for `pages`. */
+/**
+ * Accepts peer connections. Also serves plain GET requests for `pages` and for `/members`, which
+ * joining members query.
+ */
 export class PeerListener {
   readonly #options: PeerListenerOptions;
   readonly #servers: Server[] = [];

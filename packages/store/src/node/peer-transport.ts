@@ -21,20 +21,20 @@ export interface PeerTransportOptions {
   readonly log: Logger;
   readonly members: () => readonly ClusterMember[];
   readonly pages: PeerPages;
-  /** Whether this id once was a member and was removed. */
+  /** Whether the ID belongs to a removed member. */
   readonly isRemoved: (id: bigint) => boolean;
 }
 
 /**
- * Connections with all other members. Each member dials each other and sends on the connection that it made; what
- * arrives on connections that others made is handed to the driver.
+ * Maintains connections to all peers. Every member dials every other member and sends on its
+ * outbound connection; messages from inbound connections are passed to the driver.
  */
 export class PeerTransport implements Transport {
   readonly #options: PeerTransportOptions;
   readonly #events: TransportEvents;
   readonly #listener: PeerListener;
   readonly #peers = new Map<bigint, Peer>();
-  /** The connection that each member made to us. */
+  /** Inbound connections by member ID. */
   readonly #incoming = new Map<bigint, WebSocket>();
   receiveFailures = 0;
 
@@ -63,8 +63,8 @@ export class PeerTransport implements Transport {
       if (member !== undefined && sameUrls(member.peerUrls, peer.urls)) continue;
       peer.close();
       this.#peers.delete(id);
-      this.#events.onUnreachable(id); // what was on its way may be lost
-      if (member === undefined) this.#incoming.get(id)?.terminate(); // dialling again, it is told why
+      this.#events.onUnreachable(id); // in-flight messages may be lost
+      if (member === undefined) this.#incoming.get(id)?.terminate(); // its redial gets 410 Gone
     }
     for (const { id, peerUrls } of members) {
       if (id !== this.#options.self.memberId && !this.#peers.has(id)) this.#peers.set(id, this.#newPeer(id, peerUrls));
@@ -109,7 +109,7 @@ export class PeerTransport implements Transport {
     socket.on('error', () => socket.terminate());
     this.#peers.get(from)?.dialNow();
     socket.on('message', (data: Buffer) => this.#receive(from, data, socket));
-    // A member that dials again has given up its earlier connection, even if TCP here has not noticed.
+    // A member that redials has abandoned its previous connection, even if TCP has not noticed yet.
     this.#incoming.get(from)?.terminate();
     this.#incoming.set(from, socket);
     socket.on('close', () => {

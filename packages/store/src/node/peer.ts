@@ -17,11 +17,11 @@ export interface PeerOptions {
   readonly log: Logger;
   readonly onUp: () => void;
   readonly onDown: () => void;
-  /** The other side says that this member has been removed. */
+  /** Called when the peer reports that this member has been removed. */
   readonly onRemoved: () => void;
 }
 
-/** The outgoing side of the pair of connections with one other member: dials again and again, with pauses. */
+/** The outbound connection to one peer. Redials with backoff. */
 export class Peer {
   readonly id: bigint;
   readonly urls: readonly string[];
@@ -31,11 +31,11 @@ export class Peer {
   #failures = 0;
   #closed = false;
   #lastComplaint = '';
-  /** Frames of this turn of the event loop: they travel in one message, with one system call. */
+  /** Frames queued in this event loop turn, sent as one WebSocket message with one system call. */
   #batch: Buffer[] = [];
   #batchBytes = 0;
   sentBytes = 0;
-  /** On the connection that the other side made. */
+  /** Bytes received on the peer's inbound connection. */
   receivedBytes = 0;
   sendFailures = 0;
 
@@ -50,7 +50,7 @@ export class Peer {
     return this.#socket !== undefined;
   }
 
-  /** @returns false when the frame was dropped: no connection, or too much waiting already */
+  /** @returns false if the frame was dropped because there is no connection or the queue is full */
   send(frame: Buffer): boolean {
     const socket = this.#socket;
     if (socket === undefined || socket.bufferedAmount + this.#batchBytes + frame.length > peerQueueBytesMax) {
@@ -65,7 +65,7 @@ export class Peer {
     return true;
   }
 
-  /** The member was just seen alive: no reason to wait any longer. */
+  /** Skips the remaining backoff. Called when the peer is known to be up. */
   dialNow(): void {
     if (this.#cancelRedial === undefined) return;
     this.#cancelRedial();

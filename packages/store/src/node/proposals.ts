@@ -7,21 +7,25 @@ interface Pending<Result> {
   readonly submit: () => number | undefined;
   readonly resolve: (result: Result) => void;
   readonly reject: (error: unknown) => void;
-  /** The term it was proposed in; undefined while it waits for a leader: certainly not executed. */
+  /**
+   * The term it was proposed in; undefined while Raft has not accepted it, in which case it has
+   * certainly not been executed.
+   */
   term: number | undefined;
 }
 
 export interface ProposalLimits {
   readonly pendingMax: number;
-  /** From the call to giving up. */
+  /** Total timeout of a proposal. */
   readonly timeoutMs: number;
-  /** How long to wait for a leader before saying that there is none. */
+  /** How long to wait for a leader before failing with "no leader". */
   readonly leaderWaitMs: number;
 }
 
 /**
- * Requests of this member's clients on their way through the log. A proposal enters the log only in the term that it
- * was made in, so once an entry of a later term is applied it is certain that it was lost, and it is made again.
+ * Tracks this member's pending proposals. A proposal can enter the log only in the term it was
+ * proposed in. Once an entry of a later term is applied, it is therefore known to be lost and is
+ * proposed again.
  */
 export class Proposals<Result> {
   readonly #clock: Clock;
@@ -32,7 +36,7 @@ export class Proposals<Result> {
   #leaderlessSinceMs: number | undefined;
   failed = 0;
 
-  /** @param firstId random, so that ids of an earlier life of this member cannot be mistaken for new ones */
+  /** @param firstId random, so that IDs from before a restart are not mistaken for new ones */
   constructor(clock: Clock, limits: ProposalLimits, firstId: bigint) {
     this.#clock = clock;
     this.#limits = limits;
@@ -45,8 +49,9 @@ export class Proposals<Result> {
   }
 
   /**
-   * @param propose hands the request to Raft; answers the term it was proposed in, undefined when nobody took it
-   * @returns what `applied` is given for it
+   * @param propose submits the request to Raft; returns the term it was proposed in, or undefined
+   *   if Raft dropped it
+   * @returns the result that is passed to `applied` for this proposal
    */
   add(propose: (id: bigint) => number | undefined, signal?: AbortSignalLike): Promise<Result> {
     if (this.#pending.size >= this.#limits.pendingMax) return Promise.reject(storeErrors.tooManyRequests());
@@ -81,32 +86,34 @@ export class Proposals<Result> {
     this.#settle(id)?.resolve(result);
   }
 
-  /** An entry of `term` was applied: whatever was proposed earlier and has not come by now never will. */
+  /** Resubmits the proposals of terms before `term`, which can no longer be committed. */
   reachedTerm(term: number): void {
     for (const pending of this.#pending.values()) {
       if (pending.term !== undefined && pending.term < term) pending.term = pending.submit();
     }
   }
 
-  /** A snapshot skipped entries up to `term`: whether requests were among them cannot be known. */
+  /**
+   * Fails the proposals of terms up to `term` after a snapshot install: their outcome is unknown.
+   */
   lostTrack(term: number): void {
     for (const pending of [...this.#pending.values()]) {
       if (pending.term !== undefined && pending.term <= term) this.#settle(pending.id)?.reject(storeErrors.timeout());
     }
   }
 
-  /** The request did not get on its way to the leader: it waits for a better moment. */
+  /** Marks a proposal for retry because it could not be forwarded to the leader. */
   notSent(id: bigint): void {
     const pending = this.#pending.get(id);
     if (pending !== undefined) pending.term = undefined;
   }
 
-  /** Requests that nobody took may find a taker now. */
+  /** Resubmits the proposals that were dropped or not forwarded. */
   retryWaiting(): void {
     for (const pending of this.#pending.values()) if (pending.term === undefined) pending.term = pending.submit();
   }
 
-  /** Whether a leader is known; waiting requests fail when there is none for too long. */
+  /** Records whether a leader is known. Waiting proposals fail after `leaderWaitMs` without one. */
   leaderKnown(known: boolean): void {
     if (known) this.#leaderlessSinceMs = undefined;
     else this.#leaderlessSinceMs ??= this.#clock.monotonicMs();
@@ -128,7 +135,7 @@ export class Proposals<Result> {
     return pending;
   }
 
-  /** One timer for all of them. */
+  /** One timer serves all pending proposals. */
   #scheduleSweep(): void {
     if (this.#cancelSweep !== undefined || this.#pending.size === 0) return;
     const nowMs = this.#clock.monotonicMs();

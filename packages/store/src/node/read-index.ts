@@ -10,7 +10,7 @@ interface Waiter {
 interface Batch {
   readonly context: number;
   readonly waiters: Set<Waiter>;
-  /** Known once the leader has confirmed it. */
+  /** The read index, set once the leader has confirmed it. */
   index: number | undefined;
 }
 
@@ -18,13 +18,14 @@ export interface ReadLimits {
   readonly pendingMax: number;
   readonly timeoutMs: number;
   readonly retryMs: number;
-  /** How long to wait for a leader before saying that there is none. */
+  /** How long to wait for a leader before failing with "no leader". */
   readonly leaderWaitMs: number;
 }
 
 /**
- * Linearizable reads of this member. All reads that arrive while a request to the leader is under way share the next
- * one: one round of heartbeats confirms any number of reads (Raft thesis §6.4).
+ * Batches this member's linearizable reads. All reads that arrive while a ReadIndex request is in
+ * flight share the next one, so one heartbeat round confirms any number of reads (Raft thesis
+ * §6.4).
  */
 export class ReadIndexBatcher {
   readonly #clock: Clock;
@@ -32,18 +33,18 @@ export class ReadIndexBatcher {
   readonly #request: (context: number) => boolean;
   #next = new Set<Waiter>();
   #current: Batch | undefined;
-  /** Confirmed, and waiting for their index to be applied here. */
+  /** Confirmed batches that wait for their read index to be applied locally. */
   #confirmed: Batch[] = [];
   #context = 0;
   #applied: number;
   #waiting = 0;
   #leaderlessSinceMs: number | undefined;
   #cancelTimer: Cancel | undefined;
-  /** For metrics: reads that nobody confirmed in time, and rounds that had to be asked for again. */
+  /** For metrics: reads that timed out or found no leader, and retried ReadIndex requests. */
   failed = 0;
   slow = 0;
 
-  /** @param request asks Raft for a read index; false when there is no leader */
+  /** @param request requests a read index from Raft; returns false if there is no leader */
   constructor(clock: Clock, limits: ReadLimits, applied: number, request: (context: number) => boolean) {
     this.#clock = clock;
     this.#limits = limits;
@@ -80,9 +81,9 @@ export class ReadIndexBatcher {
     });
   }
 
-  /** The leader answered. */
+  /** Handles the leader's ReadIndex response. */
   confirmed(context: number, index: number): void {
-    if (this.#current?.context !== context) return; // an answer to a request that was given up
+    if (this.#current?.context !== context) return; // response to an abandoned request
     this.#current.index = index;
     this.#confirmed.push(this.#current);
     this.#current = undefined;
@@ -95,7 +96,7 @@ export class ReadIndexBatcher {
     if (this.#confirmed.length > 0) this.#release();
   }
 
-  /** The leader changed: what was asked of the old one is lost. */
+  /** Resends the in-flight request to a new leader, since the old leader will not respond. */
   leaderChanged(known: boolean): void {
     if (known) this.#leaderlessSinceMs = undefined;
     else this.#leaderlessSinceMs ??= this.#clock.monotonicMs();
@@ -107,7 +108,7 @@ export class ReadIndexBatcher {
     for (const waiter of this.#allWaiters()) waiter.reject(storeErrors.stopped());
   }
 
-  /** Everybody who waits joins a new request. */
+  /** Sends a new ReadIndex request for all unconfirmed reads. */
   #ask(): void {
     const waiters = new Set([...(this.#current?.waiters ?? []), ...this.#next]);
     this.#next = new Set();

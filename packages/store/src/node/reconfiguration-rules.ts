@@ -1,12 +1,12 @@
 import { StoreError } from '@flotilla/mvcc';
 import type { ClusterMember } from '../member.js';
 
-/** What a change of members is judged by. */
+/** The cluster state that a membership change is validated against. */
 export interface ClusterView {
   readonly members: readonly ClusterMember[];
-  /** Members that this one has a connection with, and itself. */
+  /** This member and the peers it is connected to. */
   readonly connected: ReadonlySet<bigint>;
-  /** `--strict-reconfig-check`: refuse what would put the quorum at risk. */
+  /** `--strict-reconfig-check`: rejects changes that would put the quorum at risk. */
   readonly strict: boolean;
 }
 
@@ -17,7 +17,7 @@ const notEnoughStarted = () =>
   new StoreError('failed-precondition', 'etcdserver: re-configuration failed due to not enough started members');
 const unhealthy = () => new StoreError('unavailable', 'etcdserver: unhealthy cluster');
 
-/** @throws StoreError when the URLs are not such as a member listens on, or another member has them */
+/** @throws StoreError if the peer URLs are invalid or another member uses one of them */
 export function checkPeerUrls(members: readonly ClusterMember[], peerUrls: readonly string[], own?: bigint): void {
   if (peerUrls.length === 0 || !peerUrls.every(isPeerUrl)) {
     throw new StoreError('invalid', 'etcdserver: given member URLs are invalid');
@@ -40,7 +40,10 @@ export function checkAdd(view: ClusterView, peerUrls: readonly string[], isLearn
   if (!voters.every(({ id }) => connected.has(id))) throw unhealthy();
 }
 
-/** @throws StoreError. Whoever is down already may always go, and so may a learner. */
+/**
+ * Validates a removal. Learners and disconnected members skip the connectivity check.
+ * @throws StoreError
+ */
 export function checkRemove({ members, connected, strict }: ClusterView, id: bigint): void {
   const member = memberOf(members, id);
   const voters = votersOf(members);
@@ -67,7 +70,10 @@ export function memberOf(members: readonly ClusterMember[], id: bigint): Cluster
   return member;
 }
 
-/** A lone member may always get a second one: that is how a cluster grows back after its members were lost. */
+/**
+ * Requires a quorum of started members after the change. A single member may always add a second,
+ * so that a cluster can regrow after losing members.
+ */
 function checkStarted(members: readonly ClusterMember[], votersAfter: number): void {
   const started = startedOf(members);
   if (started < quorum(votersAfter) && !(started === 1 && votersAfter === 2)) throw notEnoughStarted();
@@ -75,7 +81,7 @@ function checkStarted(members: readonly ClusterMember[], votersAfter: number): v
 
 const votersOf = (members: readonly ClusterMember[]) => members.filter((member) => !member.isLearner);
 
-/** A member that has started has told its name. */
+/** A member counts as started once it has published its name. */
 const startedOf = (members: readonly ClusterMember[]) => members.filter(({ name }) => name !== '').length;
 
 const quorum = (voters: number) => Math.floor(voters / 2) + 1;

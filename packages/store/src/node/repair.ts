@@ -3,24 +3,25 @@ import type { Facts, Vote } from './member-metadata.js';
 import { Membership } from './membership.js';
 import type { LogContents, LogImage } from './wal/log-image.js';
 
-/** What a member goes on with. */
+/** The reconciled state that a member restarts from. */
 export interface Healed {
   readonly facts: Facts;
   readonly contents: LogContents;
-  /** It is not what the disk says, and has to be written down. */
+  /** True if this differs from what is on disk and must be persisted. */
   readonly mended: boolean;
 }
 
 /**
- * Puts log and database together after whatever happened between their writes.
- * @returns undefined when the database lacks what the log no longer has: only another member has the state
+ * Reconciles the WAL with the database after a crash or corruption.
+ * @returns undefined if the log starts after the database's applied index, so that the state can
+ *   only come from another member
  */
 export function heal(image: LogImage, facts: Facts, damaged: boolean): Healed | undefined {
   const contents = image.contents(facts.applied);
   if (contents.start.index > facts.applied.index) return undefined;
   const reaches = contents.start.index + contents.entries.length >= facts.applied.index;
   const known = termAt(contents, facts.applied.index);
-  // A snapshot was put into the database, and a crash kept the log from beginning anew behind it.
+  // A snapshot was installed in the database, but a crash prevented the WAL reset.
   const replaced = !reaches || (known !== undefined && known !== facts.applied.term);
   const vote = laterVote(contents.hardState, facts.vote);
   const fence = higherFence(replaced ? undefined : endless(contents.fence, vote), facts.fence);
@@ -30,7 +31,10 @@ export function heal(image: LogImage, facts: Facts, damaged: boolean): Healed | 
   return { facts: { ...facts, vote, fence }, contents: { start, entries, hardState, fence }, mended };
 }
 
-/** The applied state is lost: the member keeps its name and its promises, and asks for everything else. */
+/**
+ * Builds the restart state of a member that lost its applied state. It keeps its identity and vote,
+ * fences the lost entries, and recovers everything else from the leader.
+ */
 export function withoutState(
   membership: Membership,
   { hardState, fence, entries, start }: LogContents,
@@ -55,8 +59,9 @@ export function withoutState(
 }
 
 /**
- * The quorum is lost for good: this member goes on alone with everything it has. Entries that it cannot know to be
- * committed stay: a client may have been told so.
+ * Implements `--force-new-cluster` after a permanent loss of quorum: this member becomes the only
+ * voter. Entries not known to be committed are kept, because they may have been acknowledged to a
+ * client.
  */
 export function aloneFrom(self: bigint, { facts, contents }: Healed): Healed {
   const conf: ConfState = { voters: [self], votersOutgoing: [], learners: [], learnersNext: [] };
@@ -64,7 +69,7 @@ export function aloneFrom(self: bigint, { facts, contents }: Healed): Healed {
     facts.membership.list().filter((member) => member.id === self),
     conf,
   );
-  // Changes of a membership that is no more.
+  // Turn the old cluster's conf changes into no-ops.
   const entries = contents.entries.map(
     (entry): Entry => (entry.type === 'conf-change' ? { ...entry, type: 'normal', data: new Uint8Array(0) } : entry),
   );
@@ -84,7 +89,10 @@ function laterVote(a: Vote, b: Vote): Vote {
   return a.vote === 0n ? b : { term: a.term, vote: a.vote };
 }
 
-/** Nothing tells which entries were lost: they may be of any term that this member has heard of. */
+/**
+ * If it is unknown which entries were lost, raises the fence to the highest term this member has
+ * seen.
+ */
 function endless(fence: Fence | undefined, { term }: Vote): Fence | undefined {
   return fence?.index === Number.POSITIVE_INFINITY ? { ...fence, term: Math.max(fence.term, term) } : fence;
 }

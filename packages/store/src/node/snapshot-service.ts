@@ -11,15 +11,15 @@ export interface SnapshotServiceOptions {
   readonly clock: Clock;
   readonly log: Logger;
   readonly open: (to: bigint) => Promise<SnapshotStream>;
-  /** How sending to a member ended. */
+  /** Reports the result of sending a snapshot. */
   readonly onSent: (to: bigint, succeeded: boolean) => void;
-  /** A state has arrived and can be stepped in. */
+  /** Called when a snapshot has been received and can be stepped into Raft. */
   readonly onReceived: (from: bigint, staged: StagedSnapshot) => void;
-  /** Whether a received state still waits to be installed. */
+  /** Whether a received snapshot is still waiting to be installed. */
   readonly busy: () => boolean;
 }
 
-/** Sends this member's state to members that lag too far behind, and takes in the state of others. */
+/** Sends snapshots to members that lag too far behind, and receives snapshots from the leader. */
 export class SnapshotService {
   readonly #options: SnapshotServiceOptions;
   readonly #streams = new Set<SnapshotStream>();
@@ -29,7 +29,7 @@ export class SnapshotService {
     this.#options = options;
   }
 
-  /** Sends the state that the database holds now. */
+  /** Sends a snapshot of the current database contents. */
   send(message: SnapshotMessage): void {
     const { storage, log, onSent } = this.#options;
     const view = storage.database.snapshot();
@@ -44,7 +44,7 @@ export class SnapshotService {
         },
         (error: unknown) => {
           log.warn({ err: error, peer }, 'failed to send snapshot');
-          if (error instanceof DamagedValueError) storage.state.onDamage(error); // it would fail for ever
+          if (error instanceof DamagedValueError) storage.state.onDamage(error); // every retry would fail too
           onSent(message.to, false);
         },
       )

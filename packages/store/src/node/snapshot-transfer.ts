@@ -9,7 +9,7 @@ import { Membership } from './membership.js';
 import { stateChange } from './state-storage.js';
 import type { SnapshotStream } from './transport.js';
 
-/** A state that has arrived completely and lies in `generation`, waiting to be installed. */
+/** A fully received snapshot, stored in `generation` and waiting to be installed. */
 export interface StagedSnapshot {
   readonly meta: SnapshotMeta;
   readonly membership: Membership;
@@ -23,9 +23,9 @@ interface Header {
 }
 
 /**
- * Streams the state of `generation` as of `view`: a header as JSON text, then chunks of key-value pairs, then the text
- * `end`; the receiver answers `ok` when its disk has all of it.
- * @throws Error when the receiver refuses or stalls
+ * Streams the state of `generation` as of `view`: a header as JSON text, then chunks of key-value
+ * pairs, then the text `end`. The receiver responds with `ok` once all of it is on disk.
+ * @throws Error if the receiver rejects the snapshot or stalls
  */
 export async function sendSnapshot(
   stream: SnapshotStream,
@@ -59,9 +59,9 @@ export async function sendSnapshot(
 }
 
 /**
- * Takes in a state into `generation`, which nobody reads yet. Every chunk is synced, so that installing it later is
- * one small write.
- * @throws Error when the stream breaks or stalls before its end
+ * Receives a snapshot into `generation`, which is not in use yet. Every chunk is synced, so that
+ * installing the snapshot later takes only one small write.
+ * @throws Error if the stream breaks or stalls before its end
  */
 export async function receiveSnapshot(
   stream: SnapshotStream,

@@ -1,10 +1,10 @@
 import type { WebSocket } from 'ws';
 import type { SnapshotStream } from './transport.js';
 
-/** The WebSocket status for "not now" (RFC 6455 §7.4.2's registry: try again later). */
+/** WebSocket close code "Try Again Later", from the registry of RFC 6455 §7.4.2. */
 const tryAgainLater = 1013;
 
-/** A snapshot stream over a WebSocket. While nobody receives, the sender is held back. */
+/** A snapshot stream over a WebSocket. Applies backpressure while no `receive` is pending. */
 export class SocketStream implements SnapshotStream {
   readonly #socket: WebSocket;
   readonly #arrived: (string | Uint8Array)[] = [];
@@ -48,7 +48,7 @@ export class SocketStream implements SnapshotStream {
     if (refusal === undefined) this.#socket.terminate();
     else {
       this.#refused = true;
-      this.#socket.resume(); // paused, it would not notice the answer to its close
+      this.#socket.resume(); // a paused socket would miss the peer's close frame
       this.#socket.close(tryAgainLater, refusal);
     }
   }

@@ -33,22 +33,25 @@ export interface StartMemberOptions<S extends StateMachine<unknown>> {
   readonly random: Random;
   readonly log: Logger;
   readonly onFatal: (error: unknown) => void;
-  /** What other members may ask about the machine: pages of the peer listener. */
+  /** Returns additional peer listener endpoints that expose the state machine to other members. */
   readonly peerPages?: (machine: S) => PeerPages;
 }
 
 export interface RunningMember<S extends StateMachine<unknown>> {
   readonly member: MemberNode<S>;
-  /** GETs a page of another member's peer listener. @throws Error when none of its URLs answers */
+  /**
+   * GETs a path from another member's peer listener.
+   * @throws Error if the member does not respond
+   */
   readonly ask: AskMember;
-  /** What it may take of its disk. */
+  /** The member's disk usage limits. */
   readonly budget: DiskBudget;
   close(): Promise<void>;
 }
 
 /**
- * Opens the data directory, and starts a member on what it holds.
- * @throws ConfigError when the data directory, a certificate or a port cannot be used
+ * Opens the data directory and starts the member.
+ * @throws ConfigError if the data directory, a certificate or a port cannot be used
  */
 export async function startMember<S extends StateMachine<unknown>>(options: StartMemberOptions<S>): Promise<RunningMember<S>> {
   const { config, clock, random, log } = options;
@@ -64,7 +67,7 @@ export async function startMember<S extends StateMachine<unknown>>(options: Star
     options,
     'askUrls' in bootstrap ? () => askToBegin(bootstrap) : bootstrap,
   );
-  // A member that stopped before the leader sent it anything still knows nobody.
+  // A joining member that stopped before the leader sent it anything has no membership yet.
   if ('askUrls' in bootstrap && contacts.length === 0 && storage.membership.list().length === 0) await askToBegin(bootstrap);
   const { memberId: id, clusterId, name } = storage.identity;
   if (storage.membership.wasRemoved(id)) {
@@ -116,7 +119,7 @@ export async function startMember<S extends StateMachine<unknown>>(options: Star
   return { member, budget, close, ask };
 }
 
-/** Opens the data directory, and the machine on its state. */
+/** Opens the data directory and the state machine. */
 async function openDataDir<S extends StateMachine<unknown>>(
   { config, openMachine, log }: StartMemberOptions<S>,
   bootstrap: Bootstrap | (() => Promise<Bootstrap>),

@@ -3,23 +3,24 @@ import { protect, verify } from './checked-value.js';
 import type { Change, Database, Page } from './database.js';
 import { stateKey, stateKeyOffset } from './keys.js';
 
-/** Changes by key, in key order. */
+/** Unflushed changes, in key order. */
 type Recent = readonly (readonly [name: string, change: BackendChange])[];
 
 /**
- * The state machine's backend: writes gather in memory, visible at once, until they are flushed to the database, in one
- * synced batch together with the applied index. A crash takes what was not flushed; the log has it.
+ * The state machine's backend. Writes are buffered in memory and are visible immediately. They are
+ * flushed to the database in one synced batch together with the applied index. Unflushed writes
+ * lost in a crash are replayed from the WAL.
  */
 export class StateStorage implements Backend {
   readonly #database: Database;
   #generation: number;
-  /** By key, as a binary string. */
+  /** Keyed by the key as a Latin-1 string. */
   #unflushed = new Map<string, BackendChange>();
-  /** In the batch being written. */
+  /** Changes of the flush in progress. */
   #flushing = new Map<string, BackendChange>();
   #unflushedBytes = 0;
   #flushingBytes = 0;
-  /** A value turned out to be damaged: whoever runs this member must stop it. */
+  /** Called when a corrupt value is read. The handler must stop the member. */
   onDamage: (error: unknown) => void = () => {};
 
   constructor(database: Database, generation: number) {
@@ -54,7 +55,9 @@ export class StateStorage implements Backend {
     return merge(this.#database.pages({ from: stateKey(generation, from), to: stateKey(generation, to) }), recent);
   }
 
-  /** Moves what was written into the caller's batch. `flushed` must follow when that batch is on disk. */
+  /**
+   * Returns the buffered writes for the caller's batch. Call `flushed` once the batch is on disk.
+   */
   beginFlush(): Change[] {
     this.#flushing = this.#unflushed;
     this.#flushingBytes = this.#unflushedBytes;
@@ -67,14 +70,14 @@ export class StateStorage implements Backend {
     this.#flushing = new Map();
   }
 
-  /** The flush came to nothing: what was to be written waits for the next one. */
+  /** Requeues the changes of a failed flush for the next one. */
   flushFailed(): void {
     this.#unflushed = new Map([...this.#flushing, ...this.#unflushed]);
     this.#unflushedBytes += this.#flushingBytes;
     this.#flushing = new Map();
   }
 
-  /** A snapshot was installed: everything now reads from `generation`. */
+  /** Switches to `generation` after a snapshot install and discards the buffered writes. */
   moveTo(generation: number): void {
     this.#generation = generation;
     this.#unflushed.clear();
@@ -100,7 +103,7 @@ export class StateStorage implements Backend {
   }
 }
 
-/** What lies in the database, as what was written since changes it. */
+/** Overlays the unflushed changes on the pages read from the database. */
 async function* merge(stored: AsyncIterable<Page>, recent: Recent): AsyncGenerator<BackendPage> {
   let at = 0;
   for await (const page of stored) {
@@ -128,7 +131,7 @@ function take(page: [Uint8Array, Uint8Array][], { key, value }: BackendChange): 
   if (value !== undefined) page.push([key, value]);
 }
 
-/** A change of the state as the database takes it; `value: undefined` deletes. */
+/** Converts a state change to a database change. An undefined `value` deletes the key. */
 export function stateChange(generation: number, key: Uint8Array, value: Uint8Array | undefined): Change {
   const full = stateKey(generation, key);
   return value === undefined ? { type: 'del', key: full } : { type: 'put', key: full, value: protect(full, value) };

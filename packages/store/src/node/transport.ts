@@ -2,13 +2,14 @@ import type { Message } from '@flotilla/raft';
 import type { ClusterMember } from '../member.js';
 
 /**
- * How members reach each other. `PeerTransport` does it over WebSockets; the simulation over a network that drops,
- * delays, repeats and cuts. Messages may get lost and overtake one another; proposals never arrive twice.
+ * The peer transport. `PeerTransport` uses WebSockets; the simulation uses a network with drops,
+ * delays, duplicates and partitions. Messages may be lost or reordered, but proposals are never
+ * delivered twice.
  */
 export interface Transport {
   /** @throws ConfigError when a port cannot be bound */
   listen(): Promise<void>;
-  /** Reaches out to whoever is new, and leaves whoever is gone. */
+  /** Connects to new members and disconnects from removed ones. */
   setMembers(members: readonly ClusterMember[]): void;
   /** @returns false when the message was certainly not sent */
   send(message: Message): boolean;
@@ -18,7 +19,7 @@ export interface Transport {
   close(): Promise<void>;
 }
 
-/** One other member, as seen from here. */
+/** Connection status and traffic counters of one peer. */
 interface PeerStatus {
   readonly id: bigint;
   readonly connected: boolean;
@@ -27,7 +28,7 @@ interface PeerStatus {
   readonly sendFailures: number;
 }
 
-/** What the transport tells the member. */
+/** Callbacks from the transport to the member. */
 export interface TransportEvents {
   onMessage(message: Message): void;
   /** A message to `id` was dropped. */
@@ -35,13 +36,16 @@ export interface TransportEvents {
   onUp(id: bigint): void;
   /** One of the two connections with `id` broke. */
   onDown(id: bigint): void;
-  /** Another member says that this one has been removed. */
+  /** A peer reported that this member has been removed. */
   onRemoved(): void;
-  /** A member begins to send its state. */
+  /** A peer has started to send a snapshot. */
   onSnapshotStream(from: bigint, stream: SnapshotStream): void;
 }
 
-/** A connection of its own for one state. Ordered, with back-pressure; calls of one side must not overlap. */
+/**
+ * A dedicated connection for one snapshot. Ordered, with backpressure. Calls on one side must not
+ * overlap.
+ */
 export interface SnapshotStream {
   /**
    * Resolves when there is room for more.
@@ -50,6 +54,9 @@ export interface SnapshotStream {
   send(frame: string | Uint8Array): Promise<void>;
   /** @returns undefined when the other side has closed, or the connection broke */
   receive(): Promise<string | Uint8Array | undefined>;
-  /** At once for both sides. @param refusal said to the other side instead of taking anything in */
+  /**
+   * Closes both directions immediately.
+   * @param refusal the reason for rejecting the snapshot, which is sent to the peer
+   */
   close(refusal?: string): void;
 }

@@ -2,26 +2,30 @@ import type { Entry, Fence, HardState } from '@flotilla/raft';
 import type { Batch, SegmentHeader } from './record.js';
 import type { Damage, Item } from './segment-reader.js';
 
-/** What a log says, once read: all of it if it is undamaged. */
+/** The usable contents of a WAL: all of it, unless it is corrupt. */
 export interface LogContents {
   readonly start: { readonly index: number; readonly term: number };
   readonly hardState: HardState;
   /** Without gaps, from `start.index + 1` on. */
   readonly entries: readonly Entry[];
-  /** Entries behind these were there and are lost: up to here, they may have been acknowledged. */
+  /**
+   * Set if entries after `entries` were lost. Entries up to the fence may have been acknowledged.
+   */
   readonly fence: Fence | undefined;
 }
 
 const noHardState: HardState = { term: 0, vote: 0n, commit: 0 };
 
-/** Follows the records of a log, in order, and holds what they amount to. Entries lost to damage leave holes. */
+/** Replays WAL records in order into an in-memory log. Entries lost to corruption leave holes. */
 export class LogImage {
   #start = { index: 0, term: 0 };
   #hardState = noHardState;
   #entries: (Entry | undefined)[] = [];
-  /** The last entry ever named, whether or not it can be read. */
+  /** The last entry that any record refers to, readable or not. */
   #lastNamed = { index: 0, term: 0 };
-  /** A damaged place did not tell which entries it held, and no record after it shows. */
+  /**
+   * True if a corrupt record's index range is unknown and no later record shows where the log ends.
+   */
   #endUnknown = false;
 
   take(item: Item): void {
@@ -39,7 +43,8 @@ export class LogImage {
   }
 
   /**
-   * @param applied the place up to which the state machine's own storage has everything: what is lost up to there is not missed
+   * @param applied the last entry flushed to the database; holes up to it do not count as lost
+   *   entries
    */
   contents(applied: { readonly index: number; readonly term: number }): LogContents {
     const start = applied.index > this.#start.index && this.#hasHoleUpTo(applied.index) ? applied : this.#start;
@@ -75,23 +80,23 @@ export class LogImage {
     this.#cutTo(first.index);
     for (const entry of entries) if (entry.index > this.#start.index) this.#entries.push(entry);
     this.#lastNamed = last;
-    this.#endUnknown = false; // whatever was lost before has been replaced, or left a hole
+    this.#endUnknown = false; // earlier lost entries are now either replaced or a hole
   }
 
   #damaged({ lost }: Damage): void {
     if (lost === undefined) {
-      // It may have replaced any entry that was not committed.
+      // The corrupt record may have overwritten any uncommitted entry.
       this.#entries.fill(undefined, Math.max(0, this.#hardState.commit - this.#start.index));
       this.#endUnknown = true;
       return;
     }
-    if (lost.lastIndex === 0) return; // it held a hard state only, which the database keeps as well
+    if (lost.lastIndex === 0) return; // the record held only a hard state, which the database also has
     this.#cutTo(lost.firstIndex);
     this.#cutTo(lost.lastIndex + 1);
     this.#lastNamed = { index: lost.lastIndex, term: lost.lastTerm };
   }
 
-  /** Entries from `index` on are replaced; if some before it are unknown, they become a hole. */
+  /** Truncates the entries from `index` on. Missing entries before `index` become a hole. */
   #cutTo(index: number): void {
     const length = Math.max(0, index - this.#start.index - 1);
     if (length < this.#entries.length) this.#entries.length = length;

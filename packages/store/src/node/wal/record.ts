@@ -9,8 +9,8 @@ import type { Entry, HardState } from '@flotilla/raft';
  * body    segment: JSON        batch: term f64 · vote u64 · commit f64 · count u32 · { type u8 · term f64 · length u32 · data }*
  * ```
  *
- * The header has a checksum of its own, so that a damaged body still tells which entries it held. It is seeded with the
- * record's place: a record that turns up elsewhere is not taken for one.
+ * The header has its own checksum, so the index range of a corrupt body is still known. That
+ * checksum is seeded with the segment number and offset, so a misplaced record is rejected.
  */
 
 export const headerBytes = 40;
@@ -28,19 +28,19 @@ export interface RecordHeader {
   readonly kind: RecordKind;
   readonly bodyBytes: number;
   readonly bodyChecksum: number;
-  /** Of the entries in it; 0 when there are none. */
+  /** Index of the record's first entry. This and the next two fields are 0 if it has no entries. */
   readonly firstIndex: number;
   readonly lastIndex: number;
   readonly lastTerm: number;
 }
 
-/** One atomic change of the log: `entries` take the place of everything from their first index on. */
+/** One atomic change of the log: `entries` replace everything from their first index on. */
 export interface Batch {
   readonly hardState: HardState;
   readonly entries: readonly Entry[];
 }
 
-/** What a segment begins with: whose log it is, and where the log begins as of now. */
+/** The first record of a segment: the WAL's owner and the current start of the log. */
 export interface SegmentHeader {
   readonly version: 1;
   readonly clusterId: string;
@@ -48,7 +48,10 @@ export interface SegmentHeader {
   readonly name: string;
   /** The last entry before the log: compacted away, or part of a snapshot. */
   readonly start: { readonly index: number; readonly term: number };
-  /** Nothing before this segment counts: a snapshot took its place, or what was there has been copied here. */
+  /**
+   * If true, all earlier segments are obsolete: a snapshot replaced them, or their contents were
+   * copied into this one.
+   */
   readonly reset: boolean;
 }
 
@@ -58,7 +61,7 @@ export function recordBytes({ bodyBytes }: RecordHeader): number {
   return headerBytes + padded(bodyBytes);
 }
 
-/** @param take gives the memory that the record is written to */
+/** @param take allocates the buffer that the record is written to */
 export function encodeBatch(batch: Batch, place: Place, take: (bytes: number) => Buffer = Buffer.allocUnsafe): Buffer {
   const { hardState, entries } = batch;
   let bodyBytes = 28;
@@ -100,7 +103,7 @@ function seal(record: Buffer, header: Omit<RecordHeader, 'bodyChecksum'>, place:
   return record;
 }
 
-/** @returns undefined when no sound header begins at `place.offset` of `segment` */
+/** @returns undefined if no valid header starts at `place.offset` of `segment` */
 export function readHeader(segment: Buffer, place: Place): RecordHeader | undefined {
   const header = segment.subarray(place.offset, place.offset + headerBytes);
   if (header.length < headerBytes || header.readUInt32BE(36) !== headerChecksum(header, place)) return undefined;
@@ -116,7 +119,7 @@ export function readHeader(segment: Buffer, place: Place): RecordHeader | undefi
   };
 }
 
-/** The body of a record, if all of it is there and undamaged. */
+/** Returns the record's body if it is complete and matches its checksum. */
 export function readBody(segment: Buffer, offset: number, header: RecordHeader): Buffer | undefined {
   const body = segment.subarray(offset + headerBytes, offset + recordBytes(header));
   const whole = body.length === padded(header.bodyBytes) && crc32(body) === header.bodyChecksum;
@@ -132,14 +135,15 @@ export function decodeBatch(body: Buffer, firstIndex: number): Batch {
     const type = body.readUInt8(at) === 0 ? ('normal' as const) : ('conf-change' as const);
     const from = at + 13;
     at = from + body.readUInt32BE(at + 9);
-    // A view on the segment, and no copy: neighbours live equally long, so that at most one segment is held in memory for nothing.
+    // A view of the segment, not a copy. Adjacent entries have similar lifetimes, so at most one
+    // segment is retained needlessly.
     entries.push({ index: firstIndex + i, type, term: body.readDoubleBE(from - 12), data: body.subarray(from, at) });
   }
   return { hardState, entries };
 }
 
 export function decodeSegmentHeader(body: Buffer): SegmentHeader {
-  return JSON.parse(body.toString()) as SegmentHeader; // its checksum says that we wrote it
+  return JSON.parse(body.toString()) as SegmentHeader; // the checksum has been verified
 }
 
 function headerChecksum(header: Buffer, { segment, offset }: Place): number {
@@ -153,5 +157,5 @@ function padded(bytes: number): number {
   return Math.ceil(bytes / alignment) * alignment;
 }
 
-/** Records begin at multiples of it. */
+/** Records start at offsets that are multiples of this. */
 export const recordAlignment: number = alignment;

@@ -10,32 +10,33 @@ import {
   type SegmentHeader,
 } from './record.js';
 
-/** What lies in a segment, in order. */
+/** A record or corrupt region of a segment. */
 export type Item =
   | { readonly kind: 'segment'; readonly header: SegmentHeader }
   | { readonly kind: 'batch'; readonly batch: Batch }
   | { readonly kind: 'damage'; readonly damage: Damage };
 
-/** A place that does not hold what was written there. */
+/** A corrupt region of a segment. */
 export interface Damage {
   readonly segment: number;
   readonly offset: number;
   readonly what: 'body' | 'header';
-  /** The entries that were there; absent when its header is damaged too, which would have told. */
+  /** The range of lost entries; absent if the record's header is corrupt too. */
   readonly lost?: { readonly firstIndex: number; readonly lastIndex: number; readonly lastTerm: number };
 }
 
 export interface SegmentContents {
   readonly items: readonly Item[];
-  /** Where the last record ends. Behind it lies, if anything, a write that a crash cut short. */
+  /** End offset of the last record. Any bytes after it are a torn write. */
   readonly end: number;
 }
 
 const sectorBytes = 512;
 
 /**
- * Reads a segment. A write that was cut short can only be the last thing in the last segment, and shows as missing
- * bytes or as whole sectors of zeros; it was never acknowledged. Everything else that is wrong is damage.
+ * Reads a segment. A torn write can occur only at the end of the last segment, and appears as
+ * missing bytes or whole sectors of zeros; it was never acknowledged. Any other invalid record is
+ * corruption.
  */
 export function readSegment(bytes: Uint8Array, segment: number, isLast: boolean): SegmentContents {
   const data = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
@@ -58,7 +59,7 @@ export function readSegment(bytes: Uint8Array, segment: number, isLast: boolean)
   return { items, end: at };
 }
 
-/** The next place where a record begins; the end when there is none. */
+/** Returns the offset of the next valid header, or the end of the data if there is none. */
 function nextHeader(data: Buffer, segment: number, from: number): number {
   for (let at = from + recordAlignment; at + headerBytes <= data.length; at += recordAlignment) {
     if (readHeader(data, { segment, offset: at }) !== undefined) return at;

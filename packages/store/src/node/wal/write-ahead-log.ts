@@ -11,7 +11,7 @@ export type LogStart = SegmentHeader['start'];
 
 interface Head {
   readonly start: LogStart;
-  /** The last one that was written. */
+  /** The last hard state written. */
   readonly hardState: HardState;
 }
 
@@ -19,7 +19,7 @@ interface Segment {
   readonly number: number;
   /** The highest index of an entry in it; 0 when there is none. */
   lastIndex: number;
-  /** Of its file, once it is full. */
+  /** File size, set once the segment is full. */
   bytes: number;
 }
 
@@ -27,30 +27,33 @@ export interface OpenedLog {
   readonly log: WriteAheadLog;
   readonly image: LogImage;
   readonly damages: readonly Damage[];
-  /** Bytes of a write that a crash cut short, and that were taken off the end. */
+  /** Size of the torn write that was truncated from the end. */
   readonly cutBytes: number;
 }
 
 /**
- * The durable Raft log: segments of checksummed records that only grow, each batch one write and one sync. The head of
- * the log goes away by deleting whole segments.
+ * The durable Raft log: append-only segments of checksummed records, with one write and one sync
+ * per batch. Compaction deletes whole segments.
  */
 export class WriteAheadLog {
   readonly #files: Files;
   readonly identity: LogIdentity;
   #start: LogStart;
-  /** As the disk has it. */
+  /** The log start as recorded on disk. */
   #writtenStart: LogStart;
   readonly #segments: Segment[];
   #file: AppendFile;
   #hardState: HardState;
-  /** Where records are put together, one after the other: memory of its own for each would be most of what a follower leaves to the garbage collector. */
+  /**
+   * Reusable buffer for encoding records. A buffer per record would be most of a follower's
+   * garbage.
+   */
   #record = Buffer.alloc(0);
-  /** Calls take turns. */
+  /** Serializes operations. */
   #turn: Promise<void> = Promise.resolve();
-  /** A segment that is larger is followed by another. */
+  /** A new segment is started once the current one exceeds this size. */
   segmentBytes: number = logBytesCeiling / segmentsInLog;
-  /** Of batches, since this was opened: for metrics. */
+  /** Bytes of batches written since the log was opened, for metrics. */
   writtenBytes = 0;
 
   private constructor(files: Files, identity: LogIdentity, { start, hardState }: Head, segments: Segment[], file: AppendFile) {
@@ -63,7 +66,7 @@ export class WriteAheadLog {
     this.#hardState = hardState;
   }
 
-  /** A new log that begins behind `start`, durable when this returns. */
+  /** Creates a log that starts after `start`. It is durable when this returns. */
   static async create(files: Files, identity: LogIdentity, start: LogStart, batch: Batch): Promise<WriteAheadLog> {
     const file = await writeSegment(files, 1, { version: 1, ...identity, start, reset: true }, batch);
     const segment = { number: 1, lastIndex: batch.entries.at(-1)?.index ?? 0, bytes: 0 };
@@ -71,8 +74,9 @@ export class WriteAheadLog {
   }
 
   /**
-   * @param owner whose log there was for certain, in case it cannot tell itself any more; absent when nothing has been promised yet
-   * @returns undefined when there is no log, or making it was interrupted, or nobody knows whose it is
+   * @param owner the identity from the database, used if the log's own headers are corrupt; absent
+   *   if the member has not voted or applied anything yet
+   * @returns undefined if there is no log, its creation was interrupted, or its owner is unknown
    */
   static async open(files: Files, owner?: LogIdentity): Promise<OpenedLog | undefined> {
     const read = await readSegments(files, owner !== undefined);
@@ -97,18 +101,19 @@ export class WriteAheadLog {
     return { log, image, damages, cutBytes: last.cutBytes };
   }
 
-  /** Where the log begins: the last entry before it. */
+  /** The last entry before the start of the log. */
   get start(): LogStart {
     return this.#start;
   }
 
-  /** What its files take on disk. */
+  /** Total size of the segment files. */
   get sizeBytes(): number {
     return this.#segments.reduce((sum, segment) => sum + (segment === this.#current ? this.#file.size : segment.bytes), 0);
   }
 
   /**
-   * Makes a batch durable. After an error nothing of it counts, and it may be tried again.
+   * Appends a batch durably. After an error the partial write is discarded, and the call may be
+   * retried.
    * @throws the operating system's error
    */
   append(batch: Batch): Promise<void> {
@@ -134,12 +139,18 @@ export class WriteAheadLog {
     if (start !== this.#writtenStart) await this.#dropHead(start);
   }
 
-  /** Entries up to `start` are no longer needed. The next batch says so; then whole segments of them are deleted. */
+  /**
+   * Marks the entries up to `start` as compacted. The next append records this, then deletes the
+   * obsolete segments.
+   */
   compact(start: LogStart): void {
     this.#start = start;
   }
 
-  /** The log begins anew behind `start` with what `batch` holds: a snapshot took its place, or damage was cut out. */
+  /**
+   * Replaces the log with `batch`, starting after `start`. Used after a snapshot install or a
+   * repair.
+   */
   reset(start: LogStart, batch: Batch): Promise<void> {
     return this.#inTurn(async () => {
       this.#start = start;
@@ -148,10 +159,10 @@ export class WriteAheadLog {
     });
   }
 
-  /** Gives back the space of everything that is no longer needed, the segment that is being written included. */
+  /** Starts a new segment and deletes the obsolete ones, which may include the current segment. */
   rotate(): Promise<void> {
     return this.#inTurn(async () => {
-      if (this.#current.lastIndex === 0 && this.#start === this.#writtenStart) return; // there is nothing to give back
+      if (this.#current.lastIndex === 0 && this.#start === this.#writtenStart) return; // nothing to free
       await this.#nextSegment({ reset: false }, { hardState: this.#hardState, entries: [] });
       await this.#dropHead(this.#writtenStart);
     });
@@ -164,7 +175,7 @@ export class WriteAheadLog {
 
   #inTurn(work: () => Promise<void>): Promise<void> {
     const done = this.#turn.then(work);
-    this.#turn = done.catch(() => {}); // told to whoever asked for it
+    this.#turn = done.catch(() => {}); // the caller gets the error from `done`
     return done;
   }
 
@@ -192,10 +203,10 @@ export class WriteAheadLog {
     return { version: 1, ...this.identity, start: this.#start, reset };
   }
 
-  /** The disk knows where the log begins: what lies before is of no use to anybody. */
+  /** Deletes the segments before `start`, once the new log start is on disk. */
   async #dropHead(start: LogStart): Promise<void> {
     this.#writtenStart = start;
-    // Only a prefix may go: a log whose middle is missing looks damaged.
+    // Delete only a prefix: a gap between segments would be taken for corruption.
     const needed = this.#segments.findIndex((segment) => segment === this.#current || segment.lastIndex > start.index);
     await this.#remove(this.#segments.splice(0, needed));
   }
@@ -225,7 +236,7 @@ interface ReadSegment {
   readonly cutBytes: number;
 }
 
-/** @param complete the making of the first segment was not interrupted */
+/** @param complete whether the first segment is known to have been fully created */
 async function readSegments(files: Files, complete: boolean): Promise<ReadSegment[]> {
   const numbers = segmentNumbers(await files.list());
   const read: ReadSegment[] = [];
@@ -243,13 +254,16 @@ async function readSegments(files: Files, complete: boolean): Promise<ReadSegmen
   return read.slice(0, -1);
 }
 
-/** A crash came while the segment was being made: what it begins with is one thing, all or nothing. */
+/**
+ * Whether a crash interrupted the segment's creation. A reset header and its batch are atomic:
+ * neither counts without the other.
+ */
 function isUnfinished(items: readonly Item[]): boolean {
   const [first] = items;
   return first === undefined || (first.kind === 'segment' && first.header.reset && items.length < 2);
 }
 
-/** The batch that a log begins with was there, and has become unreadable. */
+/** Marks the log's first batch, which is known to have been written, as corrupt. */
 function withoutBatch({ number, items, end, cutBytes }: ReadSegment): ReadSegment {
   const damage: Item = { kind: 'damage', damage: { segment: number, offset: end, what: 'header' } };
   return { number, items: [...items, damage], end: end + cutBytes, cutBytes: 0 };
@@ -279,7 +293,7 @@ async function writeSegment(files: Files, number: number, header: SegmentHeader,
   }
 }
 
-/** The file of a segment. */
+/** Returns the file name of a segment. */
 export function segmentName(number: number): string {
   return `${String(number).padStart(16, '0')}.wal`;
 }
