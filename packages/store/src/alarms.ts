@@ -3,7 +3,9 @@ import { type AlarmType, encodeCommand, type MvccStore } from '@flotilla/mvcc';
 import type { Member } from './member.js';
 import { formatId } from './node/ids.js';
 
-/** Raises alarms, and takes down those whose cause is known to be gone. Else that is the operator's business. */
+/**
+ * Raises alarms, and disarms those whose cause is known to be gone. The operator disarms the rest.
+ */
 export class Alarms {
   readonly #member: Member<MvccStore>;
   readonly #log: Logger;
@@ -15,10 +17,11 @@ export class Alarms {
   }
 
   /**
-   * Has the alarm go up on every member; one that is up, or on its way up, is not raised again.
-   * @param memberId whose alarm it is; this member's, if nobody says otherwise
-   * @param advice for the operator, told in the log
-   * Resolves when it is up here, or could not be raised: whoever noticed will notice again. Never rejects.
+   * Activates the alarm cluster-wide, unless it is already active or being proposed. Resolves once
+   * it is applied locally or the proposal has failed, in which case the caller's next check raises
+   * it again. Never rejects.
+   * @param memberId the member that the alarm is about; defaults to this member
+   * @param advice guidance for the operator, appended to the log message
    */
   raise(type: AlarmType, memberId: bigint = this.#member.id, advice = ''): Promise<void> {
     if (this.isUp(type, memberId)) return Promise.resolve();
@@ -32,11 +35,14 @@ export class Alarms {
     return this.#member.store.alarms().some((alarm) => alarm.memberId === memberId && alarm.type === type);
   }
 
-  /** Takes this member's alarm down on every member. @returns whether it is known to be down. Never rejects. */
+  /**
+   * Disarms this member's alarm cluster-wide. Never rejects.
+   * @returns whether the alarm is known to be inactive
+   */
   async lower(type: AlarmType): Promise<boolean> {
     const memberId = this.#member.id;
     try {
-      await this.#member.linearizable(); // it may be up already, and this member not know it yet
+      await this.#member.linearizable(); // the alarm may be committed but not yet applied here
       if (!this.isUp(type)) return true;
       await this.#member.propose(encodeCommand({ alarm: { action: 'deactivate', memberId, type } }));
       this.#log.info({ alarm: type, member: formatId(memberId) }, 'disarmed alarm');

@@ -4,7 +4,7 @@ import { ConfigError, parseDuration } from '@flotilla/process';
 import { autoCompactionPeriodsPerRetention, revisionCompactionPeriodMs } from './limits.js';
 import type { Member } from './member.js';
 
-/** `revision`: keep that many revisions. `periodic`: keep those of that long. */
+/** `revision` mode keeps a number of revisions; `periodic` mode keeps a duration of history. */
 export type AutoCompaction =
   | { readonly mode: 'off' }
   | { readonly mode: 'revision'; readonly revisions: number }
@@ -29,12 +29,12 @@ export function parseAutoCompaction(mode: string, retention: string): AutoCompac
   }
 }
 
-/** While this member leads, forgets history that is older than the operator wants to keep. */
+/** Periodically compacts history beyond the retention, while this member is the leader. */
 export function startAutoCompaction(member: Member<MvccStore>, policy: AutoCompaction, clock: Clock, log: Logger): Cancel {
   if (policy.mode === 'off') return () => {};
   const periodMs =
     policy.mode === 'revision' ? revisionCompactionPeriodMs : Math.ceil(policy.retentionMs / autoCompactionPeriodsPerRetention);
-  /** Revisions as they were at the past instants, oldest first. */
+  /** The store revision at each past tick, oldest first. */
   const past: number[] = [];
   let leading = false;
   let cancelTimer: Cancel = () => {};

@@ -8,7 +8,7 @@ import type { Bootstrap } from './node/identity.js';
 import { clusterId, memberId } from './node/ids.js';
 import type { SnapshotSchedule } from './snapshot/snapshot-schedule.js';
 
-/** The flags as commander hands them over. Names and meanings are etcd's. */
+/** The flags as parsed by commander. Names and meanings match etcd's. */
 export interface StoreFlags {
   readonly name: string;
   readonly dataDir?: string;
@@ -90,11 +90,11 @@ export interface StoreConfig {
   readonly corruptionCheck: { readonly initially: boolean; readonly intervalMs: number };
   readonly snapshotSchedule: SnapshotSchedule | undefined;
   readonly auth: { readonly tokenTtlMs: number; readonly passwordCost: number };
-  /** Undefined: calls are not traced. */
+  /** Undefined if tracing is disabled. */
   readonly tracing: TracingConfig | undefined;
-  /** This member is to go on alone, whoever the others were. */
+  /** Removes all other members and starts a single-member cluster from the existing data. */
   readonly forceNewCluster: boolean;
-  /** Who this member is; for one that joins a running cluster, only the cluster can tell. */
+  /** This member's identity or, if it joins a running cluster, the request that obtains it. */
   readonly bootstrap: Bootstrap | JoinRequest;
 }
 
@@ -102,26 +102,29 @@ interface TracingConfig {
   /** `host:port` of a collector. */
   readonly address: string;
   readonly serviceName: string;
-  /** Empty: it is not told. */
+  /** Empty to omit `service.instance.id`. */
   readonly instanceId: string;
   readonly samplingRatePerMillion: number;
 }
 
-/** `--initial-cluster-state existing`: the URLs that this member was added with, and those of members to ask. */
+/**
+ * For `--initial-cluster-state existing`: the peer URLs that this member was added with, and the
+ * peer URLs of the members to query.
+ */
 export interface JoinRequest {
   readonly name: string;
   readonly ownPeerUrls: readonly string[];
   readonly askUrls: readonly string[];
 }
 
-/** etcd's own default; the hint in etcd's documentation is ten heartbeats to an election at least five. */
+/** As in etcd, the election timeout must be at least five heartbeat intervals. */
 const electionPerHeartbeatMin = 5;
 const electionMaxMs = 50_000;
 const defaultQuotaBytes = 2 * 1024 ** 3;
 
 /**
- * Checks the flags, and works out who this member is.
- * @throws ConfigError with the first thing that is wrong
+ * Validates the flags and derives this member's identity.
+ * @throws ConfigError for the first invalid flag
  */
 export function readConfig(flags: StoreFlags): StoreConfig {
   const listenClientUrls = parseUrls('--listen-client-urls', flags.listenClientUrls, true);
@@ -181,7 +184,7 @@ function snapshotScheduleOf(flags: StoreFlags): SnapshotSchedule | undefined {
 
 const samplingRateMax = 1_000_000;
 
-/** etcd 3.5 has these flags as experimental ones, which win as in 3.6. */
+/** The `experimental-` flags of etcd 3.5 take precedence over their new names, as in etcd 3.6. */
 function tracingOf(flags: StoreFlags): TracingConfig | undefined {
   if (!(flags.experimentalEnableDistributedTracing ?? flags.enableDistributedTracing)) return undefined;
   const samplingRatePerMillion = Number(flags.experimentalDistributedTracingSamplingRate ?? flags.distributedTracingSamplingRate);
@@ -197,7 +200,7 @@ function tracingOf(flags: StoreFlags): TracingConfig | undefined {
   };
 }
 
-/** The flags that say who a new cluster consists of. */
+/** The flags that define the members of a new cluster. */
 export type NewClusterFlags = Pick<StoreFlags, 'name' | 'initialClusterToken'> & {
   readonly initialAdvertisePeerUrls: string;
   readonly initialCluster?: string;
@@ -217,7 +220,8 @@ function bootstrapOf(flags: StoreFlags): Bootstrap | JoinRequest {
 }
 
 /**
- * Who a member of a new cluster is: ids come from URLs and token alone.
+ * Derives the identity of a member of a new cluster. IDs depend only on the peer URLs and the
+ * cluster token.
  * @throws ConfigError
  */
 export function newClusterBootstrap(flags: NewClusterFlags): Bootstrap {
@@ -237,7 +241,7 @@ export function newClusterBootstrap(flags: NewClusterFlags): Bootstrap {
   };
 }
 
-/** `--initial-cluster` by names, and the URLs that it has for this member. */
+/** Parses `--initial-cluster` into peer URLs by member name, and finds this member's URLs. */
 function initialClusterOf({ name, initialAdvertisePeerUrls, initialCluster }: NewClusterFlags) {
   const ownPeerUrls = splitList(initialAdvertisePeerUrls);
   const cluster = parseInitialCluster(initialCluster ?? ownPeerUrls.map((url) => `${name}=${url}`).join(','));

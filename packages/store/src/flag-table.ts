@@ -1,6 +1,6 @@
 import { type FlagTable, ignoredFlags, rejectedFlags } from '@flotilla/process';
 
-/** etcd 3.6 dropped the prefix `experimental-` from these flags; both names are known. */
+/** etcd 3.6 dropped the prefix `experimental-` from these flags; both names are accepted. */
 const withExperimental = (flags: string) => flags.replace(/\S+/g, '$& experimental-$&');
 
 /** The flags of etcd 3.4 to 3.6 that the store does not implement. */

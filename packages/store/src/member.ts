@@ -1,10 +1,10 @@
 import type { AbortSignalLike, Cancel } from '@flotilla/base';
 
 /**
- * What one member offers to the servers in front of it (native, gRPC, JSON gateway): replicate a command,
- * make a read linearizable, and look at the applied state. The driver in `node/` implements it.
+ * The interface of a member for its API front ends (native, gRPC, JSON gateway): propose a command,
+ * make a read linearizable, and read the applied state. Implemented in `node/`.
  *
- * `S` is the replicated state machine: `MvccStore` in the real process, something smaller in tests.
+ * `S` is the replicated state machine: `MvccStore` in production, a simpler one in tests.
  */
 export interface Member<S extends StateMachine<unknown>> {
   /** 64-bit, never zero; the same after every restart. */
@@ -14,10 +14,11 @@ export interface Member<S extends StateMachine<unknown>> {
 
   /**
    * Replicates `command`. Callable on any member: a follower forwards to the leader.
-   * @returns what the state machine answered when the command was applied **on this member**
-   * @throws StoreError `unavailable` when there is no leader or too much is pending (not executed, safe to retry),
-   * `unknown-outcome` when the command was handed on but its fate is not known (timeout, leader lost),
-   * `too-large` above `--max-request-bytes`; the signal's reason when it aborts (the command may still be applied)
+   * @returns the state machine's result from applying the command **on this member**
+   * @throws StoreError `unavailable` if there is no leader or too many proposals are pending (not
+   *   executed, safe to retry); `unknown-outcome` if the command was submitted but its outcome is
+   *   unknown (timeout, leader lost); `too-large` above `--max-request-bytes`; the signal's reason
+   *   on abort (the command may still be applied)
    */
   propose(command: Uint8Array, signal?: AbortSignalLike): Promise<ReturnType<S['apply']>>;
 
@@ -28,28 +29,31 @@ export interface Member<S extends StateMachine<unknown>> {
    */
   linearizable(signal?: AbortSignalLike): Promise<void>;
 
-  /** The applied state of this member: behind the leader's by what is still on its way. Its reads are synchronous. */
+  /** This member's applied state, which may lag behind the leader's. Its reads are synchronous. */
   readonly store: S;
 
   status(): MemberStatus;
   members(): readonly ClusterMember[];
 
   /**
-   * Calls `listener` now, and whenever this member starts or stops leading. For what only the leader does,
-   * such as expiring leases (by proposing the revocation).
+   * Calls `listener` now, and whenever this member gains or loses leadership. Used for leader-only
+   * work, such as expiring leases (by proposing the revocation).
    */
   onLeadership(listener: (leadership: Leadership) => void): Cancel;
 
-  /** Gives the space of what was removed back to the file system. Reads and writes go on meanwhile. */
+  /** Releases the space of deleted data to the file system. Reads and writes continue meanwhile. */
   defragment(): Promise<void>;
   /** Adds a learner or voter by the URLs of its peer listener. Resolves when applied here. */
   addMember(peerUrls: readonly string[], options: { readonly isLearner: boolean }): Promise<ClusterMember>;
   removeMember(id: bigint): Promise<void>;
-  /** Tells where the member's peer listener is from now on. */
+  /** Updates a member's peer URLs. */
   updateMember(id: bigint, peerUrls: readonly string[]): Promise<void>;
   /** Makes a learner a voter. */
   promoteMember(id: bigint): Promise<void>;
-  /** Asks the leader (this member must be it) to hand over. Resolves when the target leads. */
+  /**
+   * Transfers leadership from this member, which must be the leader. Resolves when the target
+   * leads.
+   */
   moveLeader(target: bigint): Promise<void>;
 }
 
@@ -59,14 +63,14 @@ export interface Leadership {
 }
 
 export interface MemberStatus {
-  /** 0n: none known. */
+  /** 0n if no leader is known. */
   readonly leader: bigint;
   readonly isLearner: boolean;
   readonly raftTerm: number;
   /** Last index known to be committed. */
   readonly raftIndex: number;
   readonly raftAppliedIndex: number;
-  /** Bytes of the database on disk, all of it. */
+  /** Total size of the database on disk. */
   readonly dbSizeBytes: number;
 }
 
@@ -80,21 +84,25 @@ export interface ClusterMember {
 }
 
 /**
- * The deterministic machine that Raft feeds. All of its durable state lives in the `Backend` it was made with;
- * the node flushes what it wrote there together with the applied index, in one synced batch, so that no command
- * is lost or applied twice across a crash. A snapshot for a lagging member is a copy of the backend's contents.
+ * The deterministic state machine that Raft replicates. All of its durable state is in its
+ * `Backend`. The node flushes the backend's writes together with the applied index in one synced
+ * batch, so that no command is lost or applied twice across a crash. A snapshot for a lagging
+ * member is a copy of the backend's contents.
  */
 export interface StateMachine<Result> {
   /**
-   * Applies one committed command. Called in log order, each index once. Must be synchronous and deterministic:
-   * no clock, no randomness, the same answer on every member. May not throw on bad input: it answers with an error.
+   * Applies one committed command. Called in log order, once per index. Must be synchronous and
+   * deterministic: no clock, no randomness, the same result on every member. Must return an error
+   * result for bad input instead of throwing.
    */
   apply(index: number, command: Uint8Array): Result;
-  /** The backend's contents were replaced by a snapshot: forget everything in memory and load again. */
+  /**
+   * Discards all in-memory state and reloads it, after a snapshot replaced the backend's contents.
+   */
   reload(): Promise<void>;
 }
 
-/** Some of a backend's entries, in key order: what is read at once. */
+/** A batch of backend entries in key order. */
 export type BackendPage = readonly (readonly [key: Uint8Array, value: Uint8Array])[];
 
 /**
@@ -105,7 +113,9 @@ export interface Backend {
   get(key: Uint8Array): Uint8Array | undefined;
   /** In key order, `from` ≤ key < `to`, as of the call. */
   pages(from: Uint8Array, to: Uint8Array): AsyncIterable<BackendPage>;
-  /** All or nothing. The arrays become the backend's: do not change them afterwards. */
+  /**
+   * Writes atomically. The backend takes ownership of the arrays: do not modify them afterwards.
+   */
   write(changes: readonly BackendChange[]): void;
 }
 

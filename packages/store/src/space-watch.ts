@@ -7,44 +7,47 @@ import { alarmRetryMs, databaseBytesPeriodMs, freeAgainFactor, spaceLookBytesMin
 
 export interface SpaceWatchOptions {
   readonly dataDir: string;
-  /** The alarm goes up when the disk has less than this left. */
+  /** The NOSPACE alarm is raised when free space falls below this. */
   readonly freeBytesMin: number;
   readonly alarms: Pick<Alarms, 'raise' | 'lower' | 'isUp'>;
   /**
-   * Has the other members continue without this one; free disk space, whose disk takes nothing any more.
-   * @returns whether they can
+   * Gives up leadership if the other members have a quorum without this one, whose disk is full.
+   * @returns whether they have such a quorum
    */
   readonly stepAside: () => Promise<boolean>;
-  /** Looks up the size of the database on disk. */
+  /** Refreshes the size of the database on disk. */
   readonly measureDatabase: () => Promise<void>;
-  /** All that was ever written to the log, in bytes. */
+  /** Returns the cumulative bytes written to the WAL. */
   readonly logBytesWritten: () => number;
   readonly clock: Clock;
   readonly log: Logger;
-  /** Bytes that the file system under a folder has left for us. Default: asks the kernel. */
+  /** Returns the available bytes on the file system that contains `dir`. Defaults to statfs. */
   readonly freeBytes?: (dir: string) => Promise<number>;
 }
 
 /**
- * Looks at the size of the database and at what the disk has left, now and then, and when enough was written to change the answer.
- * Where the other members cannot do without this one, raises NOSPACE while there is still room to say so, and takes it down when there is
- * room again. An alarm of the quota, which the operator has to take down, is none of its business: a file remembers, over restarts too, whose the
- * alarm is.
+ * Checks the database size and the free disk space, periodically and after enough WAL writes. If
+ * space is low and the other members have no quorum without this one, raises NOSPACE while the
+ * alarm can still be written, and disarms it once space is freed. A NOSPACE alarm caused by the
+ * quota is left to the operator; a marker file, which survives restarts, tells the two apart.
  */
 export class SpaceWatch {
   readonly #options: SpaceWatchOptions;
   #cancel: Cancel = () => {};
   #stopped = false;
   #looking = false;
-  /** The next look is due when the log has had this much. */
+  /** The next check is due when `logBytesWritten` reaches this. */
   #lookAtBytes = Number.POSITIVE_INFINITY;
-  /** There while the alarm is the disk's. */
+  /** Path of the marker file, which exists while the alarm is caused by the disk. */
   readonly #mark: string;
   #raised: boolean;
   #low: boolean;
-  /** The others go on without this member. */
+  /** True while the other members continue without this one. */
   #aside = false;
-  /** There is room again, and the alarm is still up: a member that has just started knows no leader yet. */
+  /**
+   * The alarm is no longer needed but not yet disarmed, for example because a member that has just
+   * started has no leader yet.
+   */
   #ending = false;
 
   constructor(options: SpaceWatchOptions) {
@@ -59,12 +62,12 @@ export class SpaceWatch {
     return !this.#low;
   }
 
-  /** Something was written to the log. */
+  /** Call after each WAL write. */
   written(): void {
     if (!this.#looking && this.#options.logBytesWritten() >= this.#lookAtBytes) this.#look();
   }
 
-  /** The disk has refused a write. Never rejects. */
+  /** Call when a write failed because the disk is full. Never rejects. */
   async full(): Promise<void> {
     this.#low = true;
     if (!this.#options.alarms.isUp('no-space') && !(await this.#stepAside())) await this.#raise();
@@ -82,7 +85,7 @@ export class SpaceWatch {
   async #raise(): Promise<void> {
     const { alarms, log } = this.#options;
     this.#raised = true;
-    // Without the file the alarm ends by itself only as long as this process lives.
+    // Without the marker file, the alarm is not disarmed automatically after a restart.
     await writeFile(this.#mark, '').catch((error: unknown) =>
       log.warn(
         { err: error },

@@ -5,25 +5,28 @@ import type { ClusterMember, Member } from '../member.js';
 import { formatId } from '../node/ids.js';
 import { findCorrupt, type MemberHash } from './find-corrupt.js';
 
-/** Where members ask each other, on their peer listeners: the others need no user there, and no client's URL. */
+/** The peer endpoint for KV hashes. Using the peer listener requires no user and no client URL. */
 export const hashPath = '/members/hashkv';
 
 export interface CorruptionCheckOptions {
   readonly member: Member<MvccStore>;
   readonly alarms: Pick<Alarms, 'raise'>;
-  /** GETs a path from another member's peer listener. @returns its JSON answer */
+  /**
+   * GETs a path from another member's peer listener.
+   * @returns the parsed JSON response
+   */
   readonly ask: (member: ClusterMember, path: string) => Promise<unknown>;
   readonly log: Logger;
 }
 
-/** Answers `GET /members/hashkv?revision=…`. */
+/** Handles `GET /members/hashkv?revision=…`. */
 export async function answerHash(store: MvccStore, query: URLSearchParams): Promise<HashResult> {
   return store.hash(Number(query.get('revision') ?? 0));
 }
 
 /**
- * `--experimental-corrupt-check-time`: while this member leads, compares the members' data now and then, and raises CORRUPT
- * for those that differ.
+ * `--experimental-corrupt-check-time`: while this member is the leader, periodically compares the
+ * members' KV hashes and raises the CORRUPT alarm for members that differ.
  */
 export function startCorruptionChecks(options: CorruptionCheckOptions, intervalMs: number, clock: Clock): Cancel {
   let [stopped, leading] = [false, false];
@@ -48,7 +51,10 @@ export function startCorruptionChecks(options: CorruptionCheckOptions, intervalM
   };
 }
 
-/** @throws StoreError when this member cannot confirm that it leads */
+/**
+ * Runs one corruption check.
+ * @throws StoreError if this member cannot confirm its leadership
+ */
 export async function checkMembers(options: CorruptionCheckOptions): Promise<void> {
   const { member, alarms, log } = options;
   const { store } = member;
@@ -69,9 +75,9 @@ export async function checkMembers(options: CorruptionCheckOptions): Promise<voi
 }
 
 /**
- * `--experimental-initial-corrupt-check`: compares this member's data with the others', before it serves anybody. Members
- * that cannot be asked do not count.
- * @throws ConfigError when they differ
+ * `--experimental-initial-corrupt-check`: compares this member's KV hash with its peers' before it
+ * serves clients. Unreachable peers are skipped.
+ * @throws ConfigError if the hashes differ
  */
 export async function checkInitially(options: Omit<CorruptionCheckOptions, 'alarms'>): Promise<void> {
   const own = await ownHash(options.member);
@@ -95,7 +101,7 @@ async function askAll(
   const answers = others.map(async (other): Promise<MemberHash[]> => {
     try {
       const answer = await ask(other, `${hashPath}?revision=${revision}`);
-      return [{ ...(answer as HashResult), memberId: other.id }]; // `answerHash` made it
+      return [{ ...(answer as HashResult), memberId: other.id }]; // see `answerHash`
     } catch (error) {
       log.warn({ peer: formatId(other.id), revision, reason: errorMessage(error) }, 'cannot fetch hash from remote peer');
       return [];

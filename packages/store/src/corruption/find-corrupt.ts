@@ -1,30 +1,31 @@
-/** What a member says of its data at the revision that it was asked for. */
+/** A member's KV hash at the requested revision. */
 export interface MemberHash {
   readonly memberId: bigint;
   readonly hash: number;
-  /** The member's own, by then. */
+  /** The member's current revision when it responded. */
   readonly revision: number;
   readonly compactRevision: number;
 }
 
 export interface Comparison {
-  /** The leader's, at the revision that all were asked for. */
+  /** The leader's hash, at the revision that was requested from all members. */
   readonly own: MemberHash;
-  /** Members that did not answer, or lag behind, are not among them. */
+  /** Excludes members that did not respond or have not reached the revision. */
   readonly peers: readonly MemberHash[];
-  /** The leader's revisions after all have answered: nobody can have come further. */
+  /** The leader's revisions after all peers responded. No healthy member can be ahead of them. */
   readonly later: { readonly revision: number; readonly compactRevision: number };
-  /** Members in all. */
+  /** Total number of members. */
   readonly members: number;
 }
 
 /**
- * Which members' data are wrong: those that are ahead of the leader, and those that disagree with a majority.
- * @returns ids; 0n among them when members disagree and no majority tells who is right
+ * Finds the corrupt members: those ahead of the leader, and those whose hash differs from the
+ * majority's.
+ * @returns member IDs, including 0n if the hashes differ and none has a majority
  */
 export function findCorrupt({ own, peers, later, members }: Comparison): readonly bigint[] {
   const ahead = peers.filter((peer) => peer.revision > later.revision || peer.compactRevision > later.compactRevision);
-  // Between a compaction here and there, the hashes are of different things.
+  // Hashes are comparable only at the same compact revision.
   const comparable = [own, ...peers.filter((peer) => peer.compactRevision === own.compactRevision && !ahead.includes(peer))];
   const votes = new Map<number, number>();
   for (const { hash } of comparable) votes.set(hash, (votes.get(hash) ?? 0) + 1);

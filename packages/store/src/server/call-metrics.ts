@@ -10,7 +10,9 @@ const codeNames = [
   ...['DataLoss', 'Unauthenticated'],
 ];
 
-/** How often one call of etcd's API was made, and how it ended. Counting costs an addition: labels are made when scraped. */
+/**
+ * Counters of one RPC method. They are plain numbers, for speed; labels are built at scrape time.
+ */
 export class CallCounts {
   readonly service: string;
   readonly method: string;
@@ -18,7 +20,7 @@ export class CallCounts {
   started = 0;
   received = 0;
   sent = 0;
-  /** By code. */
+  /** Completed calls, indexed by gRPC status code. */
   readonly handled: number[] = codeNames.map(() => 0);
 
   /** @param name `package.Service/Method` */
@@ -34,7 +36,7 @@ export class CallCounts {
   }
 }
 
-/** Calls of etcd's API, whichever face they come through, under the names that go-grpc-prometheus gives them. */
+/** RPC metrics for the gRPC server and the JSON gateway, under go-grpc-prometheus's names. */
 export class CallMetrics {
   readonly #calls = new Map<string, CallCounts>();
 
@@ -78,13 +80,13 @@ export class CallMetrics {
     });
   }
 
-  /** Calls that have begun and not ended. */
+  /** Returns the number of in-flight calls of a method. */
   underWay(name: string): number {
     const counts = this.#calls.get(name);
     return counts === undefined ? 0 : counts.started - counts.handled.reduce((sum, handled) => sum + handled, 0);
   }
 
-  /** Those of one call; the same ones for every face. */
+  /** Returns a method's counters, which all front ends share. */
   of(name: string, type: CallType): CallCounts {
     let counts = this.#calls.get(name);
     if (counts === undefined) {

@@ -1,7 +1,10 @@
-/** Who calls, as far as the connection and the request's metadata tell; what it may do is `AuthService`'s business. */
+/**
+ * The caller's credentials, from the connection and the request metadata. `AuthService` verifies
+ * them.
+ */
 export interface Caller {
   /** gRPC metadata `token`, HTTP header `Authorization`. */
   readonly token?: string;
-  /** Common name of the client's certificate, where the listener demands one. */
+  /** Common name of the client certificate, if the listener requires one. */
   readonly commonName?: string;
 }

@@ -39,11 +39,14 @@ export interface ClientServiceOptions {
   readonly lessor: Lessor;
   readonly auth: AuthService;
   readonly random: Random;
-  /** Of an encoded command. */
+  /** Maximum size of an encoded command. */
   readonly requestBytesMax: number;
-  /** `--experimental-watch-progress-notify-interval`: idle watches that ask for progress get a mark this often. */
+  /**
+   * `--experimental-watch-progress-notify-interval`: the interval of progress notifications to idle
+   * watches that request them.
+   */
   readonly watchProgressMs: number;
-  /** Commands that would make the store's changes exceed it raise the alarm NOSPACE; 0: no limit. */
+  /** A command that would grow the stored history beyond this raises NOSPACE. 0 means no limit. */
   readonly quotaBytes: number;
   readonly alarms: Alarms;
   readonly metrics: ServerMetrics;
@@ -54,14 +57,13 @@ export interface ClientServiceOptions {
 const quotaAdvice =
   '--quota-backend-bytes is exceeded: to allow writes again, delete keys, compact, defragment, and run `etcdctl alarm disarm`';
 
-/** What every face (native, JSON gateway, gRPC) does with a request once it is decoded. */
+/** Handles decoded requests for all API front ends (native, JSON gateway, gRPC). */
 export class ClientService {
   readonly member: Member<MvccStore>;
   readonly lessor: Lessor;
   readonly auth: AuthService;
   readonly requestBytesMax: number;
   readonly watchProgressMs: number;
-  /** What the calls tell of themselves. */
   readonly metrics: ServerMetrics;
   readonly tracer: Tracer | undefined;
   readonly #random: Random;
@@ -94,14 +96,14 @@ export class ClientService {
   }
 
   /**
-   * Replicates a command in the caller's name and waits for its answer.
-   * @param encoded the command's bytes, where they exist already; they are kept in the log
+   * Proposes a command on behalf of the caller and waits for its result.
+   * @param encoded the command's bytes, if already available; the log retains them
    * @throws StoreError
    */
   async command(command: PlainCommand, caller: Caller, signal?: AbortSignalLike, encoded?: Uint8Array): Promise<CommandResponse> {
     validateCommand(command);
     if ('txn' in command && isReadOnly(command.txn)) return { txn: await this.#readTxn(command.txn, caller, signal) };
-    if (this.auth.enabled) await this.auth.requireUser(caller); // a stranger fills no database and raises no alarm
+    if (this.auth.enabled) await this.auth.requireUser(caller); // authenticate before the quota can raise an alarm
     await this.#admit(command, signal);
     const bytes = encoded ?? encodeCommand(command);
     if (bytes.length > this.requestBytesMax) throw storeErrors.tooLarge();
@@ -110,7 +112,7 @@ export class ClientService {
     return result.response;
   }
 
-  /** @throws StoreError `lease-exists`, when the id was asked for */
+  /** @throws StoreError `lease-exists` if the requested lease ID is in use */
   async leaseGrant(request: LeaseGrantRequest, caller: Caller): Promise<LeaseResponse> {
     const id = request.id === 0n ? this.#leaseId() : request.id;
     const response = await this.command({ leaseGrant: { ttlSeconds: request.ttlSeconds, id } }, caller);
@@ -118,7 +120,7 @@ export class ClientService {
     throw new StoreError('invalid', 'expected a lease grant response');
   }
 
-  /** @returns why the caller may not watch this, undefined when it may */
+  /** @returns the error if the caller may not watch this range; otherwise undefined */
   refusesWatch(request: WatchRequest, caller: Caller): StoreError | undefined {
     if (!this.auth.enabled) return undefined;
     try {
@@ -130,7 +132,10 @@ export class ClientService {
     }
   }
 
-  /** @throws StoreError unless the caller may read all keys that hang on the leases, and has a name */
+  /**
+   * @throws StoreError unless the caller is authenticated and may read all keys attached to the
+   *   leases
+   */
   async checkLeaseRead(leases: readonly Lease[], caller: Caller): Promise<void> {
     if (!this.auth.enabled) return;
     const user = await this.auth.user(caller);
@@ -138,7 +143,7 @@ export class ClientService {
     for (const lease of leases) checkLeaseRead(this.store.auth, user, lease);
   }
 
-  /** Removes what is compacted, and has the space given back. Calls while one is under way wait for it. */
+  /** Deletes compacted revisions and releases their disk space. Concurrent calls share one run. */
   defragment(): Promise<void> {
     this.#defragmenting ??= this.#defragment().finally(() => {
       this.#defragmenting = undefined;
@@ -167,12 +172,13 @@ export class ClientService {
   }
 
   /**
-   * Refuses what would be refused when it is applied, without an entry in the log for it, and takes care of the quota.
+   * Rejects a command that an active alarm would block, without adding it to the log, and enforces
+   * the quota.
    * @throws StoreError `no-space`, `corrupt`
    */
   async #admit(command: PlainCommand, signal: AbortSignalLike | undefined): Promise<void> {
     if (this.store.refusal(command) !== undefined) {
-      await this.member.linearizable(signal); // the alarm may be down already, and this member not know it yet
+      await this.member.linearizable(signal); // the disarm may be committed but not yet applied here
       const refusal = this.store.refusal(command);
       if (refusal !== undefined) throw refusal;
     }
@@ -185,7 +191,7 @@ export class ClientService {
   async #propose(bytes: Uint8Array, caller: Caller, signal: AbortSignalLike | undefined): Promise<ApplyResult> {
     if (this.auth.enabled) return this.auth.propose(bytes, caller, signal);
     const result = await this.member.propose(bytes, signal);
-    // Auth was switched on meanwhile: the command was refused for want of a name, and changed nothing.
+    // If auth was enabled meanwhile, the anonymous command was rejected without effect: retry it.
     return 'error' in result && this.auth.enabled ? this.auth.propose(bytes, caller, signal) : result;
   }
 
@@ -203,7 +209,9 @@ export class ClientService {
   }
 }
 
-/** etcd's rule: every read of it must ask to be serializable; comparing counts as no read. */
+/**
+ * As in etcd, a transaction is serializable if all its range operations are. Compares do not count.
+ */
 function isSerializable(request: TxnRequest): boolean {
   const serializable = (op: RequestOp): boolean =>
     'range' in op ? op.range.serializable === true : 'txn' in op && isSerializable(op.txn);

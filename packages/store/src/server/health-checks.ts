@@ -3,10 +3,10 @@ import type { ClientService } from './client-service.js';
 import { alarmNames } from './etcd/alarm-names.js';
 import { healthTimeoutMs } from './limits.js';
 
-/** Resolves with what is wrong; undefined: nothing. */
+/** Resolves with the failure reason, or undefined if the check passes. */
 type Check = () => Promise<string | undefined>;
 
-/** What etcd 3.5 looks at for /health, /livez and /readyz. */
+/** etcd 3.5's checks for /health, /livez and /readyz. */
 export class HealthChecks {
   readonly #service: ClientService;
   readonly #clock: Clock;
@@ -16,7 +16,7 @@ export class HealthChecks {
     this.#clock = clock;
   }
 
-  /** By the endpoints of Kubernetes' kind; each is also a page of its own below them. */
+  /** The checks by endpoint. Each is also served on its own, at `/<endpoint>/<check>`. */
   readonly of: Readonly<Record<'livez' | 'readyz', Readonly<Record<string, Check>>>> = {
     livez: { serializable_read: async () => this.#readProblem() },
     readyz: {
@@ -28,9 +28,9 @@ export class HealthChecks {
   };
 
   /**
-   * /health: alarms, a leader, a read.
-   * @param excluded names of alarms that do not count
-   * @param serializable whether this member answers for itself alone
+   * Runs the /health checks: no alarms, a leader, and a successful read.
+   * @param excluded names of alarms to ignore
+   * @param serializable checks only this member, without requiring a leader or a quorum
    */
   async problem(excluded: ReadonlySet<string>, serializable: boolean): Promise<string | undefined> {
     const { store, member } = this.#service;

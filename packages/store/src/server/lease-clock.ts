@@ -3,8 +3,8 @@ import { type Command, encodeCommand, Lessor, type LessorOptions, type MvccStore
 import type { Member } from '../member.js';
 
 /**
- * Runs a `Lessor` on this member's clock: while it leads, leases that run out are revoked through the log, and the time
- * left of long ones is stored.
+ * Runs a `Lessor` on this member's clock. While the member is the leader, it proposes the
+ * revocation of expired leases and checkpoints the remaining TTL of long ones.
  */
 export function startLeaseClock(
   member: Member<MvccStore>,
@@ -13,7 +13,7 @@ export function startLeaseClock(
   options: LessorOptions,
 ): { readonly lessor: Lessor; close(): void } {
   const propose = (command: Command) => {
-    // Failing is fine: the lessor asks again, here or on the next leader.
+    // A failure is harmless: the lessor retries, here or on the next leader.
     member.propose(encodeCommand(command)).catch((error: unknown) => {
       log.debug({ err: error, command: Object.keys(command)[0] }, 'failed to propose a lease command; will retry');
     });

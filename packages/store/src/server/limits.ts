@@ -1,51 +1,54 @@
-/** Requests of one native connection that may be under way; more are refused until some are answered. */
+/** Maximum in-flight requests per native connection. Further requests are rejected. */
 export const connectionRequestsMax = 20_000;
 
-/** Unsent bytes on one connection beyond which nothing more is read from it. */
+/** Unsent bytes above which reading from a native connection pauses. */
 export const unsentBytesMax = 32 * 1024 * 1024;
 
-/** Room in a message beyond the largest request: the batch of small frames it may travel with, and the framing. */
+/** Allowance on top of the largest request, for framing and for small frames in the same batch. */
 export const messageSlackBytes = 512 * 1024;
 
-/** Room in an HTTP body beyond the largest request: base64 and JSON around it. */
+/** HTTP body limit as a multiple of the largest request, allowing for base64 and JSON. */
 export const bodySlackFactor = 2;
 
-/** How long a connection may take to say whether it speaks HTTP/1.1 or HTTP/2. */
+/** Timeout for a connection's first bytes, which identify it as HTTP/1.1 or HTTP/2. */
 export const sniffTimeoutMs = 10_000;
 
 /** How long a client may take to send an HTTP request, or the message of a unary gRPC call. */
 export const requestReadTimeoutMs = 60_000;
 
-/** Quiet connections are probed after this long. */
+/** Idle time before TCP keepalive probes start. */
 export const keepAliveMs = 30_000;
 
-/** `--experimental-watch-progress-notify-interval` is raised to this, as in etcd. */
+/** Lower bound of `--experimental-watch-progress-notify-interval`, as in etcd. */
 export const watchProgressMsMin = 100;
 
-/** Events of several revisions go out in one message up to here: small beside the HTTP/2 window, large beside a header. */
+/**
+ * Size up to which a watch batches the events of several revisions in one message: small relative
+ * to the HTTP/2 window, large relative to a response header.
+ */
 export const watchBatchBytes = 65_536;
 
-/** And up to here on one stream, all its watches together: what they wait for in one turn of the event loop stays short. */
+/** Batch limit across all watches of one stream, which bounds the delay in one event loop turn. */
 export const streamBatchBytes = 1024 * 1024;
 
 /**
- * What we answer to `etcdctl version` and /version: the API level we follow. From 3.5.13 on, clients rely on answers to
- * progress requests, which come after the events that they speak of.
+ * The etcd API version reported to `etcdctl version` and /version. From 3.5.13 on, clients rely on
+ * progress responses, which must come after the events that they cover.
  */
 export const etcdVersion = '3.5.13';
 export const clusterVersion = '3.5.0';
 
-/** Passwords waiting to be hashed, one after the other; more sign-ins are refused until some are done. */
+/** Maximum passwords queued for hashing. Further requests are rejected. */
 export const passwordChecksMax = 1_000;
 
-/** How often a request is made anew because users or roles changed on its way. */
+/** Maximum attempts of a request that fails because the auth revision changed in flight. */
 export const authAttemptsMax = 3;
 
-/** Requests on one stream that wait until its token is known here. */
+/** Maximum requests buffered on a stream while its token is being resolved. */
 export const earlyRequestsMax = 1_000;
 
-/** How long a member may take to reach its quorum and still count as healthy: etcd's request timeout. */
+/** How long a health check waits for a quorum: etcd's request timeout. */
 export const healthTimeoutMs = 5_000;
 
-/** Of the lease that a lock or a candidacy gets that comes without one, as in etcd. */
+/** TTL of the lease granted to a Lock or Campaign request that has none, as in etcd. */
 export const contenderLeaseTtlSeconds = 60;

@@ -12,7 +12,9 @@ import { ConfigError, listenError, type TlsMaterial } from '@flotilla/process';
 import { serverTls } from '../server-tls.js';
 import { keepAliveMs, requestReadTimeoutMs, sniffTimeoutMs } from './limits.js';
 
-/** What one port serves: HTTP/1.1, WebSocket upgrades on it, and connections that speak HTTP/2, which is gRPC. */
+/**
+ * The handlers of one port: HTTP/1.1 requests, WebSocket upgrades, and HTTP/2 connections (gRPC).
+ */
 export interface ProtocolHandlers {
   request(request: IncomingMessage, response: ServerResponse): void;
   upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void;
@@ -23,15 +25,15 @@ export interface Listener {
   readonly address: AddressInfo;
   /** Uses new certificates for connections made from now on. */
   setTls(tls: TlsMaterial): void;
-  /** Takes no more connections and ends those that are open. */
+  /** Stops accepting connections and closes the open ones. */
   close(): Promise<void>;
 }
 
 const http2Preface = 'PRI * HTTP/2';
 
 /**
- * Listens on one client URL. Where `tls` names a `ca`, clients must present a certificate that it signed.
- * @throws ConfigError when the address is taken or not ours
+ * Listens on one client URL. If `tls` has a `ca`, clients must present a certificate signed by it.
+ * @throws ConfigError if the address is in use or not local
  */
 export async function listen(
   url: URL,
@@ -47,13 +49,13 @@ export async function listen(
   const server = tls === undefined ? plainServer(http, faces) : secureServer(tls, http, faces, log);
   server.on('connection', (socket: Socket) => {
     socket.setNoDelay(true);
-    socket.setKeepAlive(true, keepAliveMs); // finds clients whose host vanished
+    socket.setKeepAlive(true, keepAliveMs); // detects clients whose host went down
     sockets.add(socket);
     socket.on('close', () => sockets.delete(socket));
     socket.on('error', (error) => log.debug({ err: error }, 'client connection failed'));
   });
   const address = await bind(server, url);
-  // `http` is handed its connections, and Node.js enforces timeouts only after this event.
+  // `http` never listens itself, but Node.js enforces its timeouts only after this event.
   http.emit('listening');
   return {
     address,
@@ -71,7 +73,7 @@ export async function listen(
 
 function plainServer(http: HttpServer, faces: ProtocolHandlers): TcpServer {
   return createTcpServer((socket) => {
-    // Both protocols come in the clear on one port: the first bytes tell which.
+    // HTTP/1.1 and HTTP/2 share one cleartext port, so sniff the first bytes.
     const timeout = setTimeout(() => socket.destroy(), sniffTimeoutMs);
     socket.once('close', () => clearTimeout(timeout));
     let seen: Buffer = Buffer.alloc(0);
@@ -84,7 +86,7 @@ function plainServer(http: HttpServer, faces: ProtocolHandlers): TcpServer {
       socket.pause();
       socket.unshift(seen);
       if (head === http2Preface) {
-        faces.http2(socket); // reads what is buffered by itself
+        faces.http2(socket); // the handler resumes the socket
         return;
       }
       http.emit('connection', socket);
@@ -97,7 +99,7 @@ function plainServer(http: HttpServer, faces: ProtocolHandlers): TcpServer {
 function secureServer(tls: TlsMaterial, http: HttpServer, faces: ProtocolHandlers, log: Logger): TlsServer {
   const server = createTlsServer({
     ...serverTls(tls),
-    ALPNProtocols: ['http/1.1', 'h2'], // who offers both, as curl does, wants the JSON gateway; gRPC clients offer h2 alone
+    ALPNProtocols: ['http/1.1', 'h2'], // clients that offer both, like curl, want the JSON gateway; gRPC offers only h2
   });
   server.on('secureConnection', (socket: TLSSocket) => {
     if (socket.alpnProtocol === 'h2') faces.http2(socket);

@@ -2,7 +2,10 @@ import type { Cancel } from '@flotilla/base';
 import { type ApplyResult, MemoryBackend, MvccStore, StoreError } from '@flotilla/mvcc';
 import type { ClusterMember, Leadership, Member, MemberStatus } from '../member.js';
 
-/** A member without a cluster, a disk or Raft: applies what is proposed, at once. For tests of the faces. */
+/**
+ * A fake member without a cluster, disk or Raft, which applies proposals immediately. For tests of
+ * the API front ends.
+ */
 export class LoneMember implements Member<MvccStore> {
   readonly id = 0x8e9e05c52164694dn;
   readonly clusterId = 0xcdf818194e3a8c32n;
@@ -29,7 +32,7 @@ export class LoneMember implements Member<MvccStore> {
     };
   }
 
-  /** How often it was asked to. */
+  /** Number of `defragment` calls. */
   defragments = 0;
 
   async defragment(): Promise<void> {

@@ -14,7 +14,10 @@ interface Page {
 const json = (status: number, body: object): Page => ({ status, type: 'application/json', body: JSON.stringify(body) });
 const text = (status: number, body: string): Page => ({ status, type: 'text/plain; charset=utf-8', body });
 
-/** /health, /livez, /readyz, /version and /metrics: what is asked for all the time, by probes, and so needs no web framework loaded. */
+/**
+ * Serves /health, /livez, /readyz, /version and /metrics. Probes request these constantly, so they
+ * are served without loading the web framework.
+ */
 export class OperatorPages {
   readonly #service: ClientService;
   readonly #metrics: Metrics;
@@ -28,7 +31,7 @@ export class OperatorPages {
     this.#log = log;
   }
 
-  /** @returns false when the request is for something else; nothing has happened then */
+  /** @returns false, without touching the response, if the path is not one of these endpoints */
   serve(request: IncomingMessage, response: ServerResponse): boolean {
     const [path = '', query = ''] = (request.url ?? '').split('?');
     const page = this.#page(path);
@@ -73,7 +76,7 @@ export class OperatorPages {
     return { status: 200, type: this.#metrics.registry.contentType, body: await metricsText(this.#metrics) };
   }
 
-  /** As etcd 3.5.11 answers: reasons when something is wrong, or asked for with `?verbose`. */
+  /** As in etcd 3.5.11, lists the individual checks on failure or with `?verbose`. */
   async #run(endpoint: 'livez' | 'readyz', only: string | undefined, query: URLSearchParams): Promise<Page> {
     const excluded = new Set(only === undefined ? query.getAll('exclude') : []);
     const checks = Object.entries(this.#checks.of[endpoint]).filter(([name]) => !excluded.has(name));

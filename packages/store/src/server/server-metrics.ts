@@ -7,21 +7,21 @@ import { CallMetrics } from './call-metrics.js';
 import { alarmNames } from './etcd/alarm-names.js';
 import { clusterVersion, etcdVersion } from './limits.js';
 
-/** What the calls tell of themselves; everything else is looked up when it is scraped. */
+/** The metrics that request handlers update. All others are read at scrape time. */
 export interface ServerMetrics {
   readonly calls: CallMetrics;
-  /** Counted by the gRPC face. */
+  /** Updated by the gRPC server. */
   readonly grpcTraffic: { sentBytes: number; receivedBytes: number };
-  /** `/health` answered that all is well, or not. */
+  /** Counts of successful and failed `/health` checks. */
   readonly healthy: Counter;
   readonly unhealthy: Counter;
-  /** Seconds that these took. */
+  /** Operation durations, in seconds. */
   readonly hash: Histogram;
   readonly hashKv: Histogram;
   readonly defragment: Histogram;
   readonly snapshot: Histogram;
   readonly defragmentsUnderWay: Gauge;
-  /** A check of /livez or /readyz came out well, or not. */
+  /** Records the result of a /livez or /readyz check. */
   checked(type: string, name: string, succeeded: boolean): void;
 }
 
@@ -89,7 +89,9 @@ function registerChecks(registers: Registers): ServerMetrics['checked'] {
 
 type Registers = Metrics['registry'][];
 
-/** Facts that are labels: 1 for what is the case. */
+/**
+ * Registers the ID, version, quota and alarm gauges. Info gauges are 1, with the value in a label.
+ */
 function registerFacts(registers: Registers, member: Member<MvccStore>, quotaBytes: number): void {
   const fact = (name: string, help: string, label: string, value: string) =>
     new Gauge({ name, help, labelNames: [label], registers }).set({ [label]: value }, 1);

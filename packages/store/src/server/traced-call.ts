@@ -3,8 +3,8 @@ import type { Tracer } from '@flotilla/tracing';
 import { grpcCode, grpcCodes } from './etcd/errors.js';
 
 /**
- * Answers a call within a span, if calls are traced.
- * @param name as in gRPC, whichever face the call comes through: `etcdserverpb.KV/Txn`
+ * Runs a call inside a span if tracing is enabled.
+ * @param name the gRPC method name, for every front end: `etcdserverpb.KV/Txn`
  */
 export function tracedCall<T>(
   tracer: Tracer | undefined,

@@ -13,15 +13,15 @@ import {
 export interface DecodedSnapshot {
   readonly header: SnapshotHeader;
   /**
-   * In key order; to be read once.
+   * In key order. Can be iterated only once.
    * @throws SnapshotFormatError while iterating
    */
   readonly entries: AsyncIterable<readonly [key: Buffer, value: Buffer]>;
 }
 
 /**
- * Reads a snapshot file piece by piece. Does not look at its digest: `TrailingDigest` does.
- * @throws SnapshotFormatError when its beginning is none of a snapshot's
+ * Decodes a snapshot file as a stream. Does not verify the digest; see `TrailingDigest`.
+ * @throws SnapshotFormatError if the magic, version or header is invalid
  */
 export async function decodeSnapshot(blobs: AsyncIterable<Uint8Array>): Promise<DecodedSnapshot> {
   const source = new ByteSource(blobs);
@@ -52,7 +52,7 @@ async function* readEntries(source: ByteSource): AsyncGenerator<readonly [Buffer
   }
 }
 
-/** Hands out the bytes of a stream in the sizes asked for. */
+/** Reads exact numbers of bytes from a stream of chunks. */
 class ByteSource {
   readonly #blobs: AsyncIterator<Uint8Array>;
   #arrived: Buffer = Buffer.alloc(0);
@@ -61,14 +61,14 @@ class ByteSource {
     this.#blobs = blobs[Symbol.asyncIterator]();
   }
 
-  /** @throws SnapshotFormatError when the stream ends before */
+  /** @throws SnapshotFormatError if the stream ends before `bytes` are read */
   async read(bytes: number): Promise<Buffer> {
     const taken = await this.atMost(bytes);
     if (taken.length < bytes) throw new SnapshotFormatError('unexpected EOF: the snapshot is truncated');
     return taken;
   }
 
-  /** Fewer only at the end of the stream. */
+  /** Returns fewer than `bytes` only at the end of the stream. */
   async atMost(bytes: number): Promise<Buffer> {
     if (this.#arrived.length < bytes) await this.#gather(bytes);
     const taken = this.#arrived.subarray(0, bytes);

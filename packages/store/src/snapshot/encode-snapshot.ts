@@ -6,15 +6,18 @@ import type { Member } from '../member.js';
 import { aligned, contentBytes, encodePreamble, endMark, entryHeadBytes } from './snapshot-format.js';
 
 export interface EncodedSnapshot {
-  /** Of the file before its digest. */
+  /** File size without the digest. */
   readonly contentBytes: number;
-  /** The file, in pieces of at most `snapshotBlobBytes`; the digest is a piece of its own. To be read once. */
+  /**
+   * The file in chunks of at most `snapshotBlobBytes`, with the digest as a separate chunk. Can be
+   * iterated only once.
+   */
   readonly blobs: AsyncIterable<Uint8Array>;
 }
 
-/** What `member` has applied by now, as a snapshot file. The member goes on meanwhile. */
+/** Encodes the currently applied state as a snapshot file, without blocking the member. */
 export async function encodeSnapshot(member: Member<MvccStore>): Promise<EncodedSnapshot> {
-  // In one go, without letting anything be applied in between.
+  // No await between these reads, so that they all see the same applied index.
   const contents = member.store.contents();
   const { raftAppliedIndex, raftTerm } = member.status();
   const preamble = encodePreamble({
@@ -58,7 +61,7 @@ function entryHead(keyBytes: number, valueBytes: number): Buffer {
   return head;
 }
 
-/** Cuts what is added into pieces of one size. */
+/** Splits the added bytes into fixed-size chunks. */
 class Blobs {
   total = 0;
   #full: Buffer[] = [];
@@ -76,7 +79,7 @@ class Blobs {
     }
   }
 
-  /** The last piece may be shorter. */
+  /** Completes the current chunk, even if it is not full. */
   end(): void {
     if (this.#used > 0) this.#full.push(this.#current.subarray(0, this.#used));
     this.#current = Buffer.allocUnsafe(snapshotBlobBytes);

@@ -5,7 +5,7 @@ import { errorMessage } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
 import { snapshotStallMs } from '../limits.js';
 
-/** Where a store listens, and who asks: etcdctl's flags. */
+/** etcdctl's endpoint, TLS and authentication flags. */
 export interface EndpointFlags {
   readonly endpoints: string;
   readonly cacert?: string;
@@ -23,9 +23,10 @@ interface Endpoint {
 }
 
 /**
- * The snapshot of one member, through its JSON gateway, as it arrives. Works with a real etcd as well, which sends its own
- * kind of file.
- * @throws ConfigError when the flags are wrong, the member cannot be reached, refuses, or breaks off
+ * Streams a member's snapshot from its JSON gateway. Also works against etcd, which sends its own
+ * file format.
+ * @throws ConfigError if the flags are invalid, or the member is unreachable, rejects the request
+ *   or aborts the stream
  */
 export async function* fetchSnapshot(flags: EndpointFlags): AsyncGenerator<Buffer> {
   const endpoint = endpointOf(flags);
@@ -66,7 +67,7 @@ async function signIn(endpoint: Endpoint, { user = '', password }: EndpointFlags
   const response = await post(endpoint, '/v3/auth/authenticate', { name, password: password ?? rest.join(':') }, {});
   const text = await textOf(response);
   if (response.statusCode !== 200) throw new ConfigError(messageOf(text));
-  return (JSON.parse(text) as { token: string }).token; // the gateway's answer
+  return (JSON.parse(text) as { token: string }).token; // the gateway's response
 }
 
 function post({ url, tls }: Endpoint, path: string, body: object, headers: Record<string, string>): Promise<IncomingMessage> {
@@ -99,7 +100,7 @@ async function* linesOf(response: IncomingMessage): AsyncGenerator<string> {
   if (text !== '') yield text;
 }
 
-/** @throws Error when the line tells of one */
+/** @throws Error if the line is an error message */
 function blobOf(line: string): Buffer {
   const { result } = JSON.parse(line) as { result?: { blob?: string } }; // the gateway's lines, `result` or `error`
   if (result === undefined) throw new Error(messageOf(line));

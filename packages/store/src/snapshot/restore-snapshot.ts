@@ -12,19 +12,23 @@ import { readSnapshotFile, syncFolder, verifySnapshotFile } from './snapshot-fil
 import type { SnapshotHeader } from './snapshot-format.js';
 
 export interface RestoreOptions {
-  /** Must not be there, or be empty. */
+  /** Must not exist, or be empty. */
   readonly dataDir: string;
-  /** Who the member is from now on; nothing is kept of who the members were. */
+  /** The new member's identity. The snapshot's membership is discarded. */
   readonly bootstrap: Bootstrap;
   readonly skipHashCheck: boolean;
-  /** How much later the revision is than in the file; its history ends there. 0: all stays. */
+  /**
+   * Amount added to the snapshot's revision, which is then marked as compacted. 0 keeps the
+   * revision and the history.
+   */
   readonly bumpRevision: number;
 }
 
 /**
- * Makes a data directory out of a snapshot. Keys keep their revisions, leases their time; users and alarms stay. Members of
- * the new cluster must be made of the same file. The directory appears whole or not at all.
- * @throws ConfigError when the directory is in the way; SnapshotFormatError; the operating system's errors
+ * Creates a data directory from a snapshot, atomically. Key revisions, lease TTLs, users and alarms
+ * are preserved. All members of the new cluster must be restored from the same file.
+ * @throws ConfigError if the directory is not empty; SnapshotFormatError; the operating system's
+ *   errors
  */
 export async function restoreSnapshot(file: string, options: RestoreOptions): Promise<SnapshotHeader> {
   const { dataDir, bootstrap, skipHashCheck, bumpRevision } = options;

@@ -1,6 +1,6 @@
 import { partSuffix } from './snapshot-file.js';
 
-/** Whose snapshots they are, and how they should be. */
+/** The owner of the scheduled snapshots, their interval and their retention. */
 export interface SchedulePlanOptions {
   /** Hexadecimal. */
   readonly clusterId: string;
@@ -12,7 +12,7 @@ export interface SchedulePlanOptions {
 export interface SchedulePlan {
   /** 0: a snapshot is due. */
   readonly waitMs: number;
-  /** Files that are no longer wanted. */
+  /** Files to delete: snapshots beyond the retention, and abandoned partial files. */
   readonly remove: readonly string[];
 }
 
@@ -25,8 +25,9 @@ export function snapshotName({ clusterId, memberName }: SchedulePlanOptions, wal
 }
 
 /**
- * What is to be done in a folder that holds `names`. Any member's snapshot counts, so that those who share a folder share
- * the work; so does one that is being written, unless its writer must have died.
+ * Decides when the next snapshot is due and which of the files in `names` to delete. Any member's
+ * snapshot counts, so members that share a directory share the work. A partial file counts too,
+ * until it is one interval old and its writer is presumed dead.
  */
 export function planSnapshots(names: readonly string[], options: SchedulePlanOptions, wallMs: number): SchedulePlan {
   const { intervalMs, retention } = options;
@@ -34,7 +35,8 @@ export function planSnapshots(names: readonly string[], options: SchedulePlanOpt
   const whole = ours.filter(({ part }) => !part);
   const dead = ours.filter(({ part, wallMs: begun }) => part && begun + intervalMs <= wallMs);
   const newest = ours.find((file) => !dead.includes(file));
-  // A time to come is another host's clock, or was ours: it must not hold the schedule up for longer than usual.
+  // A future timestamp, from clock skew or a clock change, must not delay the next snapshot by more
+  // than one interval.
   const waitMs = newest === undefined ? 0 : Math.min(intervalMs, Math.max(0, newest.wallMs + intervalMs - wallMs));
   return { waitMs, remove: [...whole.slice(retention), ...dead].map(({ name }) => name) };
 }

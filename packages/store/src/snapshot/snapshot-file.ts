@@ -8,8 +8,9 @@ import { TrailingDigest } from './trailing-digest.js';
 export const partSuffix = '.part';
 
 /**
- * Writes a snapshot to `path`, checking it on the way. It appears there whole and durable, or not at all.
- * @throws SnapshotFormatError when what comes is no whole snapshot, the operating system's errors, and those of `blobs`
+ * Writes a snapshot to `path` atomically and durably, verifying its digest while streaming.
+ * @throws SnapshotFormatError if the snapshot is incomplete or corrupt; errors of the operating
+ *   system and of `blobs`
  */
 export async function writeSnapshotFile(path: string, blobs: AsyncIterable<Uint8Array>): Promise<void> {
   const part = `${path}${partSuffix}`;
@@ -32,7 +33,7 @@ async function writeAll(file: FileHandle, blobs: AsyncIterable<Uint8Array>): Pro
   const digest = new TrailingDigest();
   for await (const blob of blobs) {
     digest.update(blob);
-    await file.writeFile(blob); // all of it, where `write` may stop short
+    await file.writeFile(blob); // unlike `write`, never writes partially
   }
   digest.verify();
   await file.sync();

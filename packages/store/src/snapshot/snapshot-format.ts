@@ -2,42 +2,43 @@ import type { ClusterMember } from '../member.js';
 import { formatId, parseId } from '../node/ids.js';
 
 /**
- * A snapshot file: everything a member has applied at one moment. All numbers are big-endian.
+ * A snapshot file: a member's applied state at one point in time. All numbers are big-endian.
  *
  * ```
  * magic           16 bytes, "flotilla-store", LF, NUL
  * version         u32, 1
- * header          u32 length, then JSON: whose state it is, as of which entry of the log, and the members
+ * header          u32 length, then JSON: cluster and member IDs, revision, applied index, members
  * entries         u32 key length, u32 value length, key, value; in key order
  * end             u32 0xffffffff, u32 0
  * padding         zeros, up to a multiple of 512 bytes
  * digest          SHA-256 of everything before it
  * ```
  *
- * The padding is there for `etcdctl snapshot save`, which takes a file for whole when its size is 32 beyond a multiple of 512.
+ * The padding is for `etcdctl snapshot save`, which considers a file complete if its size is 32
+ * more than a multiple of 512.
  */
 export interface SnapshotHeader {
   readonly clusterId: bigint;
-  /** Whose copy it is. */
+  /** The member that saved the snapshot. */
   readonly memberId: bigint;
   readonly revision: number;
-  /** The last log entry that is in it, or a later term than its. */
+  /** The last log entry in the snapshot. `term` may be later than that entry's term. */
   readonly applied: { readonly index: number; readonly term: number };
   readonly members: readonly ClusterMember[];
 }
 
 export const magic: Uint8Array = Buffer.from('flotilla-store\n\0');
 export const version = 1;
-/** A header names at most some dozens of members. */
+/** Ample for a header, which lists at most a few dozen members. */
 export const headerBytesMax = 1_048_576;
-/** Far beyond the largest request: more means damage. */
+/** Far above the largest request, so a larger entry indicates corruption. */
 export const entryBytesMax = 67_108_864;
 export const entryHeadBytes = 8;
 export const endMark = 0xffff_ffff;
 export const alignment = 512;
 export const digestBytes = 32;
 
-/** What is wrong with a file that should be a snapshot. */
+/** The file is not a valid snapshot. */
 export class SnapshotFormatError extends Error {
   override readonly name = 'SnapshotFormatError';
 }
@@ -79,7 +80,7 @@ export function decodeHeader(bytes: Buffer): SnapshotHeader {
   }
 }
 
-/** Bytes before the digest. */
+/** Returns the file size without the digest. */
 export function contentBytes(preambleBytes: number, entries: { readonly entries: number; readonly bytes: number }): number {
   return aligned(preambleBytes + entries.bytes + (entries.entries + 1) * entryHeadBytes);
 }

@@ -13,13 +13,14 @@ import { writeSnapshotFile } from './snapshot-file.js';
 export interface SnapshotSchedule {
   readonly intervalMs: number;
   readonly dir: string;
-  /** How many are kept. */
+  /** Number of snapshots to keep. */
   readonly retention: number;
 }
 
 /**
- * Saves a snapshot at each interval, one at a time, and removes old ones. The folder remembers when the last one was, so
- * restarts neither add nor miss any. What goes wrong is logged, and tried again.
+ * Saves one snapshot per interval, never concurrently, and deletes old ones. The time of the last
+ * snapshot is taken from the file names, so restarts neither add nor skip any. Failures are logged
+ * and retried.
  */
 export function startSnapshotSchedule(member: Member<MvccStore>, schedule: SnapshotSchedule, clock: Clock, log: Logger): Cancel {
   let stopped = false;
@@ -41,7 +42,7 @@ export function startSnapshotSchedule(member: Member<MvccStore>, schedule: Snaps
   };
 }
 
-/** @returns how long to wait until the next look, in milliseconds */
+/** @returns the milliseconds until the next check */
 async function saveIfDue(member: Member<MvccStore>, schedule: SnapshotSchedule, clock: Clock, log: Logger): Promise<number> {
   const { dir, intervalMs, retention } = schedule;
   const options = { clusterId: formatId(member.clusterId), memberName: member.name, intervalMs, retention };

@@ -5,16 +5,16 @@ import { readSnapshotFile, verifySnapshotFile } from './snapshot-file.js';
 import { digestBytes } from './snapshot-format.js';
 
 export interface SnapshotStatus {
-  /** Of all keys and values. */
+  /** CRC-32 of all keys and values. */
   readonly hash: number;
   readonly revision: number;
-  /** Everything that is stored, each change of a key included, as etcd counts. */
+  /** Number of stored entries, counting every revision of a key, as etcd does. */
   readonly totalKey: number;
   /** Bytes, without the digest. */
   readonly totalSize: number;
 }
 
-/** @throws SnapshotFormatError when the file is no intact snapshot */
+/** @throws SnapshotFormatError if the file is not a valid snapshot */
 export async function snapshotStatus(path: string): Promise<SnapshotStatus> {
   await verifySnapshotFile(path);
   const { header, entries } = await decodeSnapshot(readSnapshotFile(path));
@@ -55,7 +55,7 @@ function centred(text: string, width: number): string {
 
 const units = ['B', 'kB', 'MB', 'GB', 'TB'];
 
-/** `20 kB`, `1.4 MB`: powers of a thousand, a decimal below ten. */
+/** Formats a size in SI units, with one decimal below ten: `20 kB`, `1.4 MB`. */
 export function humanBytes(bytes: number): string {
   if (bytes < 10) return `${bytes} B`;
   const unit = Math.min(units.length - 1, Math.floor(Math.log10(bytes) / 3));

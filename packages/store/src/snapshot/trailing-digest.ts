@@ -4,7 +4,7 @@ import { alignment, digestBytes, SnapshotFormatError } from './snapshot-format.j
 /** Checks a stream of bytes against the SHA-256 that it ends with. */
 export class TrailingDigest {
   readonly #hash = createHash('sha256');
-  /** The last bytes so far: perhaps the digest. */
+  /** The last bytes seen, held back because they may be the digest. */
   #tail: Buffer = Buffer.alloc(0);
   #bytes = 0;
 
@@ -17,8 +17,8 @@ export class TrailingDigest {
   }
 
   /**
-   * Call it once, after the last piece.
-   * @throws SnapshotFormatError with etcdutl's texts
+   * Call once, after the last chunk.
+   * @throws SnapshotFormatError with etcdutl's error messages
    */
   verify(): void {
     if (this.#bytes % alignment !== digestBytes) {

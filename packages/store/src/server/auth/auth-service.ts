@@ -24,14 +24,17 @@ export interface AuthServiceOptions {
   readonly tokenTtlMs: number;
   /** `--bcrypt-cost`. */
   readonly passwordCost: number;
-  /** `--client-cert-auth`: who shows a certificate but no token is the user that it names. */
+  /** `--client-cert-auth`: without a token, the certificate's common name is the user name. */
   readonly certificatesNameUsers: boolean;
 }
 
-/** Nobody: who comes without a token and without a certificate. */
+/** The anonymous user: a caller with neither a token nor a client certificate. */
 export const nobody = '';
 
-/** Who is who, and what goes in whose name. While auth is off, nobody is asked. */
+/**
+ * Authenticates callers and proposes commands on their behalf. Checks nothing while auth is
+ * disabled.
+ */
 export class AuthService {
   readonly passwords: Passwords;
   readonly #member: Member<MvccStore>;
@@ -53,8 +56,8 @@ export class AuthService {
   }
 
   /**
-   * Whose request it is, as far as this member knows at this moment.
-   * @returns `nobody` when the caller does not say
+   * Returns the caller's user name, based on the tokens that this member has applied so far.
+   * @returns `nobody` if the caller has no credentials
    * @throws StoreError `unauthenticated`
    */
   userNow({ token, commonName }: Caller): string {
@@ -64,19 +67,23 @@ export class AuthService {
     return user;
   }
 
-  /** As `userNow`, but waits for a token that another member gave out while this one lags behind. */
+  /**
+   * Like `userNow`, but first catches up if the token is newer than this member's applied index.
+   */
   async user(caller: Caller): Promise<string> {
     if (!this.mayKnow(caller)) await this.#member.linearizable();
     return this.userNow(caller);
   }
 
-  /** @returns false when the log may yet bring the caller's token to this member */
+  /**
+   * @returns false if the caller's token may be in a log entry that this member has not applied yet
+   */
   mayKnow({ token }: Caller): boolean {
     if (token === undefined || !this.enabled || this.#tokens.userOf(token) !== undefined) return true;
     return (tokenIndex(token) ?? 0) <= this.#member.store.appliedIndex;
   }
 
-  /** @throws StoreError unless the caller is a user, whichever */
+  /** @throws StoreError if auth is enabled and the caller is not authenticated */
   async requireUser(caller: Caller): Promise<void> {
     if (this.enabled && (await this.user(caller)) === nobody) throw authErrors.userEmpty();
   }
@@ -87,8 +94,8 @@ export class AuthService {
   }
 
   /**
-   * Proposes an encoded command in the caller's name. It is checked when it is applied; when users or roles changed on
-   * its way, it has not been executed, and goes again.
+   * Proposes an encoded command on behalf of the caller. Permissions are checked at apply time. If
+   * the auth revision changed in the meantime, the command is not executed and is proposed again.
    * @throws StoreError
    */
   async propose(encoded: Uint8Array, caller: Caller, signal?: AbortSignalLike): Promise<ApplyResult> {
@@ -109,8 +116,8 @@ export class AuthService {
   }
 
   /**
-   * Starts a session.
-   * @returns its token, good on every member
+   * Verifies the password and issues a token.
+   * @returns the response with the token, which is valid on every member
    * @throws StoreError
    */
   async authenticate(user: string, password: string, signal?: AbortSignalLike): Promise<AuthResponse> {
@@ -130,7 +137,7 @@ export class AuthService {
     this.#tokens.close();
   }
 
-  /** @returns the auth revision at which the password was right */
+  /** @returns the auth revision at which the password was verified */
   async #checkPassword(user: string, password: string): Promise<number> {
     const { auth } = this.#member.store;
     if (!auth.enabled) throw authErrors.notEnabled();

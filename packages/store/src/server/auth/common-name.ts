@@ -2,7 +2,7 @@ import type { Duplex } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 import { verifiedSubject } from '@flotilla/base';
 
-/** @returns the common name of the client's certificate, where the listener has checked one */
+/** @returns the common name of the client certificate, if the listener has verified one */
 export function commonNameOf(socket: Duplex): string | undefined {
   if (!(socket instanceof TLSSocket)) return undefined;
   const { CN: names } = verifiedSubject(socket) ?? {};

@@ -5,14 +5,14 @@ import { passwordChecksMax } from '../limits.js';
 const saltBytes = 16;
 const keyBytes = 32;
 const blockSize = 8;
-/** log2 of scrypt's N beyond which more cost means more rounds instead of more memory: 16 MiB. */
+/** Maximum log2 of scrypt's N (16 MiB). Higher costs increase `p` instead of the memory. */
 const memoryCostMax = 14;
 
 /**
- * Hashes passwords with scrypt (RFC 7914), and compares. One at a time: hashing takes a thread of the pool that the
- * disk works on, too.
+ * Hashes and verifies passwords with scrypt (RFC 7914). Hashes are computed one at a time, because
+ * they share the thread pool with disk I/O.
  *
- * A hash is: log2 N u8, p u32, salt, key.
+ * Hash format: log2 N u8, p u32, salt, key.
  */
 export class Passwords {
   readonly #cost: number;

@@ -10,20 +10,23 @@ interface Session {
 const letters = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ';
 const prefixLength = 16;
 
-/** What a new token starts with; the index of the command that assigns it makes it unique: `aBc….123`. */
+/**
+ * Returns the random part of a new token. The log index of the assigning command is appended to
+ * make it unique: `aBc….123`.
+ */
 export function randomTokenPrefix(): string {
   return Array.from({ length: prefixLength }, () => letters[randomInt(letters.length)]).join('');
 }
 
-/** @returns the log index in a token, undefined when it is none */
+/** @returns the log index in a token; undefined if the token is malformed */
 export function tokenIndex(token: string): number | undefined {
   const index = Number(/^[^.]+\.(\d+)$/.exec(token)?.[1] ?? Number.NaN);
   return Number.isSafeInteger(index) ? index : undefined;
 }
 
 /**
- * etcd's `simple` tokens. Every member learns of each from the log, and forgets it by its own clock when it has not been
- * used there for a while; a restart forgets them all.
+ * etcd's `simple` tokens. Every member learns each token from the log, and expires it locally once
+ * it has not been used on that member for the TTL. A restart discards all tokens.
  */
 export class SimpleTokens implements AuthObserver {
   readonly #clock: Clock;
@@ -36,7 +39,10 @@ export class SimpleTokens implements AuthObserver {
     this.#ttlMs = ttlMs;
   }
 
-  /** @returns whose token it is, undefined when it is nobody's. Looking it up prolongs it. */
+  /**
+   * Looks up a token and extends its TTL.
+   * @returns the token's user; undefined if the token is unknown or expired
+   */
   userOf(token: string): string | undefined {
     const session = this.#sessions.get(token);
     const nowMs = this.#clock.monotonicMs();

@@ -1,4 +1,4 @@
 import type { AlarmType } from '@flotilla/mvcc';
 
-/** As etcd spells them. */
+/** etcd's names of the alarm types. */
 export const alarmNames: Readonly<Record<AlarmType, string>> = { 'no-space': 'NOSPACE', corrupt: 'CORRUPT' };

@@ -4,7 +4,7 @@ import type { Call, Operation } from './call.js';
 import { asBuffer, header } from './responses.js';
 import { booleanField, bytesField, enumField, messageField, textField, type Wire } from './wire.js';
 
-/** etcd's `service Auth`: one change of users and roles each, or a look at them. */
+/** The RPCs of etcd's Auth service, which change or read users and roles. */
 
 const permissionTypes = { READ: 'read', WRITE: 'write', READWRITE: 'readwrite' } as const;
 
@@ -77,7 +77,7 @@ export const roleRevokePermission = change((request) => ({
   ...rangeOf(request),
 }));
 
-/** Users may look at themselves. */
+/** Requires the root role, except that users may get themselves. */
 export const userGet: Operation = async (call, request) => {
   const wanted = name(request, 'name');
   const asking = await whoLooks(call);
@@ -88,7 +88,7 @@ export const userGet: Operation = async (call, request) => {
   return { header: header(call.service), roles: user.roles.map(text) };
 };
 
-/** Users may look at the roles that they have. */
+/** Requires the root role, except that users may get the roles granted to them. */
 export const roleGet: Operation = async (call, request) => {
   const wanted = name(request, 'role');
   const asking = await whoLooks(call);

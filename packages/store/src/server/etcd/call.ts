@@ -3,44 +3,49 @@ import type { Caller } from '../caller.js';
 import type { ClientService } from '../client-service.js';
 import type { Wire } from './wire.js';
 
-/** One request under way. */
+/** The context of an in-flight request. */
 export interface Call {
   readonly service: ClientService;
   readonly caller: Caller;
-  /** Aborts when the client gives up. */
+  /** Aborts when the client cancels the request. */
   readonly signal?: AbortSignalLike;
-  /** Of the trace that the request belongs to. */
+  /** The request's W3C trace context. */
   readonly traceparent?: string;
 }
 
 /** One of etcd's unary calls, on messages in wire form. @throws StoreError */
 export type Operation = (call: Call, request: Wire) => Promise<Wire> | Wire;
 
-/** Where a stream's answers go. */
+/** The response side of a stream. */
 export interface StreamSink {
-  /** @returns false: send no more until `drained` is called */
+  /** @returns false if the caller must stop sending until `drained` is called */
   send(message: Wire): boolean;
-  /** Sends several messages, each with fields of its own, and `shared` besides; as `send` otherwise. */
+  /**
+   * Sends one message per item of `own`, each with the `shared` fields added. Returns as `send`
+   * does.
+   */
   sendEach(own: readonly Wire[], shared: Wire): boolean;
   end(): void;
   /** Ends the stream with an error. */
   fail(error: unknown): void;
 }
 
-/** `sendEach` of a sink to which it makes no difference what its messages share. */
+/**
+ * Implements `sendEach` with one `send` per message, for sinks that cannot share encoded fields.
+ */
 export function oneByOne(send: StreamSink['send']): StreamSink['sendEach'] {
   return (own, shared) => own.map((message) => send({ ...shared, ...message })).every((room) => room);
 }
 
-/** One stream under way: what a face tells it. */
+/** The handler of one stream, which the front end notifies of stream events. */
 export interface StreamSession {
-  /** The client sent a message. A `StoreError` thrown ends the stream with it. */
+  /** Handles a client message. Throwing a `StoreError` ends the stream with that error. */
   request(message: Wire): void;
   /** The sink has room again. */
   drained(): void;
-  /** The client sends no more; answers may go on. */
+  /** The client has half-closed the stream; responses may continue. */
   requestsEnded(): void;
-  /** The stream is over, whoever ended it. */
+  /** The stream was closed by either side. */
   close(): void;
 }
 

@@ -13,11 +13,11 @@ import { snapshot } from './snapshot-stream.js';
 import { watch } from './watch-session.js';
 
 /**
- * Every call that is served: its name in gRPC, and the paths of etcd's JSON gateway, where each is a POST of the
- * request message. A call is added here and nowhere else.
+ * The table of all served RPCs: the gRPC name, and the JSON gateway paths that accept the request
+ * message as a POST. New RPCs are added only here.
  *
- * Once users have to sign in: `forRoot`, `streamForRoot` and `forUsers` say who may call at all; the others look at keys
- * themselves, and probes may come from anybody, as etcd has it.
+ * With auth enabled, `forRoot`, `streamForRoot` and `forUsers` restrict who may call an RPC. The
+ * other RPCs check permissions themselves, and health checks are open to all, as in etcd.
  */
 export interface UnaryCall {
   /** `package.Service/Method`. */

@@ -12,9 +12,10 @@ import { contenderLeaseTtlSeconds } from '../limits.js';
 import type { Call, Operation } from './call.js';
 
 /**
- * etcd's recipe behind locks and elections, as its server runs it: whoever wants to hold `name` puts the key
- * `name/<its lease in hex>`, and holds it when no key under `name/` was created earlier. A key goes with its lease, so a
- * holder that dies makes room. Everything happens in the caller's name.
+ * A participant in etcd's server-side lock and election recipe. It puts the key
+ * `name/<lease ID in hex>`, and is the holder once no key under `name/` has a lower create
+ * revision. The key is attached to the lease, so a dead holder's claim expires. All operations run
+ * with the caller's permissions.
  */
 export interface Contender {
   /** `name/`. */
@@ -22,17 +23,17 @@ export interface Contender {
   readonly key: Uint8Array;
   readonly lease: bigint;
   readonly createRevision: number;
-  /** Store revision at which it entered. */
+  /** Store revision of the transaction that enqueued the contender. */
   readonly revision: number;
-  /** What its key held before, if it was there. */
+  /** The key's previous state, if it already existed. */
   readonly before: KeyValue | undefined;
-  /** Nobody had entered earlier: there is nothing to wait for. */
+  /** True if no earlier contender exists, so there is no need to wait. */
   readonly holds: boolean;
 }
 
 /**
- * Enters the line for `name`, or finds the place that the lease has in it already.
- * @param lease 0n: one of 60 s, granted for it
+ * Joins the wait queue for `name`, or finds the lease's existing key in it.
+ * @param lease 0n grants a new lease of 60 s
  * @throws StoreError `lease-not-found`
  */
 export async function enter(call: Call, name: Uint8Array, lease: bigint, value: Uint8Array): Promise<Contender> {
@@ -62,7 +63,7 @@ export function prefixOf(name: Uint8Array): Uint8Array {
   return Buffer.concat([name, Buffer.from('/')]);
 }
 
-/** The key under the prefix that was created first: its holder. */
+/** Returns the current holder: the key under the prefix with the lowest create revision. */
 export async function holder(
   call: Call,
   prefix: Uint8Array,
@@ -72,9 +73,11 @@ export async function holder(
 }
 
 /**
- * Waits until nobody who entered earlier is left. Who stops waiting leaves the line.
- * @returns the store revision at which the contender was seen to hold
- * @throws the signal's reason; StoreError `unclassified` with `lost` when its own key is gone by then
+ * Waits until all earlier contenders are gone. Deletes the contender's key if the wait fails or is
+ * canceled.
+ * @returns the store revision at which the contender was seen to be the holder
+ * @throws the signal's reason; StoreError `unclassified` with the message `lost` if the contender's
+ *   own key is gone by then
  */
 export async function awaitTurn(call: Call, contender: Contender, lost: string): Promise<number> {
   const { service, caller, signal } = call;
@@ -93,17 +96,24 @@ export async function awaitTurn(call: Call, contender: Contender, lost: string):
     if (kvs[0]?.createRevision !== createRevision) throw new StoreError('unclassified', lost);
     return revision;
   } catch (error) {
-    await leave(call, contender).catch(() => {}); // the lease takes the key away if this cannot
+    await leave(call, contender).catch(() => {}); // on failure, lease expiry deletes the key
     throw error;
   }
 }
 
-/** Takes the contender's key away, if it is still the same one, even when the client is gone. @returns the revision */
+/**
+ * Deletes the contender's key if its create revision still matches, even if the client has
+ * disconnected.
+ * @returns the store revision
+ */
 export async function leave(call: Call, { key, createRevision }: Pick<Contender, 'key' | 'createRevision'>): Promise<number> {
   return (await transact(call, { key, createRevision }, [{ deleteRange: { key } }], [])).revision;
 }
 
-/** Changes keys only if the key is the one created at the revision. Runs to its end though the client may hang up. */
+/**
+ * Runs a transaction conditional on the key's create revision. Completes even if the client
+ * disconnects.
+ */
 export async function transact(
   { service, caller }: Call,
   { key, createRevision }: Pick<Contender, 'key' | 'createRevision'>,
@@ -146,7 +156,10 @@ function deletion({ service }: Call, key: Uint8Array, from: number, signal: Abor
   });
 }
 
-/** etcd's server is a client of itself here, and what it is told it passes on as an error that nobody classified. */
+/**
+ * Converts store errors to gRPC code Unknown. etcd implements locks and elections with an internal
+ * client, whose errors lose their status codes.
+ */
 export function asOwnClient(operation: Operation): Operation {
   return async (call, request) => {
     try {

@@ -5,7 +5,7 @@ import type { Operation, StreamOperation } from './call.js';
 import { type StreamCall, streamCalls, type UnaryCall, unaryCalls } from './calls.js';
 import { grpcCode, grpcCodes } from './errors.js';
 
-/** Every call that is served, counted: what each face takes its calls from. */
+/** Returns all served RPCs wrapped with metrics and tracing. The front ends dispatch to these. */
 export function countedCalls(metrics: CallMetrics): {
   readonly unaryCalls: readonly UnaryCall[];
   readonly streamCalls: readonly StreamCall[];
@@ -78,7 +78,7 @@ function countedStream(open: StreamOperation, counts: CallCounts): StreamOperati
       drained: () => session.drained(),
       requestsEnded: () => session.requestsEnded(),
       close() {
-        end(grpcCodes.cancelled); // by the client, unless it had ended before
+        end(grpcCodes.cancelled); // counts as canceled unless it has already ended
         session.close();
       },
     };

@@ -4,7 +4,10 @@ import { asOwnClient, awaitTurn, enter, holder, leave, prefixOf, transact, uncla
 import { asBuffer, header, keyValue } from './responses.js';
 import { bytesField, countField, idField, messageField, type Wire } from './wire.js';
 
-/** Answers when the lease leads `name`. Its value is proclaimed at once, and counts when its turn comes. */
+/**
+ * Responds once the lease is the leader of `name`. The value is stored immediately, and takes
+ * effect when the candidate is elected.
+ */
 export const campaign: Operation = asOwnClient(async (call, request) => {
   const name = bytesField(request, 'name');
   const value = bytesField(request, 'value');
@@ -27,7 +30,7 @@ export const leader: Operation = asOwnClient(async (call, request) => {
   return { header: header(call.service, revision), kv: keyValue(kv) };
 });
 
-/** Makes room for the next one. Who does not lead any more resigns in vain, and is not told so. */
+/** Gives up leadership. Succeeds without effect if the caller is no longer the leader. */
 export const resign: Operation = asOwnClient(async (call, request) => {
   return { header: header(call.service, await leave(call, leaderField(request))) };
 });
@@ -40,7 +43,7 @@ interface LeaderKey {
   readonly lease: bigint;
 }
 
-/** What a campaign was answered with. */
+/** Reads the `leader` field, which is the LeaderKey from a Campaign response. */
 function leaderField(request: Wire): LeaderKey {
   const leader = messageField(request, 'leader');
   if (leader === undefined) throw new StoreError('unclassified', '"leader" field must be provided');
@@ -54,7 +57,10 @@ async function put(call: Call, leaderKey: LeaderKey, value: Uint8Array): Promise
   return revision;
 }
 
-/** Tells who leads and what it proclaims, from the present leader on; may skip leaders that were gone quickly. */
+/**
+ * Streams the leader's proclamations, starting with the current leader. May skip short-lived
+ * leaders.
+ */
 class ObserveSession implements StreamSession {
   readonly #call: Call;
   readonly #sink: StreamSink;
@@ -104,7 +110,7 @@ class ObserveSession implements StreamSession {
     this.#watch(request, (kv) => this.#follow(prefix, kv, kv.modRevision));
   }
 
-  /** @param revision what is told of the leader holds as of it */
+  /** @param revision the revision at which `kv` was the leader's key */
   #follow(prefix: Uint8Array, kv: KeyValue, revision: number): void {
     this.#tell(kv, revision);
     this.#watch({ key: kv.key, startRevision: revision + 1 }, (change) => {
@@ -117,7 +123,7 @@ class ObserveSession implements StreamSession {
     this.#room = this.#sink.send({ header: header(this.#call.service, revision), kv: keyValue(kv) });
   }
 
-  /** @param onChange may start another watch, or a search, in this one's place */
+  /** @param onChange may replace this watch with another watch or a leader lookup */
   #watch(request: WatchRequest, onChange: (kv: KeyValue) => void): void {
     this.#watcher?.cancel();
     const watcher = this.#call.service.store.watch(request, {

@@ -1,6 +1,6 @@
 import type { StoreError, StoreErrorCode } from '@flotilla/mvcc';
 
-/** gRPC status codes, the few that a store answers with. */
+/** The gRPC status codes that the store uses. */
 export const grpcCodes = {
   ok: 0,
   cancelled: 1,
@@ -19,7 +19,7 @@ export const grpcCodes = {
   unauthenticated: 16,
 } as const;
 
-/** As etcd's register of errors pairs them (`rpctypes/error.go`). */
+/** Maps store errors to the gRPC codes that etcd uses for them (`rpctypes/error.go`). */
 const codes: Readonly<Record<StoreErrorCode, number>> = {
   compacted: grpcCodes.outOfRange,
   'future-revision': grpcCodes.outOfRange,
@@ -47,7 +47,7 @@ export function grpcCode(code: StoreErrorCode): number {
   return codes[code];
 }
 
-/** An error as Go's gRPC writes it, which etcd puts into the end of a watch. */
+/** Formats an error as grpc-go does. etcd uses this form in a watch's `cancel_reason`. */
 export function rpcErrorText({ code, message }: StoreError): string {
   const [name = 'unknown'] = Object.entries(grpcCodes).find(([, number]) => number === grpcCode(code)) ?? [];
   return `rpc error: code = ${name.charAt(0).toUpperCase()}${name.slice(1)} desc = ${message}`;

@@ -4,8 +4,8 @@ import type { StreamOperation, StreamSession, StreamSink } from './call.js';
 import type { Wire } from './wire.js';
 
 /**
- * The stream, begun when this member can tell whose it is: its token may be so new that the log has yet to bring it here.
- * A session may then ask `AuthService.userNow`.
+ * Delays opening the stream until this member has applied the log entry of the caller's token,
+ * which may be very recent. The session can then use `AuthService.userNow`.
  */
 export function onceKnown(open: StreamOperation): StreamOperation {
   return (call, sink, clock) => {
@@ -13,13 +13,13 @@ export function onceKnown(open: StreamOperation): StreamOperation {
     if (auth.mayKnow(call.caller)) return open(call, sink, clock);
     const waiting = new WaitingSession(sink);
     const begin = () => waiting.begin(open(call, sink, clock));
-    // A token that is nobody's is for the session to refuse, in its own way.
+    // The session rejects an invalid token itself, in its own format.
     auth.user(call.caller).then(begin, (error: unknown) => (isStoreError(error, 'unauthenticated') ? begin() : sink.fail(error)));
     return waiting;
   };
 }
 
-/** The stream, for users with the root role alone, once users have to sign in. */
+/** Restricts a stream to users with the root role while auth is enabled. */
 export function streamForRoot(open: StreamOperation): StreamOperation {
   return (call, sink, clock) => {
     const { auth } = call.service;
@@ -33,7 +33,7 @@ export function streamForRoot(open: StreamOperation): StreamOperation {
   };
 }
 
-/** Keeps what the client says before the session begins. */
+/** Buffers client messages until the real session is opened. */
 class WaitingSession implements StreamSession {
   readonly #sink: StreamSink;
   readonly #early: Wire[] = [];

@@ -1,6 +1,6 @@
 import type { Operation } from './call.js';
 
-/** The operation, for whoever has a name, once users have to sign in. */
+/** Restricts an operation to authenticated users while auth is enabled. */
 export function forUsers(operation: Operation): Operation {
   return async (call, request) => {
     await call.service.auth.requireUser(call.caller);
@@ -8,7 +8,7 @@ export function forUsers(operation: Operation): Operation {
   };
 }
 
-/** The operation, for users with the root role alone, once users have to sign in. */
+/** Restricts an operation to users with the root role while auth is enabled. */
 export function forRoot(operation: Operation): Operation {
   return async (call, request) => {
     await call.service.auth.requireRoot(call.caller);

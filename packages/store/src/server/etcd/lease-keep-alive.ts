@@ -1,14 +1,14 @@
 import type { StreamOperation } from './call.js';
 import { renewLease } from './operations.js';
 
-/** Renews a lease for each message, and answers in the order of the messages. */
+/** Renews a lease for each request, and responds in request order. */
 export const leaseKeepAlive: StreamOperation = (call, sink) => {
   let last: Promise<void> = Promise.resolve();
   let failed = false;
   return {
     request(message) {
       const renewed = Promise.resolve(renewLease(call, message));
-      renewed.catch(() => {}); // told below, in its turn
+      renewed.catch(() => {}); // reported below, in request order
       last = last.then(async () => {
         if (!failed) sink.send(await renewed);
       });

@@ -22,7 +22,10 @@ export const status: Operation = ({ service }) => {
   };
 };
 
-/** Of everything readable now. etcd's is of its whole database file; both are for comparing members. */
+/**
+ * Hashes all currently readable data, whereas etcd hashes its whole database file. Both serve to
+ * compare members.
+ */
 export const hash: Operation = async ({ service }) => {
   const stop = service.metrics.hash.startTimer();
   const { hash: digest } = await service.store.hash();
@@ -40,7 +43,9 @@ export const hashKv: Operation = async ({ service }, request) => {
 const alarmActions = { GET: 'get', ACTIVATE: 'activate', DEACTIVATE: 'deactivate' } as const;
 const alarmTypes = { NONE: 'none', NOSPACE: 'no-space', CORRUPT: 'corrupt' } as const;
 
-/** Listing goes by type alone, whatever the member, as in etcd; raising and taking down need both. */
+/**
+ * As in etcd, GET filters by alarm type only; ACTIVATE and DEACTIVATE need a type and a member ID.
+ */
 export const alarm: Operation = async ({ service, caller, signal }, request) => {
   const action = enumField(request, 'action', alarmActions);
   const type = enumField(request, 'alarm', alarmTypes);
@@ -60,7 +65,9 @@ function alarmMember({ memberId, type }: Alarm): Wire {
   return { memberID: String(memberId), alarm: alarmNames[type] };
 }
 
-/** As Go prints the message, its space at the end included: what `etcdctl endpoint status` shows. */
+/**
+ * Formats an alarm as Go does, including the trailing space. `etcdctl endpoint status` shows it.
+ */
 function alarmText({ memberId, type }: Alarm): string {
   return `${memberId === 0n ? '' : `memberID:${memberId} `}alarm:${alarmNames[type]} `;
 }
@@ -77,7 +84,7 @@ export const moveLeader: Operation = async ({ service }, request) => {
 
 const downgradeActions = { VALIDATE: 'validate', ENABLE: 'enable', CANCEL: 'cancel' } as const;
 
-/** There is no earlier version that could read our data: whichever one names, it is the wrong one. */
+/** Rejects every target version, because no earlier etcd version can read the store's data. */
 export const downgrade: Operation = async (_context, request) => {
   if (enumField(request, 'action', downgradeActions) === 'cancel') {
     throw new StoreError('failed-precondition', 'etcdserver: no inflight downgrade job');

@@ -61,7 +61,7 @@ export const renewLease: Operation = async ({ service, caller, signal }, request
   return { header: header(service, response.revision), ID: String(id), TTL: String(response.ttlSeconds) };
 };
 
-/** A lease that does not exist has -1 s to live. */
+/** Reports a TTL of -1 for a lease that does not exist. */
 export const leaseTimeToLive: Operation = async ({ service, caller, signal }, request) => {
   await service.member.linearizable(signal);
   const id = idField(request, 'ID');

@@ -73,7 +73,7 @@ function requestOp(message: Wire): RequestOp {
   if (deleteRange !== undefined) return { deleteRange: deleteRangeRequest(deleteRange) };
   const txn = messageField(message, 'request_txn');
   if (txn !== undefined) return { txn: txnRequest(txn) };
-  throw new StoreError('invalid', 'etcdserver: key not found'); // what etcd says to an operation without content
+  throw new StoreError('invalid', 'etcdserver: key not found'); // etcd's error for an empty operation
 }
 
 function compare(message: Wire): Compare {

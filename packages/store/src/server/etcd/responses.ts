@@ -11,7 +11,7 @@ import type { ClusterMember } from '../../member.js';
 import type { ClientService } from '../client-service.js';
 import type { Wire } from './wire.js';
 
-/** etcd's response header: who answers, and at which revision. Ids are unsigned, as decimal strings. */
+/** Builds etcd's response header. IDs are unsigned decimal strings. */
 export function header(service: ClientService, revision: number = service.store.revision): Wire {
   const { id, clusterId } = service.member;
   const raftTerm = service.member.status().raftTerm;
@@ -50,7 +50,7 @@ export function txnResponse(head: Wire, response: TxnResponse): Wire {
   return { header: head, succeeded: response.succeeded, responses: response.responses.map(responseOp) };
 }
 
-/** Answers inside a transaction carry the revision alone: etcd leaves the rest of their header empty. */
+/** As in etcd, the headers of responses inside a transaction have only the revision. */
 function responseOp(op: ResponseOp): Wire {
   const at = (revision: number): Wire => ({ revision: String(revision) });
   if ('range' in op) return { response_range: rangeResponse(at(op.range.revision), op.range) };
@@ -63,7 +63,7 @@ export function member(m: ClusterMember): Wire {
   return { ID: String(m.id), name: m.name, peerURLs: m.peerUrls, clientURLs: m.clientUrls, isLearner: m.isLearner };
 }
 
-/** gRPC and JSON encode Buffers; ours may be plain views. */
+/** Wraps the bytes in a Buffer, which the encoders expect, without copying. */
 export function asBuffer(bytes: Uint8Array): Buffer {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }

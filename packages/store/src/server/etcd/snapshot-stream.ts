@@ -4,7 +4,7 @@ import { asBuffer } from './responses.js';
 
 export const snapshot: StreamOperation = (call, sink) => new SnapshotSession(call, sink);
 
-/** Sends this member's state as a snapshot file, no faster than the client takes it. */
+/** Streams this member's state as a snapshot file, with backpressure. */
 class SnapshotSession implements StreamSession {
   readonly #call: Call;
   readonly #sink: StreamSink;
@@ -43,8 +43,8 @@ class SnapshotSession implements StreamSession {
     const { contentBytes, blobs } = await encodeSnapshot(service.member);
     let remaining = contentBytes;
     for await (const blob of blobs) {
-      if (this.#closed) return; // leaving the loop lets go of the state
-      remaining = Math.max(0, remaining - blob.length); // the digest is not counted: etcd's is not
+      if (this.#closed) return; // leaving the loop releases the iterator
+      remaining = Math.max(0, remaining - blob.length); // excludes the digest, as in etcd
       const message = { remaining_bytes: String(remaining), blob: asBuffer(blob) };
       if (this.#sink.send(message)) continue;
       await new Promise<void>((resolve) => {

@@ -3,21 +3,25 @@ import { streamBatchBytes, watchBatchBytes } from '../limits.js';
 import { type WatchBatch, WatchRun } from './watch-run.js';
 
 export interface WatchOutboxOptions {
-  /** Sends each of these watches a message. @returns false: send no more until `drained` */
+  /**
+   * Sends the batch to each of the watches.
+   * @returns false if the caller must stop sending until `drained`
+   */
   readonly send: (ids: readonly bigint[], batch: WatchBatch) => boolean;
-  /** The largest message for a watch that asked for fragments. */
+  /** Maximum message size for a watch that requested fragmentation. */
   readonly fragmentBytes: number;
 }
 
 /**
- * Gathers what the watches of one stream are given in one turn of the event loop, a group commit or a slice of
- * history, so that each watch sends one message for many revisions. Holds no more than `streamBatchBytes` and one revision.
+ * Batches the events that the watches of one stream receive in one event loop turn (a group commit
+ * or a slice of history), so that each watch sends one message for many revisions. Buffers at most
+ * `streamBatchBytes` plus one revision.
  */
 export class WatchOutbox {
   readonly #options: WatchOutboxOptions;
   readonly #gathered = new Map<bigint, WatchRun>();
   readonly #fragmented = new Set<bigint>();
-  /** Where the watches that are told the same first begin together. */
+  /** The run shared by the watches whose first response of this turn is the same. */
   #first: WatchRun | undefined;
   #bytes = 0;
   #full = false;

@@ -1,14 +1,17 @@
 import type { WatchEvent, WatchResponse } from '@flotilla/mvcc';
 
-/** Events of whole revisions, in order, up to the last of them. */
+/** The events of whole revisions, in order, up to `revision`. */
 export interface WatchBatch {
   readonly revision: number;
   readonly events: readonly WatchEvent[];
-  /** The rest of the events comes with the next message. */
+  /** True if more events follow in the next message. */
   readonly fragment: boolean;
 }
 
-/** Responses one after the other, which are to travel together. Watches that were told the same share one of these. */
+/**
+ * A sequence of watch responses that are sent as one message. Watches that received the same
+ * responses share one run.
+ */
 export class WatchRun {
   readonly bytes: number;
   readonly #last: WatchResponse;
@@ -21,7 +24,10 @@ export class WatchRun {
     this.bytes = last.events.reduce((sum, event) => sum + eventBytes(event), before?.bytes ?? 0);
   }
 
-  /** The same run for all that are told this next. */
+  /**
+   * Returns this run extended by `response`. Watches that append the same response share the
+   * result.
+   */
   followedBy(response: WatchResponse): WatchRun {
     if (this.#after === undefined || !this.#after.endsWith(response)) this.#after = new WatchRun(response, this);
     return this.#after;
@@ -35,7 +41,7 @@ export class WatchRun {
     return { revision: this.#last.revision, events: this.#events(), fragment: false };
   }
 
-  /** The run cut into parts below `bytesMax`, of at least one event each. */
+  /** Splits the run into fragments smaller than `bytesMax`, each with at least one event. */
   parts(bytesMax: number): readonly WatchBatch[] {
     if (this.bytes < bytesMax) return [this.batch()];
     const parts: WatchEvent[][] = [];
@@ -61,7 +67,7 @@ export class WatchRun {
   }
 }
 
-/** The fields of a key-value pair beside key and value take at most this much. */
+/** Upper bound on the encoded size of a KeyValue's fields other than key and value. */
 const fieldBytes = 64;
 
 function eventBytes({ kv, prevKv }: WatchEvent): number {

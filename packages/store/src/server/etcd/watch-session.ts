@@ -14,9 +14,12 @@ import { booleanField, idField, messageField, signedField, type Wire } from './w
 interface Watch {
   readonly watcher: Watcher;
   readonly progressNotify: boolean;
-  /** Something was sent since the last periodic mark. */
+  /** Whether events were sent since the last progress notification tick. */
   busy: boolean;
-  /** The next empty response is a periodic mark of this watch, not part of the answer to a progress request. */
+  /**
+   * Whether the next empty response is this watch's periodic progress notification, rather than its
+   * reply to a progress request.
+   */
   notifying: boolean;
 }
 
@@ -32,7 +35,7 @@ class WatchSession implements StreamSession {
   readonly #outbox: WatchOutbox;
   #nextId = 0n;
   #cancelTimer: Cancel | undefined;
-  /** Watches that have not told yet how far they are, while a progress request is being answered. */
+  /** The pending progress request, with the watches that have not reported their revision yet. */
   #progress: { readonly awaited: Set<bigint>; revision: number } | undefined;
 
   constructor(service: ClientService, caller: Caller, clock: Clock, sink: Pick<StreamSink, 'send' | 'sendEach'>) {
@@ -60,7 +63,7 @@ class WatchSession implements StreamSession {
     for (const { watcher } of this.#watches.values()) watcher.resume();
   }
 
-  /** Watches go on without a word from the client, as in etcd. */
+  /** As in etcd, watches continue after the client half-closes the stream. */
   requestsEnded(): void {}
 
   close(): void {
@@ -90,7 +93,7 @@ class WatchSession implements StreamSession {
     if (progressNotify) this.#startTimer();
   }
 
-  /** @returns why there can be no such watch, in etcd's words */
+  /** @returns etcd's cancel reason if the watch cannot be created */
   #refusal(message: Wire, request: WatchRequest, id: bigint): string | undefined {
     if (signedField(message, 'start_revision') < 0) return storeErrors.compacted(0).message;
     const forbidden = this.#service.refusesWatch(request, this.#caller);
@@ -101,9 +104,13 @@ class WatchSession implements StreamSession {
     return this.#watches.has(id) && id !== 0n ? 'mvcc: duplicate watch ID provided on the WatchStream' : undefined;
   }
 
-  /** As in etcd, the end of such a watch tells no revision and no reason but this one. */
+  /**
+   * Cancels a compacted watch. As in etcd, the response has `compact_revision`, but no header
+   * revision or cancel reason.
+   */
   #compacted(id: bigint, error: StoreError): void {
-    // First this, or a progress answer that waited for nothing else would speak for this watch as well.
+    // Send the cancellation first. Otherwise a progress response that waits only for this watch
+    // would claim that it is up to date.
     this.#control({ watch_id: String(id), canceled: true, compact_revision: String(error.compactRevision ?? 0) }, 0);
     this.#forget(id);
   }
@@ -125,7 +132,7 @@ class WatchSession implements StreamSession {
     );
   }
 
-  /** Whatever comes after events tells of what came before it: it must not overtake them. */
+  /** Sends a control response, after any buffered events, which it must not overtake. */
   #control(message: Wire, revision?: number): boolean {
     this.#outbox.flush();
     return this.#sink.send({ header: header(this.#service, revision), ...message });
@@ -145,7 +152,7 @@ class WatchSession implements StreamSession {
     if (this.#progress?.awaited.has(id)) this.#collectProgress(id, this.#service.store.revision);
   }
 
-  /** The answer holds for the whole stream: it is sent once every watch has seen everything. */
+  /** A progress response covers the whole stream, so it is sent once every watch has caught up. */
   #requestProgress(): void {
     this.#progress = { awaited: new Set(this.#watches.keys()), revision: this.#service.store.revision };
     if (this.#watches.size === 0) this.#sendProgress();

@@ -17,14 +17,14 @@ export function bytesField(message: Wire, name: string): Uint8Array {
   return new Uint8Array(Buffer.from(value, 'base64'));
 }
 
-/** An int64 that counts something: below zero means none, as in etcd. */
+/** Reads an int64 count or revision. A negative value means none (0), as in etcd. */
 export function countField(message: Wire, name: string): number {
   const value = Number(integer(message[name], name));
   if (value > Number.MAX_SAFE_INTEGER) throw malformed(name, 'below 2^53');
   return Math.max(0, value);
 }
 
-/** As it is, below zero too. */
+/** Reads an int64, keeping negative values. */
 export function signedField(message: Wire, name: string): number {
   return Number(integer(message[name], name));
 }
@@ -47,7 +47,7 @@ export function textField(message: Wire, name: string): string {
   return value;
 }
 
-/** @param names etcd's, in the order of their numbers */
+/** @param names maps etcd's enum names to results, in the order of the enum's numbers */
 export function enumField<T>(message: Wire, name: string, names: Readonly<Record<string, T>>): T {
   const value = message[name] ?? 0;
   const choice = typeof value === 'number' ? Object.values(names)[value] : names[String(value)];

@@ -28,7 +28,7 @@ export interface Gateway {
 /** etcd's JSON gateway. */
 export async function createGateway(service: ClientService, clock: Clock, log: Logger): Promise<Gateway> {
   const app = fastify({ bodyLimit: service.requestBytesMax * bodySlackFactor, logger: false, schemaController });
-  // etcd reads JSON whatever the content type says: curl -d calls it a form.
+  // etcd parses JSON regardless of the content type, and `curl -d` sends a form type.
   app.removeAllContentTypeParsers();
   app.addContentTypeParser('*', { parseAs: 'string' }, (_request, body, done) => done(null, body));
   app.setErrorHandler((error, _request, reply) => sendError(reply, error, log));
@@ -58,7 +58,7 @@ function route(app: FastifyInstance, request: IncomingMessage, response: ServerR
   app.routing(request, response);
 }
 
-/** @throws StoreError on what is no JSON object */
+/** @throws StoreError if the body is not a JSON object */
 function parse(body: unknown): Wire {
   if (body === undefined || body === '') return {};
   try {
@@ -68,7 +68,7 @@ function parse(body: unknown): Wire {
   }
 }
 
-/** Aborts when the client hangs up before it is answered. */
+/** Returns a signal that aborts if the client disconnects before the response is complete. */
 function hangUp({ raw }: FastifyReply): AbortSignal {
   const abort = new AbortController();
   raw.once('close', () => {
@@ -82,7 +82,10 @@ function callerOf({ headers }: FastifyRequest): Caller {
   return token === undefined ? {} : { token };
 }
 
-/** A stream of answers, each a line of JSON in `result`; an error is the last line. The body is the one request. */
+/**
+ * Serves a streaming RPC. The body is the only request. Each response is a JSON line with `result`;
+ * an error is the last line.
+ */
 function stream(
   { stream: open }: StreamCall,
   service: ClientService,
@@ -90,7 +93,7 @@ function stream(
   request: FastifyRequest,
   reply: FastifyReply,
 ): void {
-  const message = parse(request.body); // refused, if at all, before the stream starts
+  const message = parse(request.body); // reject a malformed body before the stream starts
   const { raw } = reply;
   reply.hijack();
   raw.writeHead(200, { 'content-type': 'application/json' });
@@ -108,7 +111,7 @@ function stream(
   }
 }
 
-/** As grpc-gateway maps them. */
+/** HTTP status by gRPC code, as grpc-gateway maps them. */
 const httpStatus = new Map<number, number>([
   [grpcCodes.cancelled, 408],
   [grpcCodes.invalidArgument, 400],

@@ -10,7 +10,7 @@ const fieldNames = [
 
 const byJsonName = new Map(fieldNames.map((name) => [name.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase()), name]));
 
-/** As JSON.parse, but whole numbers that JavaScript would round, such as ids of leases, become their text. */
+/** Like JSON.parse, but integers that a number might round, such as lease IDs, become strings. */
 export function parseExactly(json: string): unknown {
   if (!/[\s:,[]-?\d{16}/.test(json)) return JSON.parse(json);
   const exact = json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d{16,}(?![\d.eE])/gs, (token) =>
@@ -19,14 +19,14 @@ export function parseExactly(json: string): unknown {
   return JSON.parse(exact);
 }
 
-/** Renames JSON's camelCase fields to etcd's own, all the way down. */
+/** Recursively renames camelCase JSON fields to their protobuf names. */
 export function fromJson(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(fromJson);
   if (typeof value !== 'object' || value === null) return value;
   return Object.fromEntries(Object.entries(value).map(([name, item]) => [byJsonName.get(name) ?? name, fromJson(item)]));
 }
 
-/** Here '0' is a text, not a number that was not set. */
+/** String fields, in which '0' is a real value and not an unset 64-bit integer. */
 const textFields = new Set(['token', 'name', 'cancel_reason', 'peerURLs', 'clientURLs']);
 const defaultEnums = new Set(['PUT', 'NONE', 'READ']);
 
@@ -47,13 +47,13 @@ function pruneMessage(message: Wire): Record<string, unknown> {
 function pruneValue(value: unknown, text: boolean): unknown {
   if (Buffer.isBuffer(value)) return value.length === 0 ? undefined : value.toString('base64');
   if (Array.isArray(value)) return value.length === 0 ? undefined : value.map((item) => pruneItem(item));
-  if (typeof value === 'object' && value !== null) return pruneMessage(value as Wire); // what is left are messages
+  if (typeof value === 'object' && value !== null) return pruneMessage(value as Wire); // any other object is a message
   if (value === false || value === 0 || value === '') return undefined;
   if (!text && typeof value === 'string' && (value === '0' || defaultEnums.has(value))) return undefined;
   return value;
 }
 
-/** Items of a list are never left out. */
+/** List items are kept even at their default value. */
 function pruneItem(item: unknown): unknown {
   if (Buffer.isBuffer(item)) return item.toString('base64');
   return typeof item === 'object' && item !== null ? pruneMessage(item as Wire) : item;

@@ -2,8 +2,9 @@ import type { AbortSignalLike } from '@flotilla/base';
 import { StoreError } from '@flotilla/mvcc';
 
 /**
- * Aborts when a call is over before it is answered. Node.js's own signals cost as much as the rest of a call, and so do
- * errors that nobody looks at: hardly any call is aborted while somebody listens.
+ * A lightweight AbortSignal that aborts when the call closes. A Node.js AbortSignal costs as much
+ * as the rest of a call, and so does creating an error, so `reason` is created lazily: hardly any
+ * call has a listener when it aborts.
  */
 export class CallSignal implements AbortSignalLike {
   #aborted = false;

@@ -4,17 +4,17 @@ import { findHeader, type RequestHead } from './http2/request-head.js';
 import { GrpcError, HttpError } from './status.js';
 import { parseTimeoutMs } from './timeout.js';
 
-/** What the headers of a call say, its path apart. */
+/** The gRPC metadata in a request's headers. */
 export interface GrpcRequest {
   readonly encoding: 'identity' | 'gzip';
   readonly timeoutMs: number | undefined;
   readonly token: string | undefined;
-  /** The client would rather have an error than wait for a leader. */
+  /** `hasleader` metadata: fail instead of waiting if there is no leader. */
   readonly requiresLeader: boolean;
   readonly traceparent: string | undefined;
 }
 
-/** @throws HttpError for a request that is not gRPC's */
+/** @throws HttpError if the request is not a gRPC request */
 export function checkGrpc({ method, headers }: RequestHead): void {
   if (method !== 'POST') throw new HttpError(405, `:method ${method}, which should be POST`);
   const contentType = findHeader(headers, 'content-type') ?? '';

@@ -16,15 +16,16 @@ import { StreamCall } from './stream-call.js';
 import { UnaryCall } from './unary-call.js';
 
 export interface GrpcServer {
-  /** Takes a connection that is about to speak HTTP/2; nothing may have been read from it. */
+  /** Takes over an HTTP/2 connection. The client preface must still be unread. */
   accept(socket: Socket): void;
-  /** Lets the calls under way finish, for a while. */
+  /** Shuts down gracefully, giving in-flight calls `goAwayGraceMs` to finish. */
   close(): Promise<void>;
 }
 
 /**
- * etcd v3 gRPC on connections that the listener recognised as HTTP/2.
- * @param electionMs how long an election takes: clients that want a leader learn in a few of these that there is none
+ * Serves etcd v3 gRPC on connections that the listener recognised as HTTP/2.
+ * @param electionMs the election timeout; streams that require a leader fail after a few of these
+ *   without one
  */
 export function createGrpcServer(service: ClientService, clock: Clock, log: Logger, electionMs: number): GrpcServer {
   return new Server(service, clock, log, electionMs);

@@ -5,16 +5,19 @@ import { GrpcError } from './status.js';
 
 const serving: Wire = { status: 'SERVING' };
 
-/** gRPC's own health check. As etcd: the server as a whole serves from its first answer to its last, and it names no services. /health tells more. */
+/**
+ * The standard gRPC health check. As in etcd, it always reports SERVING for the server as a whole
+ * and knows no named services. /health is more informative.
+ */
 export const check: Operation = (_call, request) => {
   if (textField(request, 'service') !== '') throw new GrpcError(grpcCodes.notFound, 'unknown service');
   return serving;
 };
 
-/** Says once what `check` says; for a service that it does not know, that it does not. */
+/** Sends the status once: SERVING for the whole server, SERVICE_UNKNOWN for a named service. */
 export const watch: StreamOperation = (_call, sink) => ({
   request: (request) => void sink.send(textField(request, 'service') === '' ? serving : { status: 'SERVICE_UNKNOWN' }),
   drained() {},
-  requestsEnded() {}, // more could come
+  requestsEnded() {}, // the stream stays open
   close() {},
 });

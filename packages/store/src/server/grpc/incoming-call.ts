@@ -19,19 +19,19 @@ export interface CallContext {
   readonly service: ClientService;
   readonly clock: Clock;
   readonly log: Logger;
-  /** Calls that end only when a side wants it; on all connections. */
+  /** The open streaming calls of all connections, which must be stopped on shutdown. */
   readonly streams: Set<{ stop(): void }>;
   readonly leaderMonitor: LeaderMonitor;
-  /** Of the client's certificate. */
+  /** Common name of the client certificate. */
   readonly commonName: string | undefined;
 }
 
-/** One call under way: reads its messages, minds its deadline, ends it with a status. */
+/** An in-flight gRPC call: reads its messages, enforces its deadline and ends it with a status. */
 export abstract class IncomingCall implements StreamListener {
   protected readonly call: Call;
   protected readonly stream: Stream;
   protected readonly context: CallContext;
-  /** The head of the answer is sent. */
+  /** Whether the response headers have been sent. */
   protected responded = false;
   readonly #type: MethodType;
   readonly #signal = new CallSignal();
@@ -39,7 +39,7 @@ export abstract class IncomingCall implements StreamListener {
   readonly #cancelDeadline: Cancel | undefined;
   #missingBytes = 0;
 
-  /** @throws StoreError when the client wants a leader and there is none */
+  /** @throws StoreError if the request requires a leader and there is none */
   constructor(context: CallContext, stream: Stream, request: GrpcRequest, type: MethodType) {
     const { service, clock, commonName } = context;
     const { token, encoding, timeoutMs, requiresLeader, traceparent } = request;
@@ -54,13 +54,13 @@ export abstract class IncomingCall implements StreamListener {
     this.#cancelDeadline = timeoutMs === undefined ? undefined : clock.after(timeoutMs, () => this.#expire());
   }
 
-  /** The client sent a message. What it throws ends the call. */
+  /** Handles a client message. A thrown error ends the call. */
   protected abstract onMessage(message: Wire): void;
 
   /** The client sends no more messages. */
   protected abstract onRequestsEnded(): void;
 
-  /** The call is over, whoever ended it. */
+  /** The call was closed by either side. */
   protected abstract onClosed(): void;
 
   abstract drained(): void;

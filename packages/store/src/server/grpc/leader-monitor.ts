@@ -1,9 +1,13 @@
 import type { Cancel, Clock } from '@flotilla/base';
 
-/** etcd gives up on a leader that it did not see this many times, each an election's time apart. */
+/**
+ * Consecutive checks without a leader, one election timeout apart, before streams fail, as in etcd.
+ */
 const absencesMax = 3;
 
-/** Tells streams whose clients want a leader (metadata `hasleader: true`) when there has been none for a while. */
+/**
+ * Notifies streams that require a leader (metadata `hasleader: true`) after a period without one.
+ */
 export class LeaderMonitor {
   readonly #hasLeader: () => boolean;
   readonly #clock: Clock;
@@ -18,7 +22,10 @@ export class LeaderMonitor {
     this.#electionMs = electionMs;
   }
 
-  /** Calls `lost` when the leader is gone. @returns how to forget it */
+  /**
+   * Calls `lost` when the leader is lost.
+   * @returns a function that unsubscribes
+   */
   watch(lost: () => void): Cancel {
     this.#streams.add(lost);
     this.#cancel ??= this.#clock.after(this.#electionMs, () => this.#check());

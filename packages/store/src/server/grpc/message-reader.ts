@@ -5,12 +5,12 @@ import { GrpcError } from './status.js';
 
 const prefixBytes = 5;
 
-/** Cuts the body of a request into gRPC's length-prefixed messages, and unpacks those that are compressed. */
+/** Splits a request body into gRPC's length-prefixed messages, and decompresses them if needed. */
 export class MessageReader {
   readonly #bytesMax: number;
   readonly #encoding: string;
   readonly #onMessage: (message: Buffer) => void;
-  /** What came of a message that is not complete, and how long it is; 0 while that is not known. */
+  /** The received chunks of an incomplete message. */
   #parts: Buffer[] = [];
   #partsBytes = 0;
   #wantedBytes = 0;
@@ -23,9 +23,9 @@ export class MessageReader {
   }
 
   /**
-   * Messages may be views on `bytes`.
-   * @returns how many bytes the message under way lacks; 0: none is under way
-   * @throws GrpcError, and what `onMessage` throws
+   * Processes a chunk of the body. Messages passed to `onMessage` may be views of `bytes`.
+   * @returns the bytes still missing from the current message; 0 if none is incomplete
+   * @throws GrpcError, and errors from `onMessage`
    */
   push(bytes: Buffer): number {
     let rest = this.#join(bytes);
@@ -39,7 +39,7 @@ export class MessageReader {
     return rest.length === 0 ? 0 : this.#keep(rest, prefixBytes);
   }
 
-  /** @returns everything there is; undefined while a message lacks something */
+  /** @returns all buffered bytes; undefined while the current message is incomplete */
   #join(bytes: Buffer): Buffer | undefined {
     if (this.#parts.length === 0) return bytes;
     this.#parts.push(bytes);
@@ -79,7 +79,7 @@ export class MessageReader {
   }
 }
 
-/** At once, and so in order: nothing that is allowed takes more than milliseconds. */
+/** Synchronous, to preserve message order. Within the size limit it takes only milliseconds. */
 function gunzip(message: Buffer, bytesMax: number): Buffer {
   try {
     return gunzipSync(message, { maxOutputLength: bytesMax });

@@ -16,7 +16,7 @@ export interface StreamMethod extends MethodType {
   readonly stream: StreamOperation;
 }
 
-/** The calls that are served, by the paths of their requests, e.g. `/etcdserverpb.KV/Put`. */
+/** The served gRPC methods by request path, e.g. `/etcdserverpb.KV/Put`. */
 export class Methods {
   readonly #methods = new Map<string, UnaryMethod | StreamMethod>();
   readonly #services = new Set<string>();
@@ -34,7 +34,7 @@ export class Methods {
     for (const { name, stream } of streamCalls) add(name, { stream });
   }
 
-  /** @throws GrpcError in the words of Go's server */
+  /** @throws GrpcError with grpc-go's message if the method is unknown */
   find(path: string): UnaryMethod | StreamMethod {
     const method = this.#methods.get(path);
     if (method !== undefined) return method;

@@ -2,8 +2,8 @@ import type { Socket } from 'node:net';
 import type { Output } from './http2/output.js';
 
 /**
- * Writes to sockets once per turn of the event loop: whatever many calls answered in a turn leaves a connection in one
- * system call.
+ * Flushes sockets once per event loop turn, so that all of a connection's responses in that turn
+ * take one system call.
  */
 export class OutputTurns {
   readonly traffic: { sentBytes: number };
@@ -51,7 +51,7 @@ export class SocketOutput implements Output {
     this.#turns.add(this);
   }
 
-  /** Hands everything to the socket. */
+  /** Writes all buffered bytes to the socket. */
   flush(): void {
     const [first] = this.#parts;
     if (first !== undefined) this.#socket.write(this.#parts.length === 1 ? first : Buffer.concat(this.#parts));

@@ -3,7 +3,7 @@ import { isStoreError } from '@flotilla/mvcc';
 import { grpcCode, grpcCodes } from '../etcd/errors.js';
 import { encodeHeaders } from './http2/hpack-encoder.js';
 
-/** A failure that is gRPC's own, with the text that Go's server has for it. */
+/** An error of the gRPC layer, with the message that grpc-go uses for it. */
 export class GrpcError extends Error {
   override readonly name = 'GrpcError';
   readonly code: number;
@@ -14,7 +14,7 @@ export class GrpcError extends Error {
   }
 }
 
-/** A failure of HTTP before gRPC comes into play. */
+/** An HTTP-level error, for a request that is not valid gRPC. */
 export class HttpError extends GrpcError {
   readonly httpStatus: number;
 
@@ -26,21 +26,21 @@ export class HttpError extends GrpcError {
 
 const contentType = ['content-type', 'application/grpc'] as const;
 
-/** The head of every answer that has a body. */
+/** The headers of every response that has a body. */
 export const responseHeaders: Buffer = encodeHeaders([[':status', '200'], contentType]);
 
-/** Ends a call that went well. */
+/** The trailers of a successful call. */
 export const okTrailers: Buffer = encodeHeaders([['grpc-status', '0']]);
 
-/** Ends a call that went well without a single message. */
+/** The trailers-only response of a successful call without messages. */
 export const okAlone: Buffer = encodeHeaders([[':status', '200'], contentType, ['grpc-status', '0']]);
 
-/** Ends a call whose head is sent already. */
+/** Encodes the error trailers of a call whose response headers have been sent. */
 export function errorTrailers(error: unknown, log: Logger): Buffer {
   return encodeHeaders(statusHeaders(error, log));
 }
 
-/** Answers a call with an error and nothing else ("trailers-only"). */
+/** Encodes a trailers-only error response. */
 export function errorAlone(error: unknown, log: Logger): Buffer {
   const status = error instanceof HttpError ? error.httpStatus : 200;
   return encodeHeaders([
@@ -58,7 +58,7 @@ function statusHeaders(error: unknown, log: Logger): readonly (readonly [string,
   ];
 }
 
-/** What nobody expected is logged. */
+/** Returns the gRPC status code of an error. Unexpected errors are logged. */
 function codeOf(error: unknown, log: Logger): number {
   if (isStoreError(error)) return grpcCode(error.code);
   if (error instanceof GrpcError) return error.code;
@@ -66,7 +66,7 @@ function codeOf(error: unknown, log: Logger): number {
   return grpcCodes.internal;
 }
 
-/** Of UTF-8, all but printable ASCII, and `%` itself. */
+/** Percent-encodes `%` and every UTF-8 byte that is not printable ASCII. */
 function percentEncode(text: string): string {
   if (/^[ -$&-~]*$/.test(text)) return text;
   return [...Buffer.from(text)]

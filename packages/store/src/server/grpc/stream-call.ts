@@ -9,7 +9,7 @@ import type { StreamMethod } from './methods.js';
 import { encodeEach, encodeFramed } from './protobuf/encode.js';
 import { okAlone, okTrailers, responseHeaders } from './status.js';
 
-/** A call of any number of messages and answers. */
+/** A streaming gRPC call. */
 export class StreamCall extends IncomingCall {
   #session: StreamSession | undefined;
   #closed = false;
@@ -25,7 +25,7 @@ export class StreamCall extends IncomingCall {
     };
     this.#session = method.stream(this.call, sink, context.clock);
     if (this.#closed) {
-      this.#session.close(); // it ended the stream while it was opened
+      this.#session.close(); // the session ended the stream while being opened
       return;
     }
     context.streams.add(this);
@@ -60,13 +60,13 @@ export class StreamCall extends IncomingCall {
     this.#session?.drained();
   }
 
-  /** The server is about to close. */
+  /** Fails the call because the server is shutting down. */
   stop(): void {
     this.fail(storeErrors.stopped());
   }
 
   protected override fail(error: unknown): void {
     super.fail(error);
-    this.onClosed(); // the error may have to wait for answers before it; the session has no say any more
+    this.onClosed(); // close the session now, although the trailers may be queued behind data
   }
 }

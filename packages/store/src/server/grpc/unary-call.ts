@@ -10,7 +10,7 @@ import type { UnaryMethod } from './methods.js';
 import { encodeFramed } from './protobuf/encode.js';
 import { GrpcError, okTrailers, responseHeaders } from './status.js';
 
-/** A call of one message and one answer. */
+/** A unary gRPC call. */
 export class UnaryCall extends IncomingCall {
   readonly #operation: Operation;
   readonly #cancelReadTimeout: Cancel;
@@ -25,7 +25,7 @@ export class UnaryCall extends IncomingCall {
   }
 
   protected onMessage(message: Wire): void {
-    if (this.#begun) return; // Go's server overlooks further messages too
+    if (this.#begun) return; // grpc-go also ignores extra messages
     this.#begun = true;
     this.#cancelReadTimeout();
     this.#run(message);

@@ -8,7 +8,10 @@ import type { ClientService } from '../client-service.js';
 import { messageSlackBytes } from '../limits.js';
 import { Session } from './session.js';
 
-/** Takes WebSocket upgrades on `nativePath`; whoever listens hands them in. */
+/**
+ * Serves the native protocol on the WebSocket upgrades for `nativePath` that the listener passes
+ * in.
+ */
 export class NativeServer {
   readonly #sockets: WebSocketServer;
   readonly #sessions = new Set<Session>();

@@ -36,11 +36,14 @@ import { tracedCall } from '../traced-call.js';
 
 interface NativeWatch {
   readonly watcher: Watcher;
-  /** Sent and not acknowledged. */
+  /** Bytes sent but not yet acknowledged by the client. */
   readonly unread: { bytes: number };
 }
 
-/** One native connection. Requests run side by side; what a turn of the event loop answers leaves in one message. */
+/**
+ * One native connection. Requests run concurrently, and the responses of one event loop turn are
+ * sent in one message.
+ */
 export class Session {
   readonly #socket: WebSocket;
   readonly #caller: Caller;
@@ -48,7 +51,7 @@ export class Session {
   readonly #log: Logger;
   readonly #batch: FrameBatch;
   readonly #watches = new Map<number, NativeWatch>();
-  /** Of the request that comes next. */
+  /** Trace context of the next request. */
   #traceparent: string | undefined;
   #underWay = 0;
   #flushDue = false;
@@ -69,7 +72,7 @@ export class Session {
     );
   }
 
-  /** Ends the connection: the client goes elsewhere. */
+  /** Closes the connection, so that the client fails over to another member. */
   close(): void {
     this.#socket.close(1001, 'etcdserver: server stopped');
   }
@@ -145,7 +148,7 @@ export class Session {
     return (w) => writeResponse(w, response);
   }
 
-  /** @param name of the call, or of the command that stands for it: `txn` */
+  /** @param name the RPC's name or the equivalent command's, such as `txn` */
   #traced<T>(name: string, work: () => Promise<T>): Promise<T> {
     const { tracer } = this.#service;
     if (tracer === undefined) return work();
@@ -195,7 +198,7 @@ export class Session {
     if (isStoreError(error)) return error;
     if (error instanceof CodecError) return new StoreError('invalid', `etcdserver: malformed request: ${error.message}`);
     this.#log.error({ err: error }, 'request failed unexpectedly');
-    throw error; // a bug: it ends the process instead of answering wrongly
+    throw error; // a bug: crash rather than send a wrong response
   }
 
   #send(type: number, id: number, write?: (w: ByteWriter) => void): void {
@@ -214,13 +217,13 @@ export class Session {
     });
   }
 
-  /** A client that does not read its answers is not read from either. */
+  /** Resumes reading from a paused client once it has read enough of its responses. */
   #relieve(): void {
     if (this.#socket.isPaused && this.#socket.bufferedAmount < unsentBytesMax / 2) this.#socket.resume();
   }
 
   #closed(): void {
-    this.#gone = true; // what it asked for goes on: a signal per connection would cost every request a listener
+    this.#gone = true; // in-flight requests continue: aborting them would cost a listener per request
     for (const { watcher } of this.#watches.values()) watcher.cancel();
     this.#watches.clear();
   }

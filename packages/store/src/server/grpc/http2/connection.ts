@@ -29,9 +29,12 @@ import { UselessFrames } from './useless-frames.js';
 export interface ConnectionOptions {
   readonly output: Output;
   readonly monotonicMs: () => number;
-  /** Takes a request. What it returns is told what else comes on `stream`; nothing, when it has answered already. */
+  /**
+   * Handles a new request. Returns the listener for the stream's further events, or undefined if it
+   * has already responded.
+   */
   readonly onRequest: (stream: Stream, head: RequestHead) => StreamListener | undefined;
-  /** The peer broke the protocol, and the connection is ended for it. */
+  /** Called when the connection is closed because of the peer's protocol error. */
   readonly onError: (error: ConnectionError) => void;
 }
 
@@ -56,7 +59,7 @@ export class Http2Connection implements StreamHost {
   readonly #reader = new FrameReader((head, payload) => this.#onFrame(head, payload));
   readonly #decoder = new HpackDecoder();
   readonly #useless: UselessFrames;
-  /** Headers whose last frame has not come. */
+  /** The header block that is waiting for CONTINUATION frames. */
   #block: HeaderBlock | undefined;
   #greeted = false;
   #leaving = false;
@@ -70,7 +73,7 @@ export class Http2Connection implements StreamHost {
     this.output.write(greeting);
   }
 
-  /** Takes what the client sent. A client that breaks the protocol is told so, and left. */
+  /** Processes bytes from the client. A connection error sends GOAWAY and closes the connection. */
   receive(chunk: Buffer): void {
     if (this.#over) return;
     try {
@@ -84,7 +87,9 @@ export class Http2Connection implements StreamHost {
     }
   }
 
-  /** Takes no more requests and ends the connection once those under way are answered. */
+  /**
+   * Sends GOAWAY, refuses new streams, and closes the connection once the open streams are done.
+   */
   leave(): void {
     if (this.#over || this.#leaving) return;
     this.#leaving = true;
@@ -92,12 +97,12 @@ export class Http2Connection implements StreamHost {
     this.#endIfDone();
   }
 
-  /** The network took what was written. */
+  /** Call when the socket's write buffer has drained. */
   drain(): void {
     for (const stream of this.streams.all()) stream.drain();
   }
 
-  /** The transport is gone: everything under way ends. */
+  /** Aborts all streams after the socket has closed. */
   abandon(): void {
     this.#over = true;
     for (const stream of this.streams.all()) stream.abandon();
@@ -130,7 +135,7 @@ export class Http2Connection implements StreamHost {
     if (head.type >= this.#handlers.length) this.#useless.add(); // unknown types are ignored (§4.1)
   }
 
-  /** By the numbers of frame types. */
+  /** Indexed by frame type. */
   readonly #handlers: readonly ((head: FrameHead, payload: Buffer) => void)[] = [
     (head, payload) => this.#onData(head, payload),
     (head, payload) => this.#onHeaders(head, payload),
@@ -182,7 +187,7 @@ export class Http2Connection implements StreamHost {
   #onBlock(block: HeaderBlock): void {
     const { streamId, endStream } = block;
     this.#block = undefined;
-    const headers = this.#decoder.decode(block.bytes()); // in any case: later blocks build on it
+    const headers = this.#decoder.decode(block.bytes()); // always decode, to keep the HPACK table in sync
     const stream = this.streams.begin(streamId);
     if (stream === 'late') return;
     if (headers === undefined) throw new StreamError(streamId, errorCodes.frameSizeError, 'headers too large'); // as Go's server
@@ -245,7 +250,7 @@ export class Http2Connection implements StreamHost {
     this.output.write(settingsAck);
   }
 
-  /** Changes what streams may send, those under way too (§6.9.2). */
+  /** Applies a new initial window size, to open streams too (§6.9.2). */
   #changeWindows(size: number): void {
     const change = size - this.sending.streamWindow;
     this.sending.streamWindow = size;
@@ -272,7 +277,7 @@ export class Http2Connection implements StreamHost {
   #onGoAway({ streamId }: FrameHead, payload: Buffer): void {
     if (streamId !== 0) throw protocolError('GOAWAY on a stream');
     if (payload.length < 8) throw new ConnectionError(errorCodes.frameSizeError, 'invalid GOAWAY length');
-    this.leave(); // the client opens no streams any more
+    this.leave(); // the client will open no more streams
   }
 }
 

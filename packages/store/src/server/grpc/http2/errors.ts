@@ -13,7 +13,7 @@ export const errorCodes = {
   enhanceYourCalm: 11,
 } as const;
 
-/** The peer broke the protocol in a way that ends the connection (RFC 9113 §5.4.1). */
+/** A protocol error by the peer that closes the connection (RFC 9113 §5.4.1). */
 export class ConnectionError extends Error {
   override readonly name = 'ConnectionError';
   readonly code: number;
@@ -24,7 +24,7 @@ export class ConnectionError extends Error {
   }
 }
 
-/** The peer broke the protocol in a way that ends one stream alone (RFC 9113 §5.4.2). */
+/** A protocol error by the peer that resets only one stream (RFC 9113 §5.4.2). */
 export class StreamError extends Error {
   override readonly name = 'StreamError';
   readonly streamId: number;

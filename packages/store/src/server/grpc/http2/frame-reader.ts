@@ -4,11 +4,16 @@ import { frameBytesMax } from './limits.js';
 
 const preface = Buffer.from(clientPreface);
 
-/** Cuts what a client sends into frames. Payloads are views: on the chunk they came in, where they came in one. */
+/**
+ * Splits the client's byte stream into frames. A payload that arrives within one chunk is a view of
+ * that chunk.
+ */
 export class FrameReader {
   readonly #onFrame: (head: FrameHead, payload: Buffer) => void;
   #prefaceSeen = 0;
-  /** The beginning of a frame whose end has not come: its head alone, or a buffer as long as the frame. */
+  /**
+   * An incomplete frame: a buffer for its header or, once the length is known, for the whole frame.
+   */
   #partial: Buffer | undefined;
   #partialBytes = 0;
 
@@ -16,7 +21,7 @@ export class FrameReader {
     this.#onFrame = onFrame;
   }
 
-  /** @throws ConnectionError on what is no HTTP/2, and what `onFrame` throws */
+  /** @throws ConnectionError for an invalid preface or an oversized frame; errors from `onFrame` */
   push(chunk: Buffer): void {
     let at = this.#prefaceSeen < preface.length ? this.#readPreface(chunk) : 0;
     while (at < chunk.length) at = this.#partial === undefined ? this.#readWhole(chunk, at) : this.#readRest(chunk, at);

@@ -26,10 +26,10 @@ export const settingIds = {
 export const frameHeaderBytes = 9;
 export const clientPreface = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';
 
-/** The largest window, and the largest increment of one. */
+/** Maximum flow-control window, and maximum WINDOW_UPDATE increment. */
 export const windowBytesMax = 0x7fff_ffff;
 
-/** Until the peer's settings say otherwise. */
+/** Protocol defaults, which apply until the peer's SETTINGS change them. */
 export const defaultWindowBytes = 65_535;
 export const defaultFrameBytes = 16_384;
 
@@ -39,7 +39,10 @@ export interface FrameHead {
   readonly streamId: number;
 }
 
-/** Writes a frame's nine-byte head. @returns where its payload begins */
+/**
+ * Writes the nine-byte frame header.
+ * @returns the offset of the payload
+ */
 export function writeFrameHead(to: Buffer, at: number, length: number, type: number, flags: number, streamId: number): number {
   to[at] = length >> 16;
   to[at + 1] = length >> 8;
@@ -76,7 +79,7 @@ export function pingAck(opaque: Uint8Array): Buffer {
   return bytes;
 }
 
-/** @param streamId 0: of the connection */
+/** @param streamId 0 for the connection's window */
 export function windowUpdateFrame(streamId: number, increment: number): Buffer {
   const bytes = frame(4, frameTypes.windowUpdate, 0, streamId);
   bytes.writeUInt32BE(increment, frameHeaderBytes);

@@ -29,7 +29,7 @@ const statics: readonly Entry[] = staticTable.map(([name, value]) => makeEntry(n
 
 /** Decodes the header blocks of one connection (RFC 7541); all of them, in order, because each may change the table. */
 export class HpackDecoder {
-  /** Oldest first; those before `#oldest` are gone. */
+  /** The dynamic table, oldest first. Entries before `#oldest` have been evicted. */
   #table: Entry[] = [];
   #oldest = 0;
   #tableBytes = 0;
@@ -55,7 +55,7 @@ export class HpackDecoder {
     return bytes <= headerListBytesMax ? headers : undefined;
   }
 
-  /** Changes of the table's size stand at the beginning of a block (§4.2). */
+  /** Reads dynamic table size updates, which must be at the start of a block (§4.2). */
   #resize(): void {
     while (((this.#block[this.#at] ?? 0) & 0xe0) === 0x20) {
       const size = this.#readInteger(5);
@@ -102,7 +102,7 @@ export class HpackDecoder {
     return text.toString('latin1');
   }
 
-  /** §5.1. Nothing that is meant here needs more than 28 bits. */
+  /** Reads a prefixed integer (§5.1). No valid index, length or size needs more than 28 bits. */
   #readInteger(prefixBits: number): number {
     const mask = 2 ** prefixBits - 1;
     let value = this.#readByte() & mask;
@@ -133,7 +133,7 @@ export class HpackDecoder {
       this.#tableBytes -= this.#table[this.#oldest++]?.bytes ?? 0;
     }
     if (this.#oldest < 64 || this.#oldest < this.#table.length / 2) return;
-    this.#table = this.#table.slice(this.#oldest); // seldom, so that evicting stays cheap
+    this.#table = this.#table.slice(this.#oldest); // compact rarely, so that eviction stays cheap
     this.#oldest = 0;
   }
 }

@@ -1,7 +1,7 @@
 /**
- * Encodes headers as literals that no table remembers (RFC 7541 §6.2.2), so that a block is the same bytes on every
- * connection and can be made once.
- * @param headers names in lower case; texts are ASCII
+ * Encodes headers as literals without indexing (RFC 7541 §6.2.2), so that a block is identical on
+ * every connection and can be precomputed.
+ * @param headers lower-case names and ASCII values
  */
 export function encodeHeaders(headers: readonly (readonly [name: string, value: string])[]): Buffer {
   return Buffer.concat(headers.flatMap(([name, value]) => [Buffer.of(0), ...encodeString(name), ...encodeString(value)]));

@@ -32,10 +32,13 @@ interface Code {
 /** All codes of one length. */
 interface Row {
   readonly bits: number;
-  /** The next 30 bits of the text are below it, if and only if they start with a code of this length or a shorter one. */
+  /**
+   * The next 30 input bits are below this value exactly if they start with a code of this length or
+   * shorter.
+   */
   readonly below: number;
   readonly firstCode: number;
-  /** Index in `symbols` of the first code's. */
+  /** Index in `symbols` of the first code's symbol. */
   readonly firstSymbol: number;
 }
 
@@ -63,13 +66,18 @@ function findCode(next30: number): Code {
   return { symbol: endOfString, bits: longestBits };
 }
 
-/** By the next eight bits: the code they start with; undefined where it is longer. Nearly all text has short ones only. */
+/**
+ * Lookup table from the next eight bits to the code they start with; undefined if that code is
+ * longer. Nearly all header text uses only short codes.
+ */
 const shortCodes: readonly (Code | undefined)[] = Array.from({ length: 256 }, (_, next8) => {
   const code = findCode(next8 << (longestBits - 8));
   return code.bits <= 8 ? code : undefined;
 });
 
-/** @returns undefined for what no encoder makes: an end of string inside, or padding that is long or not all ones */
+/**
+ * @returns undefined for invalid input: an EOS symbol, or padding that is too long or not all ones
+ */
 export function huffmanDecode(bytes: Uint8Array): Buffer | undefined {
   const end = bytes.length * 8;
   const out = Buffer.allocUnsafe(Math.floor(end / 5)); // no code is shorter than five bits
@@ -84,7 +92,7 @@ export function huffmanDecode(bytes: Uint8Array): Buffer | undefined {
   return out.subarray(0, length);
 }
 
-/** Ones follow the last byte. */
+/** Reads a byte, padding with one bits past the end. */
 function byteAt(bytes: Uint8Array, index: number): number {
   return bytes[index] ?? 0xff;
 }
@@ -96,7 +104,7 @@ function next8(bytes: Uint8Array, at: number): number {
 
 function next30(bytes: Uint8Array, at: number): number {
   const i = at >> 3;
-  let next40 = 0; // beyond what bitwise operators take
+  let next40 = 0; // too wide for bitwise operators
   for (let k = 0; k < 5; k++) next40 = next40 * 256 + byteAt(bytes, i + k);
   return Math.floor(next40 / 2 ** (10 - (at & 7))) % 2 ** longestBits;
 }

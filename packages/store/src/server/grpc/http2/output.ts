@@ -1,8 +1,8 @@
-/** Where a connection's bytes go. */
+/** The write side of a connection. */
 export interface Output {
-  /** Written and not yet taken by the network. */
+  /** Bytes written but still buffered. */
   readonly unsentBytes: number;
-  /** Takes `bytes` over: nobody may change them any more. */
+  /** Takes ownership of `bytes`, which must not be modified afterwards. */
   write(bytes: Buffer): void;
   /** Ends the connection once everything is sent. */
   end(): void;

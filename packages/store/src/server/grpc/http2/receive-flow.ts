@@ -3,13 +3,16 @@ import { windowUpdateFrame } from './frames.js';
 import { connectionWindowBytes, largeMessagesBytesMax } from './limits.js';
 import type { Output } from './output.js';
 
-/** Who wants room for a large message, and is told when it is there. */
+/** A stream's request for buffer space for a large message. */
 export interface Reservation {
   readonly bytes: number;
   readonly granted: () => void;
 }
 
-/** What the peer may send on a connection. Bytes are taken as they come; only large messages wait for each other. */
+/**
+ * Inbound flow control of a connection. The window is replenished as data arrives; only large
+ * messages queue for buffer space.
+ */
 export class ReceiveFlow {
   readonly #output: Output;
   #window = connectionWindowBytes;
@@ -42,7 +45,7 @@ export class ReceiveFlow {
     this.#grant();
   }
 
-  /** One message is always let through, however large. */
+  /** Grants reservations in FIFO order. A single reservation is always granted, however large. */
   #grant(): void {
     for (const next of this.#queue) {
       if (this.#reserved.size > 0 && this.#reservedBytes + next.bytes > largeMessagesBytesMax) return;

@@ -27,7 +27,7 @@ export function requestHead(headers: readonly Header[]): RequestHead | undefined
   return { method, path, headers: rest };
 }
 
-/** @returns whether `headers` may follow a request's body */
+/** @returns whether `headers` are valid request trailers */
 export function areTrailers(headers: readonly Header[]): boolean {
   return headers.every(isField);
 }

@@ -2,11 +2,13 @@ import { ConnectionError, errorCodes } from './errors.js';
 import { defaultFrameBytes, defaultWindowBytes, windowBytesMax } from './frames.js';
 import type { Stream } from './stream.js';
 
-/** What the peer allows to be sent on a connection (RFC 9113 §5.2), and who waits for more. */
+/**
+ * Outbound flow control of a connection (RFC 9113 §5.2), and the streams that are blocked by it.
+ */
 export class SendFlow {
   /** Bytes that may be sent now, on all streams together. */
   window = defaultWindowBytes;
-  /** What a new stream may send. */
+  /** Initial send window of a new stream. */
   streamWindow = defaultWindowBytes;
   frameBytesMax = defaultFrameBytes;
   /** Bytes that wait for a window, on all streams together. */
@@ -22,7 +24,7 @@ export class SendFlow {
     this.#waiting.delete(stream);
   }
 
-  /** @throws ConnectionError when the window grows beyond what the protocol knows */
+  /** @throws ConnectionError if the window exceeds the protocol's maximum */
   grow(increment: number): void {
     this.window += increment;
     if (this.window > windowBytesMax)

@@ -2,10 +2,10 @@ import { ConnectionError, errorCodes } from './errors.js';
 import { concurrentStreamsMax, endedEarlyMax } from './limits.js';
 import type { Stream } from './stream.js';
 
-/** The streams of a connection: those that are open, and what there is to know of those that were. */
+/** Tracks a connection's open and recently closed streams. */
 export class StreamTable {
   readonly #open = new Map<number, Stream>();
-  /** Streams that the server ended before the client did: what still comes for them is dropped. */
+  /** Streams that the server closed before the client did. Late frames for them are dropped. */
   readonly #endedEarly = new Set<number>();
   #lastId = 0;
   #working = 0;
@@ -19,12 +19,15 @@ export class StreamTable {
     return this.#open.size === 0;
   }
 
-  /** Work of clients that gave up counts too: else they could have any amount of it under way. */
+  /**
+   * Whether the concurrency limit is reached. Handlers of canceled streams count too; otherwise a
+   * client could start unlimited work by resetting its streams.
+   */
   get full(): boolean {
     return Math.max(this.#open.size, this.#working) >= concurrentStreamsMax;
   }
 
-  /** A copy: streams may end while one goes through them. */
+  /** Returns a copy, because streams may close during iteration. */
   all(): readonly Stream[] {
     return [...this.#open.values()];
   }
@@ -37,7 +40,10 @@ export class StreamTable {
     this.#working--;
   }
 
-  /** @returns undefined for a stream that is over. @throws ConnectionError for one that never began */
+  /**
+   * @returns undefined for a closed stream
+   * @throws ConnectionError for an idle stream
+   */
   get(id: number): Stream | undefined {
     const stream = this.#open.get(id);
     if (stream === undefined && (id > this.#lastId || id % 2 === 0)) {
@@ -47,9 +53,10 @@ export class StreamTable {
   }
 
   /**
-   * A header block came for `id`.
-   * @returns `new`, or `late` for one to drop, or the stream that it ends
-   * @throws ConnectionError when the stream is over, or not a client's
+   * Classifies a header block received for stream `id`.
+   * @returns `new` for a new stream, `late` for a block to drop, or the open stream that it is the
+   *   trailers of
+   * @throws ConnectionError if the stream is closed or its ID is not a client's
    */
   begin(id: number): Stream | 'new' | 'late' {
     if (id % 2 === 0)
@@ -72,7 +79,7 @@ export class StreamTable {
     this.#open.delete(id);
   }
 
-  /** Remembers that the client may not know yet that the stream is over. */
+  /** Records a stream that the client may not yet know is closed. */
   endedEarly(id: number): void {
     this.#endedEarly.add(id);
     if (this.#endedEarly.size <= endedEarlyMax) return;
@@ -86,7 +93,7 @@ export class StreamTable {
     return this.#endedEarly.has(id);
   }
 
-  /** The client knows that it is over. */
+  /** Drops the record once the client has reset the stream too. */
   forget(id: number): void {
     this.#endedEarly.delete(id);
   }

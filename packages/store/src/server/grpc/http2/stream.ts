@@ -14,15 +14,18 @@ import type { ReceiveFlow, Reservation } from './receive-flow.js';
 import type { SendFlow } from './send-flow.js';
 import type { StreamTable } from './stream-table.js';
 
-/** What a stream tells whoever answers it. */
+/** Callbacks from a stream to its handler. */
 export interface StreamListener {
-  /** A part of the request's body. @returns how many bytes the message under way lacks; 0: none is under way */
+  /**
+   * Handles a chunk of the request body.
+   * @returns the bytes still missing from the current message; 0 if none is incomplete
+   */
   data(bytes: Buffer): number;
   /** The client has sent everything. */
   end(): void;
-  /** There is room again, after `write` said that there was none. */
+  /** Called when writing may resume after `write` returned false. */
   drained(): void;
-  /** The stream is over: answered, reset, or its connection broke. */
+  /** The stream is closed: completed, reset, or its connection was lost. */
   closed(): void;
 }
 
@@ -31,13 +34,16 @@ export interface StreamHost {
   readonly output: Output;
   readonly sending: SendFlow;
   readonly receiving: ReceiveFlow;
-  /** Counts the work under way. */
+  /** Counts the running handlers. */
   readonly streams: Pick<StreamTable, 'workBegun' | 'workEnded'>;
-  /** The server said its last; `early`: the client may not have. */
+  /** Called when a stream closes. `early` means that the client may still send frames for it. */
   ended(stream: Stream, early: boolean): void;
 }
 
-/** The server's side of one HTTP/2 stream. Header blocks are encoded ones. After the end, nothing has an effect any more. */
+/**
+ * The server's side of one HTTP/2 stream. Header blocks are passed HPACK-encoded. Calls after the
+ * stream has ended are no-ops.
+ */
 export class Stream {
   readonly id: number;
   listener: StreamListener | undefined;
@@ -71,7 +77,10 @@ export class Stream {
     return this.#ended;
   }
 
-  /** Work for the request begins. It counts as under way until `workEnded`, even where the client gives up before. */
+  /**
+   * Counts the handler towards the concurrency limit until `workEnded`, even if the client cancels
+   * the request first.
+   */
   workBegun(): void {
     this.#host.streams.workBegun();
   }
@@ -80,7 +89,7 @@ export class Stream {
     this.#host.streams.workEnded();
   }
 
-  // What the peer sends.
+  // Receiving.
 
   /** @throws StreamError */
   receive(body: Buffer, frameBytes: number): void {
@@ -95,7 +104,7 @@ export class Stream {
     else if (this.#receiveWindow < streamWindowBytes / 2) this.#grantWindow(streamWindowBytes);
   }
 
-  /** @throws StreamError when the body is not as long as the headers said */
+  /** @throws StreamError if the body length does not match content-length */
   receiveEnd(): void {
     if (this.#declaredBytes !== undefined && this.#declaredBytes !== this.#receivedBytes) {
       throw new StreamError(this.id, errorCodes.protocolError, 'the body length does not match content-length');
@@ -122,9 +131,9 @@ export class Stream {
     this.#receiveWindow = bytes;
   }
 
-  // What the server sends.
+  // Sending.
 
-  /** Everything at once: headers, body, and the trailers that end the stream. */
+  /** Sends a complete response: headers, body, and the trailers that end the stream. */
   answer(headers: Buffer, body: Buffer, trailers: Buffer): void {
     const { sending, output } = this.#host;
     if (this.#ended) return;
@@ -153,7 +162,7 @@ export class Stream {
     if (!this.#ended) this.#writeFrame(frameTypes.headers, frameFlags.endHeaders, headers);
   }
 
-  /** @returns false: there is enough to send for now; `drained` will tell */
+  /** @returns false if the caller must stop writing until `drained` is called */
   write(body: Buffer): boolean {
     if (this.#ended) return true;
     this.#queue.push(body);
@@ -164,7 +173,7 @@ export class Stream {
     return !this.#blocked;
   }
 
-  /** Ends the stream, once the body is sent. The first word counts. */
+  /** Ends the stream once the queued body is sent. Only the first call's trailers are used. */
   end(trailers: Buffer): void {
     this.#trailers ??= trailers;
     this.flush();
@@ -207,12 +216,15 @@ export class Stream {
     this.#host.output.write(payload);
   }
 
-  /** @returns whether the window may change that much */
+  /** @returns whether the send window stays within the protocol's maximum after `change` */
   fits(change: number): boolean {
     return this.#sendWindow + change <= windowBytesMax;
   }
 
-  /** The peer, or its settings, changed the window. @throws StreamError when it grows beyond what the protocol knows */
+  /**
+   * Applies a WINDOW_UPDATE or a SETTINGS change to the send window.
+   * @throws StreamError if the window exceeds the protocol's maximum
+   */
   growSendWindow(change: number): void {
     if (!this.fits(change)) throw new StreamError(this.id, errorCodes.flowControlError, 'stream flow-control window overflow');
     this.#sendWindow += change;
@@ -220,9 +232,9 @@ export class Stream {
     this.drain();
   }
 
-  /** Tells the listener that there is room, if it waits for that. */
+  /** Notifies a blocked listener that it may write again. */
   drain(): void {
-    if (!this.#blocked || this.#ended || !this.#hasRoom(2)) return; // half of it, so that it is not told for each byte
+    if (!this.#blocked || this.#ended || !this.#hasRoom(2)) return; // wait until half empty, to avoid a wakeup per byte
     this.#blocked = false;
     this.listener?.drained();
   }
@@ -241,13 +253,13 @@ export class Stream {
     this.#close(!this.#remoteEnded);
   }
 
-  /** Ends the stream without a word: the peer reset it, or is gone. */
+  /** Closes the stream without sending a frame, after the peer reset it or disconnected. */
   abandon(): void {
     if (!this.#ended) this.#close(false);
   }
 
   #finish(): void {
-    if (!this.#remoteEnded) this.#host.output.write(rstStreamFrame(this.id, errorCodes.noError)); // send no more (RFC 9113 §8.1)
+    if (!this.#remoteEnded) this.#host.output.write(rstStreamFrame(this.id, errorCodes.noError)); // RFC 9113 §8.1
     this.#close(!this.#remoteEnded);
   }
 

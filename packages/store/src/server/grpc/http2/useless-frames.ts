@@ -1,7 +1,7 @@
 import { ConnectionError, errorCodes } from './errors.js';
 import { uselessFramesMax, uselessFramesPeriodMs } from './limits.js';
 
-/** Counts frames that cost work and say nothing: many of them within a period are an attack. */
+/** Rate-limits frames that cause work but carry no data, to stop flood attacks. */
 export class UselessFrames {
   readonly #monotonicMs: () => number;
   #count = 0;
@@ -12,10 +12,10 @@ export class UselessFrames {
     this.#sinceMs = monotonicMs();
   }
 
-  /** @throws ConnectionError when it is one too many */
+  /** @throws ConnectionError if the rate limit is exceeded */
   add(): void {
     if (++this.#count <= uselessFramesMax) return;
-    const nowMs = this.#monotonicMs(); // asked seldom: frames come by the thousand
+    const nowMs = this.#monotonicMs(); // read the clock only at the limit, not per frame
     if (nowMs - this.#sinceMs < uselessFramesPeriodMs)
       throw new ConnectionError(errorCodes.enhanceYourCalm, 'too many useless frames');
     this.#count = 0;

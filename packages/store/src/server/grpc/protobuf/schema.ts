@@ -12,16 +12,19 @@ export interface Field {
   readonly name: string;
   readonly type: FieldType;
   readonly repeated: boolean;
-  /** Names of the other fields of its `oneof`; undefined outside of one. Such a field is sent at its default too. */
+  /**
+   * Names of the other fields in the same `oneof`; undefined outside one. A oneof field is encoded
+   * even at its default value.
+   */
   readonly alternatives: readonly string[] | undefined;
 }
 
 export interface MessageType {
-  /** With its package, e.g. `etcdserverpb.PutRequest`. */
+  /** The full name, e.g. `etcdserverpb.PutRequest`. */
   readonly name: string;
-  /** By number. */
+  /** Sorted by field number. */
   readonly fields: readonly Field[];
-  /** Sparse: at its number. */
+  /** A sparse array indexed by field number. */
   readonly byNumber: readonly (Field | undefined)[];
 }
 
