@@ -11,7 +11,7 @@ async function putTimes(member: LoneMember, times: number): Promise<void> {
   }
 }
 
-test('the flags are read as etcd reads them', () => {
+test('parses the auto-compaction flags as etcd does', () => {
   for (const [mode, retention, expected] of [
     ['periodic', '0', { mode: 'off' }],
     ['periodic', '2', { mode: 'periodic', retentionMs: 7_200_000 }],
@@ -39,7 +39,7 @@ test('periodic compaction keeps the history of its retention', async () => {
   assert.equal(clock.pending, 0);
 });
 
-test('revision compaction keeps so many revisions', async () => {
+test('revision compaction keeps the configured number of revisions', async () => {
   const clock = new ManualClock();
   const member = new LoneMember();
   const stop = startAutoCompaction(member, { mode: 'revision', revisions: 3 }, clock, silentLogger);
@@ -49,7 +49,7 @@ test('revision compaction keeps so many revisions', async () => {
   stop();
 });
 
-test('users that have to sign in do not keep a member from compacting by itself', async () => {
+test('auto-compaction works with auth enabled', async () => {
   const clock = new ManualClock();
   const member = new LoneMember();
   const stop = startAutoCompaction(member, { mode: 'revision', revisions: 3 }, clock, silentLogger);

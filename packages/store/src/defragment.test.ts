@@ -21,7 +21,7 @@ function logBytes({ dataDir }: MemberProcess): number {
 }
 
 test(
-  'defragmentation gives the space of compacted history and of the log back, on the members that are asked to',
+  'defragmentation frees the space of compacted history and of the WAL, only on the requested members',
   withEtcdctl,
   async (t) => {
     const members = startCluster(t, { net: '127.21.42' });
@@ -56,7 +56,7 @@ test(
   },
 );
 
-test('beyond its quota, a cluster goes on after compaction, defragmentation and alarm disarm', withEtcdctl, async (t) => {
+test('a cluster over its quota accepts writes after compaction, defrag and alarm disarm', withEtcdctl, async (t) => {
   const members = startCluster(t, { net: '127.21.43', flags: ['--quota-backend-bytes', '5000000'] });
   const leader = await findLeader(members);
   const endpoints = members.map(({ clientUrl }) => clientUrl).join(',');
@@ -83,7 +83,7 @@ test('beyond its quota, a cluster goes on after compaction, defragmentation and 
   assert.equal((await fetch(`${leader.clientUrl}/health`)).status, 200);
 });
 
-test('endpoint status, health and hashkv of a cluster, in every format', withEtcdctl, async (t) => {
+test('etcdctl endpoint status, health and hashkv report on the whole cluster', withEtcdctl, async (t) => {
   const members = startCluster(t, { net: '127.21.44' });
   const leader = await findLeader(members);
   await leader.put('a', 'b');

@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { canBeSpared } from './disk-quorum.js';
 
-test('a member can be spared while a majority of all has room without it', async () => {
-  // Of each member whether it has room; undefined: it does not answer. The first one asks, learners are in brackets.
+test('a member can be spared only if the other voters with free space form a majority', async () => {
+  // Columns: whether each other voter has free space (undefined: unreachable), the number of
+  // learners, and the expected result.
   for (const [others, learners, expected] of [
     [[], 0, false],
     [[true], 0, false],

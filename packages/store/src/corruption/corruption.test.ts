@@ -12,7 +12,7 @@ import { findLeader, type MemberProcess, startCluster } from '../testing/process
 import { answerHash, checkInitially, checkMembers } from './corruption-check.js';
 import { findCorrupt, type MemberHash } from './find-corrupt.js';
 
-test('who is corrupt', () => {
+test('findCorrupt reports members that are ahead of the leader or differ from the majority', () => {
   const at = (memberId: number, hash: number, more: Partial<MemberHash> = {}): MemberHash => {
     return { memberId: BigInt(memberId), hash, revision: 10, compactRevision: 5, ...more };
   };
@@ -34,7 +34,7 @@ test('who is corrupt', () => {
   }
 });
 
-/** One of a cluster of three, whose others answer with what `others` hold. */
+/** A fake leader that lists two more members. */
 class Leader extends LoneMember {
   override members(): readonly ClusterMember[] {
     const named = (id: bigint) => ({ id, name: `n${id}`, peerUrls: [], clientUrls: [], isLearner: false });
@@ -57,7 +57,7 @@ function cluster(commands: readonly Command[]) {
 
 const put = (value: string): Command => ({ put: { key: Buffer.from('k'), value: Buffer.from(value) } });
 
-test('members that agree are left alone, though one lags behind', async () => {
+test('raises no alarm when the hashes match, even if one member lags', async () => {
   const { members, propose, options, filled } = cluster([put('1'), put('2')]);
   await filled;
   await propose(members[0], put('3'));
@@ -67,7 +67,7 @@ test('members that agree are left alone, though one lags behind', async () => {
   await checkInitially(options);
 });
 
-test('the member that differs gets the alarm; at its start it would not serve', async () => {
+test('raises CORRUPT once for the member whose hash differs, and fails the initial check', async () => {
   const { members, propose, options, filled } = cluster([put('1')]);
   await filled;
   for (const [member, value] of [
@@ -85,7 +85,7 @@ test('the member that differs gets the alarm; at its start it would not serve', 
   assert.equal(members[0].status().raftIndex, raftIndex, 'once is enough');
 });
 
-/** Changes a value on disk behind a member's back, with a checksum that fits: as a bug would. */
+/** Changes a value on disk with a valid checksum, as a bug would. */
 async function falsify(dataDir: string, value: string, by: string): Promise<void> {
   const database = await openDatabase(dataDir, silentLogger);
   const state = new StateStorage(database, 0);
@@ -99,7 +99,7 @@ async function falsify(dataDir: string, value: string, by: string): Promise<void
   await database.close();
 }
 
-test('real members: a falsified one is found, writes stop everywhere, and it refuses to start when it checks itself', {
+test('a corrupt member is detected, blocks writes cluster-wide, and fails its initial corruption check', {
   timeout: 90_000,
 }, async (t) => {
   const flags = ['--experimental-corrupt-check-time', '300ms'];
@@ -109,7 +109,7 @@ test('real members: a falsified one is found, writes stop everywhere, and it ref
   await eventually(async () => assert.ok((await leader.metric('etcd_server_proposals_applied_total')) > 20));
   const victim = members.find((member) => member !== leader) as MemberProcess;
   await eventually(async () => assert.equal(await victim.get('k19'), 'value-19'));
-  await victim.stop('SIGTERM'); // with everything applied on disk
+  await victim.stop('SIGTERM'); // flushes all applied state
   await falsify(victim.dataDir, 'value-7', 'false-7');
   victim.start();
   const id = await eventually(async () => {

@@ -21,7 +21,7 @@ async function fill(member: MemberProcess, count: number): Promise<void> {
   await Promise.all(Array.from({ length: count }, (_, i) => member.put(`key-${i}`, `value-${i}`)));
 }
 
-/** Changes one bit of the last place in a folder's files where `text` stands. */
+/** Flips one bit in the last occurrence of `text` in a directory's files. */
 function flipBit(folder: string, text: string): string {
   for (const name of readdirSync(folder).sort().reverse()) {
     const path = join(folder, name);
@@ -35,7 +35,9 @@ function flipBit(folder: string, text: string): string {
   throw new Error(`${text} is nowhere in ${folder}`);
 }
 
-/** Stops it with all of its state in tables: at its start LevelDB moves what its log has there. */
+/**
+ * Stops the member with all its state in tables. LevelDB moves its log into tables on a restart.
+ */
 async function restAsTables(member: MemberProcess): Promise<void> {
   await member.stop('SIGTERM');
   member.start();
@@ -43,7 +45,7 @@ async function restAsTables(member: MemberProcess): Promise<void> {
   await member.stop('SIGTERM');
 }
 
-/** It has everything that the others have, byte for byte, and counts again in elections if for a while it did not. */
+/** Asserts that the victim has the same hash as the others, and votes again if it had stopped. */
 async function assertHealed(members: readonly MemberProcess[], victim: MemberProcess): Promise<void> {
   const hashes = await eventually(async () => {
     const { header } = await victim.call('/v3/kv/range', { key: 'AA==' });
@@ -55,7 +57,7 @@ async function assertHealed(members: readonly MemberProcess[], victim: MemberPro
   if (victim.output.includes('not voting')) await eventually(async () => assert.match(victim.output, /voting again/));
 }
 
-test('a damaged record of the log is named, and what was in it comes back from the others', async (t) => {
+test('logs the file of a corrupt WAL record and recovers its entries from the other members', async (t) => {
   const { members, leader, victim } = await twoAndOne(t, '127.21.31');
   await fill(leader, 50);
   await eventually(async () => assert.equal(await victim.get('key-49'), 'value-49'));
@@ -69,7 +71,7 @@ test('a damaged record of the log is named, and what was in it comes back from t
   assert.equal(await victim.get('later'), 'on');
 });
 
-test('a damaged first record of the log does not cost the member its name', async (t) => {
+test('a member keeps its identity and recovers when the first WAL record is corrupt', async (t) => {
   const { members, leader, victim } = await twoAndOne(t, '127.21.37');
   await fill(leader, 20);
   await eventually(async () => assert.equal(await victim.get('key-19'), 'value-19'));
@@ -82,7 +84,7 @@ test('a damaged first record of the log does not cost the member its name', asyn
   assert.equal(await victim.get('later'), 'on');
 });
 
-test('a damaged database is noticed at the start, and the state comes back from the others', async (t) => {
+test('detects a corrupt database at startup and recovers the state from the other members', async (t) => {
   const { members, leader, victim } = await twoAndOne(t, '127.21.32');
   await fill(leader, 50);
   await eventually(async () => assert.equal(await victim.get('key-49'), 'value-49'));
@@ -95,7 +97,7 @@ test('a damaged database is noticed at the start, and the state comes back from 
   assert.equal(await victim.get('key-7'), 'value-7');
 });
 
-test('with nobody to ask, a damaged member refuses to serve', async (t) => {
+test('a single member with a corrupt database refuses to start', async (t) => {
   const [alone] = startCluster(t, { net: '127.21.33', size: 1, flags: info });
   assert(alone !== undefined);
   await eventually(() => fill(alone, 20));
@@ -107,7 +109,7 @@ test('with nobody to ask, a damaged member refuses to serve', async (t) => {
   assert.match(stderr, /is damaged, and there is no other member to recover the lost data from: restore it from a snapshot/);
 });
 
-test('--force-new-cluster: what is left of a cluster goes on alone with everything it has, and others may join', async (t) => {
+test('--force-new-cluster turns a surviving member into a single-member cluster with all its data', async (t) => {
   const { members, leader, victim: survivor } = await twoAndOne(t, '127.21.34');
   await fill(leader, 50);
   await eventually(async () => assert.equal(await survivor.get('key-49'), 'value-49'));

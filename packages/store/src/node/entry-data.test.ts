@@ -7,7 +7,7 @@ const entry = (length: number) => {
   return { kind: 'command', proposer: 2n ** 64n - 1n, id: BigInt(length), payload } as const;
 };
 
-test('entries of any size come back, and do not overwrite each other', () => {
+test('entries of any size round-trip without overwriting each other', () => {
   const entries = [0, 1, 1_000, 8_191, 8_192, 65_536, 200_000, 3, 8_000, 8_000].map(entry);
   const encoded = entries.map(encodeEntryData);
   for (const [i, data] of encoded.entries()) {
@@ -16,12 +16,12 @@ test('entries of any size come back, and do not overwrite each other', () => {
   }
 });
 
-test('entries keep no memory of others, whatever is made between them', () => {
+test('encoded entries do not retain the memory of unrelated buffers', () => {
   const memory = new Set<ArrayBufferLike>();
   let bytes = 0;
   for (let i = 0; i < 5_000; i++) {
     const data = encodeEntryData(entry(1_000));
-    Buffer.from('x'.repeat(3_000)); // what a request leaves behind
+    Buffer.from('x'.repeat(3_000)); // simulates a request's garbage
     memory.add(data.buffer);
     bytes += data.length;
   }

@@ -11,7 +11,10 @@ const { test } = fileRequires(longRun);
 
 const options = { timeout: 120_000, ...requires(program('etcdctl')) };
 
-/** Runs stock etcdctl. @returns what it printed; rejects with what it complained of */
+/**
+ * Returns a function that runs stock etcdctl, and resolves with its stdout or rejects with its
+ * stderr.
+ */
 function etcdctlOn(members: readonly MemberProcess[]): (args: string) => Promise<string> {
   const env = { ...process.env, ETCDCTL_API: '3', ETCDCTL_ENDPOINTS: members.map(({ clientUrl }) => clientUrl).join() };
   return (args) =>
@@ -29,7 +32,7 @@ interface ListedMember {
   readonly isLearner?: boolean;
 }
 
-/** Starts the member that `etcdctl member add` was just told of, with the environment that it printed. */
+/** Starts a member with the environment that `etcdctl member add` printed. */
 function joinAs(t: TestContext, net: string, i: number, printed: string): MemberProcess {
   const environment = Object.fromEntries(
     [...printed.matchAll(/^(ETCD_\w+)="(.*)"$/gm)].map(([, name = '', value = '']) => [name, value]),
@@ -47,7 +50,7 @@ function joinAs(t: TestContext, net: string, i: number, printed: string): Member
   return member;
 }
 
-test('etcdctl member: a voter joins, moves, and is removed, which ends its process', options, async (t) => {
+test('etcdctl member: adds, updates and removes a voter, whose process then exits', options, async (t) => {
   const net = '127.21.30';
   const members = startCluster(t, { net });
   const etcdctl = etcdctlOn(members);
@@ -66,7 +69,7 @@ test('etcdctl member: a voter joins, moves, and is removed, which ends its proce
   const fourth = joinAs(t, net, 4, added);
   const started = `${id}, started, n4, http://${net}.4:2380, http://${net}.4:2379, false`;
   await eventually(async () => assert.equal(await line(), started));
-  await eventually(() => fourth.put('joined', 'yes')); // not before it has installed the leader's snapshot
+  await eventually(() => fourth.put('joined', 'yes')); // fails until the leader's snapshot is installed
   const moved = `http://${net}.4:2380,http://${net}.44:2380`;
   assert.match(await etcdctl(`member update ${id} --peer-urls=${moved}`), new RegExp(`^Member +${id} updated in cluster`));
   const taken = etcdctl(`member update ${id} --peer-urls=http://${net}.1:2380`);
@@ -83,7 +86,7 @@ test('etcdctl member: a voter joins, moves, and is removed, which ends its proce
   assert.match((await fourth.untilExit()).stderr, /the member has been permanently removed from the cluster/);
 });
 
-test('etcdctl member: a learner joins, is promoted, and may lead', options, async (t) => {
+test('etcdctl member: adds a learner, promotes it once it is in sync, and transfers leadership', options, async (t) => {
   const net = '127.21.31';
   const members = startCluster(t, { net, size: 1 });
   const etcdctl = etcdctlOn(members);

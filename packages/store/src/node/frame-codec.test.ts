@@ -28,7 +28,7 @@ const messages: readonly Message[] = [
 ];
 
 for (const message of messages) {
-  test(`${message.type} survives the wire`, () => {
+  test(`round-trips a ${message.type} message and rejects a truncated or overlong frame`, () => {
     const frame = encodeMessage(message);
     assert.deepEqual(decodeMessages(frame), [message]);
     assert.throws(() => decodeMessages(frame.subarray(0, frame.length - 1)), RangeError, 'cut short');
@@ -36,7 +36,7 @@ for (const message of messages) {
   });
 }
 
-test('what goes to the log keeps no message in memory', () => {
+test('decoded entry data does not retain the frame buffer', () => {
   for (const message of messages) {
     const frame = encodeMessage(message);
     const [decoded] = decodeMessages(frame);
@@ -46,7 +46,7 @@ test('what goes to the log keeps no message in memory', () => {
   }
 });
 
-test('messages that were sent at once arrive in their order', () => {
+test('decodes the messages of one frame in order', () => {
   assert.deepEqual(decodeMessages(Buffer.concat(messages.map(encodeMessage))), messages);
 });
 

@@ -25,7 +25,7 @@ function mountSmallDisk(mebibytes: number) {
   return { folder, disk, unmount };
 }
 
-/** A cluster whose first member has a disk of its own, of `mebibytes`. */
+/** Starts a cluster whose first member has its own disk of `mebibytes`. */
 function startOnSmallDisk(t: TestContext, mebibytes: number, net: string, size: number) {
   const { folder, disk, unmount } = mountSmallDisk(mebibytes);
   const members = startCluster(t, { net, size, flags: ['--log-level', 'info'], folder });
@@ -43,7 +43,7 @@ async function disarm(member: MemberProcess): Promise<void> {
   for (const alarm of alarms as object[]) await member.call('/v3/maintenance/alarm', { action: 'DEACTIVATE', ...alarm });
 }
 
-test('a full disk that the others need raises NOSPACE, keeps reads, loses nothing, and is over when there is room', {
+test('a full disk on a member needed for quorum raises NOSPACE until space is freed, and keeps reads and data', {
   timeout: 90_000,
 }, async (t) => {
   const { members, disk } = startOnSmallDisk(t, 160, '127.21.35', 2);
@@ -70,7 +70,7 @@ test('a full disk that the others need raises NOSPACE, keeps reads, loses nothin
   for (const key of acknowledged) assert.equal(await full.get(key), big(key));
 });
 
-test('a member of three with a full disk is done without, and comes back when there is room', { timeout: 90_000 }, async (t) => {
+test('a cluster of three keeps writing with one full disk, and that member catches up later', { timeout: 90_000 }, async (t) => {
   const { members, disk } = startOnSmallDisk(t, 160, '127.21.36', 3);
   const [full, other] = members;
   assert(full !== undefined && other !== undefined);

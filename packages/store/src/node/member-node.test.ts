@@ -11,7 +11,10 @@ import type { Backend, StateMachine } from '../member.js';
 import type { MemberNode } from './member-node.js';
 import { type RunningMember, startMember } from './start-member.js';
 
-/** The smallest machine that shows order and loss: it counts commands, and keeps the last value of each key. */
+/**
+ * A minimal state machine that reveals reordering and loss: it counts commands and keeps each key's
+ * last value.
+ */
 class Tally implements StateMachine<number> {
   readonly #backend: Backend;
   constructor(backend: Backend) {
@@ -42,13 +45,15 @@ class Tally implements StateMachine<number> {
 
 type Running = RunningMember<Tally>;
 
-/** Members in this process, on addresses `net.1`, `net.2`, …; closed and wiped after the test. */
+/**
+ * Runs members in this process, on the addresses `net.1`, `net.2`, …, and cleans up after the test.
+ */
 class TestCluster {
   readonly #net: string;
   readonly #folder = mkdtempSync(join(tmpdir(), 'flotilla-node-'));
   readonly #running = new Map<number, Running>();
   readonly #flags: Partial<StoreFlags>;
-  /** Members that said why they cannot go on. */
+  /** The fatal error message of each member that stopped. */
   readonly ended = new Map<number, string>();
 
   constructor(t: TestContext, net: string, flags: Partial<StoreFlags> = {}) {
@@ -123,7 +128,7 @@ class TestCluster {
 
 const bytes = (text: string) => Buffer.from(text);
 
-test('a proposal anywhere is answered with what the machine said; a read anywhere sees it', async (t) => {
+test('a proposal on any member returns its apply result and is visible to linearizable reads on all', async (t) => {
   const cluster = new TestCluster(t, '127.21.11');
   const members = await Promise.all([1, 2, 3].map((i) => cluster.start(i, [1, 2, 3])));
   for (const [i, member] of members.entries()) {
@@ -142,7 +147,7 @@ test('a proposal anywhere is answered with what the machine said; a read anywher
   await assert.rejects(async () => members[0]?.propose(Buffer.alloc(700_000)), { code: 'too-large' });
 });
 
-test('after a restart nothing is lost, and nothing is applied twice', async (t) => {
+test('a restart neither loses nor reapplies commands', async (t) => {
   const cluster = new TestCluster(t, '127.21.12', { snapshotCount: 20 });
   for (let life = 1; life <= 4; life++) {
     const member = await cluster.start(1, [1]);
@@ -154,7 +159,7 @@ test('after a restart nothing is lost, and nothing is applied twice', async (t) 
   }
 });
 
-test('a member that missed more than the log holds gets the state, and goes on', async (t) => {
+test('a member that is behind the compacted log catches up from a snapshot', async (t) => {
   const cluster = new TestCluster(t, '127.21.13', { snapshotCount: 20 });
   const [first] = await Promise.all([1, 2, 3].map((i) => cluster.start(i, [1, 2, 3])));
   const leader = first as MemberNode<Tally>;
@@ -170,7 +175,7 @@ test('a member that missed more than the log holds gets the state, and goes on',
   assert.equal(await late.propose(bytes('b=after')), 102);
 });
 
-test('a member joins as a learner, is promoted, leads, and the old leader leaves', async (t) => {
+test('a learner joins, is promoted, takes over leadership and removes the old leader', async (t) => {
   const cluster = new TestCluster(t, '127.21.14');
   const member = await cluster.start(1, [1]);
   await member.propose(bytes('a=b'));
@@ -197,7 +202,7 @@ test('a member joins as a learner, is promoted, leads, and the old leader leaves
   assert.equal(await again.propose(bytes('e=f')), 3);
 });
 
-test('a learner that lags behind is not promoted, whichever member is asked', async (t) => {
+test('every member rejects the promotion of a lagging learner', async (t) => {
   const cluster = new TestCluster(t, '127.21.17');
   const members = await Promise.all([1, 2, 3].map((i) => cluster.start(i, [1, 2, 3])));
   const [first] = members as [MemberNode<Tally>];
@@ -212,7 +217,7 @@ test('a learner that lags behind is not promoted, whichever member is asked', as
   assert.equal(first.members().find((member) => member.id === id)?.isLearner, true);
 });
 
-test('who was not added cannot join, and another cluster’s member is not heard', async (t) => {
+test('rejects a joining member that was not added, and a member of another cluster', async (t) => {
   const cluster = new TestCluster(t, '127.21.15');
   await cluster.start(1, [1]);
   await assert.rejects(cluster.start(2, [1], { initialClusterState: 'existing' }), /add it first \(etcdctl member add\)/);
@@ -220,7 +225,7 @@ test('who was not added cannot join, and another cluster’s member is not heard
   await assert.rejects(stranger.propose(bytes('a=b')), { code: 'unavailable', message: 'etcdserver: no leader' });
 });
 
-test('while the leadership moves again and again, every command is applied once, and no client sees an error', async (t) => {
+test('repeated leadership transfers apply every command exactly once, without client errors', async (t) => {
   const cluster = new TestCluster(t, '127.21.16');
   const members = await Promise.all([1, 2, 3].map((i) => cluster.start(i, [1, 2, 3])));
   const leaderOf = () => members.find((member) => member.status().leader === member.id);

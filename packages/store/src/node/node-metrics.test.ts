@@ -11,7 +11,7 @@ const facts = readFileSync(new URL('../../testdata/etcd-metrics.txt', import.met
 
 const scrape = async (member: MemberProcess) => (await fetch(`${member.clientUrl}/metrics`)).text();
 
-test('a member tells what etcd tells, and what it does not tell is named', { timeout: 60_000 }, async (t) => {
+test('exports the etcd metrics of etcd-metrics.txt, except those marked as absent', { timeout: 60_000 }, async (t) => {
   const members = startCluster(t, { net: '127.21.51' });
   const leader = await findLeader(members);
   await leader.put('a', 'b');
@@ -23,7 +23,7 @@ test('a member tells what etcd tells, and what it does not tell is named', { tim
   }
 });
 
-test('what happens on disk and between members is counted', { timeout: 60_000 }, async (t) => {
+test('counts WAL writes, backend commits and peer traffic', { timeout: 60_000 }, async (t) => {
   const members = startCluster(t, { net: '127.21.52' });
   const leader = await findLeader(members);
   for (let i = 0; i < 20; i++) await leader.put('a', 'x'.repeat(1_000));

@@ -10,7 +10,10 @@ interface WriterReport {
   readonly longestGapMs: number;
 }
 
-/** Writes without pause until `stopped`, or the test is over, going on at the next member after a failure. */
+/**
+ * Writes continuously until `stopped` or the end of the test, failing over to the next member on
+ * errors.
+ */
 async function write(t: TestContext, members: readonly MemberProcess[], stopped: () => boolean): Promise<WriterReport> {
   const acknowledged: string[] = [];
   let longestGapMs = 0;
@@ -65,7 +68,7 @@ test('kill -9 of all: every acknowledged write is there after the restart', asyn
   await assertAllThere(await findLeader(members), acknowledged);
 });
 
-test('two of three down: writes and quorum reads are refused with a reason; service resumes with one back', async (t) => {
+test('writes and linearizable reads fail with two of three members down, and resume when one returns', async (t) => {
   const members = startCluster(t, { net: '127.21.3', flags: ['--heartbeat-interval', '50', '--election-timeout', '500'] });
   const [first, second, third] = members as [MemberProcess, MemberProcess, MemberProcess];
   await findLeader(members);
@@ -78,14 +81,14 @@ test('two of three down: writes and quorum reads are refused with a reason; serv
   assert.equal(await eventually(() => second.get('before')), 'yes');
 });
 
-test('members talk over mutual TLS, and a stop by signal is clean', async (t) => {
+test('peers require mutual TLS, and SIGTERM exits with code 0', async (t) => {
   const authority = new TestAuthority();
   const peer = authority.issue({ commonName: 'peer', hosts: ['127.21.4.1', '127.21.4.2', '127.21.4.3'] });
   const members = startCluster(t, {
     ...{ net: '127.21.4', scheme: 'https' },
     flags: [
       ...['--peer-cert-file', peer.certFile, '--peer-key-file', peer.keyFile],
-      ...['--peer-trusted-ca-file', authority.pair.certFile], // which alone demands certificates
+      ...['--peer-trusted-ca-file', authority.pair.certFile], // enough to require client certificates
     ],
   });
   const leader = await findLeader(members);

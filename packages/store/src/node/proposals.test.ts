@@ -8,7 +8,7 @@ const limits = { pendingMax: 2, timeoutMs: 7_000, leaderWaitMs: 2_500 };
 function setUp() {
   const clock = new ManualClock();
   const proposals = new Proposals<string>(clock, limits, 1n);
-  /** What Raft says to the next proposals: the term it took them in, or that it did not. */
+  /** A fake Raft: `term` is the term that it accepts proposals in; undefined drops them. */
   const raft: { term: number | undefined; proposed: bigint[] } = { term: 3, proposed: [] };
   const propose = (id: bigint) => {
     raft.proposed.push(id);
@@ -17,7 +17,7 @@ function setUp() {
   return { clock, proposals, raft, propose };
 }
 
-test('a proposal is answered when it is applied; nothing stays behind', async () => {
+test('resolves a proposal when it is applied, and leaves no entry or timer behind', async () => {
   const { clock, proposals, propose } = setUp();
   proposals.leaderKnown(true);
   const answer = proposals.add(propose);
@@ -28,7 +28,7 @@ test('a proposal is answered when it is applied; nothing stays behind', async ()
   assert.equal(clock.pending, 0);
 });
 
-test('what a later term went past was lost, and is proposed again', async () => {
+test('resubmits a pending proposal once an entry of a later term is applied', async () => {
   const { proposals, raft, propose } = setUp();
   proposals.leaderKnown(true);
   const answer = proposals.add(propose);
@@ -41,7 +41,7 @@ test('what a later term went past was lost, and is proposed again', async () => 
   assert.equal(await answer, 'done');
 });
 
-test('without a leader: refused as not executed, and soon; with one, what waited goes through', async () => {
+test('fails a proposal with "no leader" after the leader wait, and submits it if a leader appears in time', async () => {
   const { clock, proposals, raft, propose } = setUp();
   raft.term = undefined;
   const refused = assert.rejects(proposals.add(propose), { code: 'unavailable', message: 'etcdserver: no leader' });
@@ -54,7 +54,7 @@ test('without a leader: refused as not executed, and soon; with one, what waited
   assert.equal(await answer, 'done');
 });
 
-test('handed on and never heard of again: nobody can know', async () => {
+test('fails with unknown-outcome when a submitted proposal times out', async () => {
   const { clock, proposals, propose } = setUp();
   proposals.leaderKnown(true);
   const unknown = assert.rejects(proposals.add(propose), { code: 'unknown-outcome', message: 'etcdserver: request timed out' });
@@ -63,14 +63,14 @@ test('handed on and never heard of again: nobody can know', async () => {
   assert.equal(proposals.failed, 1);
 });
 
-test('a snapshot that skipped entries leaves the outcome of earlier proposals open', async () => {
+test('fails submitted proposals with unknown-outcome when a snapshot skips entries', async () => {
   const { proposals, propose } = setUp();
   const unknown = assert.rejects(proposals.add(propose), { code: 'unknown-outcome' });
   proposals.lostTrack(3);
   await unknown;
 });
 
-test('too many at once are refused, an aborted one is let go, the rest ends with the member', async () => {
+test('rejects proposals above the pending limit, on abort, and on close', async () => {
   const { clock, proposals, raft, propose } = setUp();
   const aborting = new AbortController();
   const aborted = assert.rejects(proposals.add(propose, aborting.signal), /gone/);

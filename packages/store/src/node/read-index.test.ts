@@ -16,7 +16,7 @@ function setUp() {
 
 const settled = () => new Promise<void>((resolve) => setImmediate(resolve));
 
-test('reads that come while one is under way share the next request, and wait for what was committed', async () => {
+test('reads that arrive during a ReadIndex request share the next one and wait for its index to be applied', async () => {
   const { asked, reads, done, read } = setUp();
   read('a');
   read('b');
@@ -34,7 +34,7 @@ test('reads that come while one is under way share the next request, and wait fo
   assert.deepEqual(done, ['a', 'b', 'c']);
 });
 
-test('a request that got lost is made again, and a late answer to it means nothing', async () => {
+test('resends a ReadIndex request after a timeout or leader change, and ignores late responses', async () => {
   const { clock, asked, reads, done, read } = setUp();
   reads.leaderChanged(true);
   read('a');
@@ -50,7 +50,7 @@ test('a request that got lost is made again, and a late answer to it means nothi
   assert.deepEqual(done, ['a']);
 });
 
-test('without a leader reads are refused, and nothing stays behind', async () => {
+test('fails reads without a leader or on timeout, and leaves no timer behind', async () => {
   const { clock, reads } = setUp();
   const refused = assert.rejects(reads.read(), { code: 'unavailable', message: 'etcdserver: no leader' });
   clock.advance(3_100);

@@ -3,7 +3,10 @@ import { test } from 'node:test';
 import type { ClusterMember } from '../member.js';
 import { type ClusterView, checkAdd, checkPromote, checkRemove } from './reconfiguration-rules.js';
 
-/** `ABc-`: letters are members; capitals are connected, `+` after one: not started yet, `*`: a learner. */
+/**
+ * Builds a view from a string such as `ABc+`. Each letter is a member, in upper case if it is
+ * connected. A following `+` means not started yet, and `*` means learner.
+ */
 function view(text: string, strict = true): ClusterView {
   const found = [...text.matchAll(/([a-z])([+*]*)/gi)];
   const idOf = (letter: string) => BigInt(letter.toLowerCase().charCodeAt(0));

@@ -59,14 +59,14 @@ async function refusal(flags: readonly string[]): Promise<string> {
 }
 
 for (const [name, flags, expected] of refusals) {
-  test(`refuses ${name}, in one line`, async () => {
+  test(`exits with a one-line error for ${name}`, async () => {
     const line = (await refusal(flags)).split('\n').filter((text) => text.startsWith('Error: '));
     assert.equal(line.length, 1);
     assert.match(line[0] ?? '', expected);
   });
 }
 
-test('refuses a port that is taken, and a data directory of another cluster or in use', async (t) => {
+test('refuses to start on a port in use, or on a data directory that is locked or of another cluster', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-store-'));
   const taken = createServer();
   await new Promise<void>((resolve) => taken.listen(2380, '127.21.5.2', resolve));

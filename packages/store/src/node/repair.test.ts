@@ -41,7 +41,9 @@ const cases: readonly {
   readonly name: string;
   readonly log: readonly Item[];
   readonly facts?: Partial<Facts>;
-  /** Where the log begins, its entries, its commit index; undefined: the state has to come from another member. */
+  /**
+   * The log start, entries and commit index; undefined if the state must come from another member.
+   */
   readonly expected: { start: number; entries: string; commit: number; fence?: { term: number; index: number } } | undefined;
   readonly mended: boolean;
 }[] = [
@@ -138,7 +140,7 @@ for (const { name, log, facts: change, expected, mended } of cases) {
   });
 }
 
-test('the later vote counts, wherever it was written down', () => {
+test('keeps the later of the votes in the WAL and in the database', () => {
   const image = imageOf(begin(1, 1), write(4));
   const votes = [
     [
@@ -157,7 +159,7 @@ test('the later vote counts, wherever it was written down', () => {
   for (const [stored, expected] of votes) assert.deepEqual(heal(image, facts({ vote: stored }), false)?.facts.vote, expected);
 });
 
-test('a member without its state keeps its vote, and a fence at the end of what it had acknowledged', () => {
+test('a member that lost its state keeps its vote and sets a fence at its last acknowledged entry', () => {
   const contents = imageOf(begin(1, 1), write(2, entry(2, 2), entry(3, 2))).contents({ index: 1, term: 1 });
   const { facts: kept, contents: log } = withoutState(
     new Membership(members, conf),
@@ -170,7 +172,7 @@ test('a member without its state keeps its vote, and a fence at the end of what 
   assert.equal(log.entries.length, 0);
 });
 
-test('who goes on alone keeps every entry, and lets go of changes to the membership', () => {
+test('forcing a new cluster keeps every entry and turns conf changes into no-ops', () => {
   const image = imageOf(begin(1, 1), write(2, entry(2, 2), { ...entry(3, 2), type: 'conf-change' }, entry(4, 2)));
   const healed = heal(image, facts({ fence: { term: 9, index: 9 } }), false);
   assert(healed !== undefined);

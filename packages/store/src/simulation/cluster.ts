@@ -18,10 +18,10 @@ export interface ClusterOptions {
 const token = 'simulation';
 const peerUrl = (number: number) => `sim://${number}:2380`;
 
-/** The machines and the network between them. Members come and go. */
+/** The simulated hosts and the network between them. Members can be added and removed. */
 export class Cluster {
   readonly network: Network<Packet>;
-  /** Those that belong to the cluster, as far as the operator knows; the dead among them as well. */
+  /** The members that the operator knows of, including crashed ones. */
   members: readonly SimMember[];
   readonly #options: ClusterOptions;
   readonly #ports = new Map<bigint, SimTransport>();
@@ -60,7 +60,10 @@ export class Cluster {
     return peerUrl(++this.#numbers);
   }
 
-  /** The machine of a member that was added to the membership. @param contacts who is in the cluster already */
+  /**
+   * Starts the host of a member that was added to the membership.
+   * @param contacts the existing members
+   */
   join({ id, peerUrls }: ClusterMember, contacts: readonly ClusterMember[]): SimMember {
     const member = this.#newMember(id, `n${peerUrls[0]?.replace(/\D+(\d+):.*/, '$1')}`, [], contacts);
     this.members = [...this.members, member];
@@ -68,7 +71,7 @@ export class Cluster {
     return member;
   }
 
-  /** It was removed from the membership: its machine is switched off. */
+  /** Permanently shuts down the host of a removed member. */
   retire(member: SimMember): void {
     member.retire();
     this.members = this.members.filter((other) => other !== member);

@@ -6,8 +6,10 @@ import type { Life, SimMember } from './sim-member.js';
 const requestTimeoutMs = 8_000;
 
 /**
- * One request of a client to a member: it takes its time each way, and dies with the process it was handed to.
- * @throws StoreError `unavailable` when nobody listens; `unknown-outcome` when no answer came; or the member's own
+ * Sends one client request to a member, with latency in both directions. It fails if the member's
+ * process dies.
+ * @throws StoreError `unavailable` if the member is down; `unknown-outcome` if no response arrives;
+ *   or the member's own error
  */
 export function request<T>(
   queue: EventQueue,

@@ -14,17 +14,20 @@ export interface FaultOptions {
   readonly recorder: Recorder;
 }
 
-/** How many times as fast as true time a member's monotonic clock may run: far beyond what real quartz does. */
+/** Bounds of a member's monotonic clock rate relative to real time; far wider than real drift. */
 export const clockRates = { min: 0.9, max: 1.1 } as const;
 const wallJumpMs = 3_600_000;
-/** Some writes fit, others do not. */
+/** Maximum free space on a nearly full disk, chosen so that some writes fit and others do not. */
 const littleBytes = 5_000;
 const votersMax = 5;
 
-/** One kind of fault: how often, relative to the others, and to whom. */
+/** A kind of fault, with its relative frequency and its target. */
 interface Kind {
   readonly weight: number;
-  /** Undefined: to the cluster as a whole. `frail`: always the same member. Any other: any running one. */
+  /**
+   * The target: `one` is any running member, `frail` is always the same member, and undefined is
+   * the whole cluster.
+   */
   readonly to?: 'one' | 'leader' | 'frail';
   readonly harm: (options: FaultOptions, member: SimMember) => void;
 }
@@ -47,16 +50,19 @@ const kinds = {
   'upset clock': { weight: 2, to: 'one', harm: upsetClocks },
   'move of the leader': { weight: 1, to: 'leader', harm: moveLeader },
   'membership change': { weight: 1, harm: changeMembers },
-  // No fault, but it rewrites the log and lets go of what followers might want.
+  // Not a fault, but it rewrites the WAL and drops entries that followers might need.
   defragmentation: { weight: 1, to: 'one', harm: (options, member) => ask(options, member, ({ node }) => node.defragment()) },
 } satisfies Readonly<Record<string, Kind>>;
 
 export type FaultKind = keyof typeof kinds;
 
-/** Everything that is done to the cluster, as often as its weight says. @param only these kinds, equally often */
+/**
+ * Returns the faults for the nemesis, each repeated according to its weight.
+ * @param only restricts the faults to these kinds, with equal weights
+ */
 export function storeFaults(options: FaultOptions, only?: readonly FaultKind[]): readonly Fault[] {
   const { cluster, random, recorder } = options;
-  // What a quorum has lost, nobody can give back: only one member's disk is ever damaged.
+  // Only one member's disk is ever corrupted, because data lost by a quorum is unrecoverable.
   const frail = pick(random, cluster.members);
   const chosen = (to: Kind['to']): SimMember | undefined => {
     if (to === 'leader') return cluster.leader;
@@ -78,7 +84,7 @@ export function storeFaults(options: FaultOptions, only?: readonly FaultKind[]):
   );
 }
 
-/** Everything works again, except that clocks go on as they like. */
+/** Heals all faults except clock drift. */
 export function mend({ network, members }: Cluster): void {
   network.heal();
   for (const member of members) {
@@ -122,7 +128,7 @@ function pauseFor(options: FaultOptions, { host }: SimMember): void {
   later(options, 100, 3_000, () => host.resume());
 }
 
-/** Damages what the disk had already taken, and mostly has the member read it again. */
+/** Corrupts data already on disk, and usually restarts the member so that it is read again. */
 function flipBit(options: FaultOptions, member: SimMember): void {
   const { random, recorder } = options;
   const where = random.next() < 0.5 ? member.files.flipBit() : member.database.flipBit();
@@ -131,7 +137,7 @@ function flipBit(options: FaultOptions, member: SimMember): void {
   if (random.next() < 0.7) crashFor(options, member);
 }
 
-/** Now stalls of seconds, now slow all the time. */
+/** Makes a disk either stall for seconds or run uniformly slowly, for a while. */
 function slowDiskFor(options: FaultOptions, { disk }: SimMember): void {
   const stalls = options.random.next() < 0.5;
   disk.faults = { ...disk.faults, minMs: stalls ? 2_000 : 20, maxMs: stalls ? 2_000 : 300 };
@@ -140,7 +146,7 @@ function slowDiskFor(options: FaultOptions, { disk }: SimMember): void {
   });
 }
 
-/** Others fill the disk, or all but a little of it, and make room again. */
+/** Fills the disk completely or nearly, as another program would, and frees it later. */
 function fullDiskFor(options: FaultOptions, { disk }: SimMember): void {
   disk.freeBytes = options.random.next() < 0.5 ? 0 : randomInt(options.random, 1, littleBytes);
   later(options, 200, 2_500, () => {
@@ -158,7 +164,7 @@ function moveLeader(options: FaultOptions, member: SimMember): void {
   ask(options, member, ({ node }) => node.moveLeader(target.id));
 }
 
-/** Adds a learner, promotes one, or removes a member, so that three to five vote. */
+/** Adds a learner, promotes one, or removes a member, keeping three to five voters. */
 function changeMembers(options: FaultOptions): void {
   const { cluster, random } = options;
   const member = pick(random, cluster.members);
@@ -183,12 +189,12 @@ function removeOne(options: FaultOptions, at: SimMember, { id }: ClusterMember):
   ask(options, at, async ({ node }) => {
     await node.removeMember(id);
     const removed = cluster.members.find((member) => member.id === id);
-    // It goes on for a while, as machines do that nobody has switched off yet.
+    // A removed member keeps running for a while, until its host is shut down.
     if (removed !== undefined) later(options, 0, 2_000, () => cluster.retire(removed));
   });
 }
 
-/** Errors are what an operator would see. */
+/** Sends an operator's request. StoreErrors are expected; any other error fails the simulation. */
 function ask({ queue, random, recorder }: FaultOptions, member: SimMember, run: (life: Life) => Promise<void>): void {
   request(queue, random, member, run).catch((error: unknown) => {
     if (!isStoreError(error)) recorder.fail(error);

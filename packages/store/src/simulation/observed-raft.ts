@@ -1,7 +1,7 @@
 import { type Entry, type NodeId, RaftNode, type RaftOptions, type Ready, type Write } from '@flotilla/raft';
 import type { RaftChecker } from '@flotilla/sim';
 
-/** The real Raft core; what it hands to its driver is shown to the checker first. */
+/** The real Raft core, with every Ready passed to the checker before the driver gets it. */
 export class ObservedRaft extends RaftNode {
   readonly #id: NodeId;
   readonly #checker: RaftChecker;

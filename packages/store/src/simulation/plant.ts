@@ -6,7 +6,7 @@ import type { MemberNode } from '../node/member-node.js';
 import type { ClientService } from '../server/client-service.js';
 import type { SimMember } from './sim-member.js';
 
-/** One member, put together and not started yet. */
+/** The components of a member that is constructed but not yet started. */
 export interface Assembly {
   readonly member: SimMember;
   readonly node: MemberNode<MvccStore>;
@@ -17,14 +17,14 @@ export interface Assembly {
 }
 
 /**
- * Where a deliberate bug can be planted, so that the checkers can show that they would notice: always from outside, on
- * the seams of the member, never by a switch in its code.
+ * Hooks for injecting a bug, to prove that the checkers detect it. Bugs are always injected from
+ * outside, at the member's interfaces, never by a switch in production code.
  */
 export interface Plant {
   files?(files: Files): Files;
   database?(database: Database): Database;
-  /** What the disk said, before Raft starts on it. */
+  /** Alters the state read from disk before Raft starts from it. */
   restored?(state: RestoredState): RestoredState;
-  /** Called at every start; may replace methods of these very objects. */
+  /** Called at every start. May replace methods of the member's components in place. */
   assembled?(assembly: Assembly): void;
 }

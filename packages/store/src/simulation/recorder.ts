@@ -4,19 +4,19 @@ import { type EventQueue, type KvOperation, RaftChecker, type TimedCommand, type
 
 const tailLength = 120;
 
-/** Everything that the checkers are given at the end, and the last events for whoever has to find out what went wrong. */
+/** Records the history for the checkers, and the most recent events for debugging a failure. */
 export class Recorder {
   readonly raft = new RaftChecker();
   readonly operations: KvOperation[] = [];
   readonly watches: WatchRecord[] = [];
   /** When the leadership last changed. */
   lastElectionMs = 0;
-  /** Crashes, partitions and everything else that was done to the cluster, by name. */
+  /** Number of injected faults by name. */
   readonly faults = new Map<string, number>();
   readonly #queue: EventQueue;
   readonly #commands = new Map<number, TimedCommand & { readonly answer: string }>();
   readonly #tail: string[] = [];
-  /** The first broken promise that was noticed on the way. */
+  /** The first invariant violation detected during the run. */
   failure: unknown;
 
   constructor(queue: EventQueue) {
@@ -32,7 +32,10 @@ export class Recorder {
     return this.#tail;
   }
 
-  /** A state machine applied a command: the same one, with the same answer, as every other. */
+  /**
+   * Records an applied command, and asserts that all members apply the same command with the same
+   * result at this index.
+   */
   executed(member: string, index: number, command: Uint8Array, result: ApplyResult): void {
     const answer = summary(result);
     const known = this.#commands.get(index);
@@ -58,7 +61,7 @@ export class Recorder {
     this.failure ??= error;
   }
 
-  /** A member's log goes to the tail. */
+  /** Returns a logger that writes a member's messages to the tail of recent events. */
   logger(member: string): Logger {
     const write = (fields: object, message = '') => this.note(member, `${message} ${describeFields(fields)}`);
     const silent = () => {};
@@ -67,7 +70,10 @@ export class Recorder {
   }
 }
 
-/** Enough to tell two states apart; what clients are told is checked in full elsewhere. */
+/**
+ * Summarises a result enough to detect diverging state machines. Client responses are checked in
+ * full elsewhere.
+ */
 function summary(result: ApplyResult): string {
   if ('error' in result) return result.error.code;
   const [answer] = Object.entries(result.response);

@@ -23,12 +23,12 @@ export interface SimMemberOptions {
   readonly ports: Map<bigint, SimTransport>;
   readonly recorder: Recorder;
   readonly bootstrap: Bootstrap;
-  /** For a member that joins, and does not know the others yet. */
+  /** The peers to dial if the member is joining and has no membership yet. */
   readonly contacts: readonly ClusterMember[];
   readonly plant: Plant;
 }
 
-/** What runs between a start and the next crash. */
+/** One incarnation of the member's process, from a start to the next crash. */
 export interface Life {
   readonly node: MemberNode<MvccStore>;
   readonly service: ClientService;
@@ -52,7 +52,10 @@ const logBytesMax = 30_000;
 const unflushedBytesMax = 15_000;
 const segmentBytes = 5_000;
 
-/** One machine with the whole member on it: the store's own code, from the transport to the faces' services. */
+/**
+ * A simulated host that runs the store's real code, from the transport interface up to the client
+ * service.
+ */
 export class SimMember {
   readonly id: bigint;
   readonly name: string;
@@ -63,9 +66,9 @@ export class SimMember {
   readonly #options: SimMemberOptions;
   readonly #deathListeners = new Set<() => void>();
   #retired = false;
-  /** Bits of its disk were flipped. */
+  /** Whether bits were flipped on its disk. */
   damaged = false;
-  /** It does not start any more, and has said why. */
+  /** Whether the member exited with a ConfigError, after which it is not restarted. */
   refuses = false;
   /** Undefined while it is down, or starting. */
   life: Life | undefined;
@@ -94,7 +97,11 @@ export class SimMember {
     });
   }
 
-  /** @param power true: the machine with it, so that what was not synced is lost, and nobody hears its connections break */
+  /**
+   * Kills the member's process.
+   * @param power simulates a power loss: unsynced data is lost, and peers do not see the
+   *   connections close
+   */
   crash(power: boolean): void {
     if (!this.host.running) return;
     this.#options.recorder.note(this.name, power ? 'loses its power' : 'is killed');
@@ -108,13 +115,13 @@ export class SimMember {
     for (const listener of [...this.#deathListeners]) listener();
   }
 
-  /** Switched off for good. */
+  /** Shuts the member down permanently. */
   retire(): void {
     this.#retired = true;
     this.crash(false);
   }
 
-  /** Calls `listener` when this life ends. */
+  /** Calls `listener` when the process dies. */
   onDeath(listener: () => void): Cancel {
     this.#deathListeners.add(listener);
     return () => this.#deathListeners.delete(listener);
@@ -191,7 +198,10 @@ export class SimMember {
     this.life = { node, service };
   }
 
-  /** An uncaught exception ends the process, unless its cause already has: a damaged value stops the member before it is thrown. */
+  /**
+   * Runs `work` so that an uncaught exception kills the process, unless it is already dead: a
+   * corrupt value stops the member before the error is thrown.
+   */
   #inProcess(work: () => void): void {
     const { life } = this.host;
     try {
@@ -212,8 +222,8 @@ export class SimMember {
   }
 
   /**
-   * The process ended by itself, and its supervisor starts it again. A disk that fails is a reason; anything else that is
-   * not the operator's fault is a bug.
+   * Handles a process exit, after which the supervisor restarts the member. Disk failures and
+   * configuration errors are expected; any other cause is a bug.
    */
   #died(error: unknown): void {
     const { recorder, queue } = this.#options;
@@ -221,7 +231,7 @@ export class SimMember {
     recorder.note(this.name, `dies: ${reason.stack}`);
     this.crash(false);
     this.refuses = reason.name === 'ConfigError';
-    if (this.refuses) return; // for the operator to mend
+    if (this.refuses) return; // needs the operator
     const expected = 'code' in reason || (this.damaged && reason.name === 'DamagedValueError');
     if (!expected) recorder.fail(reason);
     queue.after(supervisorMs, () => this.start());

@@ -6,12 +6,14 @@ import type { ClusterMember } from '../member.js';
 import { decodeMessages, encodeMessage } from '../node/frame-codec.js';
 import type { SnapshotStream, Transport, TransportEvents } from '../node/transport.js';
 
-/** What travels between members. A connection belongs to one life of either side. */
+/**
+ * A packet between members. A connection is tied to one process incarnation (life) on each side.
+ */
 export interface Packet {
   readonly kind: 'hello' | 'welcome' | 'removed' | 'message';
   readonly from: bigint;
   readonly fromLife: number;
-  /** Absent in a hello: whoever answers. */
+  /** Absent in a hello, which any incarnation may respond to. */
   readonly toLife?: number;
   readonly frame?: Uint8Array;
 }
@@ -22,15 +24,15 @@ export interface SimTransportOptions {
   readonly queue: EventQueue;
   readonly random: Random;
   readonly network: Network<Packet>;
-  /** Who listens, by member id. */
+  /** The listening transports, by member ID. */
   readonly ports: Map<bigint, SimTransport>;
-  /** Who belonged to the cluster once is told so. */
+  /** Whether the ID belongs to a removed member, whose hello gets a `removed` response. */
   readonly isRemoved: (id: bigint) => boolean;
 }
 
 interface Link {
   readonly id: bigint;
-  /** The life of the other side that this side is connected with. */
+  /** The peer incarnation that this side is connected to; undefined if disconnected. */
   life: number | undefined;
   sentBytes: number;
   receivedBytes: number;
@@ -103,7 +105,7 @@ export class SimTransport implements Transport {
     if (this.#options.ports.get(this.#options.id) === this) this.#options.ports.delete(this.#options.id);
   }
 
-  /** The other side's kernel closed its connections: its process died, and its host did not. */
+  /** Simulates the peer's kernel closing its connections after its process died. */
   hangUp(id: bigint): void {
     const { host, queue, network } = this.#options;
     const notice = host.guard(() => this.#lost(id));
@@ -150,7 +152,10 @@ export class SimTransport implements Transport {
     if (this.#links.has(id)) this.#transmit(id, { kind: 'hello' }, true);
   }
 
-  /** Dials who is not connected, and pings who is; a ping without an answer ends the connection. */
+  /**
+   * Periodically dials disconnected peers and pings connected ones. A failed ping closes the
+   * connection.
+   */
   #lookAround(): void {
     const { id: self, host, random, network, ports } = this.#options;
     let pingDueMs = host.clock.monotonicMs() + peerPingMs;
@@ -172,6 +177,6 @@ export class SimTransport implements Transport {
   #transmit(to: bigint, packet: Omit<Packet, 'from' | 'fromLife'>, once: boolean): boolean {
     const { id: from, network } = this.#options;
     const sent = network.send(from, to, { ...packet, from, fromLife: this.#life }, once);
-    return sent || !network.reaches(from, to); // what vanishes in a cut network looks sent
+    return sent || !network.reaches(from, to); // a packet lost to a partition looks sent
   }
 }

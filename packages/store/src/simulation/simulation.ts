@@ -21,7 +21,7 @@ import { bytes, Client } from './workload.js';
 export interface SimulationOptions {
   readonly seed: number;
   readonly members: 3 | 5;
-  /** Virtual time under faults; a calm time follows. */
+  /** Virtual time under faults. A fault-free period follows. */
   readonly durationMs?: number;
   readonly plant?: Plant;
   /** Only these kinds of faults; all of them, when absent. */
@@ -36,11 +36,14 @@ export interface SimulationResult {
   readonly watchEvents: number;
   readonly virtualMs: number;
   readonly faults: ReadonlyMap<string, number>;
-  /** Of everything that was committed, asked and answered, with the instants: equal for equal histories. */
+  /**
+   * Hashes all commands, operations and watches with their timestamps. Equal histories have equal
+   * digests.
+   */
   readonly digest: () => string;
 }
 
-/** A promise was broken, or a member failed in a way that it must not. The seed replays it. */
+/** An invariant was violated, or a member failed unexpectedly. The seed reproduces it. */
 export class SimulationFailure extends Error {
   override readonly name = 'SimulationFailure';
   readonly tail: readonly string[];
@@ -54,15 +57,15 @@ export class SimulationFailure extends Error {
 const clients = 4;
 const watchers = 3;
 export const defaultDurationMs = 6_000;
-/** Until members have recovered, clients have seen it, and every lease has run out. */
+/** Time for members to recover, for clients to observe that, and for all leases to expire. */
 const recoveryMs = 1_500;
 const calmMs = 7_000;
-/** From the end of the last fault to the first write. */
+/** Time allowed from the end of the last fault to the first successful write. */
 const writeWithinMs = 3_000;
 
 /**
- * Runs a whole cluster under faults: the same options always give the same history.
- * @throws SimulationFailure that names the promise that was broken
+ * Runs a whole cluster under faults. The same options always give the same history.
+ * @throws SimulationFailure that names the violated invariant
  */
 export async function simulate(options: SimulationOptions): Promise<SimulationResult> {
   const { seed, durationMs = defaultDurationMs } = options;
@@ -91,7 +94,7 @@ interface Running {
 async function run({ queue, random, recorder, cluster, durationMs, faults }: Running): Promise<void> {
   const advance = async (byMs: number) => {
     const untilMs = queue.nowMs + byMs;
-    // In slices, so that a broken promise ends the run early.
+    // Advance in slices, so that a violation ends the run early.
     for (let atMs = queue.nowMs; atMs < untilMs; atMs = queue.nowMs) {
       await queue.runSettled(Math.min(untilMs, atMs + 250));
       if (recorder.failure !== undefined) throw recorder.failure;
@@ -120,7 +123,7 @@ async function run({ queue, random, recorder, cluster, durationMs, faults }: Run
   await advance(calmMs);
 }
 
-/** Recovery: soon after the last fault the cluster takes a write. */
+/** Asserts that the cluster accepts a write soon after the last fault. */
 async function writeOne({ queue, random, cluster }: Pick<Running, 'queue' | 'random' | 'cluster'>): Promise<void> {
   let outcome: unknown = 'no answer';
   const member = cluster.leader;
@@ -161,21 +164,21 @@ function digestOf({ commands, operations, watches }: Recorder): string {
     .digest('hex');
 }
 
-/** Members of the cluster have applied the same, and hold the same. */
+/** Asserts that all members have the same applied index and the same state hash. */
 async function checkConverged({ members, leader }: Cluster, queue: EventQueue): Promise<void> {
   assert(leader?.life !== undefined, 'recovery: one member leads');
   const { node } = leader.life;
   const belongs = new Set(node.members().map(({ id }) => id));
   const hashes = new Map<string, string>();
   for (const { id, name, life, damaged, refuses } of members.filter((member) => belongs.has(member.id))) {
-    if (damaged && refuses) continue; // a member that cannot be trusted may refuse to serve
+    if (damaged && refuses) continue; // a corrupt member may refuse to start
     assert(life !== undefined, `recovery: ${name} runs`);
     const { store } = life.node;
     const [index, wanted] = [store.appliedIndex, node.store.appliedIndex];
     assert(index === wanted, `recovery: ${name} (${id}) has applied ${index} of ${wanted}`);
     store.hash().then(
       (hash) => hashes.set(name, JSON.stringify(hash)),
-      // Damage that nobody has read until now stops it at this moment.
+      // Hashing may be the first read of corrupt data, which stops the member.
       (error: unknown) => damaged || hashes.set(name, String(error)),
     );
   }

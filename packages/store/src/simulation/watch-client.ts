@@ -12,7 +12,7 @@ interface OpenSession extends WatchSessionRecord {
   readonly responses: WatchResponseRecord[];
 }
 
-/** One of the two watches of a stream, across all members that it was on. */
+/** One of a stream's two watches, tracked across reconnects. */
 interface Watch {
   readonly record: {
     readonly client: string;
@@ -21,7 +21,7 @@ interface Watch {
     readonly prevKv: boolean;
     readonly sessions: OpenSession[];
   };
-  /** 0: from now on. */
+  /** The next expected revision; 0 starts from the current revision. */
   next: number;
   open: boolean;
 }
@@ -30,11 +30,14 @@ interface Stream {
   readonly member: SimMember;
   readonly session: StreamSession;
   readonly forget: Cancel;
-  /** When the last message arrives at the client: messages do not overtake one another. */
+  /** Arrival time of the last message at the client, which keeps messages in order. */
   arrivesMs: number;
 }
 
-/** A client with two watches on one stream of etcd's face. It changes members, asks for progress, and reads slowly at times. */
+/**
+ * A client with two watches on one etcd watch stream. It switches members, requests progress, and
+ * sometimes reads slowly.
+ */
 export class WatchClient {
   readonly #options: WorkloadOptions;
   readonly #watches: ReadonlyMap<bigint, Watch>;
@@ -58,12 +61,12 @@ export class WatchClient {
     this.#ask();
   }
 
-  /** Stays where it is from now on; the connection, when it breaks, is made anew. */
+  /** Stops switching members. The client still reconnects if its connection breaks. */
   settle(): void {
     this.#settled = true;
   }
 
-  /** Asks for nothing more; what is on its way still arrives. */
+  /** Stops sending progress requests. In-flight messages still arrive. */
   stop(): void {
     this.#stopped = true;
   }
@@ -102,7 +105,7 @@ export class WatchClient {
     }
   }
 
-  /** To another member, from where each watch was. */
+  /** Switches to a random member and resumes each watch from its next revision. */
   #move(): void {
     if (this.#settled || this.#stream === undefined) return;
     this.#stream.session.close();
@@ -116,10 +119,10 @@ export class WatchClient {
     this.#connect();
   }
 
-  /** @returns false now and then: the client reads slowly */
+  /** @returns false at random, to simulate a slow reader */
   #send(member: SimMember, message: Wire): boolean {
     const { queue, random } = this.#options;
-    // The very first message leaves before the stream is known.
+    // Deferred, because the first message may be sent before `#stream` is set.
     queue.after(0, () => this.#travel(member, message));
     if (random.next() < 0.9) return true;
     queue.after(
@@ -145,7 +148,7 @@ export class WatchClient {
     const id = idField(message, 'watch_id');
     const header = messageField(message, 'header') ?? {};
     const revision = countField(header, 'revision');
-    const events = rawListField(message, 'events').map((event) => watchEvent(event as Wire)); // of WatchSession's making
+    const events = rawListField(message, 'events').map((event) => watchEvent(event as Wire)); // built by WatchSession
     for (const [watchId, each] of this.#watches) {
       const session = each.record.sessions.at(-1);
       if ((id !== watchId && id !== -1n) || session === undefined) continue;
@@ -161,11 +164,11 @@ export class WatchClient {
     }
   }
 
-  /** What it needs next is gone: it begins anew with what is left. */
+  /** Handles a watch canceled by compaction: restarts it from the compact revision. */
   #cancelled(watch: Watch, compactRevision: number): void {
     const { recorder } = this.#options;
     if (compactRevision <= watch.next) {
-      // A bookmark promises that what is before it has been told: a watch that had one cannot lack that.
+      // A bookmark guarantees that all earlier events were delivered, so they cannot be missing.
       const bookmarked = watch.record.sessions.at(-1)?.responses.at(-1)?.events.length === 0;
       const broken = bookmarked ? 'watch bookmarkable' : 'watch';
       recorder.fail(new Error(`${broken}: cancelled at ${watch.next}, though only ${compactRevision} was compacted`));

@@ -18,7 +18,7 @@ export interface WorkloadOptions {
   readonly queue: EventQueue;
   readonly random: Random;
   readonly recorder: Recorder;
-  /** Those that clients know of now. */
+  /** The members that clients currently know. */
   readonly members: () => readonly SimMember[];
 }
 
@@ -27,18 +27,18 @@ type Asked = { readonly command: PlainCommand } | { readonly range: RangeRequest
 const keyNames = ['a', 'b', 'c', 'd', 'e', 'f'] as const;
 const everyKey = { key: bytes('a'), rangeEnd: bytes('g') };
 
-/** Longest pause between two operations of a client, and the lives of its leases. */
+/** Longest pause between two operations of a client, and the TTL range of its leases. */
 const thinkMs = 60;
 const leaseTtlSeconds = { from: 2, to: 4 } as const;
 
-/** One client: one operation after the other, at this member or that; what it saw is written down. */
+/** A client that sends one operation at a time to a random member and records each outcome. */
 export class Client {
   readonly #options: WorkloadOptions;
   readonly #name: string;
   readonly #number: number;
   #serial = 0;
   #stopped = false;
-  /** What it has seen of the store, to compare with, to read again and to compact. */
+  /** The highest revision seen, used for compares, historical reads and compactions. */
   #revision = 1;
   readonly #seen = new Map<string, KeyValue>();
   #leases: bigint[] = [];
@@ -76,7 +76,7 @@ export class Client {
       if ('txn' in response) return { response: { read: response.txn } };
       throw new Error('a transaction is answered as one');
     }).catch((error: unknown): KvOutcome => {
-      if (error instanceof DamagedValueError) return 'unknown'; // the member stops at this
+      if (error instanceof DamagedValueError) return 'unknown'; // this error stops the member
       if (!isStoreError(error)) throw error;
       if (error.code === 'unknown-outcome') return 'unknown';
       return error.code === 'unavailable' || error.code === 'too-many-requests' ? 'refused' : { error: error.code };
@@ -118,7 +118,7 @@ export class Client {
     return { command: this.#lease() };
   }
 
-  /** Unique, so that the history tells which operation did what. */
+  /** Returns a unique value, so that the checker can attribute each write to its operation. */
   #unique(): string {
     return `${this.#number}.${++this.#serial}`;
   }
@@ -134,7 +134,9 @@ export class Client {
     return { key: this.#key(), value: bytes(this.#unique()), prevKv: random.next() < 0.5, ...attached };
   }
 
-  /** Of one key or several; the end is the last key and a unique tail, which no key has. */
+  /**
+   * Deletes one or more keys. The range end is the last key plus a unique suffix that no key has.
+   */
   #delete(): PlainCommand {
     const { random } = this.#options;
     const from = randomInt(random, 0, keyNames.length);

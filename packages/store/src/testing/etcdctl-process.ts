@@ -5,9 +5,9 @@ import { program, requires } from '@flotilla/testing';
 export const withEtcdctl = { timeout: 60_000, ...requires(program('etcdctl')) };
 
 /**
- * Runs `etcdctl` in the clear against `endpoints`, comma-separated.
- * @returns what it printed
- * @throws Error with what it complained of
+ * Runs `etcdctl` without TLS against the comma-separated `endpoints`.
+ * @returns its standard output
+ * @throws Error with its output if it fails
  */
 export function etcdctl(endpoints: string, args: string, input?: string): Promise<string> {
   const env = { ...process.env, ETCDCTL_API: '3', ETCDCTL_ENDPOINTS: endpoints };

@@ -15,7 +15,7 @@ export type Message = Record<string, unknown>;
 
 const definitions = loadSync(etcdProtoFiles, { keepCase: true, longs: String, enums: String, defaults: true, oneofs: true });
 
-/** An etcd client for tests that is as bare as gRPC allows: what is sent and what comes are messages. */
+/** A minimal etcd gRPC client for tests, which sends and receives plain protobuf messages. */
 export class GrpcClient {
   readonly #client: Client;
 
@@ -40,7 +40,7 @@ export class GrpcClient {
     return { answer, cancel: () => call?.cancel() };
   }
 
-  /** A stream of answers to one request. */
+  /** Starts a server-streaming call. */
   serverStream(name: string, request: Message): TestStream {
     const { path, requestSerialize, responseDeserialize } = method(name);
     const made = this.#client.makeServerStreamRequest(path, requestSerialize, responseDeserialize, request);
@@ -68,7 +68,7 @@ export class TestStream {
     this.#iterator = stream[Symbol.asyncIterator]() as AsyncIterator<Message>;
   }
 
-  /** @throws what ended the stream */
+  /** @throws the error that ended the stream */
   async next(): Promise<Message> {
     return (await this.#iterator.next()).value as Message;
   }

@@ -17,11 +17,11 @@ export interface Exit {
   readonly stderr: string;
 }
 
-/** One member as a process of its own; part of processes.test.ts. */
+/** A member that runs in a child process. */
 export class MemberProcess {
   readonly clientUrl: string;
   readonly dataDir: string;
-  /** What it has logged, in all its lives. */
+  /** The member's log output, across restarts. */
   output = '';
   readonly #flags: readonly string[];
   readonly #environment: Readonly<Record<string, string>>;
@@ -34,7 +34,7 @@ export class MemberProcess {
     this.#environment = environment;
   }
 
-  /** Starts the process; `untilExit` when it is expected to refuse. */
+  /** Starts the process. Follow with `untilExit` if it is expected to fail. */
   start(...moreFlags: readonly string[]): void {
     const args = ['--input-type=module', '-e', program, '--', ...this.#flags, ...moreFlags];
     this.#child = spawn(process.execPath, args, {
@@ -66,7 +66,7 @@ export class MemberProcess {
     await exited;
   }
 
-  /** @throws Error with the answer's text when the member refuses */
+  /** @throws Error with the response body if the request fails */
   async call(path: string, body: object, timeoutMs = 10_000): Promise<Record<string, unknown>> {
     const signal = AbortSignal.timeout(timeoutMs);
     const response = await fetch(`${this.clientUrl}${path}`, { method: 'POST', body: JSON.stringify(body), signal });
@@ -92,17 +92,20 @@ export class MemberProcess {
 }
 
 export interface ClusterOptions {
-  /** The first three numbers of the addresses, of its own for each test: `127.21.1`. */
+  /** The first three octets of the members' addresses, unique to each test: `127.21.1`. */
   readonly net: string;
   readonly scheme?: 'http' | 'https';
-  /** Members; three by default. */
+  /** Number of members; three by default. */
   readonly size?: number;
   readonly flags?: readonly string[];
-  /** Where the data directories lie; default: a folder that is deleted after the test. */
+  /**
+   * Parent of the data directories. Defaults to a temporary directory that is deleted after the
+   * test.
+   */
   readonly folder?: string;
 }
 
-/** Members on addresses of their own, started; stopped and wiped after the test. */
+/** Starts a cluster with one loopback address per member, and cleans it up after the test. */
 export function startCluster(
   t: TestContext,
   { net, scheme = 'http', size = 3, flags = [], ...where }: ClusterOptions,

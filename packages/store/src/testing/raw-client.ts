@@ -4,7 +4,7 @@ import { type ClientHttp2Session, connect, type IncomingHttpHeaders, type Incomi
 export const put = '/etcdserverpb.KV/Put';
 export const range = '/etcdserverpb.KV/Range';
 
-/** A gRPC message as it travels: uncompressed, unless `format` says otherwise. */
+/** Adds gRPC's length prefix to a hex message. `format` is the compression flag. */
 export function framed(hex: string, format = 0): Buffer {
   const message = Buffer.from(hex.replaceAll(' ', ''), 'hex');
   const prefix = Buffer.alloc(5, format);
@@ -12,29 +12,29 @@ export function framed(hex: string, format = 0): Buffer {
   return Buffer.concat([prefix, message]);
 }
 
-/** What `hello` is as the field `key` of a request. */
+/** The protobuf encoding of a request's `key` field with the value `hello`. */
 export const keyHex = '0a 05 68656c6c6f';
 
 export interface RawAnswer {
   readonly http: number | undefined;
-  /** gRPC's status, where there is one. */
+  /** The gRPC status, if the response has one. */
   readonly code: number | undefined;
   readonly text: string;
   readonly body: Buffer;
-  /** HTTP/2's error code, with which the stream was reset. */
+  /** The HTTP/2 error code with which the stream was reset. */
   readonly reset: number;
 }
 
-/** Node.js's own HTTP/2, for requests that no gRPC client makes. */
+/** A plain Node.js HTTP/2 client, for requests that no gRPC client would send. */
 export class RawClient {
   readonly session: ClientHttp2Session;
 
   constructor(url: string) {
     this.session = connect(url);
-    this.session.on('error', () => {}); // every request tells
+    this.session.on('error', () => {}); // each request reports its own failure
   }
 
-  /** @param headers those that differ from a sound call's; undefined leaves one out */
+  /** @param headers overrides for the headers of a valid call; undefined omits a header */
   request(body: Buffer | undefined, headers: Readonly<Record<string, string | undefined>> = {}): Promise<RawAnswer> {
     const sound = { ':method': 'POST', ':path': put, 'content-type': 'application/grpc', te: 'trailers' };
     const all = Object.fromEntries(Object.entries({ ...sound, ...headers }).filter(([, value]) => value !== undefined));
@@ -48,7 +48,7 @@ export class RawClient {
       found = { ...found, ...tail };
     });
     stream.on('data', (chunk: Buffer) => void chunks.push(chunk));
-    stream.on('error', () => {}); // told by the code of the reset
+    stream.on('error', () => {}); // reported as the reset code
     stream.end(body);
     return new Promise((resolve) => {
       stream.on('close', () => {

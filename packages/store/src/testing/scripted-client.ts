@@ -6,7 +6,7 @@ import { encodeHeaders } from '../server/grpc/http2/hpack-encoder.js';
 import type { RequestHead } from '../server/grpc/http2/request-head.js';
 import type { Stream } from '../server/grpc/http2/stream.js';
 
-/** A frame as tests write it: type, flags, stream, payload. */
+/** Builds an HTTP/2 frame. */
 export function frame(type: number, flags: number, streamId: number, payload: Uint8Array = Buffer.alloc(0)): Buffer {
   const bytes = Buffer.alloc(frameHeaderBytes + payload.length);
   writeFrameHead(bytes, 0, payload.length, type, flags, streamId);
@@ -39,7 +39,10 @@ export function data(streamId: number, payload: Uint8Array | string, flags = 0):
   return frame(frameTypes.data, flags, streamId, Buffer.from(payload));
 }
 
-/** A connection and a client that says exactly what a test wants. What the server says is one line a frame. */
+/**
+ * Feeds exact frames to an `Http2Connection`, and renders the server's output as one line per
+ * frame.
+ */
 export class ScriptedClient {
   readonly requests: { stream: Stream; head: RequestHead; body: string; events: string[] }[] = [];
   nowMs = 0;
@@ -50,7 +53,7 @@ export class ScriptedClient {
   readonly #decoder = new HpackDecoder();
   #written: Buffer[] = [];
 
-  /** @param hello what the client begins with */
+  /** @param hello the first bytes that the client sends */
   constructor(hello: Buffer = Buffer.concat([preface, settings()])) {
     const client = this;
     this.connection = new Http2Connection({
@@ -75,7 +78,7 @@ export class ScriptedClient {
 
   #onRequest(stream: Stream, head: RequestHead) {
     const request = { stream, head, body: '', events: [] as string[] };
-    let lacks: number | undefined; // a body may say how long its message is
+    let lacks: number | undefined; // a body that starts with "lacks N" sets the missing message bytes
     this.requests.push(request);
     return {
       data: (bytes: Buffer) => {
@@ -94,7 +97,7 @@ export class ScriptedClient {
     this.connection.receive(Buffer.concat(frames));
   }
 
-  /** The raw frames since the last time. */
+  /** Returns the raw frames sent since the last call. */
   take(): readonly { type: number; flags: number; streamId: number; payload: Buffer }[] {
     const bytes = Buffer.concat(this.#written);
     this.#written = [];
@@ -109,7 +112,10 @@ export class ScriptedClient {
     return frames;
   }
 
-  /** What the server said since the last time, e.g. `DATA 1 end x` or `GOAWAY PROTOCOL_ERROR 1`. */
+  /**
+   * Describes the frames sent since the last call, e.g. `DATA 1 end x` or
+   * `GOAWAY 1 PROTOCOL_ERROR`.
+   */
   said(): readonly string[] {
     return this.take().map(({ type, flags, streamId, payload }) => this.#describe(type, flags, streamId, payload));
   }

@@ -8,7 +8,7 @@ import { LoneMember } from '../server/lone-member.js';
 
 let made: ReturnType<typeof makeTls> | undefined;
 
-/** An authority, and a server's and a client's certificate by it; the same ones for the whole test file. */
+/** Returns a CA with a server and a client certificate, shared by the whole test file. */
 export function testTls() {
   made ??= makeTls();
   return made;
@@ -24,7 +24,7 @@ function makeTls() {
   };
 }
 
-/** What a client needs to connect to `serveForTest({ tls: true })`. */
+/** Returns the client TLS options for `serveForTest({ tls: true })`. */
 export function clientTls() {
   const { ca, client } = testTls();
   return { ca: Buffer.from(ca.cert), cert: Buffer.from(client.cert), key: Buffer.from(client.key) };
@@ -41,7 +41,7 @@ export async function serveForTest(
     member?: LoneMember;
     port?: number;
     tls?: boolean;
-    /** `--client-cert-auth`; true unless told otherwise. */
+    /** `--client-cert-auth`; true by default. */
     clientCertAuth?: boolean;
     quotaBytes?: number;
     watchProgressMs?: number;

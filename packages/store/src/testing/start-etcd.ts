@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePort } from '@flotilla/testing';
 
-/** A real etcd of one member, alone, on ports of its own. */
+/** Starts a real single-member etcd on free ports. */
 export async function startEtcd(flags: readonly string[] = []) {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-etcd-'));
   const [client, peer] = [`http://127.0.0.1:${await freePort()}`, `http://127.0.0.1:${await freePort()}`];

@@ -42,7 +42,7 @@ async function read(folder: string, applied = nothingApplied) {
 const told = ({ entries }: LogContents) => entries.map(({ data }) => Buffer.from(data).toString()).join(' ');
 const segments = (folder: string) => readdirSync(folder).sort();
 
-test('what was appended is read back; an entry takes the place of those from its index on', async (t) => {
+test('reads back appended entries, with a later entry replacing those from its index on', async (t) => {
   const folder = newFolder(t);
   await write(folder, batch(2, entry(2, 2), entry(3, 2), entry(4, 2)), batch(5, entry(3, 5)), batch(6));
   const { contents, damages, cutBytes, log } = await read(folder);
@@ -52,7 +52,7 @@ test('what was appended is read back; an entry takes the place of those from its
   assert.deepEqual(log.identity, identity);
 });
 
-test('a write cut short at any byte was never acknowledged: it is taken off, and the log goes on', async (t) => {
+test('truncates a write torn at any byte and continues appending', async (t) => {
   const original = newFolder(t);
   await write(original, batch(2, entry(2, 2)));
   const name = segments(original)[0] ?? '';
@@ -74,13 +74,13 @@ test('a write cut short at any byte was never acknowledged: it is taken off, and
   }
 });
 
-test('no flipped bit goes unnoticed: what is read is a part of what was written, and a fence stands where it ended', async (t) => {
+test('detects a flipped bit in any byte, and returns a valid prefix with a fence over the lost entries', async (t) => {
   const original = newFolder(t);
   await write(original, batch(2, entry(2, 2), entry(3, 2)), batch(3, entry(3, 3)), batch(3, entry(4, 3)), batch(4, entry(5, 4)));
   const name = segments(original)[0] ?? '';
   const bytes = readFileSync(join(original, name));
   const folder = newFolder(t);
-  const header = bytes.readUInt32BE(0) + 40; // the segment's own record: without it there is no log
+  const header = bytes.readUInt32BE(0) + 40; // skip the segment header, which identifies the log
   for (let at = Math.ceil(header / 8) * 8; at < bytes.length; at++) {
     const damaged = Buffer.from(bytes);
     damaged.writeUInt8(damaged.readUInt8(at) ^ (1 << (at % 8)), at);
@@ -94,7 +94,7 @@ test('no flipped bit goes unnoticed: what is read is a part of what was written,
   }
 });
 
-test('what is lost is not missed where the state has it already', async (t) => {
+test('sets no fence for corrupt entries that are already applied', async (t) => {
   const folder = newFolder(t);
   await write(folder, batch(2, entry(2, 2)), batch(2, entry(3, 2)), batch(2, entry(4, 2)));
   const name = segments(folder)[0] ?? '';
@@ -111,7 +111,7 @@ test('what is lost is not missed where the state has it already', async (t) => {
   );
 });
 
-test('a full segment is followed by another; compaction deletes whole ones; a missing one is damage', async (t) => {
+test('rolls over full segments, deletes whole ones on compaction, and treats a missing one as corruption', async (t) => {
   const folder = newFolder(t);
   const log = await WriteAheadLog.create(nodeFiles(folder), identity, start, batch(1));
   log.segmentBytes = 16_000_000;
@@ -135,7 +135,7 @@ test('a full segment is followed by another; compaction deletes whole ones; a mi
   assert.deepEqual([rest.entries.length, rest.fence], [0, { term: 2, index: 10 }]);
 });
 
-test('a log that is told to gives all space back that it can, at once, and forgets nothing else', async (t) => {
+test('rotate deletes all obsolete segments immediately, and keeps needed entries and the hard state', async (t) => {
   const folder = newFolder(t);
   const log = await WriteAheadLog.create(nodeFiles(folder), identity, start, batch(1));
   const big = 'x'.repeat(100_000);
@@ -163,7 +163,7 @@ test('a log that is told to gives all space back that it can, at once, and forge
   assert.equal(again.sizeBytes, onDisk());
 });
 
-test('a log that begins anew is all or nothing', async (t) => {
+test('reset replaces the log atomically', async (t) => {
   const folder = newFolder(t);
   const log = await WriteAheadLog.create(nodeFiles(folder), identity, start, batch(2, entry(2, 2)));
   const [old = ''] = segments(folder);
@@ -174,7 +174,7 @@ test('a log that begins anew is all or nothing', async (t) => {
   const { contents } = await read(folder);
   assert.deepEqual([told(contents), contents.start], ['8/3 9/3 10/3', { index: 7, term: 3 }]);
   assert.deepEqual(segments(folder).length, 1);
-  // A crash at any byte of its making, with the old one still there.
+  // Simulate a crash while the new segment is being written and the old one still exists.
   const [fresh = ''] = segments(folder);
   const made = readFileSync(join(folder, fresh));
   for (let size = 0; size < 200; size++) {
@@ -186,7 +186,7 @@ test('a log that begins anew is all or nothing', async (t) => {
   }
 });
 
-test('what a log begins with is unfinished as long as nothing has been promised, and damaged later', async (t) => {
+test('an incomplete first segment is discarded for a new member, and is corruption for an existing one', async (t) => {
   const folder = newFolder(t);
   await write(folder);
   const path = join(folder, segments(folder)[0] ?? '');
@@ -212,7 +212,7 @@ test('what a log begins with is unfinished as long as nothing has been promised,
   }
 });
 
-test('a log whose first record is damaged is known by whose it was', async (t) => {
+test('opens a log with a corrupt first record if its owner is given', async (t) => {
   const folder = newFolder(t);
   await write(folder, batch(2, entry(2, 2), entry(3, 2)));
   const path = join(folder, segments(folder)[0] ?? '');

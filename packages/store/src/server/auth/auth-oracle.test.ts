@@ -5,15 +5,15 @@ import { longRun, program, requires } from '@flotilla/testing';
 import { serveForTest } from '../../testing/serve-for-test.js';
 import { startEtcd } from '../../testing/start-etcd.js';
 
-/*
- * Users and roles changed by chance, on a real etcd and on our store, while those users read and write: the answers have
- * to be the same. Replay one run with SEED=….
+/**
+ * Differential test: applies random user and role changes, reads and writes to a real etcd and to
+ * the store, and compares the responses. Replay a run with SEED=….
  */
 
 const seed = Number(process.env['SEED'] ?? 1);
 const options = { timeout: 60_000, ...requires(longRun, program('etcd')) };
 
-test(`users may do what they may on etcd, seed ${seed}`, options, async () => {
+test(`random auth and KV requests get the same responses as from etcd, seed ${seed}`, options, async () => {
   const etcd = await startEtcd(['--bcrypt-cost', '4']);
   const ours = await serveForTest();
   try {
@@ -21,7 +21,7 @@ test(`users may do what they may on etcd, seed ${seed}`, options, async () => {
     const seen = new Map<string, number>();
     for (let i = 0; i < 1_000; i++) {
       const [path, body, user] = requests.next();
-      const tokens = requests.enabled ? requests.tokens.get(user) : undefined; // etcd 3.4 takes offence at needless ones
+      const tokens = requests.enabled ? requests.tokens.get(user) : undefined; // etcd 3.4 rejects tokens while auth is off
       const [theirs, own] = await Promise.all([
         post(etcd.url, path, body, tokens?.theirs),
         post(ours.url, path, body, tokens?.own),
@@ -73,7 +73,7 @@ class Requests {
     this.#random = random;
   }
 
-  /** @returns the user that it is to be made by, too */
+  /** @returns the next request, and the user that sends it */
   next(): [path: string, body: object, user: string] {
     const kind = this.#below(20);
     if (kind < 2) return ['/v3/auth/authenticate', { name: this.#of(users), password: this.#of(passwords) }, ''];
@@ -142,7 +142,10 @@ class Requests {
     return { ...compare, success: [this.#op()], failure: this.#below(2) > 0 ? [this.#op()] : [] };
   }
 
-  /** etcd 3.4 does not check nested transactions, nor `prev_kv` of puts in any; later ones do, and ours. */
+  /**
+   * Avoids nested transactions and `prev_kv` on puts in transactions, whose permissions etcd 3.4
+   * does not check. Later etcd versions and the store do.
+   */
   #op(): object {
     const kind = this.#below(3);
     if (kind === 0) return { request_put: this.#put({}) };
@@ -160,7 +163,10 @@ class Requests {
     return { key: b64(key), ...(end !== '' && { range_end: b64(end) }) };
   }
 
-  /** One range a key: etcd takes two that start alike for new ones again and again, and lists them in any order. */
+  /**
+   * Uses one range per start key. With two, etcd adds a duplicate on every repeated grant and lists
+   * them in any order.
+   */
   #permitted(): object {
     const key = this.#of(Object.keys(permittedEnds));
     const end = permittedEnds[key] ?? '';

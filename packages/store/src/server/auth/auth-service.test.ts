@@ -16,7 +16,7 @@ const bytes = (text: string) => new Uint8Array(Buffer.from(text));
 const put = (key: string) => encodeCommand({ put: { key: bytes(key), value: bytes('1') } });
 const everything = { type: 'readwrite', key: bytes('\0'), rangeEnd: bytes('\0') } as const;
 
-/** Members that share one log, and read it when they have to. */
+/** A log shared by fake members, which apply it only on a proposal or a linearizable read. */
 class Log {
   readonly entries: Uint8Array[] = [];
 }
@@ -24,7 +24,7 @@ class Log {
 class LogMember extends LoneMember {
   readonly #log: Log;
   #applied = 0;
-  /** Called once, before the next proposal gets its turn. */
+  /** Called once, before the next proposal is appended. */
   before: (() => Promise<unknown>) | undefined;
 
   constructor(log: Log) {
@@ -83,7 +83,7 @@ async function setUp() {
 
 const invalidToken = { code: 'unauthenticated', message: 'etcdserver: invalid auth token' };
 
-test('a token is good on every member, one that lags behind included', async () => {
+test('a token is valid on every member, including one that lags behind', async () => {
   const { other, signIn } = await setUp();
   const caller = await signIn('alice', 'secret');
   assert.match(caller.token ?? '', /^[a-zA-Z]{16}\.9$/);
@@ -96,7 +96,7 @@ test('a token is good on every member, one that lags behind included', async () 
   assert.equal(other.auth.mayKnow(next), true);
 });
 
-test('who shows no token is who the certificate names, or nobody', async () => {
+test('a caller without a token is identified by its certificate, or is anonymous', async () => {
   const { one, signIn } = await setUp();
   assert.equal(await one.auth.user({}), '');
   assert.equal(await one.auth.user({ commonName: 'certified' }), 'certified');
@@ -107,7 +107,7 @@ test('who shows no token is who the certificate names, or nobody', async () => {
   }
 });
 
-test('a token ends when it is not used, when the password changes, when auth is switched off', async () => {
+test('a token is invalidated by its idle TTL, a password change, or disabling auth', async () => {
   const { clock, one, signIn } = await setUp();
   const [used, idle] = [await signIn('alice', 'secret'), await signIn('alice', 'secret')];
   clock.advance(ttlMs - 1);
@@ -127,7 +127,7 @@ test('a token ends when it is not used, when the password changes, when auth is 
   await assert.rejects(one.auth.user(root), invalidToken);
 });
 
-test('signing in takes the right password, as of the moment that it counts', async () => {
+test('authentication requires the password that is current when the command is applied', async () => {
   const { one, signIn } = await setUp();
   const failed = { code: 'invalid', message: 'etcdserver: authentication failed, invalid user ID or password' };
   await assert.rejects(signIn('alice', 'wrong'), failed);
@@ -142,7 +142,7 @@ test('signing in takes the right password, as of the moment that it counts', asy
   await assert.rejects(signIn('alice', 'new'), { message: 'etcdserver: authentication is not enabled' });
 });
 
-test('a command whose user was looked up too early goes again, with the rights that the user has now', async () => {
+test('retries a command with a stale auth revision, using the current permissions, up to a limit', async () => {
   const { log, one, signIn } = await setUp();
   const alice = await signIn('alice', 'secret');
   one.member.before = () => one.change({ kind: 'roleAdd', role: 'unrelated' });
@@ -162,7 +162,7 @@ test('a command whose user was looked up too early goes again, with the rights t
   assert('error' in given && given.error.message === 'etcdserver: revision of auth store is old');
 });
 
-test('what a stranger asks for does not reach the log', async () => {
+test('rejects anonymous, unknown and non-root callers without writing to the log', async () => {
   const { log, one } = await setUp();
   const entries = log.entries.length;
   await assert.rejects(one.auth.propose(put('a'), {}), { code: 'invalid', message: 'etcdserver: user name is empty' });
@@ -172,7 +172,7 @@ test('what a stranger asks for does not reach the log', async () => {
   assert.equal(log.entries.length, entries);
 });
 
-test('a stream begins when its token is known, and loses nothing that was said before', async () => {
+test('a stream waits until its token is applied, and keeps the requests sent in the meantime', async () => {
   const { other, signIn } = await setUp();
   const caller = await signIn('alice', 'secret');
   const { member, auth } = other;
@@ -183,7 +183,7 @@ test('a stream begins when its token is known, and loses nothing that was said b
     seen.push(auth.userNow(who));
     return undefined;
   };
-  const service = { member, auth, store: member.store, refusesWatch } as unknown as ClientService; // what a watch uses of it
+  const service = { member, auth, store: member.store, refusesWatch } as unknown as ClientService; // only the parts a watch uses
   const open = streamCalls.find(({ name }) => name === 'etcdserverpb.Watch/Watch')!.stream;
   const watch = async (who: Caller) => {
     const answers: Wire[] = [];
@@ -207,7 +207,7 @@ test('a stream begins when its token is known, and loses nothing that was said b
   assert.deepEqual(seen, ['alice', 'alice', 'alice', 'alice']);
 });
 
-test('passwords match their own hashes only, and no two hashes are alike', async () => {
+test('password hashes are salted and match only their own password', async () => {
   for (const cost of [4, 10, 11]) {
     const passwords = new Passwords(cost);
     const [one, same, empty] = await Promise.all(['pässword', 'pässword', ''].map((text) => passwords.hash(text)));

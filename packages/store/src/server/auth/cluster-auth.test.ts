@@ -17,10 +17,10 @@ async function signIn(member: MemberProcess, name: string, password: string): Pr
   return String((await post(member, '/v3/auth/authenticate', { name, password }))['token']);
 }
 
-test('three members: a token of one is good on all, a right that one revokes ends on all, users survive kill -9 of all', async (t) => {
+test('tokens and revoked roles apply on all three members, and users survive kill -9 of all', async (t) => {
   const members = startCluster(t, { net: '127.21.9', flags: ['--bcrypt-cost', '4'] });
   await findLeader(members);
-  // Two make a leader; the third may not listen yet.
+  // Two members suffice to elect a leader, so the third may not be listening yet.
   for (const member of members) await eventually(() => post(member, '/v3/maintenance/status', {}));
   const [first, second, third] = members as [MemberProcess, MemberProcess, MemberProcess];
   await post(first, '/v3/auth/user/add', { name: 'root', password: 'pw' });

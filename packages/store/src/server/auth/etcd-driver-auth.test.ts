@@ -8,7 +8,7 @@ import { serveForTest } from '../../testing/serve-for-test.js';
 const key = new Uint8Array(Buffer.from('a'));
 const b64 = Buffer.from('a').toString('base64');
 
-test('the driver for etcd signs in before it asks anything, where only users are told the version', {
+test('the etcd driver authenticates before its first request, and when auth is enabled later', {
   timeout: 30_000,
 }, async (t) => {
   const { url, close } = await serveForTest();

@@ -7,15 +7,16 @@ import { longRun, program, requires } from '@flotilla/testing';
 import { serveForTest, testTls } from '../../testing/serve-for-test.js';
 import { startEtcd } from '../../testing/start-etcd.js';
 
-/*
- * A story of etcdctl commands, told to a real etcd and to our store: what is printed has to be the same, word for word.
+/**
+ * Golden test: runs a script of etcdctl commands against a real etcd and against the store. The
+ * output must be identical.
  */
 
 const environment = { ...process.env, ETCDCTL_API: '3', ETCDCTL_COMMAND_TIMEOUT: '20s' };
 const options = { timeout: 120_000, ...requires(longRun, program('etcdctl')) };
 const file = fileURLToPath(new URL('../../../testdata/auth.txt', import.meta.url));
 
-test('etcdctl tells our store about users and roles', options, async () => {
+test('etcdctl auth commands against the store match the golden file', options, async () => {
   const ours = await serveForTest();
   try {
     assert.equal(await tell(ours.url), readFileSync(file, 'utf8'));
@@ -24,7 +25,10 @@ test('etcdctl tells our store about users and roles', options, async () => {
   }
 });
 
-test('etcdctl tells etcd the same', { ...options, ...requires(longRun, program('etcd', 'etcdctl')) }, async () => {
+test('etcdctl auth commands against etcd match the golden file', {
+  ...options,
+  ...requires(longRun, program('etcd', 'etcdctl')),
+}, async () => {
   const etcd = await startEtcd();
   try {
     const told = await tell(etcd.url);
@@ -35,7 +39,7 @@ test('etcdctl tells etcd the same', { ...options, ...requires(longRun, program('
   }
 });
 
-test('etcdctl is who its certificate names, unless it signs in', options, async () => {
+test('etcdctl is identified by its client certificate unless --user is given', options, async () => {
   const ours = await serveForTest({ tls: true });
   const { ca, client } = testTls();
   const certificate = ['--cacert', ca.certFile, '--cert', client.certFile, '--key', client.keyFile];
@@ -59,7 +63,7 @@ test('etcdctl is who its certificate names, unless it signs in', options, async 
   }
 });
 
-/** Runs the lines that start with `$`, and puts what was printed in place of what follows them. */
+/** Runs the golden file's `$` lines, and returns the file with their actual output. */
 async function tell(url: string): Promise<string> {
   const out: string[] = [];
   let printed = false;
@@ -72,14 +76,14 @@ async function tell(url: string): Promise<string> {
   return `${out.join('\n')}\n`;
 }
 
-/** `args < input`, where \n ends a line. */
+/** Runs a line of the form `args < input`, in which \n stands for a newline. */
 function run(url: string, line: string): Promise<string[]> {
   const [command = '', input = ''] = line.split(' < ');
   const args = command.split(' ').map((arg) => (arg === '""' ? '' : arg));
   return etcdctlAt(url, args, input.replaceAll('\\n', '\n'));
 }
 
-/** @returns the lines that it printed, but for its log */
+/** @returns etcdctl's output lines, without its log messages */
 function etcdctlAt(url: string, args: readonly string[], input: string): Promise<string[]> {
   return new Promise((resolve) => {
     const child = execFile('etcdctl', ['--endpoints', url, ...args], { env: environment }, (_error, stdout, stderr) => {

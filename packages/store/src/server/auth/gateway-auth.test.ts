@@ -5,7 +5,7 @@ import { clientTls, serveForTest } from '../../testing/serve-for-test.js';
 
 const b64 = (text: string) => Buffer.from(text).toString('base64');
 
-test('the JSON gateway takes a token in Authorization, and says with what status it refuses', async () => {
+test('the JSON gateway accepts a token in Authorization and maps auth errors to HTTP statuses', async () => {
   const { url, close } = await serveForTest();
   const post = async (path: string, body: object, token?: string): Promise<[status: number, body: Record<string, unknown>]> => {
     const headers = token === undefined ? {} : { authorization: token };
@@ -96,7 +96,7 @@ test('the JSON gateway takes a token in Authorization, and says with what status
   await close();
 });
 
-test('the JSON gateway does not take a certificate for a user, as etcd’s does not', async () => {
+test('the JSON gateway does not use the client certificate as the user, as in etcd', async () => {
   const { url, close } = await serveForTest({ tls: true });
   const post = (path: string, body: object) =>
     new Promise<string>((resolve, reject) => {

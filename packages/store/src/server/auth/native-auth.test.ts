@@ -29,7 +29,7 @@ async function guarded(): Promise<LoneMember> {
   return member;
 }
 
-test('the native protocol serves the user that the certificate names', { timeout: 20_000 }, async (t) => {
+test('the native protocol authorizes requests as the user in the client certificate', { timeout: 20_000 }, async (t) => {
   const { url, close } = await serveForTest({ member: await guarded(), tls: true });
   const kv = openNative({ endpoints: [url], tls: clientTls, clock: systemClock, random: systemRandom, log: silentLogger });
   t.after(() => kv.close().then(close));

@@ -11,7 +11,7 @@ export const consensusMutations: readonly Mutation[] = [
         raft.ready = (mayApply) => {
           const next = ready(mayApply);
           if (next?.write === undefined) return next;
-          // In place: the core knows its Ready and its write by identity.
+          // Mutate in place: the Raft core recognises its Ready and its write by object identity.
           (next.messages as Message[]).push(...(next.write.messages as Message[]).splice(0));
           return next;
         };
@@ -62,7 +62,7 @@ export const consensusMutations: readonly Mutation[] = [
   },
 ];
 
-/** As if the follower had answered already. */
+/** Fakes the follower's acknowledgement of an append. */
 function pretendReceipt(raft: RaftNode, { from, to, term, entries }: Extract<Message, { type: 'append' }>): void {
   const index = entries.at(-1)?.index ?? 0;
   const receipt = { from: to, to: from, term, index, reject: false, hintIndex: 0, hintTerm: 0, lost: false };

@@ -51,7 +51,7 @@ export const diskMutations: readonly Mutation[] = [
   },
 ];
 
-/** A lie: says that it is on disk. */
+/** Makes `sync` a no-op that reports success. */
 function unsynced(files: Files): Files {
   const lying = (file: AppendFile): AppendFile => changed(file, { sync: async () => {} });
   return changed(files, {

@@ -4,5 +4,5 @@ import type { Mutation } from './mutation.js';
 import { requestMutations } from './requests.js';
 import { watchMutations } from './watches.js';
 
-/** Every deliberate bug; one line more is one more thing that the checkers are shown to notice. */
+/** All injected bugs. Each one proves that the checkers detect that kind of bug. */
 export const mutations: readonly Mutation[] = [...diskMutations, ...consensusMutations, ...requestMutations, ...watchMutations];

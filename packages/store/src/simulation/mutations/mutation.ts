@@ -1,13 +1,13 @@
 import type { FaultKind } from '../faults.js';
 import type { Plant } from '../plant.js';
 
-/** A deliberate bug, and the promise by whose name it is noticed. */
+/** An injected bug. `broken` matches the invariant violation that must detect it. */
 export interface Mutation {
   readonly name: string;
   readonly broken: RegExp;
-  /** For one simulation: some of them count. */
+  /** Creates the hooks for one simulation run, since some keep counters. */
   readonly plant: () => Plant;
-  /** The faults that bring it to light, where all of them together would take many seeds. */
+  /** The faults that expose the bug, if the full mix would need too many seeds. */
   readonly faults?: readonly FaultKind[];
 }
 

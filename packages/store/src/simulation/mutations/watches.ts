@@ -19,7 +19,7 @@ export const watchMutations: readonly Mutation[] = [
   {
     name: 'split a revision over two responses',
     broken: /watch atomic/,
-    // Not at once: the session would put them together again.
+    // Delay the rest, or the session would batch both parts into one message again.
     plant: () =>
       onDelivery(1, ({ revision, events }, deliver, clock) => {
         if (events.length > 1) clock.after(5, () => void deliver({ revision, events: events.slice(1) }));
@@ -34,7 +34,7 @@ export const watchMutations: readonly Mutation[] = [
         deliver({ revision, events: events.map((event) => ({ ...event, kv: { ...event.kv, version: event.kv.version + 1 } })) }),
       ),
   },
-  // Who resumes behind the last event it was told, which was not the latest, is told some twice.
+  // A client that resumes after its last event, which was not the latest, gets duplicates.
   { name: 'reorder watch events', broken: /watch (ordered|unique)/, plant: reordered },
   {
     name: 'a progress mark too early',
@@ -62,7 +62,7 @@ export const watchMutations: readonly Mutation[] = [
   },
 ];
 
-/** Deals in its own way with every n-th response that has events. */
+/** Passes every n-th response with events to `treat` instead of delivering it. */
 function onDelivery(n: number, treat: (response: WatchResponse, deliver: Deliver, clock: Clock) => boolean): Plant {
   const now = every(n);
   return {
@@ -116,7 +116,7 @@ function replaceWatch(
   machine.watch = (request, sink) => replaced(request, sink, watch);
 }
 
-/** A watcher's methods as a plain object's, to put others beside them. */
+/** Copies a watcher's methods into a plain object, so that they can be spread and overridden. */
 function pick(watcher: ReturnType<Watch>): ReturnType<Watch> {
   return {
     resume: () => watcher.resume(),
