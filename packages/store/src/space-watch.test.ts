@@ -14,7 +14,7 @@ const freeBytesMin = 1_000_000;
 
 const needed = async () => false;
 
-test('the database is measured now and again, and NOSPACE goes up while the disk still has its reserve', async (t) => {
+test('checks periodically and raises NOSPACE once when free space falls below the minimum', async (t) => {
   const dataDir = mkdtempSync(join(tmpdir(), 'flotilla-space-'));
   t.after(() => rmSync(dataDir, { recursive: true }));
   const clock = new ManualClock();
@@ -51,13 +51,13 @@ test('the database is measured now and again, and NOSPACE goes up while the disk
   assert.equal(looks, 3);
 });
 
-test('an alarm of the disk ends when there is room again, after a restart too; one of the quota does not', async (t) => {
+test('disarms a disk alarm once space is freed, even after a restart, but never a quota alarm', async (t) => {
   const dataDir = mkdtempSync(join(tmpdir(), 'flotilla-space-'));
   t.after(() => rmSync(dataDir, { recursive: true }));
   const member = new LoneMember();
   const alarms = new Alarms(member, silentLogger);
   let free = freeBytesMin - 1;
-  /** A life of the process, in which it looks as often as `looks` says. */
+  /** Runs one process lifetime, with one check per free-space value in `looks`. */
   const live = async (looks: readonly number[]) => {
     const clock = new ManualClock();
     [free = 0] = looks;
@@ -80,11 +80,11 @@ test('an alarm of the disk ends when there is room again, after a restart too; o
   assert.equal(await live([freeBytesMin]), 1, 'a little is not enough');
   assert.equal(await live([freeBytesMin * 2]), 0);
   assert.equal(await live([freeBytesMin - 1, freeBytesMin * 2]), 0);
-  await alarms.raise('no-space'); // the quota's
+  await alarms.raise('no-space'); // as the quota would
   assert.equal(await live([freeBytesMin * 2, freeBytesMin - 1, freeBytesMin * 2]), 1);
 });
 
-test('what the kernel says of a real folder is enough for tests', async (t) => {
+test('reads free space from statfs by default, and raises no alarm when there is enough', async (t) => {
   const dataDir = mkdtempSync(join(tmpdir(), 'flotilla-space-'));
   t.after(() => rmSync(dataDir, { recursive: true }));
   const clock = new ManualClock();
@@ -99,7 +99,7 @@ test('what the kernel says of a real folder is enough for tests', async (t) => {
   watch.stop();
 });
 
-test('who writes fast is looked at sooner', async (t) => {
+test('checks early after enough WAL writes', async (t) => {
   const dataDir = mkdtempSync(join(tmpdir(), 'flotilla-space-'));
   t.after(() => rmSync(dataDir, { recursive: true }));
   const clock = new ManualClock();
@@ -132,7 +132,7 @@ test('who writes fast is looked at sooner', async (t) => {
   watch.stop();
 });
 
-test('a member that the others can do without raises no alarm until they need it, and says whether it has room', async (t) => {
+test('a member with low disk space raises NOSPACE only while the quorum needs it, and reports hasRoom', async (t) => {
   const dataDir = mkdtempSync(join(tmpdir(), 'flotilla-space-'));
   t.after(() => rmSync(dataDir, { recursive: true }));
   const clock = new ManualClock();

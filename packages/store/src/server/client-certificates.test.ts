@@ -12,8 +12,9 @@ import { WebSocket } from 'ws';
 import { clientTls, serveForTest } from '../testing/serve-for-test.js';
 import { LoneMember } from './lone-member.js';
 
-/*
- * A trusted authority without --client-cert-auth: etcd demands a certificate all the same, but users have to sign in.
+/**
+ * With a trusted CA but without --client-cert-auth, etcd still requires a client certificate, but
+ * does not use it as the user name.
  */
 
 const key = new Uint8Array(Buffer.from('a'));
@@ -27,7 +28,7 @@ function ask(url: string, tls: object): Promise<number | undefined> {
 
 const refused = /certificate required|ECONNRESET|EPIPE|socket hang up|bad certificate|closed/i;
 
-test('a trusted authority alone makes every face demand a certificate', { timeout: 20_000 }, async (t) => {
+test('a trusted CA alone makes every protocol require a client certificate', { timeout: 20_000 }, async (t) => {
   const { url, close } = await serveForTest({ tls: true, clientCertAuth: false });
   t.after(close);
   assert.equal(await ask(url, clientTls()), 200);
@@ -44,7 +45,7 @@ test('a trusted authority alone makes every face demand a certificate', { timeou
   await assert.rejects(once(session.request({ ':method': 'POST', ':path': '/etcdserverpb.KV/Range' }), 'response'), refused);
 });
 
-test('without --client-cert-auth a certificate names no user', { timeout: 20_000 }, async (t) => {
+test('without --client-cert-auth, a certificate does not identify a user', { timeout: 20_000 }, async (t) => {
   const member = new LoneMember();
   for (const auth of [
     { kind: 'userAdd', user: 'root', passwordHash: new Uint8Array(1) },

@@ -14,7 +14,7 @@ const serverPem = () => {
   return { cert: Buffer.from(cert), key: Buffer.from(key) };
 };
 
-/** The name on the certificate that a new connection is shown. */
+/** Returns the common name of the certificate that the server presents to a new connection. */
 function shownName(port: number): Promise<string | undefined> {
   return new Promise((resolve, reject) => {
     const socket = connect({ port, host: '127.0.0.1', ...clientTls() }, () => {
@@ -25,7 +25,7 @@ function shownName(port: number): Promise<string | undefined> {
   });
 }
 
-test('a rotated certificate is shown to new connections', async () => {
+test('presents a rotated certificate to new connections', async () => {
   const tls = { ...clientTls(), ...serverPem() };
   const listener = await listen(new URL('https://127.0.0.1:0'), tls, ignore, silentLogger);
   const { port } = listener.address;
@@ -35,7 +35,7 @@ test('a rotated certificate is shown to new connections', async () => {
   await listener.close();
 });
 
-test('a connection that says nothing does not keep the listener from closing', async () => {
+test('an idle connection does not keep the listener from closing', async () => {
   const listener = await listen(new URL('http://127.0.0.1:0'), undefined, ignore, silentLogger);
   const socket = connectTcp(listener.address.port, '127.0.0.1');
   await new Promise((resolve) => socket.once('connect', resolve));

@@ -22,7 +22,7 @@ async function serve(t: TestContext) {
   return { ...server, scrape, value, post };
 }
 
-test('facts are labels', async (t) => {
+test('exports the member ID, versions and quota as gauges', async (t) => {
   const { value } = await serve(t);
   assert.equal(await value('etcd_server_id{server_id="8e9e05c52164694d"}'), 1);
   assert.equal(await value(`etcd_server_version{server_version="${etcdVersion}"}`), 1);
@@ -31,7 +31,7 @@ test('facts are labels', async (t) => {
   assert.equal(await value(`nodejs_version_info{version="${process.version}"}`), 1);
 });
 
-test('what the store does is counted, however it is asked', async (t) => {
+test('counts MVCC and lease operations, including those inside transactions', async (t) => {
   const { member, post, value } = await serve(t);
   const propose = (command: Parameters<typeof encodeCommand>[0]) => member.propose(encodeCommand(command));
   const [key, other] = [new Uint8Array([97]), new Uint8Array([98])];
@@ -42,7 +42,7 @@ test('what the store does is counted, however it is asked', async (t) => {
   await propose({ leaseGrant: { id: 5n, ttlSeconds: 60 } });
   await propose({ leaseKeepAlive: { id: 5n } });
   await propose({ leaseExpire: { id: 5n, renewals: 1 } });
-  await propose({ leaseKeepAlive: { id: 5n } }); // gone: no renewal
+  await propose({ leaseKeepAlive: { id: 5n } }); // already expired: not counted as a renewal
   await propose({ compact: { revision: 3 } });
   await post('/v3/kv/range', { key: 'YQ==' });
   watcher.cancel();
@@ -64,14 +64,15 @@ test('what the store does is counted, however it is asked', async (t) => {
   }
 });
 
-test('calls are counted by method and outcome, whichever face they come through', withEtcdctl, async (t) => {
+test('counts RPCs by method and status code, for both gRPC and the gateway', withEtcdctl, async (t) => {
   const { url, post, value, member } = await serve(t);
   const labels = (method: string, service = 'KV', type = 'unary') =>
     `grpc_type="${type}",grpc_service="etcdserverpb.${service}",grpc_method="${method}"`;
   await post('/v3/kv/put', { key: 'YQ==' });
   await post('/v3/kv/put', {});
   await etcdctl(url, 'put a 1');
-  // Never /dev/null: etcdctl renames a file of its own to the name, and root loses the device.
+  // Never /dev/null: etcdctl renames a temporary file onto the path, which as root would replace
+  // the device.
   const folder = await mkdtemp(join(tmpdir(), 'flotilla-snapshot-'));
   t.after(() => rm(folder, { recursive: true }));
   await etcdctl(url, `snapshot save ${join(folder, 'saved')}`);
@@ -94,7 +95,7 @@ test('calls are counted by method and outcome, whichever face they come through'
   assert.ok(((await value('etcd_server_client_requests_total{type="unary"}')) ?? 0) >= 3);
 });
 
-test('/livez and /readyz, each check of them, and what went wrong', async (t) => {
+test('/livez and /readyz report each check, support exclude and verbose, and update the metrics', async (t) => {
   const { url, member, value } = await serve(t);
   const get = async (path: string) => {
     const response = await fetch(url + path);

@@ -14,7 +14,7 @@ for (const [name, open] of [
   ['native', openNative],
   ['gRPC', openEtcd],
 ] as const) {
-  test(`${name}: calls add to the traces that they are made for, and to no other`, async (t) => {
+  test(`${name}: records server spans only for calls with a sampled traceparent`, async (t) => {
     const { tracer, spans } = recordingTracer(0);
     const server = await serveForTest({ tracer });
     let parent: string | undefined;
@@ -46,7 +46,7 @@ for (const [name, open] of [
     );
   });
 
-  test(`${name}: a member that traces nothing is told of no trace`, async (t) => {
+  test(`${name}: calls with a traceparent succeed on a member with tracing disabled`, async (t) => {
     const server = await serveForTest();
     const traceparent = () => `00-${traceId}-00f067aa0ba902b7-01`;
     const store = open({ endpoints: [server.url], clock: systemClock, random: systemRandom, log: silentLogger, traceparent });

@@ -12,7 +12,7 @@ import { SnapshotService } from '../node/snapshot-service.js';
 import type { SnapshotStream } from '../node/transport.js';
 import { simulate } from './simulation.js';
 
-/** What the simulation has found, each as the shortest way to it. */
+/** Minimal reproductions of bugs that the simulation found. */
 
 function machine() {
   const queue = new EventQueue();
@@ -24,7 +24,7 @@ function machine() {
   const bootstrap = { memberId: 1n, clusterId: 9n, name: 'n1', initialMembers: members };
   const openMachine = (backend: Backend) => MvccStore.open(backend, { defer: setImmediate });
   const run = async <T>(work: Promise<T>): Promise<T> => {
-    work.catch(() => {}); // looked at below
+    work.catch(() => {}); // the caller awaits the returned promise
     await queue.runSettled(queue.nowMs + 1_000);
     return work;
   };
@@ -33,7 +33,7 @@ function machine() {
   return { files, database, host, open, run };
 }
 
-test('a member that has voted and lost its log does not begin anew (3 members, seed 1034 of November 2026)', async () => {
+test('a member that has voted and lost its WAL refuses to start as a new member', async () => {
   const { files, open, run } = machine();
   const { storage } = await open();
   const hardState = { term: 3, vote: 1n, commit: 1 };
@@ -42,7 +42,7 @@ test('a member that has voted and lost its log does not begin anew (3 members, s
   await assert.rejects(open(), { name: 'ConfigError', message: /has a database but no write-ahead log/ });
 });
 
-test('two writes that find the disk no longer full make one reserve', async () => {
+test('concurrent restores create the disk reserve only once', async () => {
   const { files, run } = machine();
   const reserve = await run(DiskReserve.open(files, 10));
   await run(reserve.release());
@@ -57,7 +57,7 @@ test('two writes that find the disk no longer full make one reserve', async () =
   assert.equal(reserve.held, true);
 });
 
-test('a leader whose state is damaged stops, instead of sending a snapshot that fails for ever', async () => {
+test('a leader with corrupt state stops instead of retrying a snapshot that always fails', async () => {
   const { database, host, open, run } = machine();
   const { storage } = await open();
   const damagedKey = stateKey(storage.state.generation, Buffer.from('r'));

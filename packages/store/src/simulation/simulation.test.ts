@@ -23,7 +23,7 @@ for (const [members, seeds] of [
   [3, seedsFrom(1, 100)],
   [5, seedsFrom(1, 30)],
 ] as const) {
-  test(`${members} members keep every promise through whatever happens`, requires(longRun), async () => {
+  test(`a cluster of ${members} members keeps all invariants under random faults`, requires(longRun), async () => {
     let [commands, answered, terms] = [0, 0, 0];
     for (const seed of seeds) {
       const result = await run({ seed, members });
@@ -36,14 +36,14 @@ for (const [members, seeds] of [
   });
 }
 
-test('a seed is a history', async () => {
+test('the same seed produces the same history', async () => {
   const options = { seed: 42, members: 3, durationMs: 3_000 } as const;
   const [first, second] = [await run(options), await run(options)];
   assert.equal(first.digest(), second.digest());
 });
 
 for (const { name, broken, plant, faults } of mutations) {
-  test(`the checkers notice the bug: ${name}`, requires(longRun), async () => {
+  test(`the checkers detect the injected bug: ${name}`, requires(longRun), async () => {
     for (const seed of seedsFrom(1, 20)) {
       try {
         await simulate({ seed, members: 3, plant: plant(), ...(faults === undefined ? {} : { faults }) });

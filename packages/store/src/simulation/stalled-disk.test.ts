@@ -9,7 +9,10 @@ import { Recorder } from './recorder.js';
 import { bytes } from './workload.js';
 
 const stallMs = 2_000;
-/** Shorter than a stall, in which the leader's own writes wait: renewals that were asked for in time count, however late they come. */
+/**
+ * Shorter than the stall, which blocks the leader's writes: a renewal requested in time must count,
+ * however late it commits.
+ */
 const leaseTtlSeconds = 1;
 const keepAliveEveryMs = 300;
 
@@ -32,7 +35,7 @@ async function startCluster() {
 }
 
 for (const victim of ['leader', 'follower'] as const) {
-  test(`a disk of the ${victim} that stalls for two seconds costs no election and no lease`, async () => {
+  test(`a two-second disk stall on the ${victim} causes no election and no lease expiry`, async () => {
     const { recorder, cluster, leader, follower, advance, send } = await startCluster();
     const failures: unknown[] = [];
     const ask = (command: PlainCommand) => send(command).catch((error: unknown) => failures.push(error));

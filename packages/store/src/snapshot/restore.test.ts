@@ -33,7 +33,7 @@ function folderFor(t: TestContext): string {
   return folder;
 }
 
-test('three members lost, three made from a snapshot: revisions, leases and users are there, and it goes on', {
+test('a three-member cluster restored from a snapshot keeps revisions, leases and users, and accepts writes', {
   timeout: 90_000,
 }, async (t) => {
   const old = startCluster(t, { net: '127.21.31' });
@@ -94,7 +94,7 @@ test('three members lost, three made from a snapshot: revisions, leases and user
   assert.equal(await eventually(() => one.get('b')), 'new');
 });
 
-test('a later revision ends the history: who has seen more than the snapshot knows is told so', {
+test('--bump-revision raises the revision and marks all earlier revisions as compacted', {
   timeout: 60_000,
 }, async (t) => {
   const folder = folderFor(t);
@@ -130,7 +130,7 @@ test('a later revision ends the history: who has seen more than the snapshot kno
   assert.equal(await eventually(() => member.get('a')), 'three');
 });
 
-test('restore refuses in etcdutl’s words, and leaves nothing behind', { timeout: 60_000 }, async (t) => {
+test('restore fails with etcdutl’s error messages and leaves no files behind', { timeout: 60_000 }, async (t) => {
   const folder = folderFor(t);
   const member = new LoneMember();
   for (let i = 0; i < 50; i++) {

@@ -29,14 +29,17 @@ async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
   return taken;
 }
 
-/** In pieces of `size`, as a stream may cut them. */
+/** Yields the file in chunks of `size`. */
 async function* pieces(file: Buffer, size: number): AsyncGenerator<Buffer> {
   for (let at = 0; at < file.length; at += size) yield file.subarray(at, at + size);
 }
 
 const encoded = async (member: LoneMember) => Buffer.concat(await all((await encodeSnapshot(member)).blobs));
 
-/** Reads a file as restore does. @throws SnapshotFormatError */
+/**
+ * Verifies a file's digest, as restore does.
+ * @throws SnapshotFormatError
+ */
 async function check(file: Buffer, size = 1_000): Promise<void> {
   const digest = new TrailingDigest();
   for await (const piece of pieces(file, size)) digest.update(piece);
@@ -50,7 +53,7 @@ async function storeOf(file: Buffer, size: number): Promise<MvccStore> {
   return MvccStore.open(backend, { defer: (work) => void setImmediate(work) });
 }
 
-test('what is read from a snapshot is the same store, however the stream is cut', async () => {
+test('a decoded snapshot equals the original store, under any chunking', async () => {
   const member = await filled();
   const { contentBytes, blobs } = await encodeSnapshot(member);
   const parts = await all(blobs);
@@ -75,7 +78,7 @@ test('what is read from a snapshot is the same store, however the stream is cut'
   });
 });
 
-test('a snapshot shows one moment, though the member goes on', async () => {
+test('a snapshot excludes writes made while it is streaming', async () => {
   const member = await filled();
   const { revision } = member.store;
   const { hash } = await member.store.hash();
@@ -90,13 +93,13 @@ test('a snapshot shows one moment, though the member goes on', async () => {
   assert.equal((await store.hash()).hash, hash);
 });
 
-test('an empty store has a snapshot, too', async () => {
+test('a snapshot of an empty store round-trips', async () => {
   const file = await encoded(new LoneMember());
   await check(file);
   assert.equal((await storeOf(file, 64)).revision, 1);
 });
 
-test('damage anywhere is found', async () => {
+test('the digest detects corruption and truncation anywhere in the file', async () => {
   const file = await encoded(await filled());
   for (let at = 0; at < file.length; at += 509) {
     const damaged = Buffer.from(file);
@@ -109,7 +112,7 @@ test('damage anywhere is found', async () => {
   await assert.rejects(check(Buffer.alloc(0)), missing);
 });
 
-test('what is no snapshot, or cut, is refused in words', async () => {
+test('rejects foreign, unsupported, corrupt and truncated files with specific errors', async () => {
   const file = await encoded(await filled());
   const read = async (damaged: Buffer) => all((await decodeSnapshot(pieces(damaged, 1_000))).entries);
   const later = Buffer.from(file);

@@ -17,7 +17,7 @@ const program = `
   await runDaemon(daemon, process.argv.slice(1));
 `;
 
-/** Runs `flotilla store snapshot …`. @returns what it printed; rejects with what it complained of */
+/** Runs `flotilla store snapshot …`. Resolves with its stdout, or rejects with its stderr. */
 async function snapshot(...args: string[]): Promise<string> {
   const flags = ['--input-type=module', '-e', program, '--', 'snapshot', ...args];
   const child = spawn(process.execPath, flags, { cwd: new URL('../..', import.meta.url), stdio: ['ignore', 'pipe', 'pipe'] });
@@ -50,7 +50,7 @@ const tls = () => {
   return ['--cacert', ca.certFile, '--cert', client.certFile, '--key', client.keyFile];
 };
 
-test('save, then status in every format', { timeout: 60_000 }, async () => {
+test('snapshot save writes a file that snapshot status prints in every format', { timeout: 60_000 }, async () => {
   const file = join(folder, 'saved');
   assert.equal(await snapshot('save', file, '--endpoints', server.url, ...tls()), `Snapshot saved at ${file}\n`);
   assert.match(await snapshot('status', file), /^[0-9a-f]{1,8}, 101, 101, 1\.0 MB\n$/);
@@ -63,7 +63,7 @@ test('save, then status in every format', { timeout: 60_000 }, async () => {
   assert.match(lines[3] ?? '', /^\| +[0-9a-f]+ \| {6}101 \| {8}101 \| {5}1\.0 MB \|$/);
 });
 
-test('what is refused, and in which words', { timeout: 60_000 }, async () => {
+test('save and status report bad files, flags and endpoints with specific errors', { timeout: 60_000 }, async () => {
   const file = join(folder, 'saved-too');
   await snapshot('save', file, '--endpoints', server.url, ...tls());
   const damaged = join(folder, 'damaged');
@@ -95,7 +95,7 @@ test('what is refused, and in which words', { timeout: 60_000 }, async () => {
   }
 });
 
-test('a stream that breaks off, or tells of an error, leaves no file', { timeout: 60_000 }, async (t) => {
+test('save leaves no file when the stream is truncated or reports an error', { timeout: 60_000 }, async (t) => {
   let answer = '';
   const liar = createServer((_request, response) => void response.end(answer));
   t.after(() => liar.close());
@@ -116,7 +116,7 @@ test('a stream that breaks off, or tells of an error, leaves no file', { timeout
   }
 });
 
-test('sizes as people read them', () => {
+test('formats sizes in SI units', () => {
   for (const [bytes, text] of [
     [0, '0 B'],
     [9, '9 B'],

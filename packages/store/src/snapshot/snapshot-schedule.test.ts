@@ -15,12 +15,12 @@ const options = { clusterId: 'c1', memberName: 'n1', intervalMs: 60_000, retenti
 const now = Date.UTC(2026, 0, 2, 3, 4, 5);
 const at = (agoMs: number, memberName = 'n1') => snapshotName({ ...options, memberName }, now - agoMs);
 
-test('names tell cluster, time and member', () => {
+test('snapshot file names contain the cluster ID, time and member name', () => {
   assert.equal(snapshotName(options, now + 678), 'c1-20260102T030405Z-n1.snapshot');
   assert.equal(snapshotName({ ...options, memberName: 'a/b c' }, now), 'c1-20260102T030405Z-a_b_c.snapshot');
 });
 
-test('when a snapshot is due, and what goes', () => {
+test('plans the next snapshot and the files to delete from the directory listing', () => {
   for (const [what, names, waitMs, remove] of [
     ['an empty folder', [], 0, []],
     ['the last one is old enough', [at(60_000)], 0, []],
@@ -79,7 +79,7 @@ test('snapshots are saved at each interval, and the newest are kept', async (t) 
   assert.ok(!kept.includes(first));
 });
 
-test('members that share a folder share the work', async (t) => {
+test('a member skips its snapshot if another member saved a recent one in the shared directory', async (t) => {
   const { dir, clock, idle } = start(t);
   await idle();
   const other = new ManualClock();
@@ -89,7 +89,7 @@ test('members that share a folder share the work', async (t) => {
   assert.equal(readdirSync(dir).length, 1);
 });
 
-test('a folder that takes nothing costs a line in the log, and the next attempt comes', async (t) => {
+test('logs a failure to write to the directory and retries later', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-schedule-'));
   t.after(() => rmSync(folder, { recursive: true }));
   const dir = join(folder, 'dir');

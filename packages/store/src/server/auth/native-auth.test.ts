@@ -55,7 +55,7 @@ test('the native protocol authorizes requests as the user in the client certific
   }, denied);
 });
 
-/** Learns that users have to sign in at the last moment. */
+/** Applies the command that enables auth only when the next request is already in flight. */
 class LateMember extends LoneMember {
   async #learn(): Promise<void> {
     if (!this.store.auth.enabled) await super.propose(encodeCommand({ auth: { kind: 'enable' } }));
@@ -72,7 +72,7 @@ class LateMember extends LoneMember {
 }
 
 for (const late of ['put', 'range', 'txn'] as const) {
-  test(`a ${late} is made in its caller’s name although the member learns late that it needs one`, async (t) => {
+  test(`a ${late} runs as its caller even if auth is enabled while it is in flight`, async (t) => {
     const member = new LateMember();
     for (const auth of signInNeeded.slice(0, -1)) await LoneMember.prototype.propose.call(member, encodeCommand({ auth }));
     const { url, close } = await serveForTest({ member, tls: true });
@@ -88,7 +88,7 @@ for (const late of ['put', 'range', 'txn'] as const) {
   });
 }
 
-test('without a certificate the native protocol serves nobody', { timeout: 20_000 }, async (t) => {
+test('with auth enabled, the native protocol rejects requests without a client certificate', { timeout: 20_000 }, async (t) => {
   const { url, close } = await serveForTest({ member: await guarded() });
   const kv = openNative({ endpoints: [url], clock: systemClock, random: systemRandom, log: silentLogger });
   t.after(() => kv.close().then(close));
@@ -100,7 +100,7 @@ test('without a certificate the native protocol serves nobody', { timeout: 20_00
   await assert.rejects(kv.status(), nameless);
 });
 
-test('nobody gives commands in another’s name, nor those of members', { timeout: 20_000 }, async (t) => {
+test('the native protocol rejects impersonating, auth and lease expiry commands', { timeout: 20_000 }, async (t) => {
   const member = await guarded();
   const { url, close } = await serveForTest({ member });
   t.after(close);

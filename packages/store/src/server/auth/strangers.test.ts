@@ -5,14 +5,15 @@ import { serveForTest } from '../../testing/serve-for-test.js';
 import { streamCalls, unaryCalls } from '../etcd/calls.js';
 import { LoneMember } from '../lone-member.js';
 
-/*
- * Whatever is added to the table of calls: once users have to sign in, it asks who calls, and what that user may do.
+/**
+ * Checks that every RPC in the call table, including future ones, enforces authentication and
+ * authorization while auth is enabled.
  */
 
 const b64 = Buffer.from('a').toString('base64');
 const range = { key: b64, range_end: '' };
 
-/** Something of everything that a request may hold; what is not of its kind is overlooked. */
+/** A request with valid fields for every RPC. Each RPC ignores the fields that it does not know. */
 const anything = {
   ...range,
   ...{ ID: '5', TTL: '10', lease: '5', revision: '1', linearizable: true, keys: true, peerURLs: ['http://127.0.0.1:1'] },
@@ -29,7 +30,7 @@ const requests: readonly AuthRequest[] = [
   { kind: 'authenticate', user: 'powerless', tokenPrefix: 'powerless', authRevision: 4 },
 ];
 
-/** Users may do these without any right: they concern no keys, or leases without keys. */
+/** RPCs that need no permission, because they touch no keys or only leases without keys. */
 const openToUsers = [
   ...[
     'KV/Compact',
@@ -42,7 +43,7 @@ const openToUsers = [
   ...['Cluster/MemberList', 'Maintenance/Status', 'Maintenance/Alarm'],
 ].map((name) => `etcdserverpb.${name}`);
 
-/** Makes every call of the table, but those of `except`, and looks at the first thing that is answered. */
+/** Calls every RPC except those in `except`, and matches the first response against `expected`. */
 async function callAll(t: TestContext, except: readonly string[], headers: Record<string, string>, expected: RegExp) {
   const member = new LoneMember();
   const { url, close } = await serveForTest({ member });
@@ -65,12 +66,12 @@ async function callAll(t: TestContext, except: readonly string[], headers: Recor
 
 const authenticate = 'etcdserverpb.Auth/Authenticate';
 
-test('no call but Authenticate answers a stranger, nor reaches the log', { timeout: 30_000 }, async (t) => {
+test('every RPC except Authenticate rejects anonymous callers before reaching the log', { timeout: 30_000 }, async (t) => {
   const member = await callAll(t, [authenticate], {}, /etcdserver: user name is empty/);
   assert.equal(member.store.appliedIndex, requests.length);
 });
 
-test('a user without rights may do what concerns no keys and nobody else', { timeout: 30_000 }, async (t) => {
+test('a user without permissions is denied every RPC that is not open to all users', { timeout: 30_000 }, async (t) => {
   const headers = { authorization: `powerless.${requests.length}` };
   const member = await callAll(t, [authenticate, ...openToUsers], headers, /etcdserver: permission denied/);
   assert.equal(member.store.revision, 1);

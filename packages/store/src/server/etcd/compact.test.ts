@@ -4,7 +4,7 @@ import { encodeCommand } from '@flotilla/mvcc';
 import { GrpcClient } from '../../testing/grpc-client.js';
 import { serveForTest } from '../../testing/serve-for-test.js';
 
-test('a physical compaction is answered when the space is there again, another one at once', { timeout: 20_000 }, async (t) => {
+test('only a physical compaction waits until the revisions are deleted', { timeout: 20_000 }, async (t) => {
   const server = await serveForTest();
   const client = new GrpcClient(`127.0.0.1:${server.port}`);
   t.after(async () => {

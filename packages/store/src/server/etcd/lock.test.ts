@@ -27,7 +27,7 @@ async function serve(t: TestContext) {
   return { server, member, client, keys, keysBecome, lock, unlock };
 }
 
-test('locks are held in the order in which they were asked for', options, async (t) => {
+test('grants a lock in request order', options, async (t) => {
   const { keys, keysBecome, lock, unlock } = await serve(t);
   assert.equal(text((await lock(0xaa).answer)['key']), 'job/aa');
   assert.equal(text((await lock(0xaa).answer)['key']), 'job/aa', 'its holder has it');
@@ -51,7 +51,7 @@ test('locks are held in the order in which they were asked for', options, async 
   assert.equal(text((await lock(0xaa, 'another').answer)['key']), 'another/aa', 'names are locks of their own');
 });
 
-test('who stops waiting leaves the line, and who dies makes room', options, async (t) => {
+test("a canceled waiter leaves the queue, and revoking the holder's lease releases the lock", options, async (t) => {
   const { member, keysBecome, lock } = await serve(t);
   await lock(0xaa).answer;
   const impatient = lock(0xbb);
@@ -65,7 +65,7 @@ test('who stops waiting leaves the line, and who dies makes room', options, asyn
   assert.equal(text((await patient)['key']), 'job/cc');
 });
 
-test('over the JSON gateway too, hanging up leaves the line', options, async (t) => {
+test('a waiter on the JSON gateway leaves the queue when it disconnects', options, async (t) => {
   const { server, keysBecome, lock } = await serve(t);
   await lock(0xaa).answer;
   const abort = new AbortController();
@@ -77,7 +77,7 @@ test('over the JSON gateway too, hanging up leaves the line', options, async (t)
   await keysBecome(['job/aa']);
 });
 
-test('a lock without a lease gets one of 60 s; what cannot be had is refused', options, async (t) => {
+test('a lock without a lease gets one of 60 s; unknown or revoked leases and empty keys fail', options, async (t) => {
   const { member, keysBecome, lock, unlock } = await serve(t);
   const { key } = await lock('0').answer;
   const [, hex] = /^job\/(\w+)$/.exec(text(key)) ?? assert.fail();
@@ -92,7 +92,7 @@ test('a lock without a lease gets one of 60 s; what cannot be had is refused', o
   await assert.rejects(waiting, { code: 2, details: 'mutex: session is expired' });
 });
 
-test('elections: who campaigned first leads, proclaims, and is followed by the next', options, async (t) => {
+test('the first candidate leads and can proclaim; the next one takes over when it resigns', options, async (t) => {
   const { client, keysBecome } = await serve(t);
   const call = (method: string, request: Message) => client.call(`v3electionpb.Election/${method}`, request);
   const name = bytes('job');
@@ -117,14 +117,14 @@ test('elections: who campaigned first leads, proclaims, and is followed by the n
   await call('Resign', { leader: first });
   assert.equal(((await second)['leader'] as Message)['lease'], String(0xbb));
   assert.equal(await next(), 'two');
-  await call('Resign', { leader: first }); // in vain, and is not told so
+  await call('Resign', { leader: first }); // no effect, and no error
   assert.equal(text(((await call('Leader', { name }))['kv'] as Message)['value']), 'two');
   for (const method of ['Proclaim', 'Resign'])
     await assert.rejects(call(method, {}), { code: 2, details: '"leader" field must be provided' });
   observed.cancel();
 });
 
-test('a candidate that campaigns again with another value proclaims it; one that gives up leaves', options, async (t) => {
+test('a repeated campaign updates the value; a canceled or expired candidate is removed', options, async (t) => {
   const { client, member, keysBecome } = await serve(t);
   const campaign = (lease: number, value: string) =>
     client.cancellable('v3electionpb.Election/Campaign', { name: bytes('job'), lease, value: bytes(value) });

@@ -24,7 +24,7 @@ async function serve(t: TestContext, quotaBytes = 0) {
   return { ...server, post, alarm, put };
 }
 
-test('alarms are raised, listed by type, and taken down by member and type', async (t) => {
+test('activates alarms, lists them by type, and disarms them by member and type', async (t) => {
   const { alarm, member } = await serve(t);
   assert.deepEqual(await alarm({}), {});
   const noSpace = { memberID: '7', alarm: 'NOSPACE' };
@@ -44,7 +44,7 @@ test('alarms are raised, listed by type, and taken down by member and type', asy
   assert.equal((await alarm({ alarm: 'HUNGER' }))['code'], 3);
 });
 
-test('while an alarm is up, each face refuses what it forbids, and nothing enters the log for it', async (t) => {
+test('rejects the requests that an active alarm blocks, without writing to the log', async (t) => {
   const { alarm, put, post, member } = await serve(t);
   await alarm({ action: 'ACTIVATE', memberID: '7', alarm: 'NOSPACE' });
   const noSpace = 'etcdserver: mvcc: database space exceeded';
@@ -62,8 +62,8 @@ test('while an alarm is up, each face refuses what it forbids, and nothing enter
   assert.deepEqual(await post('/v3/kv/range', { key: 'YQ==' }), {}, 'reads go on');
 });
 
-test('an alarm taken down elsewhere does not refuse what comes after', async (t) => {
-  /** Has not heard yet that the alarm is down, until it asks. */
+test('accepts a put when the disarm is committed but not yet applied locally', async (t) => {
+  /** Applies the disarm only on a linearizable read. */
   class Behind extends LoneMember {
     readonly missed: Uint8Array[] = [];
     override async linearizable(): Promise<void> {
@@ -80,7 +80,7 @@ test('an alarm taken down elsewhere does not refuse what comes after', async (t)
   assert.equal(response.status, 200);
 });
 
-test('a put beyond the quota raises NOSPACE in the member’s own name', async (t) => {
+test('a put beyond the quota raises NOSPACE for the member that received it', async (t) => {
   const { put, member, alarm, post } = await serve(t, 2_000);
   assert.deepEqual(await put('x'.repeat(1_000)), {});
   assert.equal((await put('x'.repeat(1_000)))['code'], 8);
@@ -95,7 +95,7 @@ test('a put beyond the quota raises NOSPACE in the member’s own name', async (
   assert.deepEqual(await put('x'.repeat(1_000)), {}, 'compaction made room');
 });
 
-test('/health tells of an alarm, unless asked not to', async (t) => {
+test('/health reports an active alarm unless it is excluded', async (t) => {
   const { url, alarm } = await serve(t);
   const health = async (query = '') => {
     const response = await fetch(`${url}/health${query}`);
@@ -112,7 +112,7 @@ test('/health tells of an alarm, unless asked not to', async (t) => {
   assert.deepEqual(await health('?exclude=NOSPACE&exclude=CORRUPT'), well);
 });
 
-test('etcdctl alarm list, disarm; endpoint status tells of alarms', withEtcdctl, async (t) => {
+test('etcdctl lists and disarms alarms, and endpoint status reports them', withEtcdctl, async (t) => {
   const { url, put, member } = await serve(t, 2_000);
   assert.equal(await etcdctl(url, 'alarm list'), '');
   await put('x'.repeat(1_600));
@@ -135,7 +135,7 @@ test('etcdctl alarm list, disarm; endpoint status tells of alarms', withEtcdctl,
   assert.match(await etcdctl(url, 'endpoint status'), /, alarm:CORRUPT \n$/);
 });
 
-test('hashes are there under both of their paths', async (t) => {
+test('the gateway serves HashKV at both /hashkv and /hash', async (t) => {
   const { post, put } = await serve(t);
   await put('1');
   const first = await post('/v3/maintenance/hashkv', { revision: '2' });
@@ -145,7 +145,7 @@ test('hashes are there under both of their paths', async (t) => {
   assert.notDeepEqual(await post('/v3/maintenance/hashkv', {}), first);
 });
 
-test('there is nothing to downgrade to, over JSON and gRPC', async (t) => {
+test('rejects every downgrade request, over JSON and gRPC', async (t) => {
   const { post, port } = await serve(t);
   const downgrade = async (action: string, version: string) =>
     (await post('/v3/maintenance/downgrade', { action, version }))['error'];
@@ -158,7 +158,7 @@ test('there is nothing to downgrade to, over JSON and gRPC', async (t) => {
   await assert.rejects(cancelled, { code: 9, details: 'etcdserver: no inflight downgrade job' });
 });
 
-test('a snapshot streams, tells what is left, and stops with its client', async (t) => {
+test('a snapshot stream reports the remaining bytes and stops when the client disconnects', async (t) => {
   const { url, member, put } = await serve(t);
   for (let i = 0; i < 40; i++) await put(String(i).repeat(100_000));
   const response = await fetch(`${url}/v3/maintenance/snapshot`, { method: 'POST', body: '{}' });
@@ -175,7 +175,7 @@ test('a snapshot streams, tells what is left, and stops with its client', async 
   const digest = new TrailingDigest();
   for (const { blob } of parts) digest.update(blob);
   digest.verify();
-  for (let i = 0; i < 200; i++) await put(String(i % 10).repeat(100_000)); // more than the sockets between can hold
+  for (let i = 0; i < 200; i++) await put(String(i % 10).repeat(100_000)); // more than the socket buffers hold
   let [sent, ended] = [0, false];
   const { contents } = member.store;
   member.store.contents = () => {
@@ -202,7 +202,7 @@ test('a snapshot streams, tells what is left, and stops with its client', async 
   assert.ok(sent < 200, `${sent} entries were read for a client that took one message`);
 });
 
-test('etcdctl snapshot save', withEtcdctl, async (t) => {
+test('etcdctl snapshot save writes a file with a valid digest', withEtcdctl, async (t) => {
   const { url, put } = await serve(t);
   for (let i = 0; i < 40; i++) await put(String(i).repeat(100_000));
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-snapshot-'));
@@ -214,7 +214,7 @@ test('etcdctl snapshot save', withEtcdctl, async (t) => {
   digest.verify();
 });
 
-test('once users have to sign in, a snapshot is for root', async (t) => {
+test('with auth enabled, a snapshot requires the root role', async (t) => {
   const { url, post, put } = await serve(t);
   await put('secret');
   for (const [path, body] of [

@@ -37,7 +37,7 @@ const revisionsOf = (message: Message) =>
   (message['events'] as { kv: { mod_revision: string } }[]).map(({ kv }) => Number(kv.mod_revision));
 const headRevision = (message: Message) => Number((message['header'] as Message)['revision']);
 
-test('what cannot be watched is refused with etcd’s reason, and the stream goes on', options, async (t) => {
+test('cancels an invalid watch with etcd’s reason and keeps the stream open', options, async (t) => {
   const { create, put, member } = await openWatch(t);
   const cases: [Message, string][] = [
     [{ key: bytes('b'), range_end: bytes('a') }, 'mvcc: watcher range is empty'],
@@ -56,7 +56,7 @@ test('what cannot be watched is refused with etcd’s reason, and the stream goe
   assert.equal((await create({ key: bytes('b'), range_end: bytes('\0'), start_revision: 99 }))['canceled'], false);
 });
 
-test('a watch on what was compacted ends with the revision to go on from', options, async (t) => {
+test('cancels a watch on a compacted revision and reports the compact revision', options, async (t) => {
   const { create, put, member, stream } = await openWatch(t);
   for (const value of ['1', '2', '3']) await put('a', value);
   await member.propose(encodeCommand({ compact: { revision: 3 } }));
@@ -67,7 +67,7 @@ test('a watch on what was compacted ends with the revision to go on from', optio
   assert.deepEqual(revisionsOf(await stream.next()), [3, 4], 'what starts there gets all from there on');
 });
 
-test('history arrives in few messages, each of whole revisions', options, async (t) => {
+test('batches historical events into few messages, without splitting a revision', options, async (t) => {
   const { create, putAll, stream } = await openWatch(t);
   for (let i = 0; i < 300; i++)
     await putAll([
@@ -92,7 +92,7 @@ test('history arrives in few messages, each of whole revisions', options, async 
   assert.ok(messages < 10, `${messages} messages`);
 });
 
-test('a watch that asks for it gets a large revision in fragments, another gets it whole', options, async (t) => {
+test('fragments a large revision only for a watch that requests fragmentation', options, async (t) => {
   const { create, putAll, stream } = await openWatch(t);
   await create({ key: bytes('a/'), range_end: bytes('a0'), watch_id: 1, fragment: true });
   await create({ key: bytes('a/'), range_end: bytes('a0'), watch_id: 2 });
@@ -109,7 +109,7 @@ test('a watch that asks for it gets a large revision in fragments, another gets 
   );
 });
 
-test('watches of a stream that are told the same, or in part, each get all of theirs', options, async (t) => {
+test('overlapping watches on one stream each receive all their events', options, async (t) => {
   const { create, put, stream } = await openWatch(t);
   const keys = { key: bytes('a/'), range_end: bytes('a0') };
   const requests = [{ ...keys }, { key: bytes('a/2') }, { ...keys, fragment: true }, { ...keys, start_revision: 3 }, { ...keys }];
@@ -126,7 +126,7 @@ test('watches of a stream that are told the same, or in part, each get all of th
   assert.deepEqual(byId, ['1: 2 3 4', '2: 3', '3: 2 3 4', '4: 3 4', '5: 2 3 4']);
 });
 
-test('filters leave out puts or deletes; a put that creates has nothing before it', options, async (t) => {
+test('NOPUT and NODELETE filter events, and a put that creates a key has no prev_kv', options, async (t) => {
   const { create, put, member, stream } = await openWatch(t);
   await create({ key: bytes('k'), watch_id: 1, filters: ['NOPUT'], prev_kv: true });
   await create({ key: bytes('k'), watch_id: 2, filters: ['NODELETE'], prev_kv: true });
@@ -146,7 +146,7 @@ test('filters leave out puts or deletes; a put that creates has nothing before i
   ]);
 });
 
-test('an idle watch that asks for it is told the revision every interval', options, async (t) => {
+test('an idle watch with progress_notify gets a notification every interval', options, async (t) => {
   const { create, put, stream } = await openWatch(t, 100);
   await create({ key: bytes('a'), progress_notify: true, watch_id: 4 });
   await put('b', 'x');
@@ -156,9 +156,9 @@ test('an idle watch that asks for it is told the revision every interval', optio
   }
 });
 
-test('compaction ends a watch before progress that waited for it is told', options, async (t) => {
+test('a compacted watch is canceled before the progress response that waited for it', options, async (t) => {
   const { create, member, stream } = await openWatch(t);
-  // A watch that lags behind, for as long as the test likes.
+  // A fake watcher that stays unsynced until the test cancels it.
   const lagging = new Promise<WatchSink>((resolve) => {
     member.store.watch = (_request, sink) => {
       return { synced: false, resume: () => {}, cancel: () => {}, requestProgress: () => resolve(sink) };

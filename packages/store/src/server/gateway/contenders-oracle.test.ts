@@ -4,7 +4,10 @@ import { program, requires } from '@flotilla/testing';
 import { serveForTest } from '../../testing/serve-for-test.js';
 import { startEtcd } from '../../testing/start-etcd.js';
 
-/* The same locks and elections in a real etcd and in our store: the answers have to be the same. */
+/**
+ * Differential test: runs the same lock and election steps against a real etcd and against the
+ * store, and compares the responses.
+ */
 
 const b64 = (text: string) => Buffer.from(text).toString('base64');
 const leaderOf = (lease: number, rev: number) => ({ name: b64('E'), key: b64(`E/${lease.toString(16)}`), rev, lease });
@@ -18,12 +21,15 @@ type Step = readonly [path: string, body: object];
 
 interface Waiting {
   readonly background: Step;
-  /** Shows `count` keys once it has entered the line. */
+  /** A range request that returns `count` keys once the background step is queued. */
   readonly entered: Step;
   readonly count: number;
 }
 
-/** What is done in turn. A step in the background is answered when a later one lets it; `answered` waits for the oldest. */
+/**
+ * The steps, in order. A background step blocks until a later step releases it; `answered` awaits
+ * the oldest one.
+ */
 const steps: readonly (Step | Waiting | 'answered')[] = [
   ...[171, 172, 173].map((ID): Step => ['/v3/lease/grant', { TTL: 100, ID }]),
   ...[lock(171), keysOf('L'), lock(171), lock(99), lock(-5)],
@@ -51,7 +57,7 @@ const steps: readonly (Step | Waiting | 'answered')[] = [
   ['/v3/election/leader', { name: b64('E') }],
 ];
 
-test('locks and elections answer what etcd’s answer', { timeout: 30_000, ...requires(program('etcd')) }, async () => {
+test('locks and elections get the same responses as from etcd', { timeout: 30_000, ...requires(program('etcd')) }, async () => {
   const etcd = await startEtcd();
   const ours = await serveForTest();
   try {

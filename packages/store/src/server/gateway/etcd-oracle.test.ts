@@ -5,14 +5,14 @@ import { longRun, program, requires } from '@flotilla/testing';
 import { serveForTest } from '../../testing/serve-for-test.js';
 import { startEtcd } from '../../testing/start-etcd.js';
 
-/*
- * The same requests, made up by chance, go to a real etcd and to our store: the answers have to be the same, byte for
- * byte, except for ids and terms. Replay one run with SEED=….
+/**
+ * Differential test: sends the same random requests to a real etcd and to the store. The responses
+ * must be byte-identical except for IDs and terms. Replay a run with SEED=….
  */
 
 const seed = Number(process.env['SEED'] ?? 1);
 
-test(`answers what etcd answers, seed ${seed}`, {
+test(`random KV and lease requests get the same responses as from etcd, seed ${seed}`, {
   timeout: 60_000,
   ...requires(longRun, program('etcd')),
 }, async () => {
@@ -76,7 +76,7 @@ class Requests {
     return pick(this.#random, items);
   }
 
-  /** The fields, each there or not. */
+  /** Includes each field with a probability of 1 in `oneIn`. */
   #some(oneIn: number, fields: Record<string, () => unknown>): object {
     const kept = Object.entries(fields).filter(() => this.#below(oneIn) === 0);
     return Object.fromEntries(kept.map(([name, make]) => [name, make()]));
@@ -116,7 +116,10 @@ class Requests {
     return { ...this.#span(), ...this.#some(2, { prev_kv: () => true }) };
   }
 
-  /** etcd overlooks that an open-ended delete leaves a later put of the transaction nothing to keep, and panics. */
+  /**
+   * Avoids transactions that make etcd panic: an open-ended delete followed by a put with
+   * `ignore_value` or `ignore_lease`.
+   */
   #survivableTxn(): object {
     for (;;) {
       const txn = this.#txn(2);
@@ -133,7 +136,7 @@ class Requests {
 
   #op(depth: number): object {
     const kind = this.#below(depth > 0 ? 5 : 4);
-    if (kind === 0) return { request_range: this.#range(0) }; // etcd calls a revision below zero compacted, but only here
+    if (kind === 0) return { request_range: this.#range(0) }; // only in a txn, etcd treats a negative revision as compacted
     if (kind < 3) return { request_put: this.#put() };
     if (kind === 4) return { request_txn: this.#txn(depth - 1) };
     return { request_delete_range: this.#delete() };

@@ -17,7 +17,7 @@ before(async () => {
 });
 after(() => server.close());
 
-/** As `curl -d` sends it: JSON that calls itself a form. */
+/** Posts JSON with a form content type, as `curl -d` does. */
 async function post(path: string, body: unknown): Promise<{ status: number; body: Record<string, unknown> }> {
   const headers = { 'content-type': 'application/x-www-form-urlencoded' };
   const response = await fetch(server.url + path, {
@@ -35,7 +35,7 @@ const header = (revision: number) => ({
   raft_term: '2',
 });
 
-test('etcd’s JSON: base64 bytes, integers as strings, defaults left out', async () => {
+test('uses etcd’s JSON encoding: base64 bytes, integers as strings, defaults omitted', async () => {
   assert.deepEqual(await post('/v3/kv/put', { key: b64('a'), value: b64('1') }), { status: 200, body: { header: header(2) } });
   const kv = { key: b64('a'), create_revision: '2', mod_revision: '2', version: '1', value: b64('1') };
   assert.deepEqual((await post('/v3/kv/range', { key: b64('a') })).body, { header: header(2), kvs: [kv], count: '1' });
@@ -78,7 +78,7 @@ test('errors carry etcd’s text, gRPC’s code and HTTP’s status', async () =
   assert.equal(huge.body['message'], 'etcdserver: request is too large');
 });
 
-test('leases', async () => {
+test('grants, inspects, renews, lists and revokes a lease', async () => {
   assert.deepEqual((await post('/v3/lease/grant', { TTL: '60', ID: '5' })).body, { header: header(4), ID: '5', TTL: '60' });
   await post('/v3/kv/put', { key: b64('l'), lease: '5' });
   const { TTL, ...rest } = (await post('/v3/lease/timetolive', { ID: '5', keys: true })).body;
@@ -115,7 +115,7 @@ test('a watch streams one line per revision until the client leaves', async () =
   await until(() => server.member.store.watchCounts.synced === 0);
 });
 
-test('a watch of what is compacted is told so', async () => {
+test('cancels a watch on a compacted revision with compact_revision', async () => {
   const abort = new AbortController();
   const body = JSON.stringify({ create_request: { key: b64('w'), start_revision: 1 } });
   const response = await fetch(`${server.url}/v3/watch`, { method: 'POST', body, signal: abort.signal });
@@ -130,7 +130,7 @@ test('a watch of what is compacted is told so', async () => {
   abort.abort();
 });
 
-test('health, version, metrics, and what is not there', async () => {
+test('serves /health, /version and /metrics, and returns 404 and 405 for bad routes', async () => {
   const get = async (path: string) => {
     const response = await fetch(server.url + path);
     return [response.status, await response.text()] as const;
@@ -145,7 +145,7 @@ test('health, version, metrics, and what is not there', async () => {
   assert.equal((await get('/v3/kv/range'))[0], 405);
 });
 
-test('a metrics URL shows metrics and health, and no way to the keys', async () => {
+test('a metrics URL serves metrics and health, but none of the KV protocols', async () => {
   const secure = await serveForTest({ tls: true });
   const get = async (path: string, init?: RequestInit) => (await fetch(secure.metricsUrl + path, init)).status;
   assert.deepEqual([await get('/metrics'), await get('/health'), await get('/version')], [200, 200, 200]);
@@ -156,7 +156,7 @@ test('a metrics URL shows metrics and health, and no way to the keys', async () 
     'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n',
   ]) {
     const socket = connect(Number(new URL(secure.metricsUrl).port), '127.0.0.1');
-    socket.on('error', () => {}); // a reset is as good an end as any
+    socket.on('error', () => {}); // a reset also counts as closed
     let answer = '';
     socket.on('data', (chunk) => {
       answer += String(chunk);
@@ -195,7 +195,7 @@ test('under TLS, a client that speaks both HTTP versions gets the gateway', asyn
   await secure.close();
 });
 
-test('64-bit ids may be numbers, as curl users write them', async () => {
+test('accepts 64-bit IDs as JSON numbers without losing precision', async () => {
   const granted = await post('/v3/lease/grant', '{"TTL":100, "ID":7587862094993393409}');
   assert.equal(granted.body['ID'], '7587862094993393409');
   const value = b64('"1234567890123456789": 1234567890123456789');

@@ -16,7 +16,7 @@ const timeout = 60_000;
 const kv = 'etcdserverpb.KV';
 const bytes = (text: string) => Buffer.from(text);
 
-/** Applies nothing until it is told to, and remembers who gave up waiting. */
+/** Blocks proposals until `goOn` is called, and records the aborted ones. */
 class SlowMember extends LoneMember {
   readonly givenUp: unknown[] = [];
   readonly #waiting: (() => void)[] = [];
@@ -63,7 +63,7 @@ async function withServer(
   }
 }
 
-test('a call that takes longer than its client waits ends with that, and the work for it is called off', {
+test('a call that exceeds its grpc-timeout fails with DeadlineExceeded and aborts its proposal', {
   timeout,
 }, async () => {
   const member = new SlowMember();
@@ -76,7 +76,7 @@ test('a call that takes longer than its client waits ends with that, and the wor
   });
 });
 
-test('a call that its client cancels is called off', { timeout }, async () => {
+test('a call that the client cancels aborts its proposal', { timeout }, async () => {
   const member = new SlowMember();
   await withServer({ member }, async (client) => {
     const { answer, cancel } = client.cancellable(`${kv}/Put`, { key: bytes('a') });
@@ -87,7 +87,7 @@ test('a call that its client cancels is called off', { timeout }, async () => {
   });
 });
 
-test('so is one whose connection breaks', { timeout }, async () => {
+test('a call whose connection breaks aborts its proposal', { timeout }, async () => {
   const member = new SlowMember();
   await withServer({ member }, async (_, { url }) => {
     const raw = new RawClient(url);
@@ -99,7 +99,7 @@ test('so is one whose connection breaks', { timeout }, async () => {
   });
 });
 
-test('a client that wants a leader is told that there is none, at once or when it is lost', { timeout }, async () => {
+test('with hasleader metadata, calls and open streams fail when there is no leader', { timeout }, async () => {
   const member = new LeaderlessMember();
   await withServer({ member, electionMs: 20 }, async (client, { url }) => {
     const raw = new RawClient(url);
@@ -120,7 +120,7 @@ test('a client that wants a leader is told that there is none, at once or when i
   });
 });
 
-test('a server that closes answers what is under way, and tells its streams', { timeout }, async () => {
+test('a graceful shutdown completes in-flight calls and fails open streams', { timeout }, async () => {
   const member = new SlowMember();
   const server = await serveForTest({ member });
   const client = new GrpcClient(`127.0.0.1:${server.port}`);
@@ -137,7 +137,7 @@ test('a server that closes answers what is under way, and tells its streams', { 
   client.close();
 });
 
-test('a hundred large puts at once on one connection, and all of it read at once', { timeout }, async () => {
+test('serves 100 concurrent 1 MB puts and reads on one connection', { timeout }, async () => {
   await withServer({}, async (client) => {
     const value = (i: number) => Buffer.alloc(1_000_000, i);
     const keys = Array.from({ length: 100 }, (_, i) => i);
@@ -150,7 +150,7 @@ test('a hundred large puts at once on one connection, and all of it read at once
   });
 });
 
-test('hundreds of streams on one connection', { timeout }, async () => {
+test('serves 300 watch streams on one connection', { timeout }, async () => {
   await withServer({}, async (client) => {
     const streams = Array.from({ length: 300 }, () => client.stream('etcdserverpb.Watch/Watch'));
     for (const stream of streams) stream.send({ create_request: { key: bytes('k') } });
@@ -170,7 +170,7 @@ test('hundreds of streams on one connection', { timeout }, async () => {
   });
 });
 
-test('one slow reader does not hold up its neighbour on the same connection', { timeout }, async () => {
+test('a slow stream does not block another on the same connection', { timeout }, async () => {
   await withServer({}, async (client) => {
     const [slow, brisk] = [client.stream('etcdserverpb.Watch/Watch'), client.stream('etcdserverpb.Watch/Watch')];
     slow.send({ create_request: { key: bytes('big') } });
@@ -182,7 +182,7 @@ test('one slow reader does not hold up its neighbour on the same connection', { 
   });
 });
 
-test('grpc-js over TLS, and compressing what it sends', { timeout }, async () => {
+test('serves grpc-js over TLS with gzip-compressed requests', { timeout }, async () => {
   const server = await serveForTest({ tls: true });
   const { ca, cert, key } = clientTls();
   const client = new GrpcClient(`127.0.0.1:${server.port}`, credentials.createSsl(ca, key, cert), {
@@ -195,7 +195,7 @@ test('grpc-js over TLS, and compressing what it sends', { timeout }, async () =>
   await server.close();
 });
 
-test('a client that talks nonsense is left; others are not disturbed', { timeout }, async () => {
+test('closes a connection that sends invalid frames, without affecting others', { timeout }, async () => {
   await withServer({}, async (client, { port }) => {
     const socket = connect(port, '127.0.0.1');
     socket.write('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\nGET / HTTP/1.1\r\n\r\n');
@@ -206,7 +206,10 @@ test('a client that talks nonsense is left; others are not disturbed', { timeout
   });
 });
 
-test('Python’s grpcio', { timeout, ...requires(probe('python3-grpcio', '/usr/bin/python3', '-c', 'import grpc')) }, async () => {
+test('serves Python’s grpcio client', {
+  timeout,
+  ...requires(probe('python3-grpcio', '/usr/bin/python3', '-c', 'import grpc')),
+}, async () => {
   await withServer({}, async (_, { port }) => {
     const script = `
 import grpc

@@ -24,7 +24,7 @@ contractSuite('gRPC over mutual TLS', async () => {
 
 failoverSuite('gRPC', twoMembers, connect);
 
-/** Two servers of one store stand in for a cluster in agreement. */
+/** Simulates a consistent cluster with two servers on one store. */
 async function twoMembers() {
   const member = new LoneMember();
   const servers = [await serveForTest({ member }), await serveForTest({ member })];

@@ -5,9 +5,12 @@ import { program, requires } from '@flotilla/testing';
 import { serveForTest } from '../../testing/serve-for-test.js';
 import { startEtcd } from '../../testing/start-etcd.js';
 
-/* Stock etcdctl, given a real etcd and our store: what it prints, complains of and ends with has to be the same. */
+/**
+ * Differential test: stock etcdctl must have the same stdout, stderr and exit code against a real
+ * etcd and against the store.
+ */
 
-/** Commands in turn, and what some read from the standard input. */
+/** The commands in order, some with their standard input. */
 const commands: readonly (string | readonly [command: string, input: string])[] = [
   ...['put a 1', 'put a 2 --prev-kv', 'put b', 'put b x y', 'put', 'put a 3 --lease=123'],
   ...['put a --ignore-value', 'put zz --ignore-value', 'put a 9 --ignore-lease', 'put a 9 --ignore-value'],
@@ -26,7 +29,7 @@ const commands: readonly (string | readonly [command: string, input: string])[] 
   ...['user list', 'role list', 'auth enable', 'user get u', 'role get r', 'get x --from-key --keys-only'],
 ];
 
-test('etcdctl cannot tell', { timeout: 120_000, ...requires(program('etcd', 'etcdctl')) }, async () => {
+test('etcdctl output is the same as against etcd', { timeout: 120_000, ...requires(program('etcd', 'etcdctl')) }, async () => {
   const etcd = await startEtcd();
   const ours = await serveForTest();
   try {
@@ -47,12 +50,12 @@ function etcdctl(url: string, command: string | readonly [command: string, input
     const child = execFile('etcdctl', line.split(' '), { env }, (error, stdout, stderr) => {
       resolve({ code: error?.code ?? 0, stdout: comparable(stdout), stderr: comparable(stderr) });
     });
-    child.stdin?.on('error', () => {}); // it ended without reading
+    child.stdin?.on('error', () => {}); // etcdctl may exit without reading stdin
     child.stdin?.end(input);
   });
 }
 
-/** Ids, terms, addresses and times are each one's own. */
+/** Masks IDs, terms, addresses and timestamps, which differ between the servers. */
 function comparable(text: string): string {
   return text
     .replace(/"(cluster_id|member_id|raft_term)":\d+,?/g, '')

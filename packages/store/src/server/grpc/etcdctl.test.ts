@@ -23,7 +23,7 @@ const env = () => ({
   ETCDCTL_KEY: testTls().client.keyFile,
 });
 
-/** Runs etcdctl. @returns what it printed */
+/** Runs etcdctl and returns its standard output. */
 function etcdctl(args: string, input?: string): Promise<string> {
   return new Promise((resolve, reject) => {
     const child = execFile('etcdctl', args.split(' '), { env: env() }, (error, stdout, stderr) => {
@@ -117,7 +117,7 @@ test('etcdctl compaction', options, async () => {
   await assert.rejects(etcdctl(`get t --rev=${revision + 10}`), /required revision is a future revision/);
 });
 
-/** An etcdctl that goes on running: its lines as they come, and its end. */
+/** Starts a long-running etcdctl, and returns handles to read its lines and stop it. */
 function running(args: string[]) {
   const child = spawn('etcdctl', args, { env: env() });
   const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
@@ -132,13 +132,13 @@ function running(args: string[]) {
   };
 }
 
-test('etcdctl lock: held until its holder ends, or dies, or its command is done', options, async () => {
+test('etcdctl lock is held until its holder exits, is killed, or finishes its command', options, async () => {
   const first = running(['lock', 'm1', '--ttl', '2']);
   assert.match(await first.next(), /^m1\/\w+$/);
   const second = running(['lock', 'm1', '--ttl', '2']);
   const third = running(['lock', 'm1', 'echo', 'done']);
   const taken = second.next();
-  await first.end('SIGKILL'); // its lease has to run out
+  await first.end('SIGKILL'); // the lock is released when the lease expires
   assert.match(await taken, /^m1\/\w+$/);
   await second.end('SIGINT'); // it unlocks
   assert.equal(await third.next(), 'done');
@@ -146,7 +146,7 @@ test('etcdctl lock: held until its holder ends, or dies, or its command is done'
   assert.equal(await etcdctl('get m1 --prefix'), '');
 });
 
-test('etcdctl elect: the leader is killed, the next one leads, a listener hears of both', options, async () => {
+test('etcdctl elect: the next candidate leads when the leader exits, and a listener sees both', options, async () => {
   const listener = running(['elect', '--listen', 'e1']);
   const first = running(['elect', 'e1', 'one']);
   assert.match(await first.next(), /^e1\/\w+$/);

@@ -10,7 +10,7 @@ import { clientTls, serveForTest, testTls } from '../../testing/serve-for-test.j
 
 const key = new Uint8Array(Buffer.from('a'));
 
-test('a store that speaks gRPC alone, as etcd with --listen-client-http-urls, is used as an etcd', {
+test('a gRPC-only endpoint, like etcd with --listen-client-http-urls, is detected as etcd', {
   timeout: 30_000,
 }, async (t) => {
   const { port, close } = await serveForTest();

@@ -7,7 +7,7 @@ import { MessageReader } from './message-reader.js';
 import { errorAlone, GrpcError } from './status.js';
 import { parseTimeoutMs } from './timeout.js';
 
-test('timeouts', () => {
+test('parses grpc-timeout values and rejects malformed ones', () => {
   const cases: [string, number | undefined][] = [
     ['1H', 3_600_000],
     ['2M', 120_000],
@@ -26,7 +26,7 @@ test('timeouts', () => {
   for (const [text, ms] of cases) assert.equal(parseTimeoutMs(text), ms, text);
 });
 
-test('an error’s text is ASCII on the wire', () => {
+test('percent-encodes grpc-message', () => {
   const cases = {
     'etcdserver: key is not provided': undefined,
     '100%': '100%25',
@@ -51,7 +51,7 @@ function reader(encoding: 'identity' | 'gzip' = 'identity', bytesMax = 100) {
   return { messages, reader: new MessageReader(bytesMax, encoding, (message) => void messages.push(String(message))) };
 }
 
-test('messages are whole, however they are cut, and what they lack is told', () => {
+test('reassembles messages from any chunking and reports the missing bytes', () => {
   const bytes = Buffer.concat([framed(Buffer.from('one')), framed(Buffer.alloc(0)), framed(Buffer.from('three'))]);
   for (let size = 1; size <= bytes.length; size++) {
     const { messages, reader: read } = reader();
@@ -67,7 +67,7 @@ test('messages are whole, however they are cut, and what they lack is told', () 
   );
 });
 
-test('compressed messages are unpacked, within the limit', () => {
+test('decompresses gzip messages up to the size limit', () => {
   const { messages, reader: read } = reader('gzip');
   read.push(Buffer.concat([framed(gzipSync('packed'), 1), framed(Buffer.from('not'))]));
   assert.deepEqual(messages, ['packed', 'not']);
@@ -77,7 +77,7 @@ test('compressed messages are unpacked, within the limit', () => {
   assert.throws(() => wide.reader.push(framed(Buffer.from('no gzip'), 1)), { code: 13, message: /failed to decompress/ });
 });
 
-test('what is no message is refused in the words of Go’s server', () => {
+test('rejects invalid message framing with grpc-go’s errors', () => {
   const cases: [Buffer, number, string][] = [
     [framed(Buffer.alloc(101)).subarray(0, 5), 8, 'grpc: received message larger than max (101 vs. 100)'],
     [framed(Buffer.from('x'), 7), 13, 'grpc: received unexpected payload format 7'],

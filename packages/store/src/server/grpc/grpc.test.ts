@@ -25,7 +25,7 @@ const bytes = (text: string) => Buffer.from(text);
 let server: Awaited<ReturnType<typeof serveForTest>>;
 const clients: { close(): void }[] = [];
 before(async () => {
-  server = await serveForTest(); // in the clear: the listener has to tell HTTP/2 by its first bytes
+  server = await serveForTest(); // no TLS: the listener must detect HTTP/2 by its preface
 });
 after(async () => {
   for (const client of clients) client.close();
@@ -46,7 +46,7 @@ function call(service: string, method: string, request: Message): Promise<Messag
   );
 }
 
-/** A watch stream: send requests, take what comes. */
+/** Opens a watch stream, with helpers to send requests and read responses. */
 function watchStream() {
   const made = client('Watch') as unknown as { Watch(): ClientDuplexStream<Message, Message> };
   const stream = made.Watch();
@@ -73,7 +73,7 @@ test('errors carry gRPC’s code and etcd’s text', { timeout: 20_000 }, async 
   await assert.rejects(call('KV', 'Put', { key: bytes('a'), value: Buffer.alloc(3_000_000) }), { code: 8 });
 });
 
-test('a watch stream multiplexes watches, cancels them one by one, and tells progress', { timeout: 20_000 }, async () => {
+test('a watch stream multiplexes watches, cancels them singly, and reports progress', { timeout: 20_000 }, async () => {
   const { stream, next, send } = watchStream();
   send({ create_request: { key: bytes('a/'), range_end: bytes('a0') } });
   assert.deepEqual([(await next())['watch_id'], 'created'], ['0', 'created']);
@@ -105,7 +105,7 @@ test('a watch stream multiplexes watches, cancels them one by one, and tells pro
   await until(() => server.member.store.watchCounts.synced === 0);
 });
 
-test('a watch that nobody reads costs no memory, and misses nothing', { timeout: 20_000 }, async () => {
+test('an unread watch falls back to history instead of buffering, and misses nothing', { timeout: 20_000 }, async () => {
   const { stream, next, send } = watchStream();
   const { revision } = server.member.store;
   send({ create_request: { key: bytes('big') } });
@@ -123,7 +123,7 @@ test('a watch that nobody reads costs no memory, and misses nothing', { timeout:
   stream.cancel();
 });
 
-test('keep-alives answer one by one on a stream', { timeout: 20_000 }, async () => {
+test('a keep-alive stream responds to each request, with TTL 0 for an unknown lease', { timeout: 20_000 }, async () => {
   const { ID } = await call('Lease', 'LeaseGrant', { TTL: 60 });
   const made = client('Lease') as unknown as { LeaseKeepAlive(): ClientDuplexStream<Message, Message> };
   const stream = made.LeaseKeepAlive();

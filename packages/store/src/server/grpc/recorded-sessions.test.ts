@@ -9,14 +9,14 @@ import { serveForTest } from '../../testing/serve-for-test.js';
 const seed = Number(process.env['SEED'] ?? 1);
 const bytes = (text: string) => Buffer.from(text);
 
-/** What a real client sends while it does a bit of everything. */
+/** Records the bytes that a real client sends for a mix of RPCs. */
 async function record(port: number): Promise<Buffer> {
   const sent: Buffer[] = [];
   const relay = createServer((client: Socket) => {
     const server = connect(port, '127.0.0.1');
     client.on('data', (chunk: Buffer) => void sent.push(chunk));
     client.pipe(server).pipe(client);
-    for (const socket of [client, server]) socket.on('error', () => {}); // ends with the other
+    for (const socket of [client, server]) socket.on('error', () => {}); // closes when the other socket does
   }).listen(0, '127.0.0.1');
   await once(relay, 'listening');
   const client = new GrpcClient(`127.0.0.1:${(relay.address() as AddressInfo).port}`);
@@ -52,7 +52,7 @@ async function replay(port: number, session: Buffer): Promise<void> {
   await once(socket, 'close');
 }
 
-test('sessions of a real client, broken at random, disturb nobody', { timeout: 120_000 }, async () => {
+test('randomly corrupted client sessions cause no errors and leak no watches', { timeout: 120_000 }, async () => {
   const complaints: unknown[] = [];
   const log = { ...silentLogger, error: (...about: unknown[]) => void complaints.push(about) };
   const server = await serveForTest({ log });

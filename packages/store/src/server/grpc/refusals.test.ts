@@ -24,7 +24,7 @@ interface Refusal {
   readonly code: number;
   readonly text: string;
   readonly http?: number;
-  /** etcd 3.4 says something else: it is older than what Go's server says today. */
+  /** Set if etcd 3.4 responds differently, because it predates grpc-go's current behavior. */
   readonly newer?: true;
 }
 
@@ -146,17 +146,17 @@ async function check(url: string, { what, body, headers, code, text, http = 200 
   client.close();
 }
 
-test('what is refused, and how', { timeout: 30_000 }, async () => {
+test('rejects invalid requests with the expected HTTP status, gRPC code and message', { timeout: 30_000 }, async () => {
   for (const refusal of refusals) await check(server.url, refusal);
 });
 
-test('etcd refuses it in the same words', { timeout: 30_000, ...requires(program('etcd')) }, async () => {
+test('etcd rejects the same requests with the same errors', { timeout: 30_000, ...requires(program('etcd')) }, async () => {
   const etcd = await startEtcd();
   for (const refusal of refusals) if (refusal.newer === undefined) await check(etcd.url, refusal);
   await etcd.stop();
 });
 
-test('a refusal leaves the connection and the calls beside it as they were', { timeout: 30_000 }, async () => {
+test('a rejected call does not affect other calls on its connection', { timeout: 30_000 }, async () => {
   const client = new RawClient(server.url);
   const answers = await Promise.all([
     ...refusals.map(({ body, headers }) => client.request(body, headers)),
@@ -167,7 +167,7 @@ test('a refusal leaves the connection and the calls beside it as they were', { t
   client.close();
 });
 
-test('calls of every sound form are served', { timeout: 30_000 }, async () => {
+test('accepts every valid variant of a call', { timeout: 30_000 }, async () => {
   const client = new RawClient(server.url);
   const packed = gzipSync(Buffer.from(keyHex.replaceAll(' ', ''), 'hex')).toString('hex');
   const cases: [string, Buffer, Readonly<Record<string, string | undefined>>][] = [
@@ -185,14 +185,14 @@ test('calls of every sound form are served', { timeout: 30_000 }, async () => {
   client.close();
 });
 
-test('probes are told that the server serves', { timeout: 30_000 }, async () => {
+test('the gRPC health check reports SERVING', { timeout: 30_000 }, async () => {
   const client = new RawClient(server.url);
   const answer = await client.request(framed(''), { ':path': '/grpc.health.v1.Health/Check' });
   assert.equal(assertOk(answer).toString('hex'), '00000000020801');
   client.close();
 });
 
-test('a body in many frames is one message', { timeout: 30_000 }, async () => {
+test('reassembles a message from many DATA frames', { timeout: 30_000 }, async () => {
   const client = new RawClient(server.url);
   const value = Buffer.alloc(1_500_000, 'v');
   const length = Buffer.of(0xe0, 0xc6, 0x5b); // 1,500,000
@@ -203,7 +203,7 @@ test('a body in many frames is one message', { timeout: 30_000 }, async () => {
   client.close();
 });
 
-test('Node.js’s encoder of headers and our decoder agree on every character', { timeout: 30_000 }, async () => {
+test('decodes every printable character that Node.js’s HPACK encoder sends', { timeout: 30_000 }, async () => {
   const seen: Header[] = [];
   const listener = createServer((socket) => {
     const output = new SocketOutput(socket, new OutputTurns({ sentBytes: 0 }));
@@ -214,7 +214,7 @@ test('Node.js’s encoder of headers and our decoder agree on every character', 
     };
     const connection = new Http2Connection({ output, monotonicMs: () => 0, onRequest, onError: assert.fail });
     socket.on('data', (chunk: Buffer) => connection.receive(chunk));
-    socket.on('error', () => {}); // the client just goes
+    socket.on('error', () => {}); // the client disconnects abruptly
   }).listen(0, '127.0.0.1');
   await new Promise((resolve) => listener.once('listening', resolve));
   const address = listener.address();
@@ -232,10 +232,10 @@ test('Node.js’s encoder of headers and our decoder agree on every character', 
   listener.close();
 });
 
-test('curl is told what is wrong', {
+test('curl gets 415 and an explanation for a non-gRPC content type', {
   ...requires(program('curl')),
 }, async () => {
-  // Without a body: of a refusal that comes while it still sends one, curl sometimes shows nothing.
+  // No body, because curl sometimes prints nothing if it is rejected while still sending one.
   const type = 'content-type: application/x-www-form-urlencoded';
   const curl = spawn('curl', ['-sS', '--http2-prior-knowledge', '-i', '-X', 'POST', '-H', type, server.url + put]);
   let said = '';

@@ -6,7 +6,7 @@ import { OutputTurns, SocketOutput } from './socket-output.js';
 
 const turn = () => new Promise((resolve) => setImmediate(resolve));
 
-test('what is written in a turn leaves in one write, and the end comes last', { timeout: 10_000 }, async () => {
+test('coalesces the writes of one event loop turn, and flushes before closing', { timeout: 10_000 }, async () => {
   let heard = '';
   const listener = createServer((peer) => {
     peer.on('data', (chunk) => {

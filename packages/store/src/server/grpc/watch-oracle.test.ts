@@ -6,9 +6,10 @@ import { type DuplexTestStream, GrpcClient, type Message } from '../../testing/g
 import { serveForTest } from '../../testing/serve-for-test.js';
 import { startEtcd } from '../../testing/start-etcd.js';
 
-/*
- * The same history and the same watches, made up by chance, in a real etcd and in our store: each watch has to get the
- * same events in the same order, or the same end. How they are cut into messages is each one's own business.
+/**
+ * Differential test: runs the same random writes and watches against a real etcd and against the
+ * store. Each watch must get the same events in the same order, or the same cancellation. The
+ * batching of events into messages may differ.
  */
 
 const seed = Number(process.env['SEED'] ?? 1);
@@ -16,7 +17,10 @@ const bytes = (text: string) => Buffer.from(text, 'latin1');
 const keys = ['a', 'ab', 'b', 'b\xff', 'c/1', 'c/2', 'd'];
 const ends = ['', '', '\0', 'a', 'b', 'c', 'c0', 'zz'];
 
-test(`watches tell what etcd’s tell, seed ${seed}`, { timeout: 60_000, ...requires(program('etcd')) }, async () => {
+test(`random watches get the same events as from etcd, seed ${seed}`, {
+  timeout: 60_000,
+  ...requires(program('etcd')),
+}, async () => {
   const etcd = await startEtcd();
   const ours = await serveForTest();
   const stores = [new Watched(new URL(etcd.url).host), new Watched(`127.0.0.1:${ours.port}`)];
@@ -65,13 +69,13 @@ interface Pair {
   readonly version: string;
 }
 
-/** One store, its client, and what each watch was told. */
+/** A client of one store, which records the responses of each watch. */
 class Watched {
   readonly client: GrpcClient;
   readonly stream: DuplexTestStream;
   readonly told = new Map<string, string[]>();
   readonly #last = new Map<string, number>();
-  /** Watches that were refused, or have ended. */
+  /** Number of watches that were rejected or canceled. */
   #ended = 0;
 
   constructor(address: string) {
@@ -84,14 +88,17 @@ class Watched {
     return Number((header as Message)['revision']);
   }
 
-  /** Puts every key and then deletes them all: the last event of a watch is one of those, whatever it filters. */
+  /**
+   * Puts every key and then deletes them all, so that every watch has a known last event regardless
+   * of its filter.
+   */
   async mark(): Promise<void> {
     const put = keys.map((key) => ({ request_put: { key: bytes(key), value: bytes('the last') } }));
     await this.client.call('etcdserverpb.KV/Txn', { success: put });
     await this.client.call('etcdserverpb.KV/DeleteRange', { key: bytes('\0'), range_end: bytes('\0') });
   }
 
-  /** Reads until every watch has been told all there is. */
+  /** Reads until every watch has received its last event or has been canceled. */
   async untilDone(watches: readonly Message[], revision: number): Promise<void> {
     const wanted = (id: string) => (filtersOf(watches[Number(id) - 1]).includes('NODELETE') ? revision - 1 : revision);
     const done = () => [...this.#last].filter(([id, revision]) => revision === wanted(id)).length;

@@ -22,7 +22,7 @@ const bytes = (text: string) => new Uint8Array(Buffer.from(text));
 const prefix: WatchRequest = { key: bytes('a/'), rangeEnd: bytes('a0') };
 const put = (member: LoneMember, key: string) => member.propose(encodeCommand({ put: { key: bytes(key), value: bytes('v') } }));
 
-test('what many watches of a connection are told crosses it once', options, async (t) => {
+test('sends an event once for all identical watches of a connection', options, async (t) => {
   const member = new LoneMember();
   const server = await serveForTest({ member });
   t.after(() => server.close());
@@ -63,7 +63,7 @@ test('what many watches of a connection are told crosses it once', options, asyn
   assert.deepEqual(told, ['2: 1 3 4', '2: 2', '3: 1 3 4']);
 });
 
-test('a watch whose responses are read goes on for ever', options, async (t) => {
+test('a watch whose responses are consumed never exhausts its flow-control window', options, async (t) => {
   const member = new LoneMember();
   const server = await serveForTest({ member });
   const kv = openNative({ endpoints: [server.url], clock: systemClock, random: systemRandom, log: silentLogger });
@@ -73,7 +73,7 @@ test('a watch whose responses are read goes on for ever', options, async (t) => 
   });
   const watch = kv.watch(prefix);
   await watch.created;
-  const responses = watchWindowBytes / 8; // a few bytes a response that nobody gives back would fill the window
+  const responses = watchWindowBytes / 8; // enough that leaking a few bytes per response would fill the window
   void (async () => {
     for (let i = 0; i < responses; i++) await put(member, 'a/1');
   })();

@@ -37,7 +37,7 @@ failoverSuite('native, detected', twoMembers, (endpoints) =>
   openDetected({ endpoints, clock: systemClock, random: systemRandom, log: silentLogger }),
 );
 
-/** Two servers of one store stand in for a cluster in agreement. */
+/** Simulates a consistent cluster with two servers on one store. */
 async function twoMembers() {
   const member = new LoneMember();
   const servers = [await serve(member), await serve(member)];
@@ -49,7 +49,7 @@ async function twoMembers() {
   };
 }
 
-/** Twenty times as fast: for tests of what takes seconds. */
+/** A clock that runs twenty times as fast, for tests of multi-second timeouts. */
 const hastyClock: Clock = {
   monotonicMs: () => systemClock.monotonicMs() * 20,
   wallMs: () => systemClock.wallMs(),
@@ -64,7 +64,7 @@ contractSuite('native over mutual TLS', async () => {
   };
 });
 
-test('without a certificate there is no connection', { timeout: 20_000 }, async () => {
+test('a client without a certificate cannot connect over mutual TLS', { timeout: 20_000 }, async () => {
   const { url, close } = await serveForTest({ tls: true });
   const tls = { ca: clientTls().ca };
   const kv = openNative({ endpoints: [url], tls, clock: hastyClock, random: systemRandom, log: silentLogger });
@@ -73,7 +73,7 @@ test('without a certificate there is no connection', { timeout: 20_000 }, async 
   await close();
 });
 
-test('beyond its quota the store takes no more until the alarm is down, and still reads and deletes', {
+test('over its quota, the store rejects puts and lease grants until the alarm is disarmed, but allows deletes', {
   timeout: 20_000,
 }, async () => {
   const { url, member, close } = await serveForTest({ quotaBytes: 3_000 });
@@ -95,7 +95,7 @@ test('beyond its quota the store takes no more until the alarm is down, and stil
 });
 
 test('a watch and its client move to another member with no gap and no duplicate', { timeout: 20_000 }, async () => {
-  const member = new LoneMember(); // two servers of one store stand in for a cluster in agreement
+  const member = new LoneMember(); // two servers on one store simulate a consistent cluster
   const servers = [await serve(member), await serve(member)];
   const kv = connect(servers.map(({ url }) => url));
   const watch = kv.watch({ key });
@@ -105,7 +105,7 @@ test('a watch and its client move to another member with no gap and no duplicate
     for await (const { revision } of watch) if (seen.push(revision) === 400) return;
   })();
   for (let i = 0; i < 400; i++) {
-    // Writing past the client keeps the expectation simple: no write is lost or doubled by the failover.
+    // Write directly to the member, so that the failover cannot lose or duplicate a write.
     await writeDirectly(member, String(i));
     if (i === 100) await servers[0]!.close();
     if (i % 10 === 0) await new Promise((resolve) => setImmediate(resolve));
@@ -124,7 +124,7 @@ async function writeDirectly(member: LoneMember, value: string): Promise<void> {
   await member.propose(encodeCommand({ put: { key, value: bytes(value) } }));
 }
 
-test('a write whose answer got lost is reported as such, and not sent again', { timeout: 20_000 }, async () => {
+test('a write whose response is lost fails with unknown-outcome and is not retried', { timeout: 20_000 }, async () => {
   class Stuck extends LoneMember {
     proposals = 0;
     received: () => void = () => {};
@@ -152,7 +152,7 @@ test('a write whose answer got lost is reported as such, and not sent again', { 
   await servers[1]!.close();
 });
 
-test('what a member refused as not executed is tried again', { timeout: 20_000 }, async () => {
+test('retries a write that the member rejected as unavailable', { timeout: 20_000 }, async () => {
   class Electing extends LoneMember {
     refusals = 3;
     override async propose(command: Uint8Array): Promise<ApplyResult> {
@@ -167,7 +167,7 @@ test('what a member refused as not executed is tried again', { timeout: 20_000 }
   await server.close();
 });
 
-test('a member without a leader is left for another one', { timeout: 20_000 }, async () => {
+test('fails over from a member without a leader', { timeout: 20_000 }, async () => {
   class Partitioned extends LoneMember {
     override async linearizable(): Promise<void> {
       throw new StoreError('unavailable', 'etcdserver: no leader');
@@ -183,14 +183,15 @@ test('a member without a leader is left for another one', { timeout: 20_000 }, a
   for (const server of servers) await server.close();
 });
 
-test('a member without a leader is left for another one, and may still answer what it was sent', {
+test('after a failover from a member without a leader, its in-flight requests can still complete', {
   timeout: 20_000,
 }, async () => {
   class Leaderless extends LoneMember {
     readonly held: (() => void)[] = [];
     override propose(command: Uint8Array): Promise<ApplyResult> {
       return new Promise((resolve, reject) => {
-        // The first is refused after a while, as members do; the second was on its way through another leader.
+        // The first is rejected later, as by a real member; the second commits through a new
+        // leader.
         if (this.held.length > 0) this.held.push(() => resolve(super.propose(command)));
         else this.held.push(() => reject(new StoreError('unavailable', 'etcdserver: no leader')));
       });
@@ -214,7 +215,7 @@ test('a member without a leader is left for another one, and may still answer wh
   for (const server of servers) await server.close();
 });
 
-test('with no member in reach, a request fails with a reason, as not executed', { timeout: 20_000 }, async () => {
+test('a request fails as unavailable, with the cause, when no member is reachable', { timeout: 20_000 }, async () => {
   const server = await serve(new LoneMember());
   await server.close();
   const kv = connect([server.url], hastyClock);
@@ -222,7 +223,7 @@ test('with no member in reach, a request fails with a reason, as not executed', 
   await kv.close();
 });
 
-test('a read whose answer got lost is asked elsewhere', { timeout: 20_000 }, async () => {
+test('retries a read whose response is lost on another member', { timeout: 20_000 }, async () => {
   class Stuck extends LoneMember {
     received: () => void = () => {};
     override linearizable(): Promise<void> {
@@ -244,7 +245,7 @@ test('a read whose answer got lost is asked elsewhere', { timeout: 20_000 }, asy
   await servers[1]!.close();
 });
 
-test('too large a request is refused, and the connection lives on', { timeout: 20_000 }, async () => {
+test('rejects an oversized request and keeps the connection open', { timeout: 20_000 }, async () => {
   const server = await serve(new LoneMember());
   const kv = connect([server.url]);
   const tooLarge = { code: 'too-large', message: 'etcdserver: request is too large' };
@@ -258,7 +259,7 @@ test('too large a request is refused, and the connection lives on', { timeout: 2
   await server.close();
 });
 
-test('more than fits in memory is refused at once, and what was accepted is done', { timeout: 20_000 }, async () => {
+test('rejects requests above the limit of pending bytes and completes the accepted ones', { timeout: 20_000 }, async () => {
   const server = await serve(new LoneMember());
   const kv = connect([server.url]);
   const value = new Uint8Array(1_000_000);
@@ -273,7 +274,7 @@ test('more than fits in memory is refused at once, and what was accepted is done
   await server.close();
 });
 
-test('who sends garbage is hung up on; others are not disturbed', { timeout: 20_000 }, async () => {
+test('rejects malformed frames without affecting other clients', { timeout: 20_000 }, async () => {
   const server = await serve(new LoneMember());
   const kv = connect([server.url]);
   await kv.put({ key, value: key });
@@ -288,7 +289,8 @@ test('who sends garbage is hung up on; others are not disturbed', { timeout: 20_
     const socket = new WebSocket(server.url.replace('http', 'ws') + nativePath, nativeProtocol);
     await once(socket, 'open');
     socket.send(Buffer.from(garbage, 'hex'));
-    // A broken frame ends the connection; a whole frame with a broken command is answered with an error.
+    // A malformed frame closes the connection; a valid frame with a malformed command gets an error
+    // response.
     const heard = await Promise.race([once(socket, 'close').then(([code]) => code as number), refusal(socket)]);
     assert(heard === 1002 || heard === 'refused', `${garbage}: ${heard}`);
     socket.terminate();
@@ -306,7 +308,7 @@ function refusal(socket: WebSocket): Promise<string> {
   });
 }
 
-test('a port that is taken is one clear error', async () => {
+test('fails with a ConfigError when the port is in use', async () => {
   const server = await serve(new LoneMember());
   await assert.rejects(serve(new LoneMember(), server.port), {
     name: 'ConfigError',

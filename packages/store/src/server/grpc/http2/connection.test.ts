@@ -20,7 +20,7 @@ const block = encodeHeaders(post);
 const status = encodeHeaders([[':status', '200']]);
 const trailers = encodeHeaders([['grpc-status', '0']]);
 const without = (name: string) => post.filter(([other]) => other !== name);
-/** A request with `count` more headers, which count 48 bytes each (§6.5.2) and take 19. */
+/** A request with `count` extra headers, each 48 bytes by §6.5.2 and 19 bytes encoded. */
 const long = (count: number) => {
   const all = encodeHeaders([...post, ...Array<[string, string]>(count).fill(['a-header', 'v'.repeat(8)])]);
   const rest = all.subarray(16_384);
@@ -31,14 +31,14 @@ const ended = (...frames: Buffer[]) => [headers(1, post, endHeaders | endStream)
 const goAway = (code: string, last = 0) => `GOAWAY ${last} ${code}`;
 const reset = (code: string) => `RST_STREAM 1 ${code}`;
 
-test('the client’s settings are acknowledged, its pings answered', () => {
+test('acknowledges SETTINGS and PING', () => {
   const client = new ScriptedClient();
   assert.deepEqual(client.said(), ['SETTINGS ack']);
   client.send(frame(types.ping, 0, 0, Buffer.from('12345678')), settings());
   assert.deepEqual(client.said(), ['PING ack 3132333435363738', 'SETTINGS ack']);
 });
 
-/** What a peer may say, and what becomes of it (RFC 9113). */
+/** RFC 9113 conformance cases: the frames that a peer sends, and the expected reaction. */
 const conformance: { what: string; send: readonly Buffer[]; said: readonly string[]; hello?: Buffer }[] = [
   // §3.4: the preface
   { what: 'no preface', hello: Buffer.from('GET / HTTP/1.1\r\n\r\n      '), send: [], said: [goAway('PROTOCOL_ERROR')] },
@@ -308,7 +308,7 @@ for (const { what, hello, send, said } of conformance) {
   });
 }
 
-test('an answer is headers, data and trailers in one write', () => {
+test('sends a response as HEADERS, DATA and trailers', () => {
   const client = new ScriptedClient();
   client.said();
   client.send(headers(1, post, endHeaders | endStream));
@@ -317,7 +317,7 @@ test('an answer is headers, data and trailers in one write', () => {
   assert.deepEqual(client.requests[0]!.events, ['end', 'closed']);
 });
 
-test('a stream answered before the client has sent everything is reset without an error, and what is on its way is dropped', () => {
+test('a response before the request has ended resets the stream with NO_ERROR and drops late frames', () => {
   const client = new ScriptedClient();
   client.said();
   client.send(headers(1));
@@ -336,7 +336,7 @@ test('the server sends no more than the windows allow', () => {
   assert.deepEqual(client.said(), ['HEADERS 1 :status=200', 'DATA 1 aaaaaaaaaa']);
   client.send(frame(types.windowUpdate, 0, 1, uint32(3)));
   assert.deepEqual(client.said(), ['DATA 1 aaa']);
-  client.send(settings([4, 5])); // what streams may send can become negative (§6.9.2)
+  client.send(settings([4, 5])); // the send window can become negative (§6.9.2)
   client.send(frame(types.windowUpdate, 0, 1, uint32(5)));
   assert.deepEqual(client.said(), ['SETTINGS ack']);
   client.send(frame(types.windowUpdate, 0, 1, uint32(1_000_000)));
@@ -345,7 +345,7 @@ test('the server sends no more than the windows allow', () => {
   assert.deepEqual(client.said(), ['DATA 3 12345']);
 });
 
-test('streams take turns at the window of the connection', () => {
+test('blocked streams share the connection window round-robin', () => {
   const client = new ScriptedClient(Buffer.concat([preface, settings([4, 1_000_000])]));
   client.send(headers(1), headers(3), headers(5));
   client.said();
@@ -368,7 +368,7 @@ test('streams take turns at the window of the connection', () => {
   assert.deepEqual([bytes(last, 3), bytes(last, 5)], [60_000 - 15_535, 0]);
 });
 
-test('frames are no larger than the client takes', () => {
+test('DATA frames respect the client’s SETTINGS_MAX_FRAME_SIZE', () => {
   const client = new ScriptedClient(Buffer.concat([preface, settings([4, 1_000_000], [5, 20_000])]));
   client.send(headers(1));
   client.said();
@@ -376,7 +376,7 @@ test('frames are no larger than the client takes', () => {
   assert.deepEqual(client.said(), ['DATA 1 20000 bytes', 'DATA 1 20000 bytes', 'DATA 1 10000 bytes']);
 });
 
-test('a source waits while its stream has too much to send, and is told when that is over', () => {
+test('write applies backpressure when the buffers are full, and signals drained afterwards', () => {
   const client = new ScriptedClient();
   client.send(headers(1));
   const [{ stream, events } = assert.fail()] = client.requests;
@@ -395,11 +395,11 @@ test('a source waits while its stream has too much to send, and is told when tha
   assert.deepEqual(events, ['drained', 'drained']);
 });
 
-test('a client that sends more than its windows allow is refused', () => {
+test('large messages wait for window in turn, and a stream that exceeds its window is reset', () => {
   const client = new ScriptedClient();
   client.send(headers(1));
   client.said();
-  // The listener says that a message of 1,000,000 bytes is under way twice over: the second has to wait for room.
+  // Two large messages are announced, so the second must wait for buffer space.
   const chunk = Buffer.alloc(16_384, 'x');
   client.send(data(1, 'lacks 99000000'), ...Array(3).fill(data(1, chunk)));
   assert.deepEqual(client.said(), ['WINDOW_UPDATE 1 98934479'], 'room for one large message, whatever its size');
@@ -413,7 +413,7 @@ test('a client that sends more than its windows allow is refused', () => {
   assert.deepEqual(client.said(), [`WINDOW_UPDATE 5 ${2_000_000 - (streamWindowBytes - 13)}`], 'the next one’s turn');
 });
 
-test('small messages are asked for again and again', () => {
+test('replenishes the stream and connection windows as small messages arrive', () => {
   const client = new ScriptedClient();
   client.send(headers(1));
   client.said();
@@ -430,7 +430,7 @@ test('small messages are asked for again and again', () => {
   assert.ok(updates.connection > connectionWindowBytes);
 });
 
-test('more streams than allowed are refused; those that were reset count while work for them goes on', () => {
+test('refuses streams above the concurrency limit, counting reset streams whose handler still runs', () => {
   const client = new ScriptedClient();
   for (let i = 0; i < concurrentStreamsMax; i++) {
     client.send(headers(2 * i + 1));
@@ -456,7 +456,7 @@ const floods = {
   'answers to no ping': frame(types.ping, flags.ack, 0, Buffer.alloc(8)),
 };
 for (const [what, useless] of Object.entries(floods)) {
-  test(`a flood of ${what} ends the connection; the same in time does not`, () => {
+  test(`a flood of ${what} closes the connection, but a rate below the limit does not`, () => {
     const calm = new ScriptedClient();
     const hasty = new ScriptedClient();
     for (const client of [calm, hasty]) client.send(headers(1));
@@ -472,7 +472,7 @@ for (const [what, useless] of Object.entries(floods)) {
   });
 }
 
-test('a server that leaves finishes what is under way, refuses the rest, and ends', () => {
+test('after GOAWAY, finishes open streams, refuses new ones, and closes the connection', () => {
   const client = new ScriptedClient();
   client.send(headers(1));
   client.said();
@@ -486,7 +486,7 @@ test('a server that leaves finishes what is under way, refuses the rest, and end
   assert.equal(client.ended, true);
 });
 
-test('what is under way is told when the connection breaks', () => {
+test('closes all streams when the connection breaks, and ignores later writes', () => {
   const client = new ScriptedClient();
   client.send(headers(1), headers(3));
   client.connection.abandon();

@@ -9,7 +9,7 @@ const seed = Number(process.env['SEED'] ?? 1);
 const status = encodeHeaders([[':status', '200']]);
 const trailers = encodeHeaders([['grpc-status', '0']]);
 
-/** Frames as a sound client sends them. */
+/** Generates the frames of a random valid session. */
 function session(random: Random): Buffer[] {
   const frames: Buffer[] = [settings([4, randomInt(random, 0, 100_000)], [5, randomInt(random, 16_384, 60_000)])];
   let next = 1;
@@ -33,7 +33,7 @@ function session(random: Random): Buffer[] {
   return frames;
 }
 
-/** Breaks one thing: a bit, a byte, a length, the order … */
+/** Applies one random corruption: flips a bit, or truncates, drops, repeats or inserts a frame. */
 function mutate(random: Random, frames: Buffer[]): void {
   const at = randomInt(random, 0, frames.length);
   const victim = Buffer.from(frames[at]!);
@@ -51,7 +51,7 @@ function mutate(random: Random, frames: Buffer[]): void {
   ])();
 }
 
-/** Answers requests in one of the ways there are. */
+/** Performs a random server action on a random stream. */
 function answer(random: Random, client: ScriptedClient): void {
   if (client.requests.length === 0) return;
   const { stream } = pick(random, client.requests);
@@ -74,12 +74,12 @@ function play(random: Random, frames: readonly Buffer[]): ScriptedClient {
     client.send(bytes.subarray(at, at + size));
     at += size;
     if (randomInt(random, 0, 3) === 0) answer(random, client);
-    client.said(); // checks that it is whole frames, and headers that decode
+    client.said(); // asserts complete frames and decodable headers
   }
   return client;
 }
 
-test('sound sessions are served, however they are cut', () => {
+test('serves valid sessions under any chunking', () => {
   for (let run = 0; run < 300; run++) {
     const random = seededRandom(seed * 1_000 + run);
     const client = play(random, session(random));
@@ -87,7 +87,7 @@ test('sound sessions are served, however they are cut', () => {
   }
 });
 
-test('whatever a client sends, the connection ends in order or goes on', () => {
+test('corrupted sessions never throw, close each stream once, and leak no queued bytes', () => {
   let ended = 0;
   for (let run = 0; run < 3_000; run++) {
     const random = seededRandom(seed * 100_000 + run);

@@ -28,15 +28,15 @@ const requests = [
   },
 ] as const;
 
-test('the examples of RFC 7541, plain and Huffman-coded', () => {
+test('decodes the examples of RFC 7541, plain and Huffman-coded', () => {
   for (const coding of ['plain', 'huffman'] as const) {
     const decoder = new HpackDecoder();
     for (const request of requests) assert.deepEqual(decode(decoder, hex(request[coding])), request.list);
   }
 });
 
-test('every byte has its Huffman code', () => {
-  // Codes of RFC 7541 appendix B that stand for each length there is, as bits.
+test('decodes a Huffman code of every length', () => {
+  // At least one code of each length from RFC 7541 appendix B, as bits.
   const codes: [string, number][] = [
     ['00000', 0x30],
     ['010100', 0x20],
@@ -68,7 +68,7 @@ test('every byte has its Huffman code', () => {
   }
 });
 
-test('a Huffman code that no encoder makes is refused', () => {
+test('rejects Huffman input with an EOS symbol or invalid padding', () => {
   const cases = {
     'end of string': 'ffffffff',
     'padding of zeros': '1800',
@@ -79,7 +79,7 @@ test('a Huffman code that no encoder makes is refused', () => {
   assert.deepEqual(huffmanDecode(hex('1f')), Buffer.from('a'));
 });
 
-test('the table forgets the oldest entries', () => {
+test('the dynamic table evicts its oldest entries', () => {
   const decoder = new HpackDecoder();
   const add = (value: string) => Buffer.concat([hex('40 01 61'), Buffer.of(value.length), Buffer.from(value)]);
   decode(decoder, hex('3f 45')); // a table of 100 bytes: two entries of 1 + 2 + 32
@@ -90,7 +90,7 @@ test('the table forgets the oldest entries', () => {
   assert.throws(() => decode(decoder, hex('be')), ConnectionError);
 });
 
-test('thousands of entries pass through the table', () => {
+test('dynamic table indexes stay correct through thousands of evictions', () => {
   const decoder = new HpackDecoder();
   for (let i = 0; i < 5_000; i++) {
     const value = String(i);
@@ -99,7 +99,7 @@ test('thousands of entries pass through the table', () => {
   }
 });
 
-test('malformed blocks end the connection', () => {
+test('malformed header blocks cause a COMPRESSION_ERROR', () => {
   const cases = {
     'index 0': '80',
     'an index beyond the table': 'be',
@@ -121,7 +121,7 @@ test('malformed blocks end the connection', () => {
   }
 });
 
-test('a small block does not become a large list', () => {
+test('rejects an HPACK bomb and keeps the table intact', () => {
   const decoder = new HpackDecoder();
   const value = 'x'.repeat(4_000);
   decoder.decode(Buffer.concat([hex('40 01 61 7f a1 1e'), Buffer.from(value)]));
@@ -150,7 +150,7 @@ test('names and values that HTTP forbids are marked', () => {
   }
 });
 
-test('what the encoder writes comes out of the decoder', () => {
+test('encoded headers round-trip through the decoder', () => {
   for (const length of [0, 1, 126, 127, 128, 254, 255, 300, 5_000]) {
     const list = [['x-name', 'v'.repeat(length)]] as const;
     assert.deepEqual(decode(new HpackDecoder(), encodeHeaders(list)), [`x-name: ${'v'.repeat(length)}`]);

@@ -43,7 +43,10 @@ function randomValue(random: Random, { type }: Field, depth: number): unknown {
   }
 }
 
-/** No field at its default, and one at most of a `oneof`: what is left of it in any decoder. */
+/**
+ * Generates a message that round-trips unchanged in any decoder: no default values, and at most one
+ * field per `oneof`.
+ */
 function randomMessage(random: Random, { fields }: MessageType, depth = 0): Record<string, unknown> {
   const value: Record<string, unknown> = {};
   for (const field of fields) {
@@ -56,7 +59,9 @@ function randomMessage(random: Random, { fields }: MessageType, depth = 0): Reco
   return value;
 }
 
-/** Our decoder's numbers as the strings of the other one, all the way down. */
+/**
+ * Recursively converts decoded 64-bit integers and enums to the strings that protobufjs returns.
+ */
 function comparable(type: MessageType, value: Wire): unknown {
   const convert = ({ type: fieldType }: Field, item: unknown): unknown => {
     if (fieldType.kind === 'message') return comparable(fieldType.message, item as Wire);
@@ -71,7 +76,7 @@ function comparable(type: MessageType, value: Wire): unknown {
   );
 }
 
-test('every message of etcd’s API says the same to us and to protobufjs', () => {
+test('every message of etcd’s API round-trips between this codec and protobufjs', () => {
   const random = seededRandom(seed);
   for (const [name, type] of schema.messages) {
     const definition = peer[name] as MessageTypeDefinition<object, object>;
@@ -90,17 +95,17 @@ test('every message of etcd’s API says the same to us and to protobufjs', () =
   }
 });
 
-/** Without prototypes and kinds of byte arrays. */
+/** Normalises prototypes and byte array types for comparison. */
 function structuredCloneOf(value: unknown): unknown {
   return JSON.parse(JSON.stringify(value, (_, item) => (item instanceof Uint8Array ? Buffer.from(item).toString('hex') : item)));
 }
 
-test('every method that is served is there with its messages', () => {
+test('the schema resolves a method to its request and response types', () => {
   const { request, response } = schema.methods.get('etcdserverpb.Watch/Watch') ?? assert.fail();
   assert.deepEqual([request.name, response.name], ['etcdserverpb.WatchRequest', 'etcdserverpb.WatchResponse']);
 });
 
-test('defaults are not sent, but in a oneof and in a list', () => {
+test('omits default values, except in a oneof or a list', () => {
   assert.equal(encode(message('PutRequest'), { key: Buffer.alloc(0), lease: '0', prev_kv: false, value: undefined }).length, 0);
   assert.equal(encode(message('Event'), { type: 'PUT' }).length, 0);
   assert.equal(encode(message('Compare'), { result: 'EQUAL', version: 0 }).toString('hex'), '2000');
@@ -108,7 +113,7 @@ test('defaults are not sent, but in a oneof and in a list', () => {
   assert.equal(encode(message('LeaseTimeToLiveResponse'), { keys: [Buffer.alloc(0)] }).toString('hex'), '2a00');
 });
 
-test('64-bit integers are numbers where these are exact', () => {
+test('decodes 64-bit integers as numbers when they are safe integers, otherwise as bigints', () => {
   const type = message('LeaseGrantRequest');
   const cases = [0, 1, 127, 128, 2 ** 32 - 1, 2 ** 32, 2 ** 53 - 1, -1, -(2 ** 53 - 1), 2n ** 53n, -(2n ** 63n), 2n ** 63n - 1n];
   for (const TTL of cases) {
@@ -117,7 +122,7 @@ test('64-bit integers are numbers where these are exact', () => {
   }
 });
 
-test('the last member of a oneof counts; a message sent twice is merged; lists may be packed', () => {
+test('the last field of a oneof wins, a message sent twice is merged, and lists may be packed', () => {
   const hex = (text: string) => Buffer.from(text, 'hex');
   assert.deepEqual(decodeMessage(message('Compare'), hex('20072808')), { create_revision: 8 });
   const twice = decodeMessage(message('PutResponse'), hex('0a0208010a021803'));
@@ -133,7 +138,7 @@ test('unknown fields of every kind are skipped', () => {
   assert.equal(String(decodeMessage(message('PutRequest'), bytes)['key']), 'k');
 });
 
-test('malformed bytes are refused in the words of etcd’s decoder', () => {
+test('rejects malformed bytes with the error messages of etcd’s decoder', () => {
   const cases: [string, string][] = [
     ['48ffff', 'unexpected EOF'],
     ['0a05', 'unexpected EOF'],
@@ -165,7 +170,7 @@ function wrap(bytes: Buffer, number: number): Buffer<ArrayBuffer> {
   return Buffer.concat([Buffer.of((number << 3) | 2, ...length), bytes]);
 }
 
-test('random bytes decode or are refused, nothing else', () => {
+test('corrupted messages either decode or throw DecodeError', () => {
   const random = seededRandom(seed);
   for (let run = 0; run < 5_000; run++) {
     const type = pick(random, [...schema.messages.values()]);
@@ -180,14 +185,14 @@ test('random bytes decode or are refused, nothing else', () => {
   }
 });
 
-test('a value that its field cannot hold is an error, and the next message is whole', () => {
+test('throws for a value of the wrong type, and encodes the next message correctly', () => {
   const cases = [{ key: 'text' }, { lease: 'x' }, { lease: 1.5 }, { prev_kv: {} }];
   for (const value of cases) assert.throws(() => encode(message('PutRequest'), value), /must be of type/);
   assert.throws(() => encode(message('RangeResponse'), { kvs: {} }), /must be of type message/);
   assert.equal(encode(message('PutRequest'), { key: Buffer.from('k') }).toString('hex'), '0a016b');
 });
 
-test('messages that share fields say the same as each alone', () => {
+test('encodeEach produces the same messages as encoding each one separately', () => {
   const type = message('WatchResponse');
   const shared = { header: { revision: '7' }, events: [{ kv: { key: Buffer.from('k'), mod_revision: '7' } }] };
   const own = ['0', '1', '300'].map((id) => ({ watch_id: id }));
@@ -201,7 +206,7 @@ test('messages that share fields say the same as each alone', () => {
   assert.equal(rest.length, 0);
 });
 
-test('a large message does not stay in memory', () => {
+test('a 3 MB message round-trips', () => {
   const type = message('PutRequest');
   const value = Buffer.alloc(3_000_000, 7);
   assert.deepEqual(Buffer.from(decodeMessage(type, encode(type, { value }))['value'] as Buffer), value);
