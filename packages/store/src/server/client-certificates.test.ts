@@ -12,7 +12,7 @@ import { WebSocket } from 'ws';
 import { clientTls, serveForTest } from '../testing/serve-for-test.js';
 import { LoneMember } from './lone-member.js';
 
-/**
+/*
  * With a trusted CA but without --client-cert-auth, etcd still requires a client certificate, but
  * does not use it as the user name.
  */

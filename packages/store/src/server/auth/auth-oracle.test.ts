@@ -5,7 +5,7 @@ import { longRun, program, requires } from '@flotilla/testing';
 import { serveForTest } from '../../testing/serve-for-test.js';
 import { startEtcd } from '../../testing/start-etcd.js';
 
-/**
+/*
  * Differential test: applies random user and role changes, reads and writes to a real etcd and to
  * the store, and compares the responses. Replay a run with SEED=….
  */

@@ -7,7 +7,7 @@ import { longRun, program, requires } from '@flotilla/testing';
 import { serveForTest, testTls } from '../../testing/serve-for-test.js';
 import { startEtcd } from '../../testing/start-etcd.js';
 
-/**
+/*
  * Golden test: runs a script of etcdctl commands against a real etcd and against the store. The
  * output must be identical.
  */

@@ -5,7 +5,7 @@ import { serveForTest } from '../../testing/serve-for-test.js';
 import { streamCalls, unaryCalls } from '../etcd/calls.js';
 import { LoneMember } from '../lone-member.js';
 
-/**
+/*
  * Checks that every RPC in the call table, including future ones, enforces authentication and
  * authorization while auth is enabled.
  */

@@ -4,7 +4,7 @@ import { program, requires } from '@flotilla/testing';
 import { serveForTest } from '../../testing/serve-for-test.js';
 import { startEtcd } from '../../testing/start-etcd.js';
 
-/**
+/*
  * Differential test: runs the same lock and election steps against a real etcd and against the
  * store, and compares the responses.
  */

@@ -5,7 +5,7 @@ import { longRun, program, requires } from '@flotilla/testing';
 import { serveForTest } from '../../testing/serve-for-test.js';
 import { startEtcd } from '../../testing/start-etcd.js';
 
-/**
+/*
  * Differential test: sends the same random requests to a real etcd and to the store. The responses
  * must be byte-identical except for IDs and terms. Replay a run with SEED=….
  */

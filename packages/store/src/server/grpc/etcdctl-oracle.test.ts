@@ -5,7 +5,7 @@ import { program, requires } from '@flotilla/testing';
 import { serveForTest } from '../../testing/serve-for-test.js';
 import { startEtcd } from '../../testing/start-etcd.js';
 
-/**
+/*
  * Differential test: stock etcdctl must have the same stdout, stderr and exit code against a real
  * etcd and against the store.
  */

@@ -6,7 +6,7 @@ import { type DuplexTestStream, GrpcClient, type Message } from '../../testing/g
 import { serveForTest } from '../../testing/serve-for-test.js';
 import { startEtcd } from '../../testing/start-etcd.js';
 
-/**
+/*
  * Differential test: runs the same random writes and watches against a real etcd and against the
  * store. Each watch must get the same events in the same order, or the same cancellation. The
  * batching of events into messages may differ.
