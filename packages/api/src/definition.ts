@@ -7,26 +7,29 @@ import type { StructuralSchema } from './structural/structural-schema.js';
 
 export type Verb = 'create' | 'delete' | 'deletecollection' | 'get' | 'list' | 'patch' | 'update' | 'watch';
 
-/** How an update of a part of an object, such as a pod's ephemeral containers, is made of what a client has sent. */
+/**
+ * The update strategy of a subresource that changes part of an object, such as a pod's ephemeral
+ * containers.
+ */
 export interface PartUpdate<T extends KubernetesObject = KubernetesObject> {
   /**
-   * @param old a copy that may be written to
+   * @param old a mutable copy of the stored object
    * @param now RFC 3339
-   * @returns `old` but for what this path changes, which is taken from the draft
+   * @returns `old`, with the fields that this subresource changes taken from the draft
    */
   merge(old: Draft<T>, draft: Draft<T>, now: string): Draft<T>;
-  /** Runs on what `merge` has made, beside what every update's metadata must fulfil. */
+  /** Validates the result of `merge`, in addition to the common metadata validation. */
   validate(draft: Draft<T>, old: T): readonly FieldError[];
 }
 
-/** Another path under an object, such as `/status`, with the kind that is read from it or written to it. */
+/** A subresource such as `/status`, with the kind that it returns or accepts. */
 export interface Subresource<T extends KubernetesObject = KubernetesObject> {
   readonly name: string;
   readonly group: string;
   readonly version: string;
   readonly kind: string;
   readonly verbs: readonly Verb[];
-  /** For paths to a part of the object itself; `/status`, which most kinds have, is known without. */
+  /** Set if the subresource updates part of the object itself. `/status` is handled without it. */
   readonly part?: PartUpdate<T>;
 }
 
@@ -34,11 +37,11 @@ export interface Subresource<T extends KubernetesObject = KubernetesObject> {
 export interface ScaleRules<T> {
   readonly specReplicasPath: string;
   readonly statusReplicasPath: string;
-  /** The selector of the scaled pods, as text. */
+  /** Returns the label selector of the scaled pods, in string form. */
   selector(object: T): string;
 }
 
-/** Between the version that a definition serves and the one that is stored; all are plain objects, none is changed. */
+/** Converts between the served version and the storage version, without modifying its input. */
 export type Conversion = LocalConversion | RemoteConversion;
 
 export interface LocalConversion {
@@ -46,26 +49,26 @@ export interface LocalConversion {
   fromStorage(object: KubernetesObject): KubernetesObject;
 }
 
-/** Somebody else converts: many objects at a time, in the order in which they are given. */
+/** Webhook conversion. Converts objects in batches and preserves their order. */
 export interface RemoteConversion {
   readonly remote: true;
-  /** @throws StatusError when the other side does not */
+  /** @throws StatusError if the webhook fails */
   toStorage(objects: readonly KubernetesObject[]): Promise<readonly KubernetesObject[]>;
-  /** @throws StatusError when the other side does not */
+  /** @throws StatusError if the webhook fails */
   fromStorage(objects: readonly KubernetesObject[]): Promise<readonly KubernetesObject[]>;
 }
 
-/** Declared as a method, so that a definition of one kind counts as a definition of any kind. */
+/** Declared as a method for bivariance, so that `Definition<Pod>` is assignable to `Definition`. */
 type FieldReader<T> = { read(object: T): string }['read'];
 
 export const metadataParts = ['labels', 'annotations', 'ownerReferences', 'finalizers'] as const;
 type MetadataPart = (typeof metadataParts)[number];
 
 /**
- * Everything that the system knows about one kind: routes, discovery, OpenAPI, defaults, validation, storage keys and
- * table columns all come from here, and every verb is written once for all kinds.
+ * Describes one kind. Routes, discovery, OpenAPI, defaults, validation, storage keys and table
+ * columns all derive from it, so each verb is implemented once for all kinds.
  *
- * The hooks are pure. Those that take a draft write to it: the draft belongs to the request.
+ * The hooks have no side effects, except that they may mutate the draft, which the request owns.
  */
 export interface Definition<T extends KubernetesObject = KubernetesObject> {
   /** Empty for the core group. */
@@ -80,71 +83,83 @@ export interface Definition<T extends KubernetesObject = KubernetesObject> {
   readonly categories: readonly string[];
   readonly namespaced: boolean;
   readonly verbs: readonly Verb[];
-  /** The object's schema: a name for `modelSchema`; where `schema` is there, only the name under which OpenAPI publishes it. */
+  /** The model name for `modelSchema`. If `schema` is set, this is only the OpenAPI schema name. */
   readonly model: string;
-  /** How server-side apply merges objects; absent: as the model and its list rules say. */
+  /** How server-side apply merges objects. Defaults to the model and its list rules. */
   readonly applySchema?: ApplySchema;
-  /** The schema of a kind that was defined at run time, by a CustomResourceDefinition. */
+  /** The structural schema. Set only for custom resources. */
   readonly schema?: StructuralSchema;
-  /** What clients are warned of that still use this version. */
+  /** The warning for clients that use this deprecated version. */
   readonly deprecation?: string;
-  /** Where objects lie below the store's prefix, such as `services/specs`. Two definitions with one path are two views of one resource. */
+  /**
+   * The key path under the storage prefix, such as `services/specs`. Definitions with the same path
+   * are views of the same resource.
+   */
   readonly storagePath: string;
-  /** The version in which objects lie there, of a kind that was defined at run time. */
+  /** The storage version of a custom resource. */
   readonly storageVersion?: string;
   readonly conversion: Conversion | undefined;
   readonly subresources: readonly Subresource<T>[];
   readonly scale: ScaleRules<T> | undefined;
   /** Whether metadata.generation counts the changes of the spec. */
   readonly generation: boolean;
-  /** Whether an update may leave metadata.resourceVersion out, and then overwrites whatever is there. */
+  /** Whether an update may omit metadata.resourceVersion and overwrite the stored object. */
   readonly allowUnconditionalUpdate: boolean;
-  /** Whether a finished delete answers with the object instead of a Status. */
+  /** Whether a completed delete returns the object instead of a Status. */
   readonly returnsDeleted?: boolean;
-  /** Whether an update of an object that is not there creates it. */
+  /** Whether an update of a missing object creates it. */
   readonly allowCreateOnUpdate: boolean;
-  /** Whether finalizers may be called without a domain, as Kubernetes allows for all but its first kinds. */
+  /**
+   * Whether finalizer names may omit the domain prefix, as Kubernetes allows for all but its oldest
+   * kinds.
+   */
   readonly plainFinalizers?: boolean;
-  /** Whether a new object has the status that its client gives it; others begin without. */
+  /** Whether a create keeps the status that the client sent. By default it is cleared. */
   readonly statusOnCreate?: boolean;
-  /** Parts of the metadata that an update of the status leaves as they are; in most kinds it may change them. */
+  /** Metadata fields that a status update cannot change. For most kinds there are none. */
   readonly statusKeeps?: readonly MetadataPart[];
   readonly columns: readonly Column<T>[];
-  /** What a table's row says of the object beside its cells. */
+  /** Returns the conditions of the object's table row. */
   rowConditions?(object: T): readonly TableRowCondition[];
-  /** The order of a table's rows, where it is not that of the list. */
+  /** Sorts table rows. By default they keep the list's order. */
   compareRows?(a: T, b: T): number;
-  /** What a fieldSelector may name, each with how to read it. */
+  /** The fields that a fieldSelector may use, each with its getter. */
   readonly selectableFields: Readonly<Record<string, FieldReader<T>>>;
 
-  /** What is wrong with a name, each as a sentence; empty when nothing is. `prefix`: the name is a generateName. */
+  /**
+   * Returns error messages for an invalid name.
+   * @param prefix whether the name is a generateName
+   */
   nameProblems(name: string, prefix: boolean): readonly string[];
-  /** Fills in what the client left out. Idempotent; runs on every write. */
+  /** Sets default values. Idempotent; runs on every write. */
   defaults?(draft: Draft<T>): void;
   prepareForCreate?(draft: Draft<T>): void;
   prepareForUpdate?(draft: Draft<T>, old: T): void;
   /** `now`: RFC 3339. */
   prepareForStatusUpdate?(draft: Draft<T>, old: T, now: string): void;
   /**
-   * Runs on create and on update, on top of what every kind's metadata must fulfil.
-   * `old`: what an update changes, for kinds that do not judge again what has not changed.
+   * Runs on create and update, in addition to the common metadata validation.
+   * @param old the stored object on update, for kinds that do not revalidate unchanged fields
    */
   validate?(draft: Draft<T>, old?: T): readonly FieldError[];
-  /** What holds only for objects that are new. */
+  /** Additional validation on create. */
   validateCreate?(draft: Draft<T>): readonly FieldError[];
-  /** What may not change, and what may change only so. */
+  /** Additional validation on update: immutable fields and allowed transitions. */
   validateUpdate?(draft: Draft<T>, old: T): readonly FieldError[];
   validateStatusUpdate?(draft: Draft<T>, old: T): readonly FieldError[];
   /**
-   * What a client is warned of that writes the object, which is fine otherwise.
-   * `old`: what an update of the main resource changes.
+   * Returns the warnings for a write that passed validation.
+   * @param old the stored object, on an update of the main resource
    */
   warnings?(draft: Draft<T>, old?: T): readonly string[];
-  /** What else the first delete of an object does to it, such as adding a finalizer. `now`: RFC 3339. */
+  /**
+   * Modifies the object on its first delete request, for example to add a finalizer.
+   * @param now RFC 3339
+   */
   beginDeletion?(draft: Draft<T>, now: string): void;
   /**
-   * For kinds whose deletion takes time: how many seconds an object gets, 0 for none.
-   * `requested`: what the deletion's options say.
+   * Returns the grace period for kinds with graceful deletion; 0 deletes immediately.
+   * @param requested the gracePeriodSeconds of the DeleteOptions
    */
   gracePeriodSeconds?(object: T, requested: number | bigint | undefined): number | bigint;
 }

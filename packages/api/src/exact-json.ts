@@ -1,23 +1,26 @@
 import { setMember } from './json.js';
 
 /**
- * JSON whose whole numbers are kept as Kubernetes keeps them, which is as signed 64-bit integers. JavaScript rounds those beyond 2^53: they
- * are a `bigint`, and every other number is a `number`, so that equal numbers are `===`. What lies beyond 64 bits, or is written with a
- * fraction or an exponent, is a float64 in Kubernetes too.
+ * JSON with exact signed 64-bit integers, as in Kubernetes. Integers beyond 2^53, which JavaScript
+ * would round, are a `bigint`. Every other number is a `number`, so equal numbers are `===`.
+ * Numbers beyond 64 bits, or with a fraction or an exponent, are a float64 in Kubernetes too.
  */
 
-/** Every whole number of fewer digits is exact in JavaScript. */
+/** Every integer with fewer digits is exact as a `number`. */
 const longDigits = 16;
-/** Of the longest one of 64 bits, with its sign. */
+/** Length of the longest int64, including its sign. */
 const int64Length = 20;
 
-/** As `JSON.parse`, whose speed it has where no number is long. @throws SyntaxError */
+/**
+ * Like `JSON.parse`, and as fast if the text has no long integer.
+ * @throws SyntaxError
+ */
 export function parseJson(text: string): unknown {
   const value: unknown = JSON.parse(text);
   return hasLongNumber(text) ? new Reader(text).value() : value;
 }
 
-/** As `JSON.stringify`, of plain values: a `bigint` is written with all its digits. */
+/** Like `JSON.stringify` for plain values, but writes a `bigint` with all its digits. */
 export function jsonText(value: unknown, indent = 0): string {
   try {
     return indent === 0 ? JSON.stringify(value) : JSON.stringify(value, undefined, indent);
@@ -27,28 +30,31 @@ export function jsonText(value: unknown, indent = 0): string {
   }
 }
 
-/** Whether Kubernetes has this number as an int64, and not as a float64. */
+/** Whether Kubernetes would decode this number as an int64 rather than a float64. */
 export function isInt64(value: unknown): value is number | bigint {
   return typeof value === 'bigint' || Number.isSafeInteger(value);
 }
 
-/** A whole number as it stands in the values of `parseJson`. */
+/** Converts an integer to the representation that `parseJson` uses. */
 export function wholeNumber(exact: bigint): number | bigint {
   const rounded = Number(exact);
   return Number.isSafeInteger(rounded) || BigInt.asIntN(64, exact) !== exact ? rounded : exact;
 }
 
-/** A reviver for parsers of YAML that make every whole number a `bigint`. */
+/** A reviver for YAML parsers that return every integer as a `bigint`. */
 export function reviveWhole(_name: unknown, value: unknown): unknown {
   return typeof value === 'bigint' ? wholeNumber(value) : value;
 }
 
-/** One more, of a counter such as `metadata.generation`. After the last number of 64 bits comes the first, as in Go. */
+/** Increments a counter such as `metadata.generation`. Wraps around on int64 overflow, as in Go. */
 export function increment(value: number | bigint): number | bigint {
   return wholeNumber(BigInt.asIntN(64, BigInt(value) + 1n));
 }
 
-/** Whether JSON has a whole number of so many digits; a text in it that looks like one counts as well. Looks at one character of sixteen. */
+/**
+ * Whether the text has an integer of at least `longDigits` digits. Digits inside a string can cause
+ * a false positive. Samples every 16th character.
+ */
 function hasLongNumber(text: string): boolean {
   for (let at = longDigits - 1; at < text.length; at += longDigits) {
     if (!isDigit(text, at)) continue;
@@ -71,7 +77,9 @@ function standsAlone(text: string, start: number, end: number): boolean {
   return ':,[ \n\r\t'.includes(text[before] ?? ' ') && ',]} \n\r\t'.includes(text[end] ?? ' ');
 }
 
-/** Slices of a text are copies up to this length; a longer one would keep the whole text in memory. */
+/**
+ * V8 copies string slices up to this length. A longer slice would keep the whole text in memory.
+ */
 const copiedLength = 12;
 const quote = 0x22;
 const backslash = 0x5c;
@@ -156,7 +164,7 @@ class Reader {
     return value;
   }
 
-  /** The next character that is no blank; it is not taken yet. */
+  /** Skips whitespace and returns the next character without consuming it. */
   #next(): string {
     while (this.#text.charCodeAt(this.#at) <= 0x20) this.#at += 1;
     return this.#text[this.#at] ?? '';
@@ -164,9 +172,9 @@ class Reader {
 }
 
 /**
- * @param step of the indentation; empty: all on one line
- * @param line what a line of where we are begins with: a line feed and its indentation
- * @returns undefined for what JSON leaves out
+ * @param step one level of indentation; empty for single-line output
+ * @param line a newline followed by the current indentation
+ * @returns undefined for values that JSON omits
  */
 function textOf(value: unknown, step: string, line: string): string | undefined {
   if (typeof value === 'bigint') return String(value);

@@ -1,9 +1,9 @@
-/** A deep copy that shares nothing with `value`; members that are undefined are left out. */
+/** Returns a deep copy of `value`, omitting undefined properties. */
 export function cloneJson<T>(value: T): Mutable<T> {
   return copy(value) as Mutable<T>; // a copy has the shape of its original
 }
 
-/** Writable all the way down. */
+/** Removes `readonly` recursively. */
 export type Mutable<T> = T extends readonly (infer Item)[]
   ? Mutable<Item>[]
   : T extends object
@@ -21,7 +21,7 @@ function copy(value: unknown): unknown {
   return result;
 }
 
-/** Whether both are the same JSON; the order of members does not count. */
+/** Deep equality of JSON values, ignoring key order. */
 export function equalJson(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (Array.isArray(a)) return Array.isArray(b) && a.length === b.length && a.every((item, i) => equalJson(item, b[i]));
@@ -36,7 +36,7 @@ export function equalJson(a: unknown, b: unknown): boolean {
   return unmatched === 0;
 }
 
-/** The same JSON with all members in the order of their names, so that equal values have equal texts. */
+/** Returns a copy with all keys sorted, so that equal values serialize identically. */
 export function sortedMembers(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(sortedMembers);
   if (!isRecord(value)) return value;
@@ -44,9 +44,12 @@ export function sortedMembers(value: unknown): unknown {
   return Object.fromEntries(entries.map(([name, member]) => [name, sortedMembers(member)]));
 }
 
-/** The same, but that a list of nothing is as good as none: Go writes neither, and Kubernetes sees no change between them. */
+/**
+ * Like `equalJson`, but an empty list equals an absent one: Go omits both, and Kubernetes treats
+ * them as equal.
+ */
 export function equalButEmptyLists(a: unknown, b: unknown): boolean {
-  return equalJson(a, b) || sameItems(a, b); // the first is fast, and mostly enough
+  return equalJson(a, b) || sameItems(a, b); // the first check is fast and usually decides
 }
 
 function sameItems(a: unknown, b: unknown): boolean {
@@ -64,7 +67,7 @@ function isNoItem(value: unknown): boolean {
   return value === undefined || (Array.isArray(value) && value.length === 0);
 }
 
-/** What a text says as JSON, or what is wrong with it in the words of Go's decoder, as far as they are known. */
+/** Parses JSON. On failure, returns an approximation of the error message of Go's decoder. */
 export function readJson(text: string): { readonly value?: unknown; readonly problem?: string } {
   if (text.trim() === '') return { problem: 'unexpected end of JSON input' };
   try {
@@ -79,12 +82,12 @@ export function isRecord(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** Whole numbers that JavaScript would round are a `bigint`: see `parseJson`. */
+/** Includes `bigint`, which `parseJson` uses for integers that JavaScript would round. */
 export function isNumber(value: unknown): value is number | bigint {
   return typeof value === 'number' || typeof value === 'bigint';
 }
 
-/** As Go's JSON decoder names it. */
+/** Returns the name that Go's JSON decoder uses for the value's type. */
 export function jsonTypeName(value: unknown): string {
   if (value === null || value === undefined) return 'null';
   if (Array.isArray(value)) return 'array';
@@ -92,7 +95,10 @@ export function jsonTypeName(value: unknown): string {
   return typeof value === 'boolean' ? 'bool' : typeof value;
 }
 
-/** Assignment would call the setter of `__proto__`, and a user may well name a label so. */
+/**
+ * Sets an own property. Plain assignment would call the `__proto__` setter, and keys such as label
+ * names come from users.
+ */
 export function setMember(target: Record<string, unknown>, key: string, value: unknown): void {
   if (key === '__proto__') Object.defineProperty(target, key, { value, writable: true, enumerable: true, configurable: true });
   else target[key] = value;

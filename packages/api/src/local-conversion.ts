@@ -1,7 +1,10 @@
 import { assert } from '@flotilla/base';
 import type { Definition, LocalConversion } from './definition.js';
 
-/** How a kind that nobody else converts is converted; undefined: it is stored as it is served. */
+/**
+ * Returns the conversion of a kind that uses no conversion webhook, or undefined if it is stored as
+ * served.
+ */
 export function localConversion({ conversion }: Pick<Definition, 'conversion'>): LocalConversion | undefined {
   assert(conversion === undefined || !('remote' in conversion), 'webhook conversion is asynchronous');
   return conversion;

@@ -1,13 +1,13 @@
 import type { ListMeta, ObjectMeta } from './generated/types.js';
 
-/** What every stored object is; a kind's own interface (Pod, Deployment, …) has more. */
+/** The fields common to all stored objects. Kinds such as Pod and Deployment add their own. */
 export interface KubernetesObject {
   readonly apiVersion: string;
   readonly kind: string;
   readonly metadata: ObjectMeta;
 }
 
-/** An object that an API server has answered with: the members of its metadata that the server fills in are there. */
+/** An object returned by the API server, so its server-populated metadata fields are set. */
 export type Persisted<T extends KubernetesObject = KubernetesObject> = T & { readonly metadata: PersistedMeta };
 
 export interface PersistedMeta extends ObjectMeta {
@@ -44,8 +44,8 @@ export interface GroupResource {
 export interface GroupVersionKind extends GroupVersion, GroupKind {}
 
 /**
- * An object on its way in: writable, and every member may be missing, because nothing but the types of the members
- * that are there has been checked yet. Defaults and strategies write to it; validation reads it.
+ * An incoming object: mutable, and with every field optional, because only the types of the fields
+ * that are present have been checked. Defaulting and strategies mutate it; validation reads it.
  */
 export type Draft<T> = T extends readonly (infer Item)[]
   ? Draft<Item>[]

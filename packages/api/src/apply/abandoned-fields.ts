@@ -4,27 +4,31 @@ import { byElement } from './compare.js';
 import { type FieldSet, isEmptySet, isMember, itself, leaf, nodeOf, noFields } from './field-set.js';
 import { appliedFields } from './fields-of.js';
 
-/** What is looked at of one value. */
+/** The state of the walk at one value. */
 interface Place {
   readonly schema: ApplySchema;
   readonly value: unknown;
-  /** What its applier owned of it. */
+  /** The fields under this value that the applier owned before. */
   readonly last: FieldSet;
-  /** What each owner has of it now. */
+  /** The fields under this value that each manager owns now. */
   readonly owners: readonly FieldSet[];
 }
 
 /**
- * What goes when an applier leaves it out: what it owned, and nobody owns now. What lies below something that goes, goes too; what
- * the applier did not own, such as defaults, stays.
- * @param last what the applier owned until now
- * @param owners what each owner has from now on, the applier too, in the same version
+ * Returns the fields to prune after an apply: those that the applier owned before and no manager
+ * owns now, with their descendants. Other fields that the applier did not own, such as defaults,
+ * stay.
+ * @param last the applier's previous field set
+ * @param owners the new field set of every manager, including the applier, all in one API version
  */
 export function abandonedFields(schema: ApplySchema, merged: unknown, last: FieldSet, owners: readonly FieldSet[]): FieldSet {
   return abandonedBelow({ schema, value: merged, last, owners }, false, false);
 }
 
-/** @param covered whether the applier owned something above @param gone whether something above goes */
+/**
+ * @param covered whether the applier owned an ancestor of this value
+ * @param gone whether an ancestor is being pruned
+ */
 function abandonedBelow({ schema, value, last, owners }: Place, covered: boolean, gone: boolean): FieldSet {
   const type = resolved(schema, value);
   if (type.kind === 'scalar' || typeof value !== 'object' || value === null) return noFields;
@@ -33,12 +37,12 @@ function abandonedBelow({ schema, value, last, owners }: Place, covered: boolean
   for (const element in last) {
     const node = last[element];
     if (element === itself || node === undefined) continue;
-    // What somebody still has goes at most with something above it.
+    // A leaf that still has an owner is pruned only together with an ancestor.
     if (!gone && isEmptySet(node) && owners.some((owner) => isOwnedLeaf(owner[element]))) continue;
     const name = element.slice(2);
     const item = items === undefined ? memberOf(value, name) : items.get(element)?.[0];
     if (item === undefined) continue;
-    // Nobody owns a struct itself, but when all that was in it goes, it goes too.
+    // No manager owns a struct itself, but it is pruned when none of its fields is still owned.
     const isNamed = type.kind === 'map' && type.field(name) !== undefined;
     const own = isNamed || isMember(node);
     const others = owners.flatMap((owner) => owner[element] ?? []);
@@ -65,7 +69,10 @@ function memberOf(value: object, name: string): unknown {
   return isRecord(value) && Object.hasOwn(value, name) ? value[name] : undefined;
 }
 
-/** An empty list of items is nobody's: it can be applied, but never taken away. */
+/**
+ * Whether the value counts as a field that can be pruned. An empty associative list does not: it
+ * can be applied, but has no owner and is never removed.
+ */
 function isField(schema: ApplySchema, value: unknown, isNamed: boolean): boolean {
   if (!isNamed || typeof value !== 'object' || value === null || (Object.keys(value).length === 0 && !Array.isArray(value)))
     return true;

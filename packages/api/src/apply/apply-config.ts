@@ -14,21 +14,25 @@ import { ownersBeforeApply } from './update-owners.js';
 
 export interface ApplyOptions {
   readonly manager: string;
-  /** Takes fields from whoever owns them. */
+  /** Takes ownership of conflicting fields from other managers. */
   readonly force: boolean;
 }
 
 export interface Applied {
-  /** Without managedFields. Members may be null: they are gone. Shares parts with the live object and the configuration. */
+  /**
+   * The result, without managedFields. A null field means that the field was removed. Shares
+   * structure with the live object and the configuration.
+   */
   readonly object: Record<string, unknown>;
   readonly managedFields: readonly ManagedFieldsEntry[] | undefined;
 }
 
 /**
- * Server-side apply (KEP-555): merges `config` into `live`, takes away what the manager applied before and now leaves out, and
- * says who owns what after it.
- * @param config checked with `configProblems`
- * @throws StatusError Conflict when the configuration changes fields of others, unless it is forced
+ * Server-side apply (KEP-555): merges `config` into `live`, prunes the fields that the manager
+ * applied before and now omits, and computes the new managedFields.
+ * @param config must have passed `configProblems`
+ * @throws StatusError Conflict if the configuration changes another manager's fields without
+ *   `force`
  */
 export function applyConfig(ownership: Ownership, live: KubernetesObject, config: unknown, options: ApplyOptions): Applied {
   const managers = ownersBeforeApply(ownership, live);
@@ -45,7 +49,7 @@ export function applyConfig(ownership: Ownership, live: KubernetesObject, config
   const serious = options.force ? [] : withoutAdopted(ownership, live, conflicts, options.manager);
   if (serious.length > 0) throw conflictError(serious);
   const fields = difference(wanted, systemFields);
-  // Who applies what is there already has not written anything: nobody can say since when it is so.
+  // An apply that changes nothing keeps the manager's timestamp, or sets none for a new manager.
   const time = equalJson(before, pruned) ? last?.time : ownership.now;
   const self = last !== undefined && time === last.time && equalSets(fields, last.fields) ? last : { ...identity, time, fields };
   const after = isEmptySet(fields) ? others : [...others, self];

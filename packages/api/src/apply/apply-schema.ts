@@ -1,6 +1,7 @@
 /**
- * What server-side apply has to know of a value: what has an owner of its own, and what is owned as a whole.
- * Made from our models and their list rules, or from a structural schema with x-kubernetes-* extensions.
+ * The merge schema of server-side apply: which values are atomic and which are owned per field or
+ * item. Built from a built-in model and its list rules, or from a structural schema with
+ * x-kubernetes-* extensions.
  */
 export type ApplySchema = ScalarSchema | MapSchema | ListSchema | UntypedSchema;
 
@@ -13,22 +14,25 @@ export interface ScalarSchema {
 /** A struct, a map, or both. */
 export interface MapSchema {
   readonly kind: 'map';
-  /** One owner for all of it. */
+  /** Whether the map is owned and replaced as a whole. */
   readonly atomic: boolean;
-  /** Of the declared fields; undefined for any other name. */
+  /** Returns the schema of a declared field, or undefined for any other name. */
   field(name: string): ApplySchema | undefined;
-  /** Of the members that are not declared; undefined: there may be none. */
+  /** The schema of undeclared keys; undefined if they are not allowed. */
   readonly items: ApplySchema | undefined;
-  /** Fields that are null where they are absent: whoever sets one has only added what is in it. */
+  /**
+   * Fields that Go serializes as null when unset. Setting one adds only its contents to the
+   * manager's field set.
+   */
   readonly nulls?: ReadonlySet<string>;
 }
 
 export interface ListSchema {
   readonly kind: 'list';
-  /** `set`: of scalars, each with owners of its own; `map`: of maps that `keys` tell apart. */
+  /** `set`: scalars that are owned individually. `map`: objects that are identified by `keys`. */
   readonly listType: 'atomic' | 'set' | 'map';
   readonly keys: readonly string[];
-  /** What a key counts as where an item lacks it: `{ protocol: 'TCP' }`. */
+  /** Default values for keys that an item omits, such as `{ protocol: 'TCP' }`. */
   readonly keyDefaults: Readonly<Record<string, unknown>>;
   readonly items: ApplySchema;
 }
@@ -36,7 +40,7 @@ export interface ListSchema {
 /** Any JSON. */
 export interface UntypedSchema {
   readonly kind: 'untyped';
-  /** False: maps in it are merged member by member. */
+  /** If false, nested maps are merged key by key. */
   readonly atomic: boolean;
 }
 
@@ -48,7 +52,7 @@ const atomicMapOfAny: MapSchema = { kind: 'map', atomic: true, field: () => unde
 const granularMapOfAny: MapSchema = { kind: 'map', atomic: false, field: () => undefined, items: granularUntyped };
 const listOfAny: ListSchema = { kind: 'list', listType: 'atomic', keys: [], keyDefaults: {}, items: atomicUntyped };
 
-/** The schema that a value of a schema without types has by itself. */
+/** Deduces a concrete schema from the value if `schema` is untyped. */
 export function resolved(schema: ApplySchema, value: unknown): Exclude<ApplySchema, UntypedSchema> {
   if (schema.kind !== 'untyped') return schema;
   if (Array.isArray(value)) return listOfAny;

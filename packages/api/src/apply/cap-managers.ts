@@ -2,12 +2,15 @@ import { compareText } from '@flotilla/base';
 import { type FieldSet, noFields, unionOf } from './field-set.js';
 import { type Manager, managerKey } from './managers.js';
 
-/** Of those who update, so that managedFields cannot grow without end; appliers are few, and are never forgotten. */
+/**
+ * Limit on Update entries, which bounds the size of managedFields. Apply entries are few and are
+ * never merged.
+ */
 const updateManagersMax = 10;
-/** Who is said to own what the forgotten ones owned. */
+/** The manager that takes over the fields of the merged entries. */
 const bucketName = 'ancient-changes';
 
-/** Puts the oldest who have updated together, as far as they speak of the same version, until there are few enough. */
+/** Merges the oldest Update entries into one bucket per API version until the limit is met. */
 export function capUpdateManagers(managers: readonly Manager[]): readonly Manager[] {
   if (managers.length <= updateManagersMax) return managers;
   const updaters = managers.filter((manager) => manager.operation === 'Update');

@@ -4,8 +4,9 @@ import { goSyntax, goText } from './go-text.js';
 import { ElementError, elementText, fieldElement, itemElement } from './path-element.js';
 
 /**
- * What is wrong with an applied configuration, each with its path: `.spec.replica: field not declared in schema`.
- * The words are those of structured-merge-diff, which people search for.
+ * Checks an applied configuration against the schema. Returns errors with their paths, such as
+ * `.spec.replica: field not declared in schema`. The messages match those of structured-merge-diff,
+ * because users search for them.
  */
 export function configProblems(schema: ApplySchema, config: unknown): readonly string[] {
   const problems: string[] = [];
@@ -38,7 +39,8 @@ function checkMap(type: MapSchema, value: unknown, path: string, problems: strin
   for (const name in value) {
     const item = value[name];
     const schema = type.field(name) ?? type.items;
-    if (schema?.kind === 'scalar' && schema.type === 'string' && typeof item === 'string') continue; // most are, and need no path
+    // Fast path: most values are strings, and a valid one needs no path.
+    if (schema?.kind === 'scalar' && schema.type === 'string' && typeof item === 'string') continue;
     const below = path + elementText(fieldElement(name));
     if (schema === undefined) problems.push(located(below, 'field not declared in schema'));
     else check(schema, item, below, problems);

@@ -11,19 +11,19 @@ export interface Comparison {
   readonly removed: FieldSet;
 }
 
-/** Of one field and what lies below it; absent parts have nothing in them. */
+/** The changes to one field and its descendants. An absent set is empty. */
 interface Changes {
   readonly added?: FieldSet;
   readonly modified?: FieldSet;
   readonly removed?: FieldSet;
 }
 
-/** While they are put together. */
+/** `Changes` under construction. */
 type Growing = { -readonly [Part in keyof Changes]: Record<string, FieldSet> };
 
 /**
- * @param ignored fields that do not count, nor what lies below them
- * @throws ElementError where items of a list cannot be told apart
+ * @param ignored fields to skip, with their descendants
+ * @throws ElementError if a list item has no valid key
  */
 export function compareObjects(schema: ApplySchema, old: unknown, now: unknown, ignored: FieldSet = noFields): Comparison {
   const { added = noFields, modified = noFields, removed = noFields } = changesOf(schema, old, now, ignored) ?? {};
@@ -87,10 +87,13 @@ function changesOfList(type: ListSchema, old: readonly unknown[], now: readonly 
   return changes;
 }
 
-/** Lists seldom change, and most changes are within their items: then nothing has to be looked up. */
+/**
+ * Fast path that compares items by position, without building an index. Lists rarely change, and
+ * most changes are inside an item.
+ */
 function changesInOrder(type: ListSchema, old: readonly unknown[], now: readonly unknown[]): Growing | undefined | 'reordered' {
   if (old.length !== now.length) return 'reordered';
-  if (equalJson(old, now)) return undefined; // many times as fast as to name what stays
+  if (equalJson(old, now)) return undefined; // much faster than computing each item's key
   const seen = new Set<string>();
   let changes: Growing | undefined;
   for (const [index, item] of old.entries()) {

@@ -4,7 +4,9 @@ import type { Manager } from './managers.js';
 import type { Conflict } from './ownership.js';
 import { pathText } from './path-element.js';
 
-/** The failure of an apply that would change fields of others, in the words that kubectl shows. */
+/**
+ * Builds the 409 for an apply that would change other managers' fields, with Kubernetes' message.
+ */
 export function conflictError(conflicts: readonly Conflict[]): StatusError {
   const byManager = [...conflicts]
     .sort((a, b) => (orderOf(a.manager) < orderOf(b.manager) ? -1 : 1))
@@ -22,7 +24,9 @@ function messageOf(byManager: readonly { readonly who: string; readonly paths: r
   return `Apply failed with ${count} conflicts: ${lines.join('\n')}`;
 }
 
-/** Kubernetes sorts by its own keys: who has written a subresource comes before who has written the object. */
+/**
+ * The sort key that gives Kubernetes' order: a subresource's entry precedes the main resource's.
+ */
 function orderOf({ name, operation, subresource, apiVersion }: Manager): string {
   return [name, operation, operation === 'Apply' ? '' : apiVersion, subresource === '' ? '~' : subresource].join('\0');
 }

@@ -1,11 +1,13 @@
 import { compareElements } from './path-element.js';
 
 /**
- * A set of fields, in the form of FieldsV1: what a manager owns of an object.
+ * A set of fields in FieldsV1 form, such as the fields that a manager owns.
  *
- * `{"f:spec":{"f:replicas":{}}}` holds `.spec.replicas`. A node without members stands for the field itself; one with members
- * stands for those, and for itself too when it has a `.`. The root is never a field: without members, the set is empty.
- * Sets are never changed, and share their parts: the stored managedFields are sets as they are, without parsing.
+ * `{"f:spec":{"f:replicas":{}}}` contains `.spec.replicas`. An empty node stands for the field
+ * itself. A node with children stands for those, and also for itself if it has the key `.`. The
+ * root is never a field, so an empty root is the empty set.
+ *
+ * Sets are immutable and share structure. Stored managedFields are used as sets without parsing.
  */
 export interface FieldSet {
   readonly [element: string]: FieldSet;
@@ -13,9 +15,9 @@ export interface FieldSet {
 
 type Members = Record<string, FieldSet>;
 
-/** The member of a node that says that the node's own field belongs to the set. */
+/** The key that marks a node's own field as a member of the set. */
 export const itself = '.';
-/** A field of which nothing lies further down. */
+/** A field without children. */
 export const leaf: FieldSet = Object.freeze({});
 /** The empty set. */
 export const noFields: FieldSet = Object.freeze({});
@@ -25,18 +27,20 @@ export function isEmptySet(set: FieldSet): boolean {
   return true;
 }
 
-/** Whether a node (not a root) stands for its own field. */
+/** Whether a non-root node's own field is in the set. */
 export function isMember(node: FieldSet): boolean {
   return node[itself] !== undefined || isEmptySet(node);
 }
 
-/** A node, or undefined when there is nothing in it. `children` is not copied. */
+/**
+ * Builds a node, or returns undefined if it would contain no field. May return `children` uncopied.
+ */
 export function nodeOf(children: FieldSet, member: boolean): FieldSet | undefined {
   if (isEmptySet(children)) return member ? leaf : undefined;
   return member ? { [itself]: leaf, ...children } : children;
 }
 
-/** @returns `a` itself when it has all of `b` */
+/** @returns `a` itself if it contains all of `b` */
 export function union(a: FieldSet, b: FieldSet): FieldSet {
   if (a === noFields) return b;
   let result: Members | undefined;
@@ -52,7 +56,7 @@ export function union(a: FieldSet, b: FieldSet): FieldSet {
   return result ?? a;
 }
 
-/** In halves, so that nothing is copied for each set anew. */
+/** Divides and conquers, so that the growing result is not copied once per set. */
 export function unionOf(sets: readonly FieldSet[]): FieldSet {
   if (sets.length <= 2) return union(sets[0] ?? noFields, sets[1] ?? noFields);
   const middle = sets.length >> 1;
@@ -67,8 +71,8 @@ function unionOfNodes(a: FieldSet, b: FieldSet): FieldSet {
 }
 
 /**
- * The fields of `a` that `b` does not have. What lies below a field of `b` stays.
- * @returns `a` itself when nothing goes
+ * Returns the fields of `a` that are not in `b`. Descendants of a removed field are kept.
+ * @returns `a` itself if nothing is removed
  */
 export function difference(a: FieldSet, b: FieldSet): FieldSet {
   return filtered(a, b, (ours, theirs) => {
@@ -80,7 +84,7 @@ export function difference(a: FieldSet, b: FieldSet): FieldSet {
   });
 }
 
-/** Like `difference`, but what lies below a field of `b` goes too. */
+/** Like `difference`, but also removes the descendants of the fields in `b`. */
 export function exclude(a: FieldSet, b: FieldSet): FieldSet {
   return filtered(a, b, (ours, theirs) => {
     if (isMember(theirs)) return undefined;
@@ -116,7 +120,7 @@ export function intersection(a: FieldSet, b: FieldSet): FieldSet {
   return result;
 }
 
-/** Whether both hold the same fields, in whatever order. */
+/** Whether both sets contain the same fields, ignoring order. */
 export function equalSets(a: FieldSet, b: FieldSet): boolean {
   if (a === b) return true;
   let unmatched = 0;
@@ -131,7 +135,7 @@ export function equalSets(a: FieldSet, b: FieldSet): boolean {
   return unmatched === 0;
 }
 
-/** The paths of all fields, each as its elements: those of one level before what lies below any of them. */
+/** Yields each field's path as a list of elements. Siblings come before their descendants. */
 export function* pathsOf(set: FieldSet, above: readonly string[] = []): Iterable<readonly string[]> {
   const elements = Object.keys(set)
     .filter((element) => element !== itself)
@@ -140,7 +144,7 @@ export function* pathsOf(set: FieldSet, above: readonly string[] = []): Iterable
   for (const element of elements) yield* pathsOf(set[element] ?? noFields, [...above, element]);
 }
 
-/** The set of one path, such as `['f:metadata', 'f:name']`. */
+/** Builds a set from paths such as `['f:metadata', 'f:name']`. */
 export function setOf(...paths: readonly (readonly string[])[]): FieldSet {
   return paths.reduce(
     (set: FieldSet, path) =>

@@ -4,14 +4,15 @@ import { type FieldSet, isMember, itself, leaf, nodeOf, noFields } from './field
 import { fieldElement, itemElement } from './path-element.js';
 
 /**
- * What somebody who applies `value` owns by that: leaves, items of lists, and members of maps; of structs only the empty ones.
- * @throws ElementError where items of a list cannot be told apart
+ * Returns the fields that a manager owns by applying `value`: leaves, list items and map entries. A
+ * struct itself is included only if it is empty.
+ * @throws ElementError if a list item has no valid key
  */
 export function appliedFields(schema: ApplySchema, value: unknown): FieldSet {
   return appliedNode(schema, value, false) ?? noFields;
 }
 
-/** @param member whether the field itself counts, where something lies below it */
+/** @param member whether to include the field itself in addition to its descendants */
 function appliedNode(schema: ApplySchema, value: unknown, member: boolean): FieldSet | undefined {
   const type = resolved(schema, value);
   if (type.kind === 'scalar') return leaf;
@@ -36,7 +37,10 @@ function appliedNode(schema: ApplySchema, value: unknown, member: boolean): Fiel
   return nodeOf(children, member);
 }
 
-/** Everything that appears with `value` where nothing was: its leaves, and every struct, map and list above them. */
+/**
+ * Returns the fields that adding `value` creates: its leaves and each enclosing struct, map and
+ * list.
+ */
 export function allFields(schema: ApplySchema, value: unknown, ignored: FieldSet = noFields): FieldSet {
   const type = resolved(schema, value);
   if (type.kind === 'map' && !type.atomic && isRecord(value)) {

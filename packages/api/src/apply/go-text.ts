@@ -1,6 +1,6 @@
 import { isRecord } from '../json.js';
 
-/** JSON as Go's `%v` prints it: `map[a:1 b:[x y]]`. Messages of Kubernetes quote values so. */
+/** Formats JSON like Go's `%v`, as Kubernetes' error messages do: `map[a:1 b:[x y]]`. */
 export function goText(value: unknown): string {
   if (value === null || value === undefined) return '<nil>';
   if (Array.isArray(value)) return `[${value.map(goText).join(' ')}]`;

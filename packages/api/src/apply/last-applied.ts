@@ -7,16 +7,17 @@ import { appliedFields } from './fields-of.js';
 import type { Conflict, Ownership } from './ownership.js';
 import { ElementError } from './path-element.js';
 
-/** Where `kubectl apply` without `--server-side` keeps what it applied. */
+/** The annotation in which client-side `kubectl apply` stores the applied configuration. */
 const lastAppliedAnnotation = 'kubectl.kubernetes.io/last-applied-configuration';
-/** Kubernetes' limit of all annotations of an object. */
+/** Kubernetes' limit on the total size of an object's annotations. */
 const annotationsBytesMax = 256 * 1024;
-/** Only kubectl itself goes over from one way of applying to the other. */
+/** The only field manager that can migrate between client-side and server-side apply. */
 const kubectlManager = 'kubectl';
 
 /**
- * The conflicts that remain when kubectl applies on the server what it has applied on the client: fields that still are as it
- * left them are its own. As soon as one remains, none is forgiven but those that are its own.
+ * Drops the conflicts that come from kubectl's migration from client-side to server-side apply:
+ * kubectl may take over the fields whose live value still matches the last-applied annotation. All
+ * other conflicts are returned.
  */
 export function withoutAdopted(
   ownership: Ownership,
@@ -32,7 +33,10 @@ export function withoutAdopted(
     .filter(({ fields }) => !isEmptySet(fields));
 }
 
-/** Keeps the annotation of client-side apply true, where there is one, so that kubectl can go back to it. */
+/**
+ * Updates the last-applied annotation, if the object has one, so that kubectl can return to
+ * client-side apply.
+ */
 export function withLastApplied(object: Record<string, unknown>, config: unknown, manager: string): Record<string, unknown> {
   const { metadata } = object;
   if (manager !== kubectlManager || !isRecord(metadata) || !isRecord(metadata['annotations'])) return object;
@@ -45,7 +49,10 @@ export function withLastApplied(object: Record<string, unknown>, config: unknown
   return { ...object, metadata: { ...metadata, annotations: fits ? annotations : others } };
 }
 
-/** The configuration without the annotation itself, and with a line feed, as kubectl writes it. */
+/**
+ * Serializes the configuration like kubectl: without the annotation itself, and with a trailing
+ * newline.
+ */
 function lastAppliedText(config: unknown): string {
   if (!isRecord(config) || !isRecord(config['metadata'])) return `${jsonText(config)}\n`;
   const { annotations, ...metadata } = config['metadata'];
@@ -63,7 +70,7 @@ function fieldsOfLastApplied({ schema, apiVersion }: Ownership, live: Kubernetes
     const { added, modified, removed } = compareObjects(schema, config, live);
     return [modified, added, removed].reduce(difference, appliedFields(schema, config));
   } catch (error) {
-    // Anybody may have written the annotation: one that cannot be read is as good as none.
+    // Any client can write the annotation, so treat a malformed one as absent.
     if (error instanceof SyntaxError || error instanceof ElementError) return undefined;
     throw error;
   }

@@ -4,25 +4,25 @@ import { isRecord, type Mutable } from '../json.js';
 import type { FieldSet } from './field-set.js';
 import { parseFieldSet } from './parse-field-set.js';
 
-/** One entry of managedFields: what somebody owns, since when, and by what. */
+/** A parsed managedFields entry. */
 export interface Manager {
   readonly name: string;
   readonly operation: 'Apply' | 'Update';
-  /** Empty: the object itself. */
+  /** Empty for the main resource. */
   readonly subresource: string;
-  /** The version in which `fields` are to be read. */
+  /** The API version that `fields` refers to. */
   readonly apiVersion: string;
   readonly time: string | undefined;
   readonly fields: FieldSet;
 }
 
-/** Who somebody is: an applier is the same in whatever version it applies. */
+/** Identifies an entry. The key of an Apply entry does not include the API version. */
 export function managerKey({ name, operation, subresource, apiVersion }: Omit<Manager, 'time' | 'fields'>): string {
-  // Only the name may hold anything.
+  // The name goes last because only it can contain spaces.
   return `${operation} ${subresource} ${operation === 'Apply' ? '' : apiVersion} ${name}`;
 }
 
-/** Of managedFields that this server has written. */
+/** Converts stored managedFields, which need no validation. */
 export function managersOf(entries: readonly ManagedFieldsEntry[] = []): readonly Manager[] {
   return entries.map((entry) => ({
     name: entry.manager ?? '',
@@ -34,7 +34,10 @@ export function managersOf(entries: readonly ManagedFieldsEntry[] = []): readonl
   }));
 }
 
-/** Of managedFields that a client or a webhook has sent. @returns why not, as Kubernetes says it, when they are not well-formed */
+/**
+ * Parses managedFields sent by a client or a webhook.
+ * @returns the managers, or Kubernetes' error message if an entry is malformed
+ */
 export function parseManagers(entries: readonly unknown[]): readonly Manager[] | string {
   const byKey = new Map<string, Manager>();
   for (const [index, entry] of entries.entries()) {
@@ -58,13 +61,16 @@ function parseManager(entry: unknown, index: number): Manager | string {
   return { name, operation, subresource, apiVersion, time, fields };
 }
 
-/** Appliers first, then by age. @returns undefined when nobody owns anything */
+/**
+ * Converts managers to managedFields: Apply entries first, then oldest first.
+ * @returns undefined if there are no managers
+ */
 export function managedFieldsOf(managers: readonly Manager[]): ManagedFieldsEntry[] | undefined {
   if (managers.length === 0) return undefined;
   return (managers.length === 1 ? managers : [...managers].sort(inOrder)).map(entryOf);
 }
 
-/** In the order in which Go writes the members. */
+/** Sets the fields in the order in which Go serializes them. */
 function entryOf({ name, operation, apiVersion, time, fields, subresource }: Manager): ManagedFieldsEntry {
   const entry: Mutable<ManagedFieldsEntry> = { manager: name, operation, apiVersion };
   if (time !== undefined) entry.time = time;

@@ -4,9 +4,10 @@ import { byElement } from './compare.js';
 import { itemElement } from './path-element.js';
 
 /**
- * The live object with the applied configuration in it: what the configuration has wins, all else stays.
- * @returns parts of both, neither of which is changed; the live object itself where the configuration says nothing new
- * @throws ElementError where items of a list cannot be told apart
+ * Merges the applied configuration into the live object. Values in the configuration win and all
+ * others are kept. Neither input is modified.
+ * @returns a value that shares structure with both inputs, or `live` itself if nothing changes
+ * @throws ElementError if a list item has no valid key
  */
 export function mergeApplied(schema: ApplySchema, live: unknown, config: unknown): unknown {
   if (config === undefined) return live;
@@ -32,7 +33,10 @@ function mergeMaps(type: MapSchema, live: Record<string, unknown>, config: Recor
   return result ?? live;
 }
 
-/** In the order of the configuration; items that are in the live list alone stay before the shared item that followed them. */
+/**
+ * Orders items as in the configuration. An item that is only in the live list stays before the
+ * shared item that followed it.
+ */
 function mergeLists(type: ListSchema, live: readonly unknown[], config: readonly unknown[]): unknown[] {
   const liveItems = byElement(type, live);
   const configItems = byElement(type, config);

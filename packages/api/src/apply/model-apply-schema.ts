@@ -11,7 +11,7 @@ import {
 
 const known = new Map<string, MapSchema>();
 
-/** How objects of one of our models are applied. Made field by field, as somebody looks at it, and once. */
+/** Returns the cached apply schema of a built-in model. Field schemas are built lazily. */
 export function modelApplySchema(model: string): MapSchema {
   let schema = known.get(model);
   if (schema === undefined) {
@@ -71,7 +71,7 @@ function listSchema(of: Schema, model: string, name: string): ListSchema {
 const text: ScalarSchema = { kind: 'scalar', type: 'string' };
 const number: ScalarSchema = { kind: 'scalar', type: 'numeric' };
 
-/** Those that are not here are scalars of several types. */
+/** Types that are not listed, such as int-or-string, are untyped scalars. */
 const scalarSchemas: Readonly<Partial<Record<string, ApplySchema>>> = {
   string: text,
   bytes: text,

@@ -2,8 +2,8 @@ import { type ApplySchema, granularUntyped, memberSchema } from './apply-schema.
 import { type FieldSet, isMember, itself, nodeOf } from './field-set.js';
 
 /**
- * The set with every declared field in it of which something lies further down. Nobody owns a struct itself; but when all
- * that was in it goes, it goes too.
+ * Adds to the set every declared struct field that has a descendant in it. No manager owns a struct
+ * itself, but it must be pruned once all its fields are.
  */
 export function withNamedFields(schema: ApplySchema, set: FieldSet): FieldSet {
   const result: Record<string, FieldSet> = {};

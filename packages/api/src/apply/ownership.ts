@@ -3,31 +3,34 @@ import { type Comparison, compareObjects } from './compare.js';
 import { difference, type FieldSet, intersection, isEmptySet, noFields, setOf, union } from './field-set.js';
 import { type Manager, managerKey } from './managers.js';
 
-/** What the owners of an object's fields are reckoned with, for one kind in one version on one path. */
+/** The context for tracking field ownership in one request: its kind, version and subresource. */
 export interface Ownership {
-  /** Of the request and its object: `apps/v1`. */
+  /** The API version of the request and its object, such as `apps/v1`. */
   readonly apiVersion: string;
   readonly schema: ApplySchema;
-  /** An object of the kind before anybody has set anything. */
+  /** An empty object of the kind. */
   readonly nothing: object;
-  /** `status`, `scale`; empty: the object itself. */
+  /** Such as `status` or `scale`; empty for the main resource. */
   readonly subresource: string;
-  /** Fields that cannot be written on this path, so that nobody comes to own them by it. */
+  /** Fields that this endpoint cannot write, so a request to it never gains ownership of them. */
   readonly reset: FieldSet;
   /** Seconds precision, RFC 3339. */
   readonly now: string;
-  /** How objects look in another version that a manager has used; undefined when it is not served, and its managers are forgotten. */
+  /**
+   * Returns the schema and conversions for another version that a manager used, or undefined if
+   * that version is not served. Its managers are then dropped.
+   */
   version(apiVersion: string): OtherVersion | undefined;
 }
 
 export interface OtherVersion {
   readonly schema: ApplySchema;
-  /** From the request's version, and back to it. */
+  /** `from` converts from the request's version to this one, and `back` does the reverse. */
   from(object: unknown): unknown;
   back(object: unknown): unknown;
 }
 
-/** What the server keeps itself, and nobody owns. */
+/** Fields that the API server maintains and no manager owns. */
 export const systemFields: FieldSet = union(
   setOf(['f:apiVersion'], ['f:kind'], ['f:metadata']),
   setOf(
@@ -45,7 +48,7 @@ export const systemFields: FieldSet = union(
   ),
 );
 
-/** The same, for walks that must go on below `metadata`. */
+/** `systemFields` without `metadata` itself, for walks that must descend into it. */
 const systemFieldsBelow: FieldSet = difference(systemFields, setOf(['f:metadata']));
 
 export interface Conflict {
@@ -53,13 +56,15 @@ export interface Conflict {
   readonly fields: FieldSet;
 }
 
-/** What the change from one object to another does to those who own its fields. */
+/** The effect of a change to an object on its field managers. */
 export interface Settlement {
-  /** In the request's version. */
+  /** The changed fields, in the request's version. */
   readonly comparison: Comparison;
-  /** Whose fields get another value. */
+  /** The other managers whose fields are changed. */
   readonly conflicts: readonly Conflict[];
-  /** All but the one who changes it, each without the fields that changed or vanished; without those who have nothing left. */
+  /**
+   * The other managers, minus their changed or removed fields. Those left with none are dropped.
+   */
   readonly others: readonly Manager[];
 }
 
@@ -78,7 +83,8 @@ export function settle(ownership: Ownership, managers: readonly Manager[], old: 
     if (change === undefined) continue;
     const taken = intersection(manager.fields, change.set);
     if (!isEmptySet(taken)) conflicts.push({ manager, fields: taken });
-    // Of what is gone only what is the manager's is looked at: there may be thousands of either.
+    // Intersect first, to visit only this manager's fields: there may be thousands of managers and
+    // of removed fields.
     const gone = isEmptySet(change.removed) ? noFields : intersection(manager.fields, change.removed);
     const left = difference(difference(manager.fields, taken), gone);
     if (!isEmptySet(left)) others.push(left === manager.fields ? manager : { ...manager, fields: left });
@@ -86,7 +92,7 @@ export function settle(ownership: Ownership, managers: readonly Manager[], old: 
   return { comparison, conflicts, others };
 }
 
-/** What a change does to fields of others, in their version. */
+/** The fields that a change sets and removes, in one manager's API version. */
 interface Change {
   readonly set: FieldSet;
   readonly removed: FieldSet;
@@ -99,7 +105,7 @@ function changeOf(comparison: Comparison | undefined): Change | undefined {
 
 const ignoredByReset = new WeakMap<FieldSet, FieldSet>();
 
-/** Few paths reset few fields: each combination is made once. */
+/** Cached, because there are only a few distinct reset sets. */
 function ignoredFields(reset: FieldSet): FieldSet {
   let ignored = ignoredByReset.get(reset);
   if (ignored === undefined) {

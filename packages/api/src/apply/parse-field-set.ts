@@ -3,8 +3,8 @@ import { isRecord } from '../json.js';
 import { type FieldSet, itself, nodeOf, noFields } from './field-set.js';
 
 /**
- * FieldsV1 that a client has sent, as a set of ours: elements of unknown types are left out, keys are in canonical form.
- * @returns undefined when it is not FieldsV1
+ * Parses FieldsV1 sent by a client. Drops path elements of unknown types and canonicalizes keys.
+ * @returns undefined if the input is not valid FieldsV1
  */
 export function parseFieldSet(input: unknown): FieldSet | undefined {
   return isRecord(input) ? parseChildren(input) : undefined;

@@ -4,7 +4,10 @@ import type { ListSchema } from './apply-schema.js';
 
 /** Elements of paths as FieldsV1 writes them: `f:name`, `k:{"name":"web"}`, `v:"a"`, `i:0`. */
 
-/** Names whose elements are remembered: putting them together for every object would be most of the work. */
+/**
+ * Size of the path element cache. Without it, concatenating `f:` and the name for every object
+ * would dominate the run time.
+ */
 const rememberedMax = 8_192;
 const rememberedLengthMax = 64;
 const remembered = new Map<string, string>();
@@ -17,7 +20,7 @@ export function fieldElement(name: string): string {
   return element;
 }
 
-/** Why an item of a list cannot be told from the others. */
+/** Thrown when an item of an associative list has no valid key. */
 export class ElementError extends Error {
   override readonly name = 'ElementError';
 }
@@ -62,7 +65,7 @@ function sortedKeys({ keys }: ListSchema): readonly string[] {
   return result;
 }
 
-/** `.spec.containers[name="web"].image`, as conflicts name it. */
+/** Formats a path as in conflict messages: `.spec.containers[name="web"].image`. */
 export function pathText(path: readonly string[]): string {
   return path.map(elementText).join('');
 }
@@ -85,7 +88,9 @@ export function elementText(element: string): string {
   }
 }
 
-/** The order in which Kubernetes names fields: items by the values of their keys, so that port 80 comes before 443. */
+/**
+ * Orders path elements like Kubernetes: list items by their key values, so port 80 precedes 443.
+ */
 export function compareElements(a: string, b: string): number {
   const [ours, theirs] = [keyValues(a), keyValues(b)];
   for (const [index, value] of ours.entries()) {

@@ -8,9 +8,10 @@ import type { OtherVersion, Ownership } from './ownership.js';
 import { removeFields } from './remove-fields.js';
 
 /**
- * The merged object without what its applier once applied and now leaves out, except for what others own.
- * @param last what the applier owned until now
- * @param managers all owners, the applier with what it owns from now on
+ * Removes the fields that the applier applied before and now omits, unless another manager owns
+ * them.
+ * @param last the applier's previous entry
+ * @param managers all managers, including the applier with its new field set
  */
 export function prune(ownership: Ownership, merged: unknown, last: Manager | undefined, managers: readonly Manager[]): unknown {
   if (last === undefined || isEmptySet(last.fields)) return merged;
@@ -32,7 +33,10 @@ function versionOf(ownership: Ownership, apiVersion: string): OtherVersion | und
   return ownership.version(apiVersion);
 }
 
-/** Gives back what others own, first as they say it in the version that was pruned, then in all others. */
+/**
+ * Restores the fields that are still owned: first those recorded in the version that was pruned,
+ * then those of the other versions.
+ */
 function addBackOwned(
   ownership: Ownership,
   then: OtherVersion,
@@ -62,14 +66,17 @@ function addBackOwned(
   return result;
 }
 
-/** `merged` without what is neither in `pruned` nor owned. */
+/** Returns `merged` without the fields that are neither in `pruned` nor in `owned`. */
 function keep(schema: ApplySchema, merged: unknown, pruned: unknown, owned: FieldSet): unknown {
   const named = (set: FieldSet) => withNamedFields(schema, set);
   const kept = union(named(appliedFields(schema, pruned)), named(owned));
   return removeFields(schema, merged, difference(named(appliedFields(schema, merged)), kept));
 }
 
-/** Gives back what the applier did not own, such as what a default or an update has put below something that it owned. */
+/**
+ * Restores the fields that the applier did not own, such as those that defaulting or an update set
+ * under a field that it owned.
+ */
 function addBackUnowned(schema: ApplySchema, merged: unknown, pruned: unknown, last: FieldSet): unknown {
   const named = (set: FieldSet) => withNamedFields(schema, set);
   const gone = difference(named(appliedFields(schema, merged)), named(appliedFields(schema, pruned)));

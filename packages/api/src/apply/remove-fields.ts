@@ -4,9 +4,9 @@ import { type FieldSet, isEmptySet, isMember } from './field-set.js';
 import { fieldElement, itemElement } from './path-element.js';
 
 /**
- * `value` without the fields of the set. A map or list of which nothing is left becomes null. An item that stays keeps its keys,
- * or nobody could tell it from the others.
- * @returns parts of `value`, which is not changed
+ * Returns `value` without the fields in `set`. A map or list that ends up empty becomes null. A
+ * list item that remains keeps its key fields, which identify it. The result shares structure with
+ * `value`, which is not modified.
  */
 export function removeFields(schema: ApplySchema, value: unknown, set: FieldSet): unknown {
   if (isEmptySet(set)) return value;

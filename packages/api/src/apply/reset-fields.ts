@@ -9,7 +9,7 @@ export function applySchemaOf(definition: Definition): ApplySchema {
   return definition.applySchema ?? modelApplySchema(definition.model);
 }
 
-/** What a new object of the kind is compared with, to see what its creator has set. */
+/** Returns the baseline that a new object is compared with to find the fields its creator set. */
 export function emptyObjectOf(definition: Definition): object {
   return definition.applySchema === undefined
     ? zeroStruct(definition.model)
@@ -19,15 +19,18 @@ export function emptyObjectOf(definition: Definition): object {
 const status = setOf(['f:status']);
 
 /**
- * Fields that a path of an object cannot write.
- * @param subresource empty: the object itself
+ * Returns the fields that a write to this subresource cannot change.
+ * @param subresource empty for the main resource
  */
 export function resetFieldsOf(definition: Definition, subresource: string): FieldSet {
   if (subresource === 'status') return resetByStatus(definition);
   return subresource === '' && definition.subresources.some(({ name }) => name === 'status') ? status : noFields;
 }
 
-/** What an update of the status takes back: see `prepareForStatusUpdate`. Of custom resources Kubernetes says so of the spec alone. */
+/**
+ * The fields that a status update resets; see `prepareForStatusUpdate`. For custom resources,
+ * Kubernetes lists only the spec.
+ */
 function resetByStatus({ schema, statusKeeps = [] }: Definition): FieldSet {
   const kept = schema === undefined ? statusKeeps : [];
   return setOf(['f:spec'], ...kept.map((name) => ['f:metadata', `f:${name}`]));

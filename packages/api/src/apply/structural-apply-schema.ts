@@ -3,16 +3,17 @@ import { type ApplySchema, granularUntyped, type ListSchema, type MapSchema, unt
 import { modelApplySchema } from './model-apply-schema.js';
 
 /**
- * How objects of a CustomResourceDefinition are applied, from the structural schema of one of its versions:
- * x-kubernetes-list-type, -list-map-keys, -map-type, -preserve-unknown-fields, -int-or-string and -embedded-resource.
- * @param schema `openAPIV3Schema`
+ * Builds the apply schema of a CRD version from its structural schema. Honors
+ * x-kubernetes-list-type, -list-map-keys, -map-type, -preserve-unknown-fields, -int-or-string and
+ * -embedded-resource.
+ * @param schema the version's `openAPIV3Schema`
  */
 export function structuralApplySchema(schema: unknown): MapSchema {
   const root = isRecord(schema) ? mapSchema(schema) : { atomic: false, field: () => undefined, items: granularUntyped };
   return objectSchema(root);
 }
 
-/** Every object has these, whether its schema names them or not. */
+/** Adds apiVersion, kind and metadata, which every object has even if its schema omits them. */
 function objectSchema({ atomic, field, items }: Omit<MapSchema, 'kind'>): MapSchema {
   const own: Readonly<Record<string, ApplySchema>> = {
     apiVersion: { kind: 'scalar', type: 'string' },

@@ -12,9 +12,10 @@ interface WithOwners {
 }
 
 /**
- * The managedFields after a create, update or patch by `name`: it owns what it has changed, and nobody owns what is gone.
- * @param live what was there; on a create the empty object of the kind
- * @param draft what is to be written; its own managedFields are what the client sent
+ * Computes managedFields after a create, update or patch. The manager `name` takes ownership of the
+ * fields it changed, and removed fields lose their owners.
+ * @param live the stored object, or the kind's empty object on create
+ * @param draft the object to write, with the managedFields that the client sent
  */
 export function ownersAfterUpdate(
   ownership: Ownership,
@@ -23,7 +24,7 @@ export function ownersAfterUpdate(
   name: string,
 ): readonly ManagedFieldsEntry[] | undefined {
   const managers = ownersBefore(ownership, live, draft);
-  // Of an object that nobody owns anything of, owners are only kept again once somebody applies it.
+  // For an existing object without managedFields, tracking resumes only with the next apply.
   if (managers.length === 0 && live.metadata?.uid !== undefined) return undefined;
   const { apiVersion, subresource } = ownership;
   const self = { name: name === '' ? 'unknown' : name, operation: 'Update', apiVersion, subresource } as const;
@@ -39,13 +40,19 @@ export function ownersAfterUpdate(
   return managedFieldsOf(capUpdateManagers(after));
 }
 
-/** Those whose fields an apply may touch: of an object without owners all fields get one, so that they are not taken without a conflict. */
+/**
+ * Returns the managers to check an apply against. If the object has none, `before-first-apply` owns
+ * all its fields, so that changing them is a conflict.
+ */
 export function ownersBeforeApply(ownership: Ownership, live: KubernetesObject): readonly Manager[] {
   const managers = managersOf(live.metadata.managedFields);
   return managers.length > 0 ? managers : managersOf(ownersAfterUpdate(ownership, ownership.nothing, live, 'before-first-apply'));
 }
 
-/** Undefined when items of a list cannot be told apart: then nobody owns anything, and validation says what is wrong with the object. */
+/**
+ * Returns undefined if a list item has no valid key. managedFields are then dropped, and validation
+ * reports the error in the object.
+ */
 function settlement(...[ownership, managers, live, draft, by]: Parameters<typeof settle>): Settlement | undefined {
   try {
     return settle(ownership, managers, live, draft, by);
@@ -55,7 +62,10 @@ function settlement(...[ownership, managers, live, draft, by]: Parameters<typeof
   }
 }
 
-/** Clients may set managedFields, and take them all away by an empty list or entry; those that leave them out or garble them keep what was there. */
+/**
+ * Returns the managers that an update starts from. A client may set managedFields, or clear them
+ * with `[]` or `[{}]`. If it omits them or sends malformed ones, the stored ones are used.
+ */
 function ownersBefore({ subresource }: Ownership, live: WithOwners, draft: WithOwners): readonly Manager[] {
   const present = (live.metadata?.managedFields ?? []) as readonly ManagedFieldsEntry[]; // stored by this server
   const sent = draft.metadata?.managedFields;
@@ -70,7 +80,7 @@ function isReset(sent: readonly unknown[]): boolean {
   return sent.length === 0 || (sent.length === 1 && isRecord(only) && Object.keys(only).length === 0);
 }
 
-/** Whether both say the same but for when it came to be so. */
+/** Whether two managedFields lists are equal, ignoring timestamps. */
 export function sameOwners(a: readonly ManagedFieldsEntry[] = [], b: readonly ManagedFieldsEntry[] = []): boolean {
   if (a.length !== b.length) return false;
   const byKey = new Map(managersOf(b).map((manager) => [managerKey(manager), manager]));

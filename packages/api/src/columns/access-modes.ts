@@ -5,7 +5,7 @@ const shortForms: readonly (readonly [string, string])[] = [
   ['ReadWriteOncePod', 'RWOP'],
 ];
 
-/** `RWO,RWX`: always in the same order. */
+/** Abbreviates access modes in a fixed order, such as `RWO,RWX`. */
 export function accessModesText(modes: readonly string[] | undefined): string {
   return shortForms.flatMap(([mode, short]) => (modes?.includes(mode) === true ? [short] : [])).join(',');
 }

@@ -48,7 +48,7 @@ export const ageColumn: Column = {
   cell: (object, nowMs) => sinceText(object.metadata.creationTimestamp, nowMs),
 };
 
-/** When the object was created, as it stands in its metadata: what kinds without an age show. */
+/** The raw creationTimestamp, for kinds that have no Age column. */
 export const createdAtColumn: Column = {
   name: 'Created At',
   type: 'date',
@@ -69,7 +69,10 @@ const hour = 60 * minute;
 const day = 24 * hour;
 const year = 365 * day;
 
-/** Up to two units, the coarser the longer it lasted: what k8s.io/apimachinery's HumanDuration prints. */
+/**
+ * Formats a duration with up to two units, less precisely the longer it is. Matches the output of
+ * k8s.io/apimachinery's HumanDuration.
+ */
 export function ageText(durationMs: number): string {
   const seconds = Math.trunc(durationMs / 1000);
   if (seconds < -1) return '<invalid>';

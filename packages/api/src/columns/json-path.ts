@@ -11,7 +11,7 @@ type Step =
 
 type Operand = { readonly path: JsonPath } | { readonly value: unknown };
 
-/** A path as kubectl and CustomResourceDefinitions write it: `.status.conditions[?(@.type=="Ready")].status`. */
+/** A JSONPath as used by kubectl and CRDs: `.status.conditions[?(@.type=="Ready")].status`. */
 export class JsonPath {
   readonly #steps: readonly Step[];
 
@@ -27,7 +27,7 @@ export class JsonPath {
     return new JsonPath(steps);
   }
 
-  /** Everything that the path leads to; nothing where a member is missing. */
+  /** Returns all matching values. A missing field matches nothing. */
   find(value: unknown): readonly unknown[] {
     return this.#steps.reduce<readonly unknown[]>((values, step) => values.flatMap((one) => take(step, one)), [value]);
   }
@@ -55,7 +55,7 @@ function take(step: Step, value: unknown): readonly unknown[] {
   }
 }
 
-/** Nothing, as soon as either end is out of bounds. */
+/** Returns an empty list if either bound is out of range. */
 function sliceOf(list: readonly unknown[], { from = 0, to = list.length, step }: Extract<Step, { kind: 'slice' }>) {
   const fromEnd = (at: number) => (at < 0 ? at + list.length : at);
   const [first, end] = [fromEnd(from), fromEnd(to)];

@@ -3,7 +3,7 @@ interface IngressPoint {
   readonly hostname?: string;
 }
 
-/** Where a load balancer is reached: each address once, sorted. */
+/** Returns a load balancer's ingress IPs and hostnames, deduplicated and sorted. */
 export function addressesOf(points: readonly IngressPoint[] | undefined): readonly string[] {
   const addresses = (points ?? []).map(({ ip = '', hostname = '' }) => ip || hostname).filter((address) => address !== '');
   return [...new Set(addresses)].sort();

@@ -11,7 +11,7 @@ interface HasSelector extends KubernetesObject {
   readonly spec: { readonly selector?: LabelSelector };
 }
 
-/** What the containers of a kind that makes pods are called and run: for `-o wide`. */
+/** The Containers and Images columns that `-o wide` shows for kinds with a pod template. */
 export function templateColumns<T extends HasTemplate>(): Column<T>[] {
   const containersOf = (object: T) => object.spec.template?.spec?.containers ?? [];
   return [
@@ -37,7 +37,7 @@ export function selectorColumn<T extends HasSelector>(): Column<T> {
   );
 }
 
-/** `a=b,c=d`, sorted, as selectors of equality are printed. */
+/** Formats a map as a sorted equality selector: `a=b,c=d`. */
 export function mapText(map: Readonly<Record<string, string>> | undefined): string {
   const pairs = Object.entries(map ?? {}).map(([key, value]) => `${key}=${value}`);
   return pairs.length === 0 ? '<none>' : pairs.sort().join(',');

@@ -2,9 +2,10 @@ import type { Definition } from '../definition.js';
 import type { Scale } from '../generated/types.js';
 import { ageColumn, type Column, countColumn, nameColumn } from './column.js';
 
-/** The columns of `/scale`, whichever kind it belongs to; custom resources have it printed a little differently. */
+/** Returns the columns of the scale subresource, which differ slightly for custom resources. */
 export function scaleColumnsOf({ schema }: Pick<Definition, 'schema'>): readonly Column[] {
-  return (schema === undefined ? scaleColumns : customScaleColumns) as readonly Column[]; // their cells read scales
+  // The cells are only called with Scale objects.
+  return (schema === undefined ? scaleColumns : customScaleColumns) as readonly Column[];
 }
 
 const desired = countColumn<Scale>('Desired', 'The desired number of replicas.', ({ spec }) => spec?.replicas ?? 0);

@@ -7,12 +7,12 @@ import { scaleColumnsOf } from './scale-columns.js';
 
 const initialEventsEnd = 'k8s.io/initial-events-end';
 
-/** meta.k8s.io/v1 Table: what kubectl asks a server for, to print it. */
+/** meta.k8s.io/v1 Table: the server-side printing format that kubectl requests. */
 export interface Table {
   readonly kind: 'Table';
   readonly apiVersion: 'meta.k8s.io/v1';
   readonly metadata: ListMeta;
-  /** Null in all tables of a watch but the first. */
+  /** Null in all but the first event of a watch. */
   readonly columnDefinitions: readonly TableColumnDefinition[] | null;
   readonly rows: readonly TableRow[];
 }
@@ -28,11 +28,11 @@ export interface TableColumnDefinition {
 export interface TableRow {
   readonly cells: readonly Cell[];
   readonly conditions?: readonly TableRowCondition[];
-  /** PartialObjectMetadata unless the request's includeObject says otherwise: null for None. */
+  /** PartialObjectMetadata by default, the whole object for includeObject=Object, null for None. */
   readonly object: unknown;
 }
 
-/** `Completed`: the object has run to its end, and clients may leave it out. */
+/** Marks a row whose object has run to completion. Clients may hide such rows. */
 export interface TableRowCondition {
   readonly type: 'Completed';
   readonly status: 'True';
@@ -40,7 +40,7 @@ export interface TableRowCondition {
   readonly message: string;
 }
 
-/** meta.k8s.io/v1 PartialObjectMetadata: any object, without what is particular to its kind. */
+/** meta.k8s.io/v1 PartialObjectMetadata: only the metadata of an object of any kind. */
 export interface PartialObjectMetadata {
   readonly kind: 'PartialObjectMetadata';
   readonly apiVersion: 'meta.k8s.io/v1';
@@ -48,11 +48,11 @@ export interface PartialObjectMetadata {
 }
 
 export interface TableOptions {
-  /** The list's, or the object's resourceVersion alone. */
+  /** The list's metadata, or only the resourceVersion for a single object. */
   readonly metadata?: ListMeta;
-  /** What each row carries of its object. */
+  /** How much of its object each row includes. */
   readonly includeObject?: 'None' | 'Metadata' | 'Object';
-  /** Watch events after the first leave the columns out. */
+  /** Whether to include column definitions. Watch events after the first omit them. */
   readonly columns?: boolean;
 }
 
@@ -78,14 +78,19 @@ export function tableOf(
   };
 }
 
-/** Where initial events end, a watcher sees by the annotation alone: it is there whatever rows are to carry. */
+/**
+ * Returns a row's `object`. The bookmark that ends a watch's initial events keeps its metadata even
+ * with includeObject=None, because clients recognize it only by its annotation.
+ */
 function carriedOf(object: KubernetesObject, includeObject: TableOptions['includeObject']): unknown {
   if (includeObject === 'Object') return object;
   const bare = includeObject === 'None' && object.metadata.annotations?.[initialEventsEnd] !== 'true';
   return bare ? null : partialObjectMetadata(object);
 }
 
-/** A bookmark of a watch: all it has is metadata without a name, of which no cell can tell anything. */
+/**
+ * Whether this is a watch bookmark. It has no name and only metadata, so all its cells are null.
+ */
 function isBookmark({ metadata }: KubernetesObject): boolean {
   return metadata.name === undefined;
 }

@@ -18,7 +18,7 @@ import { compareVersions } from '../values/compare-versions.js';
 import { printerColumns } from './printer-columns.js';
 import { publishedModel } from './published-schema.js';
 
-/** The rules in CEL of one schema, asked about an object, given what it was. */
+/** Evaluates a schema's CEL validation rules against an object and, on update, the old object. */
 export type RuleCheck = (
   object: Readonly<Record<string, unknown>>,
   old: Readonly<Record<string, unknown>> | undefined,
@@ -26,22 +26,25 @@ export type RuleCheck = (
 
 interface RuleFindings {
   readonly errors: readonly FieldError[];
-  /** What was wrong already, and has not been touched: the client is only warned. */
+  /** Ratcheted errors: those in unchanged values, which are returned as warnings. */
   readonly forgiven: readonly FieldError[];
 }
 
-/** What a definition needs that is not data: engines and webhooks. */
+/** The dependencies of a custom resource's definition: CEL evaluation and version conversion. */
 export interface CustomDefinitionParts {
-  /** The rules in CEL of a version's schema; called once. */
+  /** Returns the CEL rule checker for a version's schema. Called once per definition. */
   rulesOf(schema: StructuralSchema): RuleCheck;
-  /** Between a version and the one that is stored. */
+  /** Returns the conversion between a version and the storage version. */
   conversionOf(version: CustomResourceDefinitionVersion): Conversion;
 }
 
-/** In the order in which discovery of kube-apiserver lists them for custom resources. */
+/** In the order that kube-apiserver's discovery uses for custom resources. */
 const verbs: readonly Verb[] = ['delete', 'deletecollection', 'get', 'list', 'patch', 'create', 'update', 'watch'];
 
-/** What a served version of an established CustomResourceDefinition is to the rest of the system: a kind like any other. */
+/**
+ * Builds the `Definition` for a served version of an established CRD, so that the rest of the
+ * system treats it like a built-in kind.
+ */
 export function customDefinition(
   crd: CustomResourceDefinition,
   version: CustomResourceDefinitionVersion,
@@ -95,9 +98,10 @@ export function customDefinition(
   });
 }
 
-/** A version without a schema, from before they were required, keeps whatever it is given. */
+/** Returns a version's schema. A legacy version without one preserves all fields. */
 export function schemaOf(version: CustomResourceDefinitionVersion): StructuralSchema {
-  const given = version.schema?.openAPIV3Schema as StructuralSchema | undefined; // checked when the definition was created
+  // Validated when the CRD was created.
+  const given = version.schema?.openAPIV3Schema as StructuralSchema | undefined;
   return given ?? { type: 'object', 'x-kubernetes-preserve-unknown-fields': true };
 }
 
@@ -119,7 +123,7 @@ function checksOf(
     ...checkReplicas(object, scale?.specReplicasPath),
     ...checkReplicas(object, scale?.statusReplicasPath),
   ];
-  /** Of drafts that have been validated and are about to be written. */
+  /** Ratcheted CEL errors by draft, passed from validation to `warnings`. */
   const forgiven = new WeakMap<object, readonly FieldError[]>();
   const withRules = (errors: readonly FieldError[], draft: Draft<KubernetesObject>, old: KubernetesObject | undefined) => {
     if (errors.some(({ reason }) => blocking.has(reason))) return [...errors, ...(hasRules(schema) ? [unchecked] : [])];
@@ -155,7 +159,7 @@ function checksOf(
   };
 }
 
-/** Rules in CEL take the schema for granted; after these errors they are not asked. */
+/** Errors that skip CEL validation, because the rules assume that the object matches its schema. */
 const blocking: ReadonlySet<string> = new Set([
   'FieldValueNotSupported',
   'FieldValueRequired',
@@ -181,7 +185,10 @@ function hasRules(schema: StructuralSchema | undefined): boolean {
   return below.some(hasRules);
 }
 
-/** A list that had repeated items before may keep them: whoever changes something else did not put them there. */
+/**
+ * Validates list types, with ratcheting: an object that already had duplicate items may keep them,
+ * so that unrelated updates succeed.
+ */
 function listErrors(schema: StructuralSchema, path: string, value: unknown, old: unknown): FieldError[] {
   if (old !== undefined && checkListTypes(path, schema, old).length > 0) return [];
   return checkListTypes(path, schema, value);
@@ -231,7 +238,8 @@ function selectableFields({ selectableFields: given = [] }: CustomResourceDefini
       const path = JsonPath.parse(jsonPath);
       const read = (object: KubernetesObject) => {
         const [value] = path.find(object);
-        return typeof value === 'object' || value === undefined ? '' : String(value); // an object may be older than its schema
+        // An object stored under an older schema may have another type here.
+        return typeof value === 'object' || value === undefined ? '' : String(value);
       };
       return [jsonPath.replace(/^\./, ''), read];
     }),

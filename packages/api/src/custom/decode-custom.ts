@@ -4,9 +4,9 @@ import { pruneObject } from '../structural/prune.js';
 import { memberSchema, type StructuralSchema } from '../structural/structural-schema.js';
 
 /**
- * Reads `input` as an object whose kind was defined at run time. Its metadata is decoded like that of every kind; of the rest
- * only unknown members are taken away, for the types of the others are a matter of validation.
- * @throws DecodeError when the metadata has a wrong type
+ * Decodes a custom resource. The metadata is decoded as for built-in kinds. The rest is only pruned
+ * of unknown fields, and its types are left to validation.
+ * @throws DecodeError if the metadata has a value of the wrong type
  */
 export function decodeCustom(schema: StructuralSchema, input: Record<string, unknown>): Decoded {
   const value = cloneJson(input);
@@ -23,12 +23,15 @@ export function decodeCustom(schema: StructuralSchema, input: Record<string, unk
   } else {
     delete value['metadata'];
   }
-  for (const path of pruneObject(value, schema)) unknown.push(path); // there may be more than a function takes arguments
+  // No spread: there may be more paths than a call accepts arguments.
+  for (const path of pruneObject(value, schema)) unknown.push(path);
   for (const name of Object.keys(value)) decodeEmbedded(value[name], memberSchema(schema, name));
   return { value, unknownFields: unknown };
 }
 
-/** What is wrong with the metadata of an embedded object is for validation to say. */
+/**
+ * Decodes the metadata of embedded resources. Invalid metadata is left for validation to report.
+ */
 function decodeEmbedded(value: unknown, schema: StructuralSchema | undefined): void {
   if (schema === undefined) return;
   if (Array.isArray(value)) for (const item of value) decodeEmbedded(item, schema.items);

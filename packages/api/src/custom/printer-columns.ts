@@ -6,8 +6,9 @@ import { goJson } from '../values/go-quoted.js';
 import { parseTime } from '../values/time.js';
 
 /**
- * The columns of a version: its name and the additionalPrinterColumns, or the age when it has none. Kubernetes refuses few of the paths that
- * make no sense when the definition is created; a column with one is not there, nor are those after it.
+ * Returns a CRD version's columns: Name, then the additionalPrinterColumns, or Age if there are
+ * none. Kubernetes accepts most malformed paths when the CRD is created. A column with such a path
+ * is omitted, as are all columns after it.
  */
 export function printerColumns(given: readonly CustomResourceColumnDefinition[] | undefined): readonly Column[] {
   const columns: Column[] = [nameColumn];
@@ -66,7 +67,7 @@ function dateText(value: string, nowMs: number): string {
   return value !== '' && parseTime(value) === undefined ? '<invalid>' : sinceText(value, nowMs);
 }
 
-/** As Go's templates and JSON print it. */
+/** Formats a value like Go: null as in templates, and other non-strings as JSON. */
 function textOf(value: unknown): string {
   if (typeof value === 'string') return value;
   if (value === null) return '<no value>';

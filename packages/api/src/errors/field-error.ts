@@ -16,7 +16,7 @@ const phrases = {
 
 export type FieldErrorReason = keyof typeof phrases;
 
-/** One thing wrong with one member of an object. */
+/** A validation error for one field of an object. */
 export interface FieldError {
   readonly reason: FieldErrorReason;
   /** `spec.containers[0].name` */
@@ -25,12 +25,12 @@ export interface FieldError {
   readonly message: string;
 }
 
-/** `field: message`, as it stands in the message of an Invalid status. */
+/** Formats an error as in the message of an Invalid status: `field: message`. */
 export function fieldErrorText(error: FieldError): string {
   return `${error.field}: ${error.message}`;
 }
 
-/** Several as one text; what is said twice is written once. */
+/** Joins errors into one message, without duplicates. */
 export function fieldErrorsText(errors: readonly FieldError[]): string {
   const texts = [...new Set(errors.map(fieldErrorText))];
   return texts.length > 1 ? `[${texts.join(', ')}]` : (texts[0] ?? '');
@@ -44,12 +44,12 @@ export function invalid(field: string, value: unknown, detail: string): FieldErr
   return fieldError('FieldValueInvalid', field, valueText(value), detail);
 }
 
-/** Invalid, where the value would only be noise: an object or a list. */
+/** An Invalid error that omits the value, for objects and lists that would only add noise. */
 export function invalidWithoutValue(field: string, detail: string): FieldError {
   return fieldError('FieldValueInvalid', field, '', detail);
 }
 
-/** Invalid, because it is of another type: a reason of its own, with the same words. */
+/** An error for a value of the wrong type. It reads like `invalid` but has its own reason. */
 export function typeInvalid(field: string, value: unknown, detail: string): FieldError {
   return fieldError('FieldValueTypeInvalid', field, valueText(value), detail);
 }
@@ -58,7 +58,10 @@ export function duplicate(field: string, value: unknown): FieldError {
   return fieldError('FieldValueDuplicate', field, valueText(value), '');
 }
 
-/** Of the values that are supported: more than any kind has, and few enough to be shown for each of many mistakes. */
+/**
+ * Limit on the supported values listed in one error. It is above any built-in enum's size, and
+ * bounds the output when there are many errors.
+ */
 const shownValuesMax = 1_000;
 
 export function notSupported(field: string, value: unknown, supported: readonly string[]): FieldError {
@@ -73,7 +76,7 @@ export function forbidden(field: string, detail: string): FieldError {
   return fieldError('FieldValueForbidden', field, '', detail);
 }
 
-/** What no value of the client's would mend, as Kubernetes sees it. */
+/** An error that Kubernetes attributes to the server rather than to the client's input. */
 export function internalError(field: string, detail: string): FieldError {
   return fieldError('InternalError', field, '', detail);
 }
@@ -98,16 +101,19 @@ function fieldError(reason: FieldErrorReason, field: string, value: string, deta
   return error;
 }
 
-/** Of one object: a mistake may take three bytes and its text a kilobyte, so that an object of mistakes alone would take minutes. */
+/**
+ * Limit on errors per object. Three bytes of input can produce a kilobyte of message, so an object
+ * full of errors would otherwise take minutes.
+ */
 export const fieldErrorsMax = 1_000;
 
-/** What is made while `firstErrors` runs. */
+/** The errors created during the current `firstErrors` call. */
 let collected: FieldError[] | undefined;
 const enough = new Error('there are enough field errors');
 
 /**
- * What a validation finds, or the first errors that it makes when there are very many.
- * @param validate makes few errors that it does not return
+ * Runs a validation and returns its errors, aborting it once it has created `fieldErrorsMax`.
+ * @param validate must discard few of the errors it creates, because all count toward the limit
  */
 export function firstErrors(validate: () => readonly FieldError[]): readonly FieldError[] {
   const errors: FieldError[] = [];
@@ -122,7 +128,10 @@ export function firstErrors(validate: () => readonly FieldError[]): readonly Fie
   }
 }
 
-/** As Go's field errors print a value: texts quoted, everything else as JSON, what is absent as null. */
+/**
+ * Formats a value as Kubernetes' field errors do: strings quoted, undefined as null, the rest as
+ * JSON.
+ */
 function valueText(value: unknown): string {
   return typeof value === 'string' ? goQuoted(value) : goJson(value);
 }

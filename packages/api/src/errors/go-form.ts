@@ -1,12 +1,16 @@
 /**
- * The members of one of Kubernetes' internal types, by their names in Go and in their order, each with what is shown of it when it is absent:
- * null for pointers, maps and lists. The members of a struct within stand in place of it.
+ * The fields of a Kubernetes internal type, by Go name and in declaration order. Each maps to the
+ * zero value printed when it is unset (null for pointers, maps and lists), or to the shape of a
+ * nested struct.
  */
 export interface GoShape {
   readonly [name: string]: '' | 0 | null | GoShape;
 }
 
-/** What a message of Kubernetes shows of a value: its internal types have no names of their own for JSON. */
+/**
+ * Converts a value to the form in Kubernetes' error messages, which use Go field names because
+ * internal types have no JSON tags.
+ */
 export function goForm(value: unknown, shape: GoShape[string]): unknown {
   const isStruct = typeof shape === 'object' && shape !== null;
   if (value === undefined) return isStruct ? null : shape;

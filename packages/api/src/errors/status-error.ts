@@ -24,14 +24,14 @@ export type StatusReason =
   | 'Expired'
   | 'ServiceUnavailable';
 
-/** An expected failure of an API call, with the reason, code and words that Kubernetes gives it. */
+/** An expected API failure, with Kubernetes' reason, code and message. */
 export class StatusError extends Error {
   override readonly name = 'StatusError';
   /** HTTP status code. */
   readonly code: number;
   readonly reason: StatusReason | string;
   readonly details: StatusDetails | undefined;
-  /** Where to go on with a list that could not be continued as it began. */
+  /** The token for continuing a list inconsistently after its original continue token expired. */
   readonly continueToken: string | undefined;
 
   constructor(code: number, reason: StatusReason | string, message: string, details?: StatusDetails, continueToken?: string) {
@@ -57,7 +57,10 @@ export class StatusError extends Error {
   }
 }
 
-/** What a client makes of the Status in a response. `code` is the response's own, for a Status without one. */
+/**
+ * Converts a response's Status to an error.
+ * @param code the HTTP status code, used if the Status has none
+ */
 export function statusErrorFrom(status: Status, code = 500): StatusError {
   return new StatusError(
     status.code ?? code,
@@ -80,12 +83,12 @@ export function hasCause(error: unknown, reason: string): boolean {
 
 const staleObject = 'the object has been modified; please apply your changes to the latest version and try again';
 
-/** The failures by reason; what they say is what k8s.io/apimachinery's errors package says. */
+/** Error constructors by reason. The messages match k8s.io/apimachinery's errors package. */
 export const statusErrors = {
   notFound: (resource: GroupResource, name: string) =>
     new StatusError(404, 'NotFound', `${groupResourceText(resource)} ${quoted(name)} not found`, detailsOf(resource, name)),
 
-  /** For a path that leads nowhere. */
+  /** For a URL path that matches no route. */
   notFoundPath: () => new StatusError(404, 'NotFound', 'the server could not find the requested resource', {}),
 
   alreadyExists: (resource: GroupResource, name: string) =>
@@ -96,7 +99,7 @@ export const statusErrors = {
       detailsOf(resource, name),
     ),
 
-  /** A write that lost against another: by default, because the resourceVersion is no longer the object's. */
+  /** A write conflict. The default message is for a stale resourceVersion. */
   conflict: (resource: GroupResource, name: string, why: string = staleObject) =>
     new StatusError(
       409,
@@ -113,7 +116,10 @@ export const statusErrors = {
 
   badRequest: (message: string) => new StatusError(400, 'BadRequest', message),
 
-  /** `why` as an authorizer or admission plugin puts it. Without a resource, a request for a path was refused. */
+  /**
+   * `why` is the authorizer's or admission plugin's reason. `resource` is undefined for a
+   * non-resource URL.
+   */
   forbidden: (resource: GroupResource | undefined, name: string, why: string) => {
     if (resource === undefined) return new StatusError(403, 'Forbidden', `forbidden: ${why}`, {});
     const subject = name === '' ? groupResourceText(resource) : `${groupResourceText(resource)} ${quoted(name)}`;
@@ -130,7 +136,7 @@ export const statusErrors = {
   tooManyRequests: (message: string, retryAfterSeconds: number) =>
     new StatusError(429, 'TooManyRequests', message, { retryAfterSeconds }),
 
-  /** For a path that is there, but not for this method. */
+  /** For a path that exists but does not support the HTTP method. */
   methodNotAllowed: () =>
     new StatusError(405, 'MethodNotAllowed', 'the server does not allow this method on the requested resource', {}),
 
@@ -167,7 +173,7 @@ export const statusErrors = {
     new StatusError(503, 'ServiceUnavailable', message, retryAfterSeconds === 0 ? undefined : { retryAfterSeconds }),
 };
 
-/** What a client is told of anything that was thrown. */
+/** Converts any thrown value to a StatusError. Unexpected errors become a 500. */
 export function asStatusError(error: unknown): StatusError {
   return error instanceof StatusError ? error : statusErrors.internalError(errorMessage(error));
 }

@@ -2,14 +2,14 @@ import { jsonText } from '../exact-json.js';
 import { sortedMembers } from '../json.js';
 
 const contextLines = 3;
-/** Of the table by which lines are matched; parts of more are told as removed and added whole. */
+/** Size limit of the LCS table. A larger region is shown as entirely removed and added. */
 const cellsMax = 1_000_000;
 
 type Edit = readonly [mark: ' ' | '-' | '+', line: string];
 
 /**
- * What differs between two JSON values, line by line, as Kubernetes tells it since 1.34: without names of files. It prints
- * members by their names in Go and absent ones too; here they are as they stand in the API.
+ * Returns a unified diff of two JSON values without file headers, as in Kubernetes 1.34 and later.
+ * Kubernetes prints Go field names and includes unset fields; this prints the API's JSON.
  */
 export function unifiedDiff(before: unknown, now: unknown): string {
   const edits = editsOf(linesOf(before), linesOf(now));
@@ -25,7 +25,9 @@ function linesOf(value: unknown): string[] {
   return jsonText(sortedMembers(value), 1).split('\n');
 }
 
-/** Changes that have some lines between them in common stand together: from the first line shown to the one after the last. */
+/**
+ * Groups nearby changes into hunks. Each is a half-open range of edits, including context lines.
+ */
 function hunksOf(edits: readonly Edit[]): [from: number, to: number][] {
   const hunks: [number, number][] = [];
   for (const [index, [mark]] of edits.entries()) {
@@ -38,7 +40,7 @@ function hunksOf(edits: readonly Edit[]): [from: number, to: number][] {
   return hunks;
 }
 
-/** Where a hunk is in one of the two texts: its first line, counted from 1, and how many there are. */
+/** Formats a hunk's range in one of the two texts: the 1-based start line and the line count. */
 function rangeOf(edits: readonly Edit[], from: number, to: number, otherMark: Edit[0]): string {
   const count = (start: number, end: number) => edits.slice(start, end).filter(([mark]) => mark !== otherMark).length;
   const [skipped, length] = [count(0, from), count(from, to)];
@@ -60,12 +62,13 @@ function editsOf(before: readonly string[], now: readonly string[]): Edit[] {
   ];
 }
 
-/** With as many lines in common as there can be. */
+/** Computes the edits from a longest common subsequence (LCS) of the lines. */
 function matched(before: readonly string[], now: readonly string[]): Edit[] {
   const width = now.length + 1;
   const cells = (before.length + 1) * width;
   if (cells > cellsMax) return [...before.map((line): Edit => ['-', line]), ...now.map((line): Edit => ['+', line])];
-  const common = new Uint32Array(cells); // at i * width + j: how many lines the rest has in common from i and j on
+  // Cell i * width + j holds the LCS length of the suffixes that start at i and j.
+  const common = new Uint32Array(cells);
   const at = (i: number, j: number) => common[i * width + j] ?? 0;
   for (let i = before.length - 1; i >= 0; i--) {
     for (let j = now.length - 1; j >= 0; j--) {

@@ -5,11 +5,11 @@ import type { ResourceType } from './resource-types.js';
 export const proxyIdentity = {
   group: 'flotilla:proxies',
   user: (node: string): string => `flotilla:proxy:${node}`,
-  /** Signs a node's request for its own proxy's client certificate. */
+  /** The signer of the CSR in which a node requests its proxy's client certificate. */
   signer: 'flotilla.local/proxy-client',
   /** The subresource of `certificatesigningrequests` that a node must be allowed to create. */
   approvalSubresource: 'selfproxyclient',
-  /** On the Node of a machine whose proxy no longer needs the node's credentials. */
+  /** Set on a Node whose proxy no longer needs the node's credentials. */
   annotation: 'flotilla.local/proxy-identity',
 } as const;
 

@@ -5,15 +5,15 @@ import { reference, type SchemaContext, type SchemaObject } from './schema-objec
 const metaPackage = 'io.k8s.apimachinery.pkg.apis.meta.v1';
 const conventions = 'More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md';
 
-/** What every object says of itself, as properties. */
+/** The property schemas of `apiVersion` and `kind`. */
 interface TypeMeta {
   readonly apiVersion: SchemaObject;
   readonly kind: SchemaObject;
 }
 
 /**
- * The published schemas of a kind that was defined at run time: its own and that of its list.
- * @param descriptions of `apiVersion` and `kind`, as built-in kinds have them
+ * Returns the OpenAPI schemas of a custom resource and its list.
+ * @param descriptions the descriptions of `apiVersion` and `kind` that built-in kinds use
  */
 export function customSchemas(
   definition: Documented,
@@ -25,7 +25,8 @@ export function customSchemas(
   const gvk = (of: string) => ({ 'x-kubernetes-group-version-kind': [{ group, version, kind: of }] });
   const text = (field: string) => ({ type: 'string', description: descriptions[field] ?? '' });
   const typeMeta: TypeMeta = { apiVersion: text('apiVersion'), kind: text('kind') };
-  // Whatever else it said, kubectl would take for all that there may be.
+  // In OpenAPI 2, list no properties if unknown fields are preserved: kubectl would reject all
+  // others.
   const open = context.dialect === 2 && schema['x-kubernetes-preserve-unknown-fields'] === true;
   const own = open ? { type: 'object' } : completed(shown(schema, context), typeMeta, context);
   const items = reference(model, context.dialect);
@@ -46,9 +47,9 @@ export function customSchemas(
   ];
 }
 
-/** An object's schema with what every object has. */
+/** Adds apiVersion, kind and metadata to an object's schema. */
 function completed(schema: SchemaObject, typeMeta: TypeMeta, context: SchemaContext): SchemaObject {
-  const properties = schema['properties'] as SchemaObject | undefined; // as `shown` makes it
+  const properties = schema['properties'] as SchemaObject | undefined; // as built by `shown`
   const metadata = meta('ObjectMeta', `Standard object's metadata. ${conventions}#metadata`, context);
   return { ...schema, properties: { ...properties, ...typeMeta, metadata } };
 }
@@ -69,7 +70,7 @@ const embeddedTypeMeta: TypeMeta = {
   },
 };
 
-/** A schema as a dialect can tell it. */
+/** Converts a structural schema to the context's OpenAPI version. */
 function shown(schema: StructuralSchema, context: SchemaContext): SchemaObject {
   const { properties, items, additionalProperties, ...rest } = context.dialect === 2 ? inVersion2(schema) : schema;
   const result: SchemaObject = { ...rest };
@@ -87,8 +88,9 @@ function shown(schema: StructuralSchema, context: SchemaContext): SchemaObject {
 }
 
 /**
- * OpenAPI 2 knows neither nulls nor junctors, and kubectl refuses members of what may have any, and lists without a schema of
- * their items: such values have no type at all there.
+ * Reduces a schema to OpenAPI 2, which has neither `nullable` nor logical junctors such as `anyOf`.
+ * kubectl would also reject the unknown fields of an object that preserves them, and an array
+ * without `items`. Such values are published without a type.
  */
 function inVersion2(schema: StructuralSchema): StructuralSchema {
   const { allOf: _all, anyOf: _any, oneOf: _one, not: _not, nullable, type, properties, items, required, ...rest } = schema;
@@ -96,7 +98,7 @@ function inVersion2(schema: StructuralSchema): StructuralSchema {
   const untyped = nullable === true || schema['x-kubernetes-int-or-string'] === true;
   const described = nullable === true || open ? {} : { ...(properties && { properties }), ...(items && { items }) };
   const typeless = untyped || type === undefined || (open && type === 'object') || (type === 'array' && !('items' in described));
-  // A null may be missing as well, for all that clients of this version know.
+  // OpenAPI 2 clients treat null as missing, so a nullable field cannot be required.
   const isNullable = (name: string) => described.properties?.[name]?.nullable === true;
   const wanted = additionalSchema(schema)?.nullable === true ? [] : (required ?? []).filter((name) => !isNullable(name));
   return { ...rest, ...(!typeless && { type }), ...described, ...(wanted.length > 0 && { required: wanted }) };

@@ -1,4 +1,7 @@
-/** Members of models, each with the values that it may have: facts of Kubernetes' API types, which the published models have lost. */
+/**
+ * The enum values of Kubernetes' API types by `Model.field`. The models that the types are
+ * generated from lack them.
+ */
 const enums: Readonly<Record<string, string>> = {
   'AppArmorProfile.type SeccompProfile.type': 'Localhost|RuntimeDefault|Unconfined',
   'AzureDiskVolumeSource.cachingMode': 'None|ReadOnly|ReadWrite',
@@ -80,7 +83,7 @@ const valuesByMember: ReadonlyMap<string, readonly string[]> = new Map([
   ['Lifecycle.stopSignal', stopSignals],
 ]);
 
-/** What a member is given that is left out; of those that are given nothing but an empty text, zero or false, nothing is said. */
+/** Default values by `Model.field`. Zero-value defaults (empty string, 0, false) are not listed. */
 const defaultsByMember: Readonly<Record<string, string | number>> = {
   'AzureDiskVolumeSource.cachingMode': 'ReadWrite',
   'AzureDiskVolumeSource.fsType': 'ext4',
@@ -102,7 +105,7 @@ const defaultsByMember: Readonly<Record<string, string | number>> = {
   'ServicePort.protocol': 'TCP',
 };
 
-/** @param member such as `Service.spec`; what is said of it holds for its items, if it has any */
+/** @param member such as `ServiceSpec.type`; for a list or map, the enum applies to its items */
 export function enumOf(member: string): { readonly enum?: readonly string[] } {
   const values = valuesByMember.get(member);
   return values === undefined ? {} : { enum: values };

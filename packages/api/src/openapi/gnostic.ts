@@ -4,8 +4,8 @@ import { absent, boolField, type Encoder, encodeMessage, message, messageField, 
 import type { SchemaObject } from './schema-object.js';
 
 /**
- * An OpenAPI 2.0 document as protobuf, in the encoding that gnostic defines (package openapi.v2) and kubectl reads.
- * Of the document's members, those are encoded that documents of API servers have.
+ * Encodes an OpenAPI 2.0 document in gnostic's protobuf format (package openapi.v2), which kubectl
+ * reads. Only the fields that API servers use are encoded.
  */
 export function encodeOpenApiV2(document: SchemaObject): Uint8Array {
   const info = record(document['info']);
@@ -73,7 +73,7 @@ function parameters(number: number, { parameters: values }: Record<string, unkno
   return repeated(list(values), (value) => messageField(number, inlineOrReference(record(value), parameterMessage)));
 }
 
-/** gnostic's either-or of a thing and where it stands. */
+/** Encodes gnostic's oneof of an inline value (field 1) and a `$ref` (field 2). */
 function inlineOrReference(value: Record<string, unknown>, encode: (value: Record<string, unknown>) => Encoder): Encoder {
   const target = text(value['$ref']);
   return target === undefined ? messageField(1, encode(value)) : messageField(2, textField(1, target));
@@ -94,7 +94,7 @@ function parameterMessage(value: Record<string, unknown>): Encoder {
     );
   }
   const place = text(value['in']) ?? '';
-  // Those of the query and of forms have one field more, allow_empty_value, before their type.
+  // Query and form parameters have an extra field, allow_empty_value, before their type.
   const shift = place === 'query' || place === 'formData' ? 1 : 0;
   const fields = message(
     boolField(1, value['required'] === true),
@@ -130,7 +130,7 @@ function schema(value: Record<string, unknown>): Encoder {
   );
 }
 
-/** Members that begin with `x-`: their values are carried as YAML, and JSON is YAML. */
+/** Encodes vendor extensions (`x-*`). gnostic carries their values as YAML, a superset of JSON. */
 function extensions(number: number, value: Record<string, unknown>): Encoder {
   const own = Object.entries(value).filter(([name]) => name.startsWith('x-'));
   return repeated(own, ([name, extension]) =>

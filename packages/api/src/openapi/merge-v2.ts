@@ -2,22 +2,26 @@ import { equalJson, isRecord } from '../json.js';
 import type { GroupVersion } from '../objects.js';
 import type { SchemaObject } from './schema-object.js';
 
-/** What an extension API server says of all that it serves, at `/openapi/v2`. */
+/**
+ * The `/openapi/v2` document of an extension API server, and the group version it is registered
+ * for.
+ */
 export interface ExtensionOpenApiV2 extends GroupVersion {
   readonly document: unknown;
 }
 
 type Named = Readonly<Record<string, unknown>>;
 
-/** The members of a document that are referred to by name, and how. */
+/** The document sections that `$ref` can point into, with their reference prefixes. */
 const shared = { definitions: '#/definitions/', parameters: '#/parameters/' } as const;
 type Shared = keyof typeof shared;
 
 const gvkMember = 'x-kubernetes-group-version-kind';
 
 /**
- * Our own document with those of extension API servers, of each the paths of the group version it is registered for. Where two give the
- * same name to different things, the later one's is called `NAME_v2`, as kube-aggregator does it; of two of the same path the first stays.
+ * Merges the documents of extension API servers into this server's, taking from each only the paths
+ * of its registered group version. On a name collision between different values, the later one is
+ * renamed to `NAME_v2`, as in kube-aggregator. For a duplicate path, the first wins.
  */
 export function mergeOpenApiV2(own: SchemaObject, extensions: readonly ExtensionOpenApiV2[]): SchemaObject {
   return extensions.reduce((merged, { group, version, document }) => {
@@ -43,7 +47,7 @@ function mergeOne(merged: SchemaObject, added: SchemaObject): SchemaObject {
   };
 }
 
-/** The document with those paths alone, and without the definitions that only others needed. */
+/** Keeps the paths that match `keep`, and drops the definitions that only the other paths used. */
 function onlyPaths(document: SchemaObject, keep: (path: string) => boolean): SchemaObject {
   const definitions = membersOf(document, 'definitions');
   const paths = Object.fromEntries(Object.entries(membersOf(document, 'paths')).filter(([path]) => keep(path)));
@@ -53,7 +57,7 @@ function onlyPaths(document: SchemaObject, keep: (path: string) => boolean): Sch
   return { ...document, paths, definitions: Object.fromEntries(kept) };
 }
 
-/** The definitions that the paths refer to, and those that these refer to, and so on. */
+/** Returns the definitions that the paths refer to, transitively. */
 function usedDefinitions(document: SchemaObject, paths: Named): ReadonlySet<string> {
   const used: Record<Shared, Set<string>> = { definitions: new Set(), parameters: new Set() };
   const open: unknown[] = [paths];
@@ -80,7 +84,10 @@ function targetOf(reference: unknown): { readonly kind: Shared; readonly name: s
 
 type NewNames = ReadonlyMap<string, string>;
 
-/** Names for what is something else than what has its name already; equal things share a name. */
+/**
+ * Picks new names for added entries that collide with a different existing one. Equal entries share
+ * a name.
+ */
 function newNames(known: Named, added: Named, equal: (a: unknown, b: unknown) => boolean): NewNames {
   const names = new Map<string, string>();
   for (const [name, value] of Object.entries(added)) {
@@ -105,7 +112,7 @@ function rename(document: SchemaObject, names: Readonly<Record<Shared, NewNames>
   return { ...document, paths, definitions: members('definitions'), parameters: members('parameters') };
 }
 
-/** A copy whose references lead to the new names. */
+/** Returns a copy with every `$ref` rewritten to the new names. */
 function redirect(value: unknown, names: Readonly<Record<Shared, NewNames>>): unknown {
   if (Array.isArray(value)) return value.map((item) => redirect(item, names));
   if (!isRecord(value)) return value;
@@ -118,7 +125,7 @@ function redirect(value: unknown, names: Readonly<Record<Shared, NewNames>>): un
   );
 }
 
-/** Both; of a definition that both have, what is known with the kinds of both. */
+/** Merges definitions. One that is in both keeps the existing schema, with the GVKs of both. */
 function mergeDefinitions(known: Named, added: Named): Named {
   const merged = Object.entries(added).map(([name, value]) => {
     const before = Object.hasOwn(known, name) ? known[name] : undefined;
@@ -144,7 +151,7 @@ function kindKey(kind: unknown): string {
   return `${group}/${version}.${name}`;
 }
 
-/** Whether two definitions are the same but for the kinds they say they are of. */
+/** Whether two definitions are equal, ignoring x-kubernetes-group-version-kind. */
 function equalButKinds(a: unknown, b: unknown): boolean {
   if (!isRecord(a) || !isRecord(b)) return equalJson(a, b);
   return equalJson({ ...a, [gvkMember]: undefined }, { ...b, [gvkMember]: undefined });

@@ -28,10 +28,10 @@ const metaModels = [
   'WatchEvent',
 ];
 
-/** Types of the core group that only others use. */
+/** Core group types that only other groups use. */
 const coreModels = ['TopologySelectorLabelRequirement', 'TopologySelectorTerm'];
 
-/** What subresources take that belongs to another group than the kind: these are not the kind's group's. */
+/** Subresource kinds that belong to a different API group than their parent resource. */
 const foreignModels: ReadonlySet<string> = new Set(['Scale', 'Eviction', 'TokenRequest']);
 
 /** Scalars that Kubernetes publishes as types of their own. */
@@ -47,7 +47,8 @@ export const scalarNames = {
 export type ModelNames = ReadonlyMap<string, string>;
 
 /**
- * A model belongs to the first group that uses it: the core group first, so that PodSpec is core's, though apps uses it too.
+ * Assigns each model to the first API group that uses it. The core group goes first, so that
+ * PodSpec belongs to core although apps uses it too.
  */
 export function publishedNames(definitions: readonly Documented[]): ModelNames {
   const names = new Map(metaModels.map((model) => [model, `${meta}.${model}`]));
@@ -71,7 +72,9 @@ export function publishedNames(definitions: readonly Documented[]): ModelNames {
   return names;
 }
 
-/** The models that the paths of a kind speak of: the kind, its list, and what its subresources take. */
+/**
+ * Returns the models that a resource's endpoints use: the kind, its list and its subresource kinds.
+ */
 export function modelsOf(definition: Documented): string[] {
   const list = `${definition.model}List`;
   const others = definition.subresources.map(({ kind }) => kind).filter((kind) => kind !== definition.kind);
@@ -85,7 +88,7 @@ function hasModel(model: string): boolean {
 
 let known: ReadonlySet<string> | undefined;
 
-/** The models and all that they refer to, however far, in the order in which they are met. */
+/** Returns the models and all that they refer to, transitively, in depth-first order. */
 export function modelClosure(models: readonly string[]): readonly string[] {
   const found = new Set<string>();
   const visit = (model: string): void => {
@@ -111,7 +114,10 @@ function packageOf(group: string, version: string): string {
   return `io.k8s.api.${group === '' ? 'core' : group.replace(/\..*/, '')}.${version}`;
 }
 
-/** Generated names carry a group or version where two groups have one name; published ones have it in their package. */
+/**
+ * Strips the group or version prefix that disambiguates a generated name. A published name has it
+ * in its package instead.
+ */
 function plainName(model: string): string {
   if (model === 'ContainerResourceClaim') return 'ResourceClaim';
   return model.replace(/^([A-Z][a-z]+)?V\d(?=[A-Z])/, '');

@@ -19,12 +19,15 @@ export function groupTag(group: string): string {
   return group === '' ? 'core' : groupWords(group).join('');
 }
 
-/** `core_v1`, `apps_v1`: the groups of operations that client generators make classes of. */
+/** Returns the tag, such as `core_v1` or `apps_v1`. Client generators create one class per tag. */
 export function tagOf({ group, version }: GroupVersion): string {
   return `${groupTag(group)}_${version}`;
 }
 
-/** `readCoreV1NamespacedPodStatus`: what Kubernetes calls the operation, and client generators a method. */
+/**
+ * Returns Kubernetes' operationId, such as `readCoreV1NamespacedPodStatus`. Client generators use
+ * it as the method name.
+ */
 export function operationId(
   definition: Documented,
   spot: {

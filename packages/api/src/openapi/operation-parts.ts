@@ -4,11 +4,11 @@ import type { Operation } from './operations.js';
 import type { Parameter } from './parameters.js';
 import { reference, type SchemaContext, type SchemaObject } from './schema-object.js';
 
-// What OpenAPI 2 and 3 write alike of an operation.
+// The parts of an operation that OpenAPI 2 and 3 have in common.
 
 export const bodyTypes: readonly string[] = ['application/json', 'application/yaml'];
 
-/** Nobody asks for the version as anything but JSON. */
+/** Returns the response media types of a discovery or version path. `/version/` is JSON only. */
 export function plainTypes(path: string): readonly string[] {
   return path === '/version/' ? ['application/json'] : bodyTypes;
 }
@@ -18,7 +18,10 @@ export function answerTypes({ answer, action }: Operation): readonly string[] {
   return action === 'connect' ? ['*/*'] : ['text/plain', ...bodyTypes]; // a log, or a Status
 }
 
-/** Clients take the best that is listed: strategic merge patches need merge keys, which custom resources do not have. */
+/**
+ * Clients pick the best patch type listed. Custom resources omit strategic merge patch, because
+ * they have no merge keys.
+ */
 export function patchBodyTypes({ custom }: Operation): readonly string[] {
   const { json, merge, strategic } = patchTypes;
   return [json, merge, ...(custom ? [] : [strategic]), applyPatchType];
@@ -29,7 +32,10 @@ interface Dialect {
   parameter(parameter: Parameter): SchemaObject;
 }
 
-/** The `paths` of a document: operations by path and method. What all operations of a path take is said once, beside them. */
+/**
+ * Builds a document's `paths`. Parameters that all operations of a path share are listed once, on
+ * the path item.
+ */
 export function pathsOf(operations: readonly Operation[], dialect: Dialect): SchemaObject {
   const byPath = new Map<string, Operation[]>();
   for (const operation of operations) byPath.set(operation.path, [...(byPath.get(operation.path) ?? []), operation]);
@@ -47,7 +53,7 @@ function pathItem(operations: readonly Operation[], dialect: Dialect): SchemaObj
   return { ...Object.fromEntries(described), ...(shared.length > 0 ? { parameters: shared.map(dialect.parameter) } : {}) };
 }
 
-/** @param content what an answer holds, besides its description */
+/** @param content the fields of each response object other than its description */
 export function responsesOf(codes: readonly number[], content: SchemaObject): SchemaObject {
   const descriptions: Readonly<Record<number, string>> = { 200: 'OK', 201: 'Created', 202: 'Accepted' };
   return Object.fromEntries([
@@ -56,7 +62,7 @@ export function responsesOf(codes: readonly number[], content: SchemaObject): Sc
   ]);
 }
 
-/** The schema of a body; of plain text when there is no model. */
+/** Returns the schema of a body, which is plain text if there is no model. */
 export function bodySchema(model: string | undefined, { names, dialect }: SchemaContext): SchemaObject {
   if (model === undefined) return { type: 'string' };
   const name = model === 'Patch' ? scalarNames.patch : names.get(model);

@@ -16,13 +16,16 @@ export type Action =
   | 'watch'
   | 'watchlist';
 
-/** What the documents tell of a resource: a Definition has it, and so have the reviews, which are never stored. */
+/**
+ * The information that OpenAPI needs about a resource. Every Definition provides it, and so do the
+ * review resources, which are never stored.
+ */
 export type Documented = Pick<
   Definition,
   'group' | 'version' | 'kind' | 'plural' | 'namespaced' | 'verbs' | 'subresources' | 'model' | 'schema' | 'returnsDeleted'
 > & { readonly listKind?: string };
 
-/** One operation on one path, told apart from how OpenAPI 2 and 3 write it. */
+/** One operation on one path, independent of the OpenAPI version. */
 export interface Operation {
   readonly path: string;
   readonly method: Method;
@@ -34,10 +37,10 @@ export interface Operation {
   readonly parameters: readonly Parameter[];
   /** The model of the body; `Patch` for a patch of any type. */
   readonly body: string | undefined;
-  /** The model of the answer; undefined for plain text. */
+  /** The model of the response; undefined for plain text. */
   readonly answer: string | undefined;
   readonly codes: readonly number[];
-  /** Of a kind that was defined at run time. */
+  /** Whether the operation is on a custom resource. */
   readonly custom: boolean;
 }
 
@@ -65,7 +68,7 @@ const verbWords: Readonly<Record<Action, string>> = {
   watchlist: 'watch individual changes to a list of',
 };
 
-/** What is said of paths below `/watch`, which clients of old use. */
+/** The deprecation notice for the legacy `/watch` paths. */
 const deprecatedWatch = "deprecated: use the 'watch' parameter with a list operation instead";
 const proxyMethods: readonly Method[] = ['get', 'post', 'put', 'patch', 'delete', 'head', 'options'];
 
@@ -94,7 +97,7 @@ export function operationsOf(definition: Documented): Operation[] {
   ];
 }
 
-/** Custom resources have no such paths. */
+/** Returns the operations on the legacy `/watch` paths, which custom resources do not have. */
 function watchOperations(definition: Documented, within: string): Operation[] {
   if (definition.schema !== undefined || !definition.verbs.includes('watch')) return [];
   const root = `${apiPath(definition)}/watch`;
@@ -110,7 +113,7 @@ interface Spot {
   readonly method: Method;
   readonly action: Action;
   readonly subresource?: Subresource;
-  /** Goes on to a path at the other side. */
+  /** Whether the URL ends in a `{path}` that is forwarded to the proxy target. */
   readonly onward?: boolean;
 }
 
@@ -161,7 +164,7 @@ function descriptionOf({ kind, verbs }: Documented, { action, method, subresourc
 }
 
 function withArticle(kind: string): string {
-  if (kind === 'Endpoints') return kind; // there are several in one
+  if (kind === 'Endpoints') return kind; // already plural
   return `${/^[AEIOU]/.test(kind) ? 'an' : 'a'} ${kind}`;
 }
 

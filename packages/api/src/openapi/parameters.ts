@@ -65,7 +65,7 @@ const attachParameters: readonly Parameter[] = [
   query('tty', 'boolean', 'Allocate a TTY.'),
 ];
 
-/** What only these subresources take. */
+/** Additional query parameters by subresource. */
 const subresourceParameters: Readonly<Record<string, readonly Parameter[]>> = {
   attach: attachParameters,
   exec: [query('command', 'string', 'The command to run and its arguments, once for each.'), ...attachParameters],
@@ -84,7 +84,7 @@ const subresourceParameters: Readonly<Record<string, readonly Parameter[]>> = {
   proxy: [query('path', 'string', 'The URL path to request from the proxy target.')],
 };
 
-/** @param subresource empty for the object itself */
+/** @param subresource empty for the main resource */
 export function parameters(path: string, action: Action, kind: string, subresource: string): Parameter[] {
   return [
     ...(path.includes('{name}') ? [inPath('name', `name of the ${kind}`)] : []),

@@ -2,17 +2,17 @@ import type { GroupVersion } from '../objects.js';
 import { apiWords, capitalized, groupTag, tagOf } from './operation-ids.js';
 import { apiPath, type Documented } from './operations.js';
 
-/** A read of a path that belongs to no resource: what there is, and which release it is of. */
+/** A GET of a non-resource path: discovery or `/version`. */
 export interface PlainOperation {
   readonly path: string;
   readonly id: string;
   readonly tag: string;
   readonly description: string;
-  /** The model of the answer. */
+  /** The model of the response. */
   readonly answer: string;
 }
 
-/** `/api/v1/`, `/apis/apps/v1/`: the resources of a group's version. */
+/** The resource discovery operation of a group version, such as `/api/v1/` or `/apis/apps/v1/`. */
 export function versionOperation(groupVersion: GroupVersion): PlainOperation {
   return {
     path: `${apiPath(groupVersion)}/`,
@@ -23,7 +23,10 @@ export function versionOperation(groupVersion: GroupVersion): PlainOperation {
   };
 }
 
-/** All others; each is the whole of a document of OpenAPI 3, by its path: `apis/apps`. */
+/**
+ * The remaining discovery operations and `/version/`. In OpenAPI 3, each has its own document,
+ * named after its path, such as `apis/apps`.
+ */
 export function rootOperations(groupVersions: readonly GroupVersion[]): readonly PlainOperation[] {
   const groups = [...new Set(groupVersions.map(({ group }) => group))].filter((group) => group !== '');
   const description = 'get available API versions';
@@ -47,7 +50,10 @@ export function rootOperations(groupVersions: readonly GroupVersion[]): readonly
   ];
 }
 
-/** What is built in; versions that only custom resources are of are not documented so. */
+/**
+ * Returns the group versions of built-in kinds. Versions that have only custom resources get no
+ * discovery operations.
+ */
 export function builtInVersions(definitions: readonly Documented[]): readonly GroupVersion[] {
   const versions = new Map<string, GroupVersion>();
   for (const { group, version, schema } of definitions) {

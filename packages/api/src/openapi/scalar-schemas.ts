@@ -5,7 +5,7 @@ const apiextensions = 'io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1'
 const rawExtension = 'io.k8s.apimachinery.pkg.runtime.RawExtension';
 const fieldsV1 = 'io.k8s.apimachinery.pkg.apis.meta.v1.FieldsV1';
 
-/** Members that hold any JSON, with the names that their types are published by. */
+/** The published type names of the fields that hold arbitrary JSON. */
 const anyNames: Readonly<Record<string, string>> = {
   'ControllerRevision.data': rawExtension,
   'CustomResourceSubresources.status': `${apiextensions}.CustomResourceSubresourceStatus`,
@@ -37,13 +37,19 @@ const anySchemas: Readonly<Record<string, SchemaObject>> = {
   },
 };
 
-/** The schema of a member, such as `WatchEvent.object`, that holds any JSON, or of its items. */
+/**
+ * Returns the schema of a field that holds arbitrary JSON, such as `WatchEvent.object`, or of its
+ * items.
+ */
 export function anyObject(member: string, { dialect }: SchemaContext): SchemaObject {
   const name = anyNames[member];
   return name === undefined ? { type: 'object' } : reference(name, dialect);
 }
 
-/** The published schemas of what is a type of its own in Kubernetes, and a scalar or anything at all here. */
+/**
+ * Returns the schemas that Kubernetes publishes as named types but that the models treat as scalars
+ * or arbitrary JSON.
+ */
 export function scalarSchemas(dialect: SchemaContext['dialect']): Record<string, SchemaObject> {
   const either = (...types: readonly string[]) =>
     dialect === 3 ? { oneOf: types.map((type) => ({ type })) } : { type: 'string' };

@@ -4,13 +4,16 @@ import type { Documented } from './operations.js';
 /** A JSON schema as OpenAPI writes it. */
 export type SchemaObject = Record<string, unknown>;
 
-/** The version of OpenAPI, and with it where schemas stand and what they can say. */
+/** The OpenAPI major version, which determines the `$ref` prefix and the supported keywords. */
 type Dialect = 2 | 3;
 
 export interface SchemaContext {
   readonly dialect: Dialect;
   readonly names: ModelNames;
-  /** All that is served, for the kinds that every group knows: Status, DeleteOptions, WatchEvent. */
+  /**
+   * All served resources. Needed to list the GVKs of kinds that every group shares, such as
+   * DeleteOptions and WatchEvent.
+   */
   readonly definitions: readonly Documented[];
 }
 

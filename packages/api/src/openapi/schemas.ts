@@ -13,13 +13,14 @@ import { reference, type SchemaContext, type SchemaObject } from './schema-objec
 
 type Descriptions = Readonly<Record<string, readonly [string, Readonly<Record<string, string>>]>>;
 
-/** The published schemas of some kinds and of everything that they refer to, by their published names. */
+/** Returns the schemas of the given kinds and of all that they refer to, by published name. */
 export function schemasOf(
   definitions: readonly Documented[],
   plain: readonly PlainOperation[],
   context: SchemaContext,
 ): Record<string, SchemaObject> {
-  const descriptions = JSON.parse(descriptionsJson) as Descriptions; // our own generator's text
+  // Written by the type generator.
+  const descriptions = JSON.parse(descriptionsJson) as Descriptions;
   const kinds = kindsByModel(context.definitions);
   const shared = definitions.length === 0 ? [] : ['DeleteOptions', 'ListMeta', 'ObjectMeta', 'Status', 'WatchEvent'];
   const roots = [...definitions.flatMap(modelsOf), ...plain.map(({ answer }) => answer), ...shared];
@@ -45,7 +46,7 @@ function modelObject(
   const [description = '', fieldDescriptions = {}] = descriptions[model] ?? [];
   const properties: Record<string, SchemaObject> = {};
   for (const [field, schema] of fields) {
-    // A member that is a model of its own has lost its description; the model's says what it is.
+    // The models have no description for struct-typed fields, so use that of the field's type.
     const own = fieldDescriptions[field] ?? (schema.type === 'ref' ? descriptions[schema.model]?.[0] : undefined);
     const member = `${model}.${field}`;
     properties[field] = {
@@ -64,14 +65,14 @@ function modelObject(
   };
 }
 
-/** Clients that show descriptions alone learn the values too. */
+/** Appends the enum values to a description, for clients that show only descriptions. */
 function withValues(description: string | undefined, member: string): string | undefined {
   const values = enumOf(member).enum;
   if (description === undefined || values === undefined) return description;
   return `${description}\n\nPossible enum values:\n${values.map((value) => ` - \`${JSON.stringify(value)}\``).join('\n')}`;
 }
 
-/** OpenAPI 3.0 lets nothing stand beside a $ref, so a described reference is wrapped. */
+/** Adds a description. OpenAPI 3.0 allows no siblings of `$ref`, so it is wrapped in `allOf`. */
 function described(schema: SchemaObject, description: string | undefined, { dialect }: SchemaContext): SchemaObject {
   if (description === undefined) return schema;
   return '$ref' in schema && dialect === 3 ? { allOf: [schema], description } : { ...schema, description };
@@ -82,7 +83,7 @@ function extensions(model: string, field: string, schema: Schema): SchemaObject 
   if (atomicMaps.has(path)) return { 'x-kubernetes-map-type': 'atomic' };
   if (granularStructs.has(path)) return { 'x-kubernetes-map-type': 'granular' };
   const rule = listRule(model, field);
-  // Of lists of kinds nobody owns items.
+  // Lists default to atomic, except in List kinds, whose items have no field managers.
   const listType = rule?.listType ?? (schema.type === 'list' && !model.endsWith('List') ? 'atomic' : undefined);
   return {
     ...(rule?.patchMergeKey === undefined ? {} : { 'x-kubernetes-patch-merge-key': rule.patchMergeKey }),
@@ -92,7 +93,7 @@ function extensions(model: string, field: string, schema: Schema): SchemaObject 
   };
 }
 
-/** @param member of which model it is, as `Pod.spec` */
+/** @param member the field as `Model.field`, such as `Pod.spec` */
 function schemaObject(schema: Schema, member: string, context: SchemaContext): SchemaObject {
   switch (schema.type) {
     case 'ref':

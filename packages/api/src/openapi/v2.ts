@@ -7,7 +7,7 @@ import type { SchemaContext, SchemaObject } from './schema-object.js';
 import { schemasOf } from './schemas.js';
 import type { ApiInfo } from './v3.js';
 
-/** The OpenAPI 2.0 document of all that is served: `/openapi/v2`. */
+/** Builds the OpenAPI 2.0 document for all served resources: `/openapi/v2`. */
 export function openApiV2(definitions: readonly Documented[], info: ApiInfo): SchemaObject {
   const context: SchemaContext = { dialect: 2, names: publishedNames(definitions), definitions };
   const versions = builtInVersions(definitions);

@@ -7,16 +7,16 @@ import { builtInVersions, type PlainOperation, rootOperations, versionOperation 
 import type { SchemaContext, SchemaObject } from './schema-object.js';
 import { schemasOf } from './schemas.js';
 
-/** What a server says of itself in its documents. */
+/** The `info` section of an OpenAPI document. */
 export interface ApiInfo {
   readonly title: string;
-  /** The version of Kubernetes that it stands for, such as `1.34`. */
+  /** The Kubernetes version that the server reports, such as `1.34`. */
   readonly version: string;
 }
 
 /**
- * The OpenAPI 3.0 document of one group's version: `/openapi/v3/apis/apps/v1`.
- * @param definitions everything that the server serves; the document tells of those of `groupVersion`
+ * Builds the OpenAPI 3.0 document of one group version, such as `/openapi/v3/apis/apps/v1`.
+ * @param definitions all served resources; only those in `groupVersion` are documented
  */
 export function openApiV3(groupVersion: GroupVersion, definitions: readonly Documented[], info: ApiInfo): SchemaObject {
   const context: SchemaContext = { dialect: 3, names: publishedNames(definitions), definitions };
@@ -32,7 +32,7 @@ export function openApiV3(groupVersion: GroupVersion, definitions: readonly Docu
   return documentOf(info, paths, schemasOf(own, plain, context));
 }
 
-/** The other documents, by their paths: `api`, `apis`, `apis/apps`, `version`. */
+/** Builds the discovery and version documents, by path: `api`, `apis`, `apis/apps`, `version`. */
 export function openApiV3Roots(definitions: readonly Documented[], info: ApiInfo): ReadonlyMap<string, SchemaObject> {
   const context: SchemaContext = { dialect: 3, names: publishedNames(definitions), definitions };
   const documents = rootOperations(builtInVersions(definitions)).map(

@@ -11,14 +11,15 @@ export const patchTypes = {
   strategic: 'application/strategic-merge-patch+json',
 } as const;
 
-/** Server-side apply: not applied to an object by itself, but together with who owns what. */
+/** Server-side apply. `applyPatch` does not handle it, because it also needs managedFields. */
 export const applyPatchType = 'application/apply-patch+yaml';
 
 export type PatchType = (typeof patchTypes)[keyof typeof patchTypes];
 
 /**
- * @param patch the request's body, parsed
- * @returns a new object that may share parts with the target, to be decoded (which copies), defaulted and validated as an update's body is
+ * @param patch the parsed request body
+ * @returns a new object that may share structure with the target. The caller must decode it (which
+ *   copies it), default it and validate it like the body of an update.
  * @throws StatusError
  */
 export function applyPatch(definition: Pick<Definition, 'model'>, type: PatchType, target: object, patch: unknown): unknown {

@@ -1,8 +1,9 @@
 import { Places } from './list-index.js';
 
 /**
- * Sorts a merged list as $setElementOrder says. Items that the order does not name were on the server alone: they keep
- * their order among themselves, and each stands before the first named item that followed it on the server.
+ * Sorts a merged list by $setElementOrder. Items that the order omits exist only on the server:
+ * they keep their relative order, and each precedes the first listed item that followed it on the
+ * server.
  */
 export function inElementOrder(
   merged: readonly unknown[],

@@ -1,8 +1,9 @@
 import { cloneJson, isRecord, setMember } from '../json.js';
 
 /**
- * RFC 7386: members of the patch replace those of the target, null removes them, objects are merged.
- * @returns a new value; neither argument is changed, and what the patch does not touch is shared with the target
+ * Applies a JSON merge patch (RFC 7386): values replace, null deletes, and objects are merged.
+ * @returns a new value that shares its unpatched parts with the target; neither argument is
+ *   modified
  */
 export function jsonMergePatch(target: unknown, patch: unknown): unknown {
   if (!isRecord(patch)) return cloneJson(patch);

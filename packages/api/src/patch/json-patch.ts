@@ -3,13 +3,19 @@ import { jsonText } from '../exact-json.js';
 import { cloneJson, equalJson, isRecord, jsonTypeName } from '../json.js';
 import { elementAt, insertAt, memberAt, parsePointer, removeAt, replaceAt } from './json-pointer.js';
 
-/** As many as Kubernetes takes: each may copy a large part of the object. */
+/** Kubernetes' limit. Each operation may copy a large part of the object. */
 const jsonPatchOperationsMax = 10_000;
-/** Characters of all that `copy` copies, as in Kubernetes: a document copied into itself doubles each time. */
+/**
+ * Limit on the total size of all `copy` operations, as in Kubernetes. A document that is copied
+ * into itself doubles each time.
+ */
 const copiedCharactersMax = 3 * 1024 * 1024;
-/** Items of lists that make room for others, or close the gap, in all operations together: about 200 ms of work. */
+/** Limit on the list items shifted by all inserts and removals together: about 200 ms of work. */
 const movedItemsMax = 100_000_000;
-/** As deep as a body may nest: a patch can build in a few bytes what would exhaust the stack later. */
+/**
+ * The same nesting limit as for request bodies. A small patch could otherwise build a value that
+ * later overflows the stack.
+ */
 const patchedDepthMax = 512;
 
 type Operation =
@@ -18,13 +24,13 @@ type Operation =
   | { readonly op: 'remove'; readonly path: readonly string[] };
 
 /**
- * RFC 6902. All operations or none.
+ * Applies a JSON patch (RFC 6902) atomically.
  * @returns a new value
- * @throws StatusError BadRequest for what is no patch, Invalid when an operation cannot be applied
+ * @throws StatusError BadRequest for a malformed patch, Invalid if an operation cannot be applied
  */
 export function jsonPatch(target: unknown, patch: unknown): unknown {
   const operations = parse(patch);
-  // The document itself can be replaced too, so it is a member of something.
+  // Wrap the document in an array, so that an operation can replace the root too.
   const document = [cloneJson(target)];
   const budget = { characters: copiedCharactersMax, moves: movedItemsMax };
   for (const operation of operations) {
@@ -41,7 +47,10 @@ export function jsonPatch(target: unknown, patch: unknown): unknown {
   return result;
 }
 
-/** @returns how many items of lists had to move. @throws RangeError when there is nothing at a path, or no place for something */
+/**
+ * @returns the number of list items shifted
+ * @throws RangeError if the operation cannot be applied, for example because its path is missing
+ */
 function apply(document: unknown[], operation: Operation, budget: { characters: number }): number {
   const { op, path } = operation;
   switch (op) {
@@ -144,7 +153,7 @@ function failureOf({ op, path }: Operation, { message }: RangeError): Error {
   return new Error(`${op} operation does not apply: doc is missing path: ${JSON.stringify(at)}: ${message}`);
 }
 
-/** Kubernetes does not tell the client which operation it was. `cause` does. */
+/** Like Kubernetes, does not tell the client which operation failed. The detail is in `cause`. */
 function rejected(cause?: Error): StatusError {
   const error = new StatusError(422, 'Invalid', 'the server rejected our request due to an error in our request', {});
   if (cause !== undefined) error.cause = cause;

@@ -1,6 +1,6 @@
 import { isRecord, setMember } from '../json.js';
 
-/** The parts of a JSON pointer (RFC 6901), unescaped; undefined when it is none. */
+/** Splits a JSON pointer (RFC 6901) into unescaped tokens. Returns undefined if it is malformed. */
 export function parsePointer(text: string): readonly string[] | undefined {
   if (text === '') return [];
   if (!text.startsWith('/')) return undefined;
@@ -10,7 +10,10 @@ export function parsePointer(text: string): readonly string[] | undefined {
     .map((part) => part.replaceAll('~1', '/').replaceAll('~0', '~'));
 }
 
-/** What is at `path`. Only what a value has of itself counts: `constructor` of `{}` is nothing. @throws RangeError when nothing is there */
+/**
+ * Returns the value at `path`. Only own properties count, so `{}` has no `constructor`.
+ * @throws RangeError if the path does not exist
+ */
 export function elementAt(root: unknown, path: readonly string[]): unknown {
   let value = root;
   for (const part of path) {
@@ -22,9 +25,9 @@ export function elementAt(root: unknown, path: readonly string[]): unknown {
 }
 
 /**
- * Puts `value` before an item of a list, at its end (`-`), or as a member of an object.
- * @returns how many items of the list had to move
- * @throws RangeError when there is no place for it
+ * Inserts `value` into a list (`-` appends), or sets it as a property of an object.
+ * @returns the number of list items shifted
+ * @throws RangeError if the parent is missing or the index is out of range
  */
 export function insertAt(root: unknown, path: readonly string[], value: unknown): number {
   const { parent, last } = parentOf(root, path);
@@ -37,20 +40,29 @@ export function insertAt(root: unknown, path: readonly string[], value: unknown)
   return parent.length - 1 - at;
 }
 
-/** Like `elementAt`, but a member that an object does not have is null: so it is in the library that Kubernetes uses. */
+/**
+ * Like `elementAt`, but a missing object key reads as null, as in Kubernetes' JSON patch library.
+ */
 export function memberAt(root: unknown, path: readonly string[]): unknown {
   const { parent, last } = parentOf(root, path);
   return Array.isArray(parent) || Object.hasOwn(parent, last) ? elementAt(parent, [last]) : null;
 }
 
-/** An object need not have the member: beyond RFC 6902, and clients rely on it. @throws RangeError when there is no place for it */
+/**
+ * Replaces the value at `path`. Unlike in RFC 6902, an object key need not exist; clients rely on
+ * this.
+ * @throws RangeError if the parent is missing or the index is out of range
+ */
 export function replaceAt(root: unknown, path: readonly string[], value: unknown): void {
   const { parent, last } = parentOf(root, path);
   if (Array.isArray(parent)) parent[index(last, parent.length)] = value;
   else setMember(parent, last, value);
 }
 
-/** @returns how many items of a list had to move. @throws RangeError when nothing is there */
+/**
+ * @returns the number of list items shifted
+ * @throws RangeError if the path does not exist
+ */
 export function removeAt(root: unknown, path: readonly string[]): number {
   elementAt(root, path);
   const { parent, last } = parentOf(root, path);
@@ -70,7 +82,10 @@ function parentOf(root: unknown, path: readonly string[]) {
   return { parent: parent as unknown[] | Record<string, unknown>, last };
 }
 
-/** Negative ones count from the end, beyond RFC 6901, as in the library that Kubernetes uses. */
+/**
+ * Parses a list index. Negative indexes count from the end: an extension of RFC 6901 in Kubernetes'
+ * JSON patch library.
+ */
 function index(part: string, end: number): number {
   const number = /^-?(0|[1-9]\d{0,8})$/.test(part) ? Number(part) : end;
   const at = number < 0 ? end + number : number;

@@ -1,5 +1,5 @@
 import { jsonText } from '../exact-json.js';
-/** Where keys of items stand in a list: found at once, so that patches of long lists cost no more than their length. */
+/** An index from item key to list position, which keeps patching a long list linear in time. */
 export class Places {
   readonly #first = new Map<unknown, number>();
 
@@ -8,7 +8,7 @@ export class Places {
     for (const [index, key] of keys.entries()) this.add(key, index);
   }
 
-  /** The first place of a key stays its place. */
+  /** If a key is added twice, its first position is kept. */
   add(key: unknown, index: number): void {
     const identity = identityOf(key);
     if (!this.#first.has(identity)) this.#first.set(identity, index);
@@ -24,7 +24,10 @@ export class Places {
   }
 }
 
-/** Scalars are themselves; no text of JSON begins with a NUL, so that none is taken for an object. */
+/**
+ * Returns a Map key: scalars as they are, and objects as JSON with a NUL prefix that sets them
+ * apart from ordinary strings.
+ */
 function identityOf(key: unknown): unknown {
   return typeof key === 'object' && key !== null ? `\0${jsonText(key)}` : key;
 }

@@ -6,9 +6,9 @@ import { Places } from './list-index.js';
 import { badPatch, type MergeMaps } from './patch-directives.js';
 
 export interface ListMerge {
-  /** What the target has. */
+  /** The target's list. */
   readonly before: unknown;
-  /** What the patch has; undefined when it only reorders or deletes. */
+  /** The patch's list; undefined if the patch only reorders or deletes. */
   readonly value: unknown;
   /** $setElementOrder */
   readonly order: unknown;
@@ -22,12 +22,15 @@ export interface ListMerge {
 
 type Item = Record<string, unknown>;
 
-/** Of a patch's items into one of the list, which may grow with each: a patch has no reason to name an item twice. */
+/**
+ * Limit on the patch items that merge into one list item, which may grow with each merge. A patch
+ * has no reason to repeat a key.
+ */
 const mergesMax = 16;
 
 /**
- * The items of the patch stand in its own order, unless it gives another with $setElementOrder; those that only the target
- * has keep their places between them.
+ * Merges a list. The patch's items keep their order, unless $setElementOrder gives another. Items
+ * that are only in the target keep their positions between them.
  * @throws StatusError BadRequest
  */
 export function mergeList(merge: ListMerge, mergeMaps: MergeMaps): unknown[] {
@@ -49,7 +52,7 @@ export function mergeList(merge: ListMerge, mergeMaps: MergeMaps): unknown[] {
 
 function mergeItems(before: readonly unknown[], patch: readonly Item[], merge: ListMerge, mergeMaps: MergeMaps): unknown[] {
   const { mergeKey = '', items } = merge;
-  // What is new is taken as it is, items with one key too.
+  // A new or replaced list is taken as it is, even if items share a merge key.
   if (!Array.isArray(merge.before) || patch.some((item) => item['$patch'] === 'replace')) {
     return patch.filter((item) => item['$patch'] === undefined).map((item) => mergeMaps({}, item, items));
   }
@@ -81,13 +84,14 @@ function checked(item: unknown, { field }: ListMerge, mergeKey: string): Item {
   return item;
 }
 
-/** @throws StatusError when the patch's own items are not in the order that it asks for */
+/** @throws StatusError if the patch's items are not in the order of its $setElementOrder */
 function orderOf({ order, mergeKey, value }: ListMerge): readonly unknown[] | undefined {
   if (order === undefined) return undefined;
   if (!Array.isArray(order)) throw badPatch('invalid patch format of setElementOrder list');
   const keyOf = (item: unknown) => (mergeKey !== undefined && isRecord(item) ? item[mergeKey] : item);
   const patched = (Array.isArray(value) ? value : []).filter((item) => !isRecord(item) || item['$patch'] === undefined);
-  // A key may be there twice: two ports of a Service with one number. An empty order says nothing.
+  // Keys may repeat, such as two Service ports with the same number. An empty order imposes no
+  // constraint.
   let met = 0;
   for (const wanted of order) if (met < patched.length && keyOf(patched[met]) === keyOf(wanted)) met++;
   if (met === patched.length || order.length === 0) return order;

@@ -11,11 +11,11 @@ export type MergeMaps = (
 const setElementOrder = '$setElementOrder/';
 const deleteFromPrimitiveList = '$deleteFromPrimitiveList/';
 
-/** Members of a patch that speak about another member beside them. */
+/** Directive keys that refer to a sibling field. */
 export const directives = {
   setElementOrder: (field: string): string => `${setElementOrder}${field}`,
   deleteFromPrimitiveList: (field: string): string => `${deleteFromPrimitiveList}${field}`,
-  /** The member that a key of a patch is about. */
+  /** Returns the field that a patch key refers to, without any directive prefix. */
   fieldOf: (key: string): string => {
     for (const prefix of [setElementOrder, deleteFromPrimitiveList]) if (key.startsWith(prefix)) return key.slice(prefix.length);
     return key;

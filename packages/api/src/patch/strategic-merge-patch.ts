@@ -6,11 +6,12 @@ import { mergeList } from './merge-list.js';
 import { badPatch, directives, type MergeMaps } from './patch-directives.js';
 
 /**
- * Kubernetes' own patch: like a JSON merge patch, but lists whose items have a key are merged item by item, and directives
- * ($patch, $retainKeys, $setElementOrder, $deleteFromPrimitiveList) say what plain JSON cannot.
- * Source: "Strategic Merge Patch" of the Kubernetes API conventions.
+ * Applies a strategic merge patch: like a JSON merge patch, but lists with a merge key are merged
+ * item by item, and the directives $patch, $retainKeys, $setElementOrder and
+ * $deleteFromPrimitiveList are supported. See "Strategic Merge Patch" in the Kubernetes API
+ * conventions.
  * @param model the schema of `target`, whose list rules apply
- * @returns a new object that may share parts with the target
+ * @returns a new object that may share structure with the target
  * @throws StatusError BadRequest
  */
 export function strategicMergePatch(model: string, target: unknown, patch: unknown): Record<string, unknown> {
@@ -73,7 +74,9 @@ function memberOf(schema: Schema | undefined, field: string): Schema | undefined
   return schema?.type === 'map' ? schema.of : undefined;
 }
 
-/** $retainKeys names all members that stay: a union's other arms go. */
+/**
+ * Applies $retainKeys, which lists the fields to keep. This clears the other members of a union.
+ */
 function retain(target: Record<string, unknown>, patch: Record<string, unknown>, retainKeys: unknown): Record<string, unknown> {
   if (retainKeys === undefined) return target;
   if (!Array.isArray(retainKeys)) throw badPatch('invalid patch format of retainKeys');
@@ -96,7 +99,7 @@ function withoutDirectives(value: unknown): unknown {
   return copy;
 }
 
-/** A replacement, without the directives and nulls that it may hold further down. */
+/** Returns a replacement value without its nested directives and nulls. */
 function stripped(value: Record<string, unknown>): Record<string, unknown> {
   return mergeMaps({}, value, undefined);
 }

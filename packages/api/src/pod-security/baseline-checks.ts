@@ -128,7 +128,7 @@ const procMount: Check = {
   ],
 };
 
-/** By the release since which they count as safe. */
+/** Safe sysctls, grouped by the Kubernetes minor version that allowed them. */
 const safeSysctls: readonly (readonly [since: number, names: readonly string[]])[] = [
   [
     0,
@@ -178,7 +178,7 @@ const windowsHostProcess: Check = {
   ],
 };
 
-/** What every pod must fulfil unless its namespace is privileged: no known way out of its container. */
+/** The Baseline level of the Pod Security Standards, which prevents known privilege escalations. */
 export const baselineChecks: readonly Check[] = [
   { id: 'appArmorProfile', versions: [{ since: 0, check: appArmorProfile }] },
   capabilities,

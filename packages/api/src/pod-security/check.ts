@@ -2,7 +2,7 @@ import type { Container, ObjectMeta, PodSpec } from '../generated/types.js';
 import type { Draft } from '../objects.js';
 import { containersWithPaths } from '../pods/visit-containers.js';
 
-/** A pod, or the template of one. */
+/** A pod or a pod template. */
 export interface PodParts {
   readonly metadata?: Draft<ObjectMeta> | undefined;
   readonly spec?: Draft<PodSpec> | undefined;
@@ -13,7 +13,7 @@ export interface Violation {
   readonly detail: string;
 }
 
-/** What a check looks at. */
+/** The input of a check. */
 export interface CheckedPod {
   readonly annotations: Readonly<Record<string, string | undefined>>;
   readonly spec: Draft<PodSpec>;
@@ -25,11 +25,11 @@ export type CheckPod = (pod: CheckedPod) => Violation | undefined;
 
 /** One control of the Pod Security Standards. */
 export interface Check {
-  /** Its name in Kubernetes; the order of names is the order of messages. */
+  /** Kubernetes' check ID. Violations are reported in ID order. */
   readonly id: string;
-  /** The id of the baseline check that this one, which is stricter, makes superfluous. */
+  /** The ID of the baseline check that this stricter check replaces. */
   readonly overrides?: string;
-  /** Since which minor release it reads how, ascending. */
+  /** The check's implementations, in ascending order of the minor version that introduced them. */
   readonly versions: readonly { readonly since: number; readonly check: CheckPod }[];
 }
 
@@ -59,12 +59,15 @@ export function named(containers: readonly Draft<Container>[]): string {
   return `${plural('container', containers.length)} ${quoted(containers.map(({ name = '' }) => name))}`;
 }
 
-/** Who has set something: `pod`, `container "a"`, `pod and containers "a", "b"`; empty when nobody has. */
+/**
+ * Names where a field is set: `pod`, `container "a"` or `pod and containers "a", "b"`. Empty if it
+ * is set nowhere.
+ */
 export function setters(byPod: boolean, containers: readonly Draft<Container>[]): string {
   return [...(byPod ? ['pod'] : []), ...(containers.length > 0 ? [named(containers)] : [])].join(' and ');
 }
 
-/** A check that looks only at containers, one at a time. */
+/** Builds a check from a per-container predicate. */
 export function containerCheck(
   reason: string,
   isBad: (container: Draft<Container>) => boolean,
@@ -76,7 +79,7 @@ export function containerCheck(
   };
 }
 
-/** A check that does not concern pods of Windows nodes, where the setting means nothing. */
+/** Exempts Windows pods from a check of a Linux-only setting. */
 export function unlessWindows(check: CheckPod): CheckPod {
   return (pod) => (pod.spec.os?.name === 'windows' ? undefined : check(pod));
 }

@@ -3,7 +3,10 @@ import { type Check, type CheckPod, checkedPod, type PodParts, type Violation } 
 import type { LevelVersion } from './level.js';
 import { restrictedChecks } from './restricted-checks.js';
 
-/** What a pod does that its level forbids, in Kubernetes' order: the baseline's controls first, each group by name. */
+/**
+ * Returns a pod's violations of a level in Kubernetes' order: baseline checks, then restricted
+ * checks, each sorted by ID.
+ */
 export function podSecurityViolations({ level, version }: LevelVersion, pod: PodParts): readonly Violation[] {
   if (level === 'privileged') return [];
   const minor = version === 'latest' ? Number.POSITIVE_INFINITY : version;

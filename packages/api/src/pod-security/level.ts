@@ -2,14 +2,14 @@ import { type FieldError, invalid } from '../errors/field-error.js';
 
 export type PodSecurityLevel = 'privileged' | 'baseline' | 'restricted';
 
-/** A level as it was in one release of Kubernetes. */
+/** A Pod Security level, pinned to a Kubernetes version. */
 export interface LevelVersion {
   readonly level: PodSecurityLevel;
-  /** The minor release of Kubernetes 1: 34, or `latest`. */
+  /** The Kubernetes minor version, such as 34, or `latest`. */
   readonly version: number | 'latest';
 }
 
-/** What a namespace's labels ask of its pods. */
+/** The level of each Pod Security admission mode, from a namespace's labels. */
 export interface PodSecurityPolicy {
   readonly enforce: LevelVersion;
   readonly audit: LevelVersion;
@@ -20,7 +20,7 @@ const strictness: readonly string[] = ['privileged', 'baseline', 'restricted'] s
 const prefix = 'pod-security.kubernetes.io/';
 const unrestricted: LevelVersion = { level: 'privileged', version: 'latest' };
 
-/** What holds in namespaces that say nothing. */
+/** The policy of a namespace without Pod Security labels. */
 const defaultPodSecurity: PodSecurityPolicy = { enforce: unrestricted, audit: unrestricted, warn: unrestricted };
 
 /** `restricted:latest`, `baseline:v1.30` */
@@ -32,15 +32,16 @@ export function sameLevelVersion(a: LevelVersion, b: LevelVersion): boolean {
   return a.level === b.level && a.version === b.version;
 }
 
-/** Negative, zero or positive: whether `a` is laxer than `b`, as strict, or stricter. */
+/** Negative if `a` is less strict than `b`, zero if they are equal, and positive otherwise. */
 export function compareLevels(a: PodSecurityLevel, b: PodSecurityLevel): number {
   return strictness.indexOf(a) - strictness.indexOf(b);
 }
 
 /**
- * Reads the labels `pod-security.kubernetes.io/…` of a namespace. What cannot be read is enforced as restricted, and
- * neither audited nor warned of. Who enforces a level and says nothing of warnings is warned of the same level.
- * @param defaults for the labels that are absent
+ * Parses a namespace's `pod-security.kubernetes.io/…` labels. An invalid level counts as
+ * `restricted` for enforce and as `privileged` for audit and warn. Without a warn label, warn is
+ * raised to the level of the enforce label.
+ * @param defaults used for absent labels
  */
 export function podSecurityPolicyOf(
   labels: Readonly<Record<string, string | undefined>> = {},
@@ -78,7 +79,7 @@ function readLevel(
 ): PodSecurityLevel | undefined {
   const text = labels[name];
   if (text === undefined) return undefined;
-  if (strictness.includes(text)) return text as PodSecurityLevel; // the list has nothing else
+  if (strictness.includes(text)) return text as PodSecurityLevel; // the list contains only levels
   errors.push(invalid(`metadata.labels[${name}]`, text, `must be one of ${strictness.join(', ')}`));
   return unreadable;
 }

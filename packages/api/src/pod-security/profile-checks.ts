@@ -2,7 +2,7 @@ import type { Container, SELinuxOptions } from '../generated/types.js';
 import type { Draft } from '../objects.js';
 import { type CheckPod, named, plural, quoted, setters, sorted } from './check.js';
 
-/** Checks of what confines a container beside its namespaces: AppArmor, SELinux, seccomp. */
+/** The AppArmor, SELinux and seccomp checks. */
 
 const confined: ReadonlySet<string> = new Set(['RuntimeDefault', 'Localhost']);
 const appArmorPrefix = 'container.apparmor.security.beta.kubernetes.io/';
@@ -63,7 +63,7 @@ export function selinuxOptions(allowedTypes: readonly string[]): CheckPod {
   };
 }
 
-/** Before 1.19 profiles were named in annotations. */
+/** Before 1.19, seccomp profiles were set in annotations. */
 export const seccompAnnotations: CheckPod = ({ annotations, containers }) => {
   const keys = [seccompPod, ...containers.map(({ name = '' }) => `${seccompContainerPrefix}${name}`)];
   const bad = sorted(
@@ -77,7 +77,7 @@ export const seccompAnnotations: CheckPod = ({ annotations, containers }) => {
   return { reason: 'seccompProfile', detail: `forbidden ${plural('annotation', bad.length)} ${bad.join(', ')}` };
 };
 
-/** @param required whether every container has to have a profile, of its own or of its pod */
+/** @param required whether every container needs a profile, either its own or the pod's */
 export function seccompProfile(required: boolean): CheckPod {
   return ({ spec, containers }) => {
     const profileOf = (context: Draft<Container>['securityContext'] | typeof spec.securityContext) => context?.seccompProfile;

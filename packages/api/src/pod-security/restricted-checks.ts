@@ -22,7 +22,7 @@ const capabilities: CheckPod = ({ containers }) => {
   return { reason: 'unrestricted capabilities', detail: details.join('; ') };
 };
 
-/** Volumes that hold nothing of the node's. */
+/** The volume types that the Restricted level allows. None exposes the node's files. */
 const harmlessVolumes: ReadonlySet<string> = new Set([
   ...['configMap', 'csi', 'downwardAPI', 'emptyDir', 'ephemeral', 'image', 'persistentVolumeClaim', 'projected', 'secret'],
 ]);
@@ -56,7 +56,7 @@ const runAsUser: CheckPod = ({ spec, containers }) => {
   return { reason: 'runAsUser=0', detail: `${setters(byPod, bad)} must not set runAsUser=0` };
 };
 
-/** What good practice asks of a pod on top of the baseline. */
+/** The Restricted level: hardening best practices on top of Baseline. */
 export const restrictedChecks: readonly Check[] = [
   {
     id: 'allowPrivilegeEscalation',

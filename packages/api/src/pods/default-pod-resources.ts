@@ -4,13 +4,14 @@ import { isHugePages, overcommits } from '../validation/resource-names.js';
 import { type Amounts, containerAmounts, isOfWholePods } from './pod-amounts.js';
 
 /**
- * A pod that says something of its resources as a whole says the rest too (KEP-2837): limits of huge pages are what its
- * containers have together; requests are what its containers ask for together, or else its own limits.
+ * Defaults pod-level resources (KEP-2837) if any are set. Hugepage limits default to the aggregate
+ * container limits. Requests default to the aggregate container requests, or else to the pod's
+ * limits.
  */
 export function defaultPodResources(spec: Draft<PodSpec>): void {
   const { resources } = spec;
   if (resources === undefined) return;
-  const requests = (resources.requests ?? {}) as Amounts; // just quantities, as decoded
+  const requests = (resources.requests ?? {}) as Amounts; // decoded values are all quantities
   const limits = (resources.limits ?? {}) as Amounts; // as above
   if (Object.keys({ ...requests, ...limits }).length === 0) return;
   const pages = only(containerAmounts(spec, 'limits'), (name) => isHugePages(name) && !Object.hasOwn(requests, name));

@@ -8,7 +8,7 @@ import { isLatest } from './image-tag.js';
 import { roundPodAmounts } from './round-amounts.js';
 import { containersOf } from './visit-containers.js';
 
-/** What a pod's spec has unless it says otherwise; pod templates get it too. */
+/** Sets the PodSpec defaults that apply to both pods and pod templates. */
 export function defaultPodSpec(spec: Draft<PodSpec>): void {
   spec.dnsPolicy ||= 'ClusterFirst';
   spec.restartPolicy ||= 'Always';
@@ -30,7 +30,10 @@ export function defaultPodTemplate(template: Draft<PodTemplateSpec> | undefined)
   defaultPodSpec(template.spec);
 }
 
-/** What only real pods get: a template keeps quiet about it, so that old templates do not change. */
+/**
+ * Sets the defaults that apply only to pods. Templates omit them, so that existing templates do not
+ * change.
+ */
 export function defaultPod(spec: Draft<PodSpec>): void {
   spec.enableServiceLinks ??= true;
   if ((spec.terminationGracePeriodSeconds ?? 0) < 0) spec.terminationGracePeriodSeconds = 1;
@@ -41,15 +44,15 @@ export function defaultPod(spec: Draft<PodSpec>): void {
   defaultPodResources(spec);
 }
 
-/** The spec of a pod that was stored some time ago, by the defaults of today. */
+/** Returns a copy of a stored pod's spec with the current defaults applied. */
 export function withPodDefaults(stored: PodSpec): PodSpec {
   const spec: Draft<PodSpec> = cloneJson(stored);
   defaultPodSpec(spec);
   defaultPod(spec);
-  return spec as PodSpec; // defaults take nothing away that must be there
+  return spec as PodSpec; // defaulting removes no required field
 }
 
-/** The first address stands in two places: who gives only one of them means both, and the older one counts. */
+/** Keeps `podIP` and `podIPs[0]` in sync. If they differ, the older field `podIP` wins. */
 export function defaultPodAddresses(status: Draft<PodStatus>): void {
   const { podIP = '', podIPs = [] } = status;
   const { ip: first = '' } = podIPs[0] ?? {};
@@ -57,7 +60,10 @@ export function defaultPodAddresses(status: Draft<PodStatus>): void {
   else if (first !== '') status.podIP = first;
 }
 
-/** The old name of the member is still read by many clients. */
+/**
+ * Keeps the deprecated `serviceAccount`, which many clients still read, in sync with
+ * `serviceAccountName`.
+ */
 function mirrorServiceAccount(spec: Draft<PodSpec>): void {
   const name = spec.serviceAccountName || spec.serviceAccount;
   if (name === undefined || name === '') return;
@@ -78,7 +84,7 @@ function defaultContainer(container: Draft<Container>): void {
   for (const handler of [container.lifecycle?.postStart, container.lifecycle?.preStop]) defaultHttpGet(handler?.httpGet);
 }
 
-/** On the network of its node a container's ports are the node's. */
+/** With hostNetwork, hostPort defaults to containerPort. */
 function defaultHostPort(port: Draft<ContainerPort>): void {
   if ((port.containerPort ?? 0) !== 0) port.hostPort ??= port.containerPort;
 }

@@ -3,7 +3,7 @@ import type { Draft } from '../objects.js';
 
 type Common = 'hostPath' | 'iscsi' | 'rbd' | 'azureDisk' | 'scaleIO';
 
-/** What volumes of pods and persistent volumes have in common. */
+/** Defaults the volume sources that pod volumes and PersistentVolumes share. */
 export function defaultVolumeSource(source: Pick<Draft<Volume>, Common> | Pick<Draft<PersistentVolumeSpec>, Common>): void {
   const { hostPath, iscsi, rbd, azureDisk, scaleIO } = source;
   if (hostPath !== undefined) hostPath.type ??= '';

@@ -2,7 +2,7 @@ import type { DownwardAPIVolumeFile, Volume, VolumeProjection } from '../generat
 import type { Draft } from '../objects.js';
 import { defaultVolumeSource } from './default-volume-source.js';
 
-/** Read and write for the owner, read for the others, as Kubernetes writes it: 0644. */
+/** Kubernetes' default for `defaultMode`. */
 const fileMode = 0o644;
 const tokenSeconds = 3600;
 
@@ -24,7 +24,10 @@ function defaultProjection(source: Draft<VolumeProjection>): void {
   for (const item of source.downwardAPI?.items ?? []) defaultReferences(item);
 }
 
-/** Of a file or a variable that shows something of its own pod. A divisor of 0 is how Go writes that there is none. */
+/**
+ * Defaults the downward API references of a file or an environment variable. An unset divisor
+ * becomes 0, as Go serializes it.
+ */
 export function defaultReferences({
   fieldRef,
   resourceFieldRef,

@@ -3,8 +3,8 @@ import type { Draft } from '../objects.js';
 import { containersOf } from './visit-containers.js';
 
 /**
- * Takes away what belongs to features that Kubernetes 1.34 has but leaves off: nobody acts on it, and a client that sends it
- * is not refused. Pods and pod templates.
+ * Drops the fields of feature gates that are off by default in Kubernetes 1.34, instead of
+ * rejecting the request. Applies to pods and pod templates.
  */
 export function dropDisabledFields(spec: Draft<PodSpec>): void {
   delete spec.hostnameOverride;
@@ -31,7 +31,7 @@ function dropFromContainer(container: Draft<Container>): void {
   if (Object.values(lifecycle).every((handler) => handler === undefined)) delete container.lifecycle;
 }
 
-/** With them goes what would mount them. */
+/** Drops image volumes and their volume mounts. */
 function dropImageVolumes(spec: Draft<PodSpec>): void {
   const names = new Set((spec.volumes ?? []).filter(({ image }) => image !== undefined).map(({ name = '' }) => name));
   if (names.size === 0) return;
@@ -45,13 +45,16 @@ function dropImageVolumes(spec: Draft<PodSpec>): void {
   }
 }
 
-/** Where init containers stood before there was a field for them. */
+/** The legacy annotations that held init containers before `spec.initContainers` existed. */
 const oldAnnotations = ['alpha', 'beta'].flatMap((stage) => [
   `pod.${stage}.kubernetes.io/init-containers`,
   `pod.${stage}.kubernetes.io/init-container-statuses`,
 ]);
 
-/** So that clients of old, which send both, do not seem to change anything. */
+/**
+ * Drops the legacy init container annotations, so that old clients that send them along with the
+ * field do not appear to change the object.
+ */
 export function dropOldAnnotations(metadata: Draft<ObjectMeta> | undefined): void {
   const { annotations } = metadata ?? {};
   if (metadata === undefined || annotations === undefined) return;

@@ -7,7 +7,10 @@ import type { Draft } from '../objects.js';
 const goRequirement = { Key: '', Operator: '', Values: null } as const;
 const goTerm = { MatchExpressions: goRequirement, MatchFields: goRequirement };
 
-/** As long as gates keep a pod from being scheduled, where it may run can still be narrowed down, but not widened. */
+/**
+ * While a pod has scheduling gates, its node selector and node affinity may be narrowed but not
+ * widened.
+ */
 export function validateGatedUpdate(spec: Draft<PodSpec>, old: PodSpec): FieldError[] {
   const kept = Object.entries(old.nodeSelector ?? {}).every(([key, value]) => spec.nodeSelector?.[key] === value);
   const why = 'only additions to spec.nodeSelector are allowed (no mutations or deletions)';
@@ -39,7 +42,10 @@ function validateAffinityChange(now: Draft<NodeAffinity> | undefined, before: No
   );
 }
 
-/** More requirements select fewer nodes; only a term without any selects none. */
+/**
+ * Whether the term only gained requirements, and so selects fewer nodes. An empty term selects none
+ * and must stay empty.
+ */
 function onlyAdds(now: Draft<NodeSelectorTerm>, before: NodeSelectorTerm): boolean {
   const members = ['matchExpressions', 'matchFields'] as const;
   if (members.every((name) => (before[name] ?? []).length === 0)) {
@@ -51,7 +57,10 @@ function onlyAdds(now: Draft<NodeSelectorTerm>, before: NodeSelectorTerm): boole
   });
 }
 
-/** The spec with the old one's node selector and node affinity, which have been looked at. */
+/**
+ * Returns the spec with the old node selector and node affinity, whose changes
+ * `validateGatedUpdate` checks.
+ */
 export function withoutGatedChanges(spec: Draft<PodSpec>, old: PodSpec): Draft<PodSpec> {
   const { nodeSelector: _, affinity, ...rest } = spec;
   const { nodeAffinity: __, ...others } = affinity ?? {};

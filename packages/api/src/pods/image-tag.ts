@@ -5,7 +5,10 @@ const tag = '\\w[\\w.-]{0,127}';
 const digest = '[A-Za-z][A-Za-z0-9]*(?:[-_+.][A-Za-z][A-Za-z0-9]*)*:[0-9a-fA-F]{32,}';
 const reference = new RegExp(`^(?:${domain}/)?${component}(?:/${component})*(?::(${tag}))?(?:@(${digest}))?$`);
 
-/** Whether an image's tag is `latest`: also when it has neither tag nor digest. Of what names no image nothing is known. */
+/**
+ * Whether an image's tag is `latest`, or it has neither tag nor digest. False for an invalid
+ * reference.
+ */
 export function isLatest(image: string): boolean {
   const match = reference.exec(image);
   if (match === null) return false;

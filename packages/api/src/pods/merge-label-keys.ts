@@ -3,7 +3,10 @@ import type { Draft } from '../objects.js';
 
 type Keys = Pick<Draft<PodAffinityTerm>, 'matchLabelKeys' | 'mismatchLabelKeys' | 'labelSelector'>;
 
-/** The keys of labels by which a pod wants others like it, or unlike it, become requirements with the values that it has. */
+/**
+ * Merges matchLabelKeys and mismatchLabelKeys into the label selectors of pod affinity terms and
+ * topology spread constraints, with the pod's own label values.
+ */
 export function mergeLabelKeys({ metadata, spec }: Draft<Pod>): void {
   const labels = metadata?.labels ?? {};
   for (const affinity of [spec?.affinity?.podAffinity, spec?.affinity?.podAntiAffinity]) {
@@ -15,7 +18,7 @@ export function mergeLabelKeys({ metadata, spec }: Draft<Pod>): void {
   for (const constraint of spec?.topologySpreadConstraints ?? []) mergeInto(constraint, labels);
 }
 
-/** Without a selector a term finds nothing, and keys do not make it find more. */
+/** An absent selector matches no pods, so it is left absent. */
 function mergeInto(
   { matchLabelKeys = [], mismatchLabelKeys = [], labelSelector }: Keys,
   labels: Readonly<Record<string, string | undefined>>,

@@ -1,7 +1,7 @@
 import type { Pod } from '../generated/types.js';
 import type { Draft } from '../objects.js';
 
-/** Of a pod that a kubelet runs by itself and has told the API server of. */
+/** Marks a mirror pod: the API object that a kubelet creates for a static pod. */
 export const mirrorAnnotation = 'kubernetes.io/config.mirror';
 
 export function isMirror({ metadata }: Draft<Pod> | Pod): boolean {

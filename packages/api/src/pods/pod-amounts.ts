@@ -2,26 +2,30 @@ import type { Container, PodSpec } from '../generated/types.js';
 import type { Draft } from '../objects.js';
 import { addQuantities, compareQuantities } from '../values/quantity.js';
 
-/** So much of each resource, as quantities. */
+/** Quantities by resource name (a ResourceList). */
 export type Amounts = Readonly<Record<string, string>>;
 
-/** Resources that a pod may ask for as a whole, in place of its containers (KEP-2837). */
+/** Whether the resource is supported in pod-level resources (KEP-2837). */
 export function isOfWholePods(name: string): boolean {
   return name === 'cpu' || name === 'memory' || name.startsWith('hugepages-');
 }
 
-/** What a pod asks for, or is limited to: what it says as a whole, or else its containers. Overhead is not in it. */
+/**
+ * Returns a pod's effective requests or limits, without overhead: the pod-level value where set, or
+ * else the container aggregate.
+ */
 export function podAmounts(spec: Draft<PodSpec>, kind: 'requests' | 'limits'): Amounts {
   const whole = Object.entries((spec.resources?.[kind] ?? {}) as Amounts).filter(([name]) => isOfWholePods(name));
   return { ...containerAmounts(spec, kind), ...Object.fromEntries(whole) };
 }
 
 /**
- * The larger of what a pod's containers need together and what any of its init containers needs at its turn, beside the
- * restartable ones that started before it (KEP-753).
+ * Aggregates container requests or limits (KEP-753): the larger of the sum of regular and sidecar
+ * containers, and of any init container plus the sidecars that start before it.
  */
 export function containerAmounts(spec: Draft<PodSpec>, kind: 'requests' | 'limits'): Amounts {
-  const amountsOf = ({ resources }: Draft<Container>) => (resources?.[kind] ?? {}) as Amounts; // just quantities, as decoded
+  // Decoded values are all quantities.
+  const amountsOf = ({ resources }: Draft<Container>) => (resources?.[kind] ?? {}) as Amounts;
   let running: Amounts = {};
   for (const container of spec.containers ?? []) running = addAmounts(running, amountsOf(container));
   let sidecars: Amounts = {};

@@ -11,7 +11,10 @@ import { validatePod } from './validate-pod.js';
 
 const resizable = ['cpu', 'memory'];
 
-/** `/ephemeralcontainers` adds containers to a pod that runs; it changes and removes none. */
+/**
+ * The `/ephemeralcontainers` subresource. Ephemeral containers can be added, but not changed or
+ * removed.
+ */
 export const ephemeralContainers: PartUpdate<Pod> = {
   merge: (old, { spec }) => ({ ...old, spec: { ...old.spec, ephemeralContainers: spec?.ephemeralContainers } }),
 
@@ -29,7 +32,9 @@ export const ephemeralContainers: PartUpdate<Pod> = {
   },
 };
 
-/** `/resize` changes what containers may use while they run, and whether that restarts them. */
+/**
+ * The `/resize` subresource, which changes the resources and resizePolicy of containers in place.
+ */
 export const resize: PartUpdate<Pod> = {
   merge: (old, { spec = {} }) => ({
     ...old,
@@ -57,7 +62,9 @@ export const resize: PartUpdate<Pod> = {
   },
 };
 
-/** What a resize may not do to the pod as a whole, and where there is nobody to carry it out. */
+/**
+ * Rejects a resize that changes the QoS class, or of a pod whose node does not support resizing.
+ */
 function validateWhole(spec: Draft<PodSpec>, { spec: before, status }: Pod): FieldError[] {
   const quality = status?.qosClass ?? qosClassOf(cloneJson(before));
   const running = (status?.containerStatuses ?? []).find(({ state }) => state?.running !== undefined);
@@ -70,7 +77,10 @@ function validateWhole(spec: Draft<PodSpec>, { spec: before, status }: Pod): Fie
 
 type Containers = Draft<Container>[] | undefined;
 
-/** Of containers that are the same and in the same order: otherwise what was sent, for the validation to refuse. */
+/**
+ * Copies resources and resizePolicy into the old containers. If the containers' names or order
+ * differ, returns the request's containers, which validation then rejects.
+ */
 function resized(now: Containers = [], before: Containers = []): Draft<Container>[] {
   const same = now.length === before.length && now.every(({ name }, index) => name === before[index]?.name);
   if (!same) return now;
@@ -121,8 +131,8 @@ function validateRemoval(now: Draft<ResourceRequirements> = {}, before: Resource
 }
 
 /**
- * Whether nothing but amounts of CPU and memory has changed. As in Kubernetes, what had no amounts of a kind may get any, and
- * a container that uses resource claims cannot be resized.
+ * Whether only CPU and memory amounts changed. As in Kubernetes, a container without requests (or
+ * limits) may gain any, and a container that uses resource claims cannot be resized.
  */
 function resizesOnly(now: Draft<Container> = {}, before: Container): boolean {
   const amounts = (kind: 'limits' | 'requests') => {

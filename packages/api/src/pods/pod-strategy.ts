@@ -6,8 +6,9 @@ import { adoptAppArmorAnnotations } from './profile-annotations.js';
 import { statusLists } from './visit-containers.js';
 
 /**
- * How a pod fares when its node runs out of memory. Guaranteed: every container has equal limits and requests of CPU and
- * memory. BestEffort: none has any. Burstable: all others. What a pod says as a whole counts in place of its containers.
+ * Returns the pod's QoS class. Guaranteed: every container has equal CPU and memory requests and
+ * limits. BestEffort: no container has any. Burstable: all other pods. Pod-level resources, if set,
+ * are used instead of the containers'.
  */
 export function qosClassOf(spec: Draft<PodSpec>): 'Guaranteed' | 'Burstable' | 'BestEffort' {
   const containers = [...(spec.initContainers ?? []), ...(spec.containers ?? [])];
@@ -50,8 +51,9 @@ export function preparePodForCreate(pod: Draft<Pod>): void {
 }
 
 /**
- * A quality of service is decided once, and generations are not forgotten: who leaves them out of a status does not want to
- * change them, nor can a status say that a pod is to be deleted. What belongs to features that Kubernetes 1.34 leaves off is taken away.
+ * Prepares a pod status update. An omitted qosClass or observedGeneration keeps its old value, and
+ * the update cannot set deletionTimestamp. Drops the fields of feature gates that are off in
+ * Kubernetes 1.34.
  */
 export function preparePodStatus({ metadata, status }: Draft<Pod>, old: Pod): void {
   if (old.metadata.deletionTimestamp === undefined) delete metadata?.deletionTimestamp;
@@ -71,8 +73,8 @@ export function preparePodStatus({ metadata, status }: Draft<Pod>, old: Pod): vo
 }
 
 /**
- * How many seconds a pod gets to end: what the deletion asks for, or what its spec says. A pod that no node has, or that
- * has ended, needs none.
+ * Returns the deletion grace period: the requested one, or else terminationGracePeriodSeconds. An
+ * unscheduled or terminal pod gets 0.
  */
 export function podGracePeriodSeconds(pod: Pod, requested: number | bigint | undefined): number | bigint {
   const { phase } = pod.status ?? {};

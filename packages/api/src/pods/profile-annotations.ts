@@ -6,7 +6,9 @@ import { descendingPath } from './paths.js';
 import { validateAppArmor } from './validate-security-context.js';
 import { containersWithPaths } from './visit-containers.js';
 
-/** How profiles were asked for before there were fields for them. Those of single containers end with the container's name. */
+/**
+ * The legacy seccomp and AppArmor annotations. Per-container keys end with the container's name.
+ */
 export const seccompPod = 'seccomp.security.alpha.kubernetes.io/pod';
 export const seccompContainer = 'container.seccomp.security.alpha.kubernetes.io/';
 export const appArmorContainer = 'container.apparmor.security.beta.kubernetes.io/';
@@ -42,7 +44,11 @@ function validateSeccompText(text: string, field: string): FieldError[] {
   return [invalid(field, text, 'must be a valid seccomp profile')];
 }
 
-/** Who says it both ways must say the same: of new pods, and of templates. @param field the path of the spec */
+/**
+ * Checks that profile annotations agree with the securityContext fields. Applies to new pods and to
+ * templates.
+ * @param field the path of the spec
+ */
 export function validateProfilesMatch(
   { annotations = {} }: Draft<ObjectMeta>,
   spec: Draft<PodSpec>,
@@ -92,7 +98,10 @@ function validateMatch(
   return [forbidden(`${at}.localhostProfile`, `${what} profile in annotation and field must match`)];
 }
 
-/** A new pod whose containers ask for AppArmor by annotation alone gets the fields too, as far as its own does not say so. */
+/**
+ * On pod create, copies each AppArmor annotation to its container's `appArmorProfile`, unless that
+ * is set or the pod-level profile is the same.
+ */
 export function adoptAppArmorAnnotations({ metadata, spec = {} }: Draft<Pod>): void {
   if (spec.os?.name === 'windows') return;
   for (const [container] of containersWithPaths(spec, '')) {

@@ -8,7 +8,7 @@ const milli = 1_000_000n;
 
 type Amounts = Record<string, string | undefined>;
 
-/** Kubernetes counts resources in thousandths: what is finer is rounded up. */
+/** Rounds resource quantities up to milli precision, as Kubernetes does. */
 export function roundPodAmounts(spec: Draft<PodSpec>): void {
   const claims = (spec.volumes ?? []).map(({ ephemeral }) => ephemeral?.volumeClaimTemplate?.spec?.resources);
   const containers = containersOf(spec).map(({ resources }) => resources);

@@ -17,7 +17,7 @@ export function validateAccessModes(modes: readonly string[], field: string): Fi
   return alone ? errors : [...errors, forbidden(field, 'may not use ReadWriteOncePod with other access modes')];
 }
 
-/** The name of a class, such as a storage class; an empty one means none. */
+/** Validates a class name, such as storageClassName. An empty name means no class. */
 export function validateClassName(name: string | undefined, field: string): FieldError[] {
   return name === undefined || name === '' ? [] : problemsOf(field, name, dns1123SubdomainProblems(name));
 }
@@ -65,7 +65,10 @@ function sameSource(a: Source, b: Source): boolean {
   return a.apiGroup === b.apiGroup && a.kind === b.kind && a.name === b.name;
 }
 
-/** In Go's order, with its spelling of `uid`. */
+/**
+ * Metadata fields that a claim template may not set, in Go's order, with the names used in
+ * Kubernetes' errors (`uID`).
+ */
 const foreignMembers = {
   name: 'name',
   generateName: 'generateName',
@@ -82,7 +85,10 @@ const foreignMembers = {
   managedFields: 'managedFields',
 } as const;
 
-/** A claim that is made with its pod: of its metadata only labels and annotations make sense. */
+/**
+ * Validates a generic ephemeral volume's claim template. Its metadata may have only labels and
+ * annotations.
+ */
 export function validateClaimTemplate(
   { metadata = {}, spec = {} }: Draft<PersistentVolumeClaimTemplate>,
   field: string,

@@ -6,7 +6,7 @@ import { statusLists } from './visit-containers.js';
 
 const idMax = 2_147_483_647;
 
-/** As whom a container's first process runs is told in the terms of the pod's operating system. */
+/** Validates the `user` of each container status against the pod's operating system. */
 function validateContainerUsers(statuses: readonly Draft<ContainerStatus>[], field: string, system: string): FieldError[] {
   return statuses.flatMap(({ user }, index) => {
     const at = `${field}[${index}].user.linux`;
@@ -30,7 +30,7 @@ export function validateAllUsers(status: Draft<PodStatus>, spec: PodSpec): Field
   return statusLists.flatMap((name) => validateContainerUsers(status[name] ?? [], `status.${name}`, spec.os?.name ?? 'linux'));
 }
 
-/** Containers that have ended for good do not run again. */
+/** Rejects a transition out of `terminated` for a container that will not be restarted. */
 export function validateEnds(now: Draft<PodStatus>, before: PodStatus, spec: PodSpec): FieldError[] {
   const sidecars = new Set(
     (spec.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always').map(({ name }) => name),

@@ -17,7 +17,7 @@ const resizePolicies = ['NotRequired', 'RestartContainer'];
 const resizable = ['cpu', 'memory'];
 const probes = ['livenessProbe', 'readinessProbe', 'startupProbe'] as const;
 
-/** What a container's validation has to know of its pod. */
+/** The pod-level information that container validation needs. */
 export interface ContainerContext {
   readonly volumes: Volumes;
   readonly claims: ReadonlySet<string>;
@@ -63,14 +63,14 @@ function validateInit(
     else if (name !== '') names.add(name);
     errors.push(...hostPortConflicts([container], field));
     if (restartPolicy === 'Always') return [...errors, ...validateRunning(container, at, context)];
-    // What makes sense only for a container that goes on running.
+    // Lifecycle hooks and probes are allowed only in sidecars.
     const foreign = (['lifecycle', ...probes] as const).filter((member) => container[member] !== undefined);
     const why = 'may not be set for init containers without restartPolicy=Always';
     return [...errors, ...foreign.map((member) => forbidden(`${at}.${member}`, why))];
   });
 }
 
-/** What holds for containers of every sort, ephemeral ones too. */
+/** Validation that regular, init and ephemeral containers share. */
 export function validateCommon(container: Draft<Container>, at: string, context: ContainerContext): FieldError[] {
   const { name = '', image = '', terminationMessagePolicy } = container;
   return [
@@ -89,7 +89,7 @@ export function validateCommon(container: Draft<Container>, at: string, context:
   ];
 }
 
-/** The paths lack an index, as they do in Kubernetes. */
+/** Most error paths omit the list index, as in Kubernetes. */
 function validateResizePolicies(
   policies: readonly Draft<ContainerResizePolicy>[],
   field: string,
@@ -124,7 +124,10 @@ function validateLifecycle(
   });
 }
 
-/** Only real pods: templates may hold an image that is no more than a mark. */
+/**
+ * Rejects whitespace around an image name. Only for pods, because a template's image may be a
+ * placeholder.
+ */
 export function validateImageSpace({ image = '' }: Draft<Container>, at: string): FieldError[] {
   return image === image.trim() ? [] : [invalid(`${at}.image`, image, 'must not have leading or trailing whitespace')];
 }

@@ -5,7 +5,7 @@ import { isEmpty, problemsOf } from '../validation/check.js';
 import { validateIp } from '../validation/ip.js';
 import { dns1123SubdomainProblems, searchDomainProblems } from '../validation/names.js';
 
-/** What resolvers of the C library can take. */
+/** Limits of the libc resolver. */
 const nameserversMax = 3;
 const searchesMax = 32;
 const searchCharactersMax = 2048;

@@ -22,9 +22,12 @@ const envFields = [
   'status.podIP',
   'status.podIPs',
 ];
-/** What Kubernetes called a pod's node at first. */
+/** The legacy name of `spec.nodeName`. */
 const oldNodeName = 'spec.host';
-/** What the downward API knows at all; what of it fits a place is for the place to say. */
+/**
+ * All field paths that the downward API knows. Environment variables and volumes each support a
+ * subset.
+ */
 const fieldLabels = new Set([
   ...envFields,
   'metadata.annotations',
@@ -73,7 +76,9 @@ function validateKeyReference(
   ];
 }
 
-/** @param supported the paths that this place can show, beside single labels and annotations */
+/**
+ * @param supported the field paths allowed here, in addition to individual labels and annotations
+ */
 export function validateFieldRef(
   { apiVersion = '', fieldPath: path = '' }: Draft<ObjectFieldSelector>,
   supported: readonly string[],
@@ -108,7 +113,7 @@ const resources = [
 ];
 const sizes = ['1', '1k', '1M', '1G', '1T', '1P', '1E', '1Ki', '1Mi', '1Gi', '1Ti', '1Pi', '1Ei'];
 
-/** @param volume whether it is a file's, which must name a container */
+/** @param volume whether the reference is in a volume, where containerName is required */
 export function validateResourceFieldRef(
   { containerName = '', resource = '', divisor = '0' }: Draft<ResourceFieldSelector>,
   field: string,

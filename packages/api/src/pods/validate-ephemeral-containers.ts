@@ -3,7 +3,10 @@ import type { Container, PodSpec } from '../generated/types.js';
 import type { Draft } from '../objects.js';
 import { type ContainerContext, validateCommon, validateImageSpace } from './validate-containers.js';
 
-/** A pod does not rely on them: nothing waits for them, restarts them or sends them traffic. */
+/**
+ * Fields that ephemeral containers may not set, because they are never awaited, restarted or sent
+ * traffic.
+ */
 const foreign = ['ports', 'resources', 'resizePolicy', 'livenessProbe', 'readinessProbe', 'startupProbe', 'lifecycle'] as const;
 const why = 'cannot be set for an Ephemeral Container';
 
@@ -31,6 +34,6 @@ export function validateEphemeralContainers(spec: Draft<PodSpec>, field: string,
 function isSet(container: Draft<Container>, member: (typeof foreign)[number]): boolean {
   const value = container[member];
   if (value === undefined) return false;
-  // The defaults leave an empty struct of resources.
+  // Defaulting sets `resources` to `{}`, which counts as unset.
   return member !== 'resources' || Object.values(value).some((one: unknown) => one !== undefined);
 }

@@ -8,7 +8,7 @@ export type Volumes = ReadonlyMap<string, Draft<Volume>>;
 const propagations = ['Bidirectional', 'HostToContainer', 'None'];
 const recursions = ['Disabled', 'Enabled', 'IfPossible'];
 
-/** Where a container finds its volumes; some of the paths in the messages lack an index, as they do in Kubernetes. */
+/** Validates a container's volumeMounts. Some error paths omit the list index, as in Kubernetes. */
 export function validateMounts(container: Draft<Container>, volumes: Volumes, field: string): FieldError[] {
   const { volumeMounts: mounts = [], volumeDevices: devices = [] } = container;
   const deviceNames = new Set(devices.map(({ name }) => name));

@@ -23,17 +23,17 @@ const systems = ['linux', 'windows'];
 const int32Max = 2_147_483_647;
 const goClaim = { Name: '', ResourceClaimName: null, ResourceClaimTemplateName: null } as const;
 
-/** What a spec's validation has to know of a real pod. */
+/** The information that spec validation needs about a pod, as opposed to a template. */
 interface PodContext {
   readonly name: string;
-  /** Whether it shows a pod that a kubelet runs by itself. */
+  /** Whether this is a mirror pod. */
   readonly mirror: boolean;
 }
 
 /**
- * In the order in which Kubernetes complains.
- * @param field the path of the spec: `spec`, or `spec.template.spec`
- * @param pod absent in templates
+ * Validates a PodSpec and returns the errors in Kubernetes' order.
+ * @param field the path of the spec: `spec` or `spec.template.spec`
+ * @param pod absent for templates
  */
 export function validatePodSpec(spec: Draft<PodSpec>, field: string, pod?: PodContext): FieldError[] {
   const { volumes = [], resourceClaims = [], terminationGracePeriodSeconds: graceSeconds } = spec;

@@ -14,7 +14,7 @@ import { validateAnnotationUpdates } from './validate-pod-update.js';
 
 const ownConditions = ['PodScheduled', 'Ready', 'Initialized'];
 
-/** What happened to a pod has happened. */
+/** Validates an update of a pod's status subresource. */
 export function validatePodStatusUpdate(pod: Draft<Pod>, old: Pod): FieldError[] {
   const status = pod.status ?? {};
   const before = old.status ?? {};
@@ -67,7 +67,7 @@ function validateClaims(
 
 type Addresses = readonly { readonly ip?: string | undefined }[];
 
-/** One of each family at most. */
+/** Requires valid IPs, and at most one per IP family. */
 function validateAddresses(addresses: Addresses, field: string): FieldError[] {
   const all = addresses.map(({ ip = '' }) => ip);
   const errors = all.flatMap((ip, index) => validateIp(`${field}[${index}]`, ip));

@@ -14,7 +14,10 @@ const int32Max = 2_147_483_647;
 const mutable =
   'pod updates may not change fields other than `spec.containers[*].image`,`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`spec.tolerations` (only additions to existing tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)';
 
-/** A pod's spec is what its containers were started with, so that little of it can change; as it is, it was judged before. */
+/**
+ * Validates a pod update. Most of the spec is immutable, because the containers were started from
+ * it. An unchanged spec is not validated again.
+ */
 export function validatePodUpdate(pod: Draft<Pod>, old: Pod): FieldError[] {
   const { metadata = {}, spec = {} } = pod;
   const ofAnnotations = validateAnnotationUpdates(pod, old);
@@ -39,7 +42,7 @@ export function validatePodUpdate(pod: Draft<Pod>, old: Pod): FieldError[] {
   }
   errors.push(...validateSchedulingGates(spec.schedulingGates ?? [], old.spec.schedulingGates ?? []));
   if ((old.spec.schedulingGates ?? []).length > 0) errors.push(...validateGatedUpdate(spec, old.spec));
-  // What was stored before there was a default does not differ from it.
+  // A pod stored before a default was introduced lacks it, so compare again with defaults applied.
   if (immutableChanges(spec, old.spec) !== undefined) {
     const changes = immutableChanges(spec, withPodDefaults(old.spec));
     if (changes !== undefined) errors.push(forbidden('spec', `${mutable}\n${changes}`));
@@ -47,7 +50,7 @@ export function validatePodUpdate(pod: Draft<Pod>, old: Pod): FieldError[] {
   return errors;
 }
 
-/** What is changed that an update may not change. */
+/** Returns a diff of the changes to immutable fields, or undefined if there are none. */
 function immutableChanges(spec: Draft<PodSpec>, old: PodSpec): string | undefined {
   const gated = (old.schedulingGates ?? []).length > 0;
   const rest = withoutMutable(spec, old);
@@ -55,7 +58,10 @@ function immutableChanges(spec: Draft<PodSpec>, old: PodSpec): string | undefine
   return equalButEmptyLists(now, old) ? undefined : unifiedDiff(old, now);
 }
 
-/** A mirror of a pod that a kubelet runs by itself stays one; AppArmor has done its work by the time a pod is changed. */
+/**
+ * The mirror pod and AppArmor annotations are immutable. A mirror pod must stay one, and AppArmor
+ * profiles are applied when containers start.
+ */
 export function validateAnnotationUpdates(pod: Draft<Pod>, old: Pod): FieldError[] {
   const now = pod.metadata?.annotations ?? {};
   const before = old.metadata.annotations ?? {};
@@ -84,7 +90,7 @@ function validateDeadline(now: Seconds, before: Seconds): { stop: boolean; found
   return { stop: true, found: [invalid(field, now, 'must be less than or equal to previous value')] };
 }
 
-/** Old tolerations stay; their seconds alone may change. */
+/** Whether all old tolerations are still present. Only their tolerationSeconds may change. */
 function keepsTolerations(now: readonly Draft<Toleration>[], before: readonly Toleration[]): boolean {
   const lasting = ({ key = '', operator = '', value = '', effect = '' }: Draft<Toleration>) =>
     JSON.stringify([key, operator, value, effect]);
@@ -101,7 +107,10 @@ function validateSchedulingGates(now: readonly Draft<PodSchedulingGate>[], befor
   );
 }
 
-/** The new spec with the old one's value wherever a change is allowed: what still differs is not. */
+/**
+ * Returns the new spec with its mutable fields reset to the old values, so that any remaining
+ * difference is forbidden.
+ */
 function withoutMutable(spec: Draft<PodSpec>, old: PodSpec): Draft<PodSpec> {
   const result = cloneJson(spec);
   const restore = (now: Draft<Container>[] | undefined, before: readonly Container[] | undefined) => {

@@ -11,7 +11,7 @@ import { validateTolerations } from './validate-scheduling.js';
 const tolerationsAnnotation = 'scheduler.alpha.kubernetes.io/tolerations';
 const deletionCost = 'controller.kubernetes.io/pod-deletion-cost';
 
-/** For every path that writes to a pod's spec. */
+/** Validation shared by every endpoint that writes a pod's spec. */
 export function validatePod(pod: Draft<Pod>): FieldError[] {
   const { metadata = {}, spec = {} } = pod;
   return [
@@ -32,7 +32,7 @@ export function validatePodCreate({ metadata = {}, spec = {} }: Draft<Pod>): Fie
   ];
 }
 
-/** Annotations that mean something to Kubernetes, of pods and of pod templates. */
+/** Validates the well-known annotations of pods and pod templates. */
 export function validatePodAnnotations(metadata: Draft<ObjectMeta>, spec: Draft<PodSpec>, field: string): FieldError[] {
   const { annotations = {} } = metadata;
   const errors: FieldError[] = [];
@@ -48,7 +48,10 @@ export function validatePodAnnotations(metadata: Draft<ObjectMeta>, spec: Draft<
   return [...errors, ...validateProfileAnnotations(metadata, spec, field)];
 }
 
-/** As Go reads it, without a plus; leading zeros only behind a minus. */
+/**
+ * Follows Kubernetes' parsing of the deletion cost: no plus sign, and leading zeros only after a
+ * minus sign.
+ */
 function isInt32(text: string): boolean {
   return /^(0|[1-9]\d*|-\d+)$/.test(text) && Math.abs(Number(text)) <= 2 ** 31 - (text.startsWith('-') ? 0 : 1);
 }

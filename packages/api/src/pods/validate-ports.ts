@@ -26,8 +26,8 @@ export function validateContainerPorts(ports: readonly Draft<ContainerPort>[], f
 }
 
 /**
- * On the network of its node a container's ports are the node's.
- * @param real whether it is a pod's spec: those of templates may keep quiet about the node's port
+ * With hostNetwork, hostPort must equal containerPort.
+ * @param real true for a pod; false for a template, which may omit hostPort
  */
 export function validateHostNetworkPorts(
   { hostNetwork, containers = [] }: Draft<PodSpec>,
@@ -44,7 +44,7 @@ export function validateHostNetworkPorts(
   );
 }
 
-/** Two containers of a pod cannot have one port of the host. */
+/** Rejects a host port that is used twice with the same protocol and hostIP. */
 export function hostPortConflicts(containers: readonly Draft<Container>[], field: string): FieldError[] {
   const taken = new Set<string>();
   return containers.flatMap(({ ports = [] }, index) =>

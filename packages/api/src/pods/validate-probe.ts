@@ -8,7 +8,10 @@ import { validatePortReference } from './validate-ports.js';
 const counts = ['initialDelaySeconds', 'timeoutSeconds', 'periodSeconds', 'successThreshold', 'failureThreshold'] as const;
 const schemes = ['HTTP', 'HTTPS'];
 
-/** @param kind one success must be enough for liveness and start-up; unreadiness ends nothing, so that it needs no grace */
+/**
+ * @param kind liveness and startup probes need a successThreshold of 1; readiness probes never kill
+ *   the container, so they may not set a grace period
+ */
 export function validateProbe(
   probe: Draft<Probe> | undefined,
   kind: 'livenessProbe' | 'readinessProbe' | 'startupProbe',
@@ -32,8 +35,8 @@ export function validateProbe(
 type Handler = Draft<LifecycleHandler> & Pick<Draft<Probe>, 'grpc'>;
 
 /**
- * Of the ways to ask or tell a container something, exactly one.
- * @param graceSeconds what a sleep must fit into
+ * Validates a probe or lifecycle handler, which must have exactly one action.
+ * @param graceSeconds the upper limit of a `sleep` action
  */
 export function validateHandler(handler: Handler, field: string, graceSeconds: number | bigint | undefined): FieldError[] {
   const given = (['exec', 'httpGet', 'tcpSocket', 'grpc', 'sleep'] as const).filter((name) => handler[name] !== undefined);

@@ -43,7 +43,7 @@ export function validateDownwardFile(file: Draft<DownwardAPIVolumeFile>, at: str
   return [...errors, ...validateMode(file.mode, `${at}.mode`)];
 }
 
-/** Several sources in one directory: no two of them may write one file. */
+/** Validates a projected volume. Its sources share one directory, so their paths must be unique. */
 export function validateProjected({ defaultMode, sources = [] }: Draft<ProjectedVolumeSource>, at: string): FieldError[] {
   const paths = new Set<string>();
   const taken = (path: string, named: string): FieldError[] => {

@@ -15,7 +15,7 @@ import { containerAmounts, isOfWholePods } from './pod-amounts.js';
 
 type Amounts = Readonly<Record<string, string | undefined>>;
 
-/** @param claims the names of the pod's resource claims, of which containers may use some */
+/** @param claims the names in the pod's `resourceClaims`, which containers may refer to */
 export function validateResources(
   resources: Draft<ResourceRequirements> | undefined,
   field: string,
@@ -54,7 +54,7 @@ function validateAmount(
   ];
 }
 
-/** Huge pages come whole. */
+/** A hugepages quantity must be a multiple of the page size. */
 function validatePages(name: string, amount: string, at: string): FieldError[] {
   if (!isHugePages(name)) return [];
   const size = name.slice('hugepages-'.length);
@@ -76,7 +76,10 @@ function validateRequest(name: string, request: string, limits: Amounts, field: 
   return order > 0 ? [invalid(`${field}.requests`, request, `must be less than or equal to ${name} limit of ${limit}`)] : [];
 }
 
-/** Of a pod's claims, in the message about one that is unknown: there may be thousands of either. */
+/**
+ * Limit on the claim names listed in an unknown-claim error. There may be thousands of claims and
+ * of errors.
+ */
 const shownClaimsMax = 100;
 
 function validateClaims(
@@ -113,7 +116,10 @@ function validateClaims(
   });
 }
 
-/** What the whole pod may use: at least what its containers ask for together, at most what each of them may use. */
+/**
+ * Validates pod-level resources. Requests must cover the aggregate container requests, and no
+ * container's limit may exceed the pod's.
+ */
 export function validatePodResources(spec: Draft<PodSpec>, field: string, claims: ReadonlySet<string>): FieldError[] {
   const { resources } = spec;
   if (resources === undefined) return [];
@@ -127,7 +133,7 @@ export function validatePodResources(spec: Draft<PodSpec>, field: string, claims
   ];
 }
 
-/** Of what the pod says as a whole: its containers together may not have more. */
+/** Checks that the container aggregate does not exceed the pod-level value. */
 function validateSums(
   spec: Draft<PodSpec>,
   kind: 'requests' | 'limits',
@@ -161,7 +167,7 @@ function validatePodResourceName(name: string, at: string): FieldError[] {
   return isOfWholePods(name) ? [] : [notSupported(at, name, podResources)];
 }
 
-/** Names are a client's: `__proto__` is one like any other. */
+/** Reads own properties only, because resource names come from clients and may be `__proto__`. */
 function amountOf(amounts: Amounts | undefined, name: string): string | undefined {
   return amounts !== undefined && Object.hasOwn(amounts, name) ? amounts[name] : undefined;
 }

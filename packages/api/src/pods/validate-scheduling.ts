@@ -67,7 +67,7 @@ export function validateNodeSelector({ nodeSelectorTerms: terms = [] }: Draft<No
 
 const nodeOperators = ['In', 'NotIn', 'Exists', 'DoesNotExist', 'Gt', 'Lt'];
 
-/** @param values whether values must be such as labels have; a mere wish may name any */
+/** @param values whether values must be valid label values; preferred terms accept any */
 function validateNodeTerm(
   { matchExpressions = [], matchFields = [] }: Draft<NodeSelectorTerm>,
   field: string,
@@ -101,7 +101,7 @@ function validateNodeRequirement(
   return [...errors, ...values.flatMap((value, index) => problemsOf(`${at}.values[${index}]`, value, labelValueProblems(value)))];
 }
 
-/** Of a node's own fields, the name alone can be selected by. */
+/** Validates a `matchFields` requirement. Only `metadata.name` is supported. */
 function validateNodeField({ key = '', operator = '', values = [] }: Draft<NodeSelectorRequirement>, at: string): FieldError[] {
   const errors: FieldError[] = [];
   if (operator !== 'In' && operator !== 'NotIn') {
@@ -145,7 +145,10 @@ function validatePodTerm(term: Draft<PodAffinityTerm>, field: string): FieldErro
   ];
 }
 
-/** Keys whose values are taken from the pod itself: when it is created they become requirements of the selector. */
+/**
+ * Validates matchLabelKeys and mismatchLabelKeys, which are merged into the label selector when the
+ * pod is created.
+ */
 function validateLabelKeys(
   term: Pick<Draft<PodAffinityTerm>, 'matchLabelKeys' | 'mismatchLabelKeys' | 'labelSelector'>,
   field: string,
@@ -189,7 +192,8 @@ const inclusionPolicies = ['Honor', 'Ignore'];
 
 export function validateTopologySpread(constraints: readonly Draft<TopologySpreadConstraint>[], field: string): FieldError[] {
   const meanings = constraints.map(({ topologyKey = '', whenUnsatisfiable = '' }) => `${topologyKey}, ${whenUnsatisfiable}`);
-  const repeats = repeated(meanings.reverse()); // of two, Kubernetes complains about the first
+  // Reversed, because Kubernetes reports the first of two duplicates.
+  const repeats = repeated(meanings.reverse());
   return constraints.flatMap((constraint, index) => {
     const at = `${field}[${index}]`;
     const { maxSkew = 0, topologyKey = '', whenUnsatisfiable: action = '', minDomains } = constraint;

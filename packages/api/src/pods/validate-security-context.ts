@@ -23,7 +23,7 @@ const sysctlSegment = '[a-z0-9]([-_a-z0-9]*[a-z0-9])?';
 const sysctlName = `^(${sysctlSegment}[\\./])*${sysctlSegment}$`;
 const changePolicies = ['Always', 'OnRootMismatch'];
 const groupsPolicies = ['Merge', 'Strict'];
-/** MountOption needs a feature that Kubernetes 1.34 leaves off. */
+/** MountOption needs a feature gate that is off in Kubernetes 1.34. */
 const seLinuxPolicies = ['Recursive'];
 const goProfile = { Type: '', LocalhostProfile: null } as const;
 const goContext: GoShape = {
@@ -41,7 +41,10 @@ const goContext: GoShape = {
   AppArmorProfile: goProfile,
 };
 
-/** What a container may do on its node. @param hostUsers whether its users are the node's */
+/**
+ * Validates a container's security context.
+ * @param hostUsers whether the pod runs in the host's user namespace
+ */
 export function validateSecurityContext(
   context: Draft<SecurityContext> | undefined,
   field: string,
@@ -156,7 +159,10 @@ export function validateAppArmor(profile: Draft<AppArmorProfile> | undefined, fi
   ];
 }
 
-/** Users of a pod's own cannot be mixed with other namespaces of the node, nor with devices, which know the node's users. */
+/**
+ * A pod with its own user namespace can use neither host namespaces nor volumeDevices, whose
+ * ownership is in host IDs.
+ */
 export function validateHostUsers(spec: Draft<PodSpec>, field: string): FieldError[] {
   if (spec.hostUsers !== false) return [];
   const why = 'when `hostUsers` is false';

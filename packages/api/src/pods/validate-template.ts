@@ -24,7 +24,10 @@ export function validatePodTemplate(template: Draft<PodTemplateSpec> | undefined
   ];
 }
 
-/** What a kind that keeps pods running asks of its template: its own pods must match its selector, and never end. */
+/**
+ * Validates the template of a workload that keeps pods running. Its labels must match the selector,
+ * and its pods must not run to completion.
+ */
 export function validateReplicaTemplate(
   selector: Draft<LabelSelector> | undefined,
   template: Draft<PodTemplateSpec> | undefined,
@@ -39,7 +42,7 @@ export function validateReplicaTemplate(
   ];
 }
 
-/** Whether the pods that the template makes are those that the selector finds; without a selector none are. */
+/** Checks that the selector matches the template's labels. An absent selector matches nothing. */
 export function validateMatch(
   selector: Draft<LabelSelector> | undefined,
   template: Draft<PodTemplateSpec> | undefined,
@@ -51,7 +54,7 @@ export function validateMatch(
   return [invalid(`${field}.metadata.labels`, labels, '`selector` does not match template `labels`')];
 }
 
-/** Pods that are kept running do not end by themselves. */
+/** Long-running workloads require restartPolicy Always and forbid activeDeadlineSeconds. */
 export function validateEndless(template: Draft<PodTemplateSpec> | undefined, owner: string, field: string): FieldError[] {
   const { restartPolicy, activeDeadlineSeconds } = template?.spec ?? {};
   return [
@@ -64,7 +67,7 @@ export function validateEndless(template: Draft<PodTemplateSpec> | undefined, ow
   ];
 }
 
-/** @param owner as the message names it */
+/** @param owner the workload's kind, as spelled in the error message */
 export function validateSelector(selector: Draft<LabelSelector> | undefined, owner: string): FieldError[] {
   if (selector === undefined) return [required('spec.selector')];
   const empty = Object.keys(selector.matchLabels ?? {}).length + (selector.matchExpressions ?? []).length === 0;
@@ -76,6 +79,7 @@ export function validateSelector(selector: Draft<LabelSelector> | undefined, own
 
 /** The selector has been validated: its operators are known. */
 function selects(selector: Draft<LabelSelector>, labels: Readonly<Record<string, string | undefined>>): boolean {
-  const requirements = labelSelectorRequirements(selector as LabelSelector); // keys and operators are there: they were checked
+  // Validation checked the keys and operators.
+  const requirements = labelSelectorRequirements(selector as LabelSelector);
   return matchesRequirements(requirements, labels as Readonly<Record<string, string>>); // decoded JSON holds no undefined
 }

@@ -24,11 +24,14 @@ import {
 
 const iscsiNameMax = 64;
 
-/** Image volumes belong to a feature that Kubernetes 1.34 leaves off: they do not get here. */
+/**
+ * Excludes image volumes: their feature gate is off in Kubernetes 1.34, so they are dropped before
+ * validation.
+ */
 type SourceName = Exclude<keyof Volume, 'name' | 'image'>;
 type Validate<K extends SourceName> = (source: Draft<NonNullable<Volume[K]>>, at: string) => FieldError[];
 
-/** In the order in which Kubernetes looks: the first that is there counts, others are too many. */
+/** In Kubernetes' order. The first source that is set is validated, and any others are errors. */
 const validators: { readonly [K in SourceName]: Validate<K> } = {
   emptyDir: ({ sizeLimit }, at) =>
     sizeLimit !== undefined && compareQuantities(sizeLimit, 0) < 0
@@ -93,16 +96,16 @@ const validators: { readonly [K in SourceName]: Validate<K> } = {
 
 const sourceNames = Object.keys(validators) as SourceName[]; // the table has no other keys
 
-/** The name in the path that tells of one type too many is spelt as Kubernetes spells it. */
+/** Kubernetes' spelling of these sources in the path of the "more than 1 volume type" error. */
 const misspelt: Partial<Record<SourceName, string>> = { cephfs: 'cephFS', downwardAPI: 'downwarAPI' };
 
 interface ValidatedVolumes {
   readonly errors: readonly FieldError[];
-  /** By name: containers can mount no others. */
+  /** The valid volumes by name. Containers can mount only these. */
   readonly valid: ReadonlyMap<string, Draft<Volume>>;
 }
 
-/** @param pod the name of a real pod: ephemeral volumes make claims that are named after it */
+/** @param pod the pod's name, which prefixes the PVCs of ephemeral volumes; empty for templates */
 export function validateVolumes(volumes: readonly Draft<Volume>[], field: string, pod = ''): ValidatedVolumes {
   const valid = new Map<string, Draft<Volume>>();
   const claims = new Set(
@@ -148,6 +151,6 @@ function validateClaimName(name: string, pod: string, field: string): FieldError
 }
 
 function validateOne<K extends SourceName>(name: K, volume: Draft<Volume>, at: string): FieldError[] {
-  const source = volume[name] as Draft<NonNullable<Volume[K]>>; // it is there
+  const source = volume[name] as Draft<NonNullable<Volume[K]>>; // the caller checked that it is set
   return validators[name](source, `${at}.${name}`);
 }

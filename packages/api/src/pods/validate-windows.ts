@@ -52,7 +52,9 @@ function userNameProblems(name: string): string[] {
   return problems;
 }
 
-/** Containers that are processes of a Windows host: all of them or none, and on its network. */
+/**
+ * Either all or none of a pod's containers are HostProcess containers, which require hostNetwork.
+ */
 export function validateHostProcess(spec: Draft<PodSpec>, field: string): FieldError[] {
   const ofPod = spec.securityContext?.windowsOptions?.hostProcess;
   const all = containersWithPaths(spec, field);
@@ -74,7 +76,10 @@ export function validateHostProcess(spec: Draft<PodSpec>, field: string): FieldE
   return errors;
 }
 
-/** In the order in which Kubernetes complains; `context` is what lies in the pod's security context. */
+/**
+ * Fields that Windows pods may not set, in Kubernetes' error order. `context` stands for the pod's
+ * securityContext.
+ */
 const foreignToPods = [
   ['context', 'appArmorProfile'],
   ['context', 'seLinuxOptions'],
@@ -105,7 +110,7 @@ const foreignToContainers = [
   'runAsGroup',
 ] as const;
 
-/** What only the other operating system understands. */
+/** Rejects the fields that do not apply to the pod's `spec.os`. */
 export function validateForOs(spec: Draft<PodSpec>, field: string): FieldError[] {
   const { securityContext: context } = spec;
   const containers = containersWithPaths(spec, field);

@@ -16,9 +16,12 @@ import { between, problemsOf } from '../validation/check.js';
 import { dns1123LabelProblems } from '../validation/names.js';
 import { noBacksteps } from './paths.js';
 
-/** What volumes of pods and persistent volumes have in common: where the data lies. `at`: the path of the source. */
+/**
+ * Validation of the sources that pod volumes and PersistentVolumes share. `at` is the source's
+ * field path.
+ */
 
-/** Members that must be there and not be empty. */
+/** Returns a Required error for each named field that is missing or empty. */
 export function needs<T extends object>(source: T, at: string, ...names: readonly (keyof T & string)[]): FieldError[] {
   return names.flatMap((name) => {
     const value: unknown = source[name];
@@ -37,7 +40,7 @@ export function validateHostPath({ path = '', type }: Draft<HostPathVolumeSource
   ];
 }
 
-/** @param name the member that names the disk */
+/** @param name the field that identifies the disk */
 export function validatePartition<T extends Draft<Pick<AWSElasticBlockStoreVolumeSource, 'partition'>>>(
   source: T,
   at: string,
@@ -119,7 +122,9 @@ export function validateQuobyte(source: Draft<QuobyteVolumeSource>, at: string):
   return [...errors, ...needs(source, at, 'volume')];
 }
 
-/** The options of a driver are its own, but for names that Kubernetes keeps for itself. */
+/**
+ * Validates a FlexVolume. Option keys are free-form, except for the reserved Kubernetes domains.
+ */
 export function validateFlex({ driver = '', options = {} }: Draft<FlexVolumeSource>, at: string): FieldError[] {
   return [
     ...(driver === '' ? [required(`${at}.driver`)] : []),

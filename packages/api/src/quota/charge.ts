@@ -7,17 +7,17 @@ import { quotaUsageOf, unspecifiedOf } from './usage.js';
 
 type Usage = Readonly<Record<string, string>>;
 
-/** A write that may take from quotas. */
+/** A create or update that may consume quota. */
 export interface QuotaRequest {
   readonly resource: GroupResource;
   readonly object: Draft<KubernetesObject>;
-  /** Of an update: what has been charged already. */
+  /** On update, the stored object, whose usage is already charged. */
   readonly old?: KubernetesObject | undefined;
 }
 
 /**
- * What the quotas of a namespace say to a request: the quotas with it charged, or why it is refused, in Kubernetes' words.
- * Quotas that the request does not change come back as they are.
+ * Charges a request to a namespace's quotas. Returns the quotas with their new usage, or
+ * Kubernetes' rejection message. Unaffected quotas are returned unchanged.
  */
 export function chargeQuotas(
   quotas: readonly ResourceQuota[],
@@ -46,10 +46,14 @@ function concernedNames({ spec = {}, status }: ResourceQuota, { resource, object
   return names.length > 0 && inQuotaScopes(spec, resource, object) ? names : [];
 }
 
-/** Why the quota cannot judge the request at all. */
+/**
+ * Returns the rejection message if a pod omits a request or limit that the quota tracks, or if the
+ * quota's usage has not been computed yet.
+ */
 function incomplete({ metadata, status }: ResourceQuota, names: readonly string[], request: QuotaRequest): string | undefined {
   const { resource, object } = request;
-  const unspecified = groupResourceText(resource) === 'pods' ? unspecifiedOf(names, object as Draft<Pod>) : ''; // the resource says so
+  // The resource determines the object's type.
+  const unspecified = groupResourceText(resource) === 'pods' ? unspecifiedOf(names, object as Draft<Pod>) : '';
   if (unspecified !== '') return `failed quota: ${metadata.name}: ${unspecified}`;
   const unknown = names.some((name) => status?.used?.[name] === undefined);
   return unknown ? `status unknown for quota: ${metadata.name}, resources: ${[...names].sort().join(',')}` : undefined;
@@ -60,7 +64,7 @@ function negative(usage: Usage): string | undefined {
   return names.length === 0 ? undefined : `quota usage is negative for resource(s): ${names.sort().join(',')}`;
 }
 
-/** What the request takes of this quota that has not been taken before. */
+/** Returns the increase in this quota's usage over the old object's usage. */
 function added(
   { spec = {} }: ResourceQuota,
   names: readonly string[],
@@ -69,7 +73,8 @@ function added(
   nowMs: number,
 ): Usage {
   const before = old !== undefined && inQuotaScopes(spec, resource, old as Draft<KubernetesObject>);
-  const previous = before ? quotaUsageOf(resource, old as Draft<KubernetesObject>, nowMs) : {}; // an object is a full draft
+  // A stored object is a valid draft.
+  const previous = before ? quotaUsageOf(resource, old as Draft<KubernetesObject>, nowMs) : {};
   return Object.fromEntries(
     names.flatMap((name) => {
       const delta = difference(usage[name] ?? '0', previous[name]);

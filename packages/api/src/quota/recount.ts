@@ -12,8 +12,9 @@ export interface CountedObjects {
 }
 
 /**
- * The status of a quota, counted anew from what there is.
- * @param counted only resources that the quota's names are about count; what none of them tells of stays as it is
+ * Recomputes a quota's status from the existing objects.
+ * @param counted the objects by resource. Untracked resources are ignored, and a quota entry that
+ *   none of the resources covers keeps its previous usage.
  */
 export function recountQuota(
   { spec = {}, status }: ResourceQuota,
@@ -28,7 +29,7 @@ export function recountQuota(
     if (tracked.length === 0) continue;
     sum = addAmounts(sum, Object.fromEntries(tracked.map((name) => [name, '0'])));
     for (const object of objects) {
-      const draft = object as Draft<KubernetesObject>; // an object is a full draft
+      const draft = object as Draft<KubernetesObject>; // a stored object is a valid draft
       if (!inQuotaScopes(spec, resource, draft)) continue;
       const usage = Object.entries(quotaUsageOf(resource, draft, nowMs));
       sum = addAmounts(sum, Object.fromEntries(usage.filter(([name]) => tracked.includes(name))));

@@ -10,7 +10,7 @@ import { qosClassOf } from '../pods/pod-strategy.js';
 
 type Requirement = Pick<ScopedResourceSelectorRequirement, 'scopeName' | 'operator' | 'values'>;
 
-/** Whether an object is among those that the scopes of a quota are about. */
+/** Whether an object matches all of a quota's scopes. */
 export function inQuotaScopes(
   { scopes = [], scopeSelector }: ResourceQuotaSpec,
   { group, resource }: GroupResource,
@@ -20,7 +20,7 @@ export function inQuotaScopes(
     ...scopes.map((scopeName) => ({ scopeName, operator: 'Exists' })),
     ...(scopeSelector?.matchExpressions ?? []),
   ];
-  // Of the other resources nothing is in any scope. The resource says what the object is.
+  // Only pods and PVCs can match a scope. The resource determines the object's type.
   const matches = (requirement: Requirement): boolean => {
     if (group !== '') return false;
     if (resource === 'pods') return podMatches(requirement, object as Draft<Pod>);
@@ -57,7 +57,7 @@ function affinityTerms({ affinity }: NonNullable<Draft<Pod>['spec']>): readonly 
   ]);
 }
 
-/** A claim that changes its class counts for every class that it names. */
+/** A PVC that is changing its VolumeAttributesClass matches every class in its spec and status. */
 function claimMatches(requirement: Requirement, { spec, status }: Draft<PersistentVolumeClaim>): boolean {
   if (requirement.scopeName !== 'VolumeAttributesClass') return false;
   const names = [

@@ -7,10 +7,13 @@ const ofPods: ReadonlySet<string> = new Set([
 ]);
 const ofServices: ReadonlySet<string> = new Set(['services', 'services.nodeports', 'services.loadbalancers']);
 const ofClaims: ReadonlySet<string> = new Set(['persistentvolumeclaims', 'requests.storage']);
-/** Kinds that quotas counted before `count/…` could name any. */
+/** Resources with a legacy quota name, from before the generic `count/…` syntax. */
 const countedByName: ReadonlySet<string> = new Set(['configmaps', 'resourcequotas', 'replicationcontrollers', 'secrets']);
 
-/** `gold.storageclass.storage.k8s.io/requests.storage`: of the claims of one storage class. */
+/**
+ * Part of the per-StorageClass quota names, such as
+ * `gold.storageclass.storage.k8s.io/requests.storage`.
+ */
 export const storageClassSuffix = '.storageclass.storage.k8s.io/';
 
 /** `count/deployments.apps` */
@@ -18,7 +21,7 @@ export function countName(resource: GroupResource): string {
   return `count/${groupResourceText(resource)}`;
 }
 
-/** Which of a quota's names are about objects of this resource. */
+/** Returns those of a quota's resource names that apply to objects of this resource. */
 export function quotaNamesOf(resource: GroupResource, names: readonly string[]): readonly string[] {
   const count = countName(resource);
   const tracks = resource.group === '' ? coreTracks(resource.resource) : undefined;
@@ -32,7 +35,9 @@ function coreTracks(plural: string): ((name: string) => boolean) | undefined {
   return countedByName.has(plural) ? (name) => name === plural : undefined;
 }
 
-/** Devices and huge pages cannot be overcommitted, so that quotas know only requests of them. */
+/**
+ * Extended resources and hugepages cannot be overcommitted, so quotas track only their requests.
+ */
 function isRequestOfPods(name: string): boolean {
   return name.startsWith('requests.hugepages-') || (name.startsWith('requests.') && !isNative(name));
 }

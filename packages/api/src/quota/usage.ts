@@ -9,18 +9,20 @@ import { countName, storageClassSuffix } from './tracked.js';
 
 type Usage = Readonly<Record<string, string>>;
 
-/** What one object takes of the quotas of its namespace, by the names that quotas use. */
+/** Returns an object's quota usage, by quota resource name. */
 export function quotaUsageOf(resource: GroupResource, object: Draft<KubernetesObject>, nowMs: number): Usage {
   const count = { [countName(resource)]: '1' };
   if (resource.group !== '') return count;
-  // The resource says what the object is.
+  // The resource determines the object's type.
   if (resource.resource === 'pods') return { ...count, ...podUsage(object as Draft<Pod>, nowMs) };
   if (resource.resource === 'services') return { ...count, ...serviceUsage(object as Draft<Service>) };
   if (resource.resource === 'persistentvolumeclaims') return { ...count, ...claimUsage(object as Draft<PersistentVolumeClaim>) };
   return { ...count, [resource.resource]: '1' };
 }
 
-/** A pod that has ended takes nothing but its place in the store. */
+/**
+ * A terminal pod, or one whose deletion grace period has passed, counts only toward `count/pods`.
+ */
 function podUsage(pod: Draft<Pod>, nowMs: number): Usage {
   if (!isCharged(pod, nowMs)) return {};
   const spec = effectiveSpec(pod);
@@ -65,7 +67,7 @@ function isCharged({ metadata, status }: Draft<Pod>, nowMs: number): boolean {
   return nowMs <= (parseTime(deletionTimestamp) ?? nowMs) + durationMs(deletionGracePeriodSeconds);
 }
 
-/** Requests and limits under the names of quotas. */
+/** Maps requests and limits to quota resource names. */
 function computeUsage(requests: Amounts, limits: Amounts): Usage {
   const usage: Record<string, string> = {};
   for (const name of ['cpu', 'memory', 'ephemeral-storage']) {
@@ -80,7 +82,10 @@ function computeUsage(requests: Amounts, limits: Amounts): Usage {
   return usage;
 }
 
-/** What pods must say of each container where a quota limits it: a rule from before there were classes of service. */
+/**
+ * Resources that every container must specify if a quota tracks them. This rule predates QoS
+ * classes.
+ */
 const required: ReadonlySet<string> = new Set([
   'cpu',
   'memory',
@@ -91,13 +96,14 @@ const required: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * What the containers of a pod leave out of what a quota limits.
- * @param names of the quota
- * @returns `must specify limits.cpu for: a,b; memory for: a`; empty: nothing
+ * Reports the containers that omit a request or limit that a quota tracks.
+ * @param names the quota's resource names
+ * @returns a message such as `must specify limits.cpu for: a,b; memory for: a`, or empty if none is
+ *   missing
  */
 export function unspecifiedOf(names: readonly string[], { spec = {} }: Draft<Pod>): string {
   const { requests = {}, limits = {} } = spec.resources ?? {};
-  // What the pod says as a whole spares its containers.
+  // With pod-level resources, containers need not specify their own.
   if ([requests, limits].some((amounts) => Object.keys(amounts).some(isOfWholePods))) return '';
   const containers = [...(spec.containers ?? []), ...(spec.initContainers ?? [])];
   const parts = names
@@ -130,7 +136,7 @@ function claimUsage(claim: Draft<PersistentVolumeClaim>): Usage {
   const className = storageClassOf(claim);
   const requested = spec?.resources?.requests?.['storage'];
   const allocated = status?.allocatedResources?.['storage'];
-  // A claim that shrinks again after an expansion that failed keeps what it has been given.
+  // A PVC whose request is lowered after a failed expansion is still charged its allocated size.
   const larger = requested !== undefined && allocated !== undefined && compareQuantities(allocated, requested) > 0;
   const storage = larger ? allocated : requested;
   const usage = { persistentvolumeclaims: '1', ...(storage === undefined ? {} : { 'requests.storage': wholeBytes(storage) }) };

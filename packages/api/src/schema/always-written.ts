@@ -1,6 +1,7 @@
 /**
- * By model: members that are there even when nobody has set them, beside the required ones and an object's own metadata, spec and status.
- * They are structs, or have no `omitempty` in Go: facts of Kubernetes' API types, which the published models have lost.
+ * By model: fields that Go serializes even when unset, because they are structs or lack
+ * `omitempty`. Required fields and the top-level metadata, spec and status are implied. The
+ * published models lack this information.
  */
 export const alwaysWritten: Readonly<Record<string, string>> = {
   APIGroup: 'preferredVersion',

@@ -5,15 +5,18 @@ import { canonicalQuantity } from '../values/quantity.js';
 import { parseTime, timeText } from '../values/time.js';
 import { modelSchema, type Scalar, type Schema } from './schema.js';
 
-/** A value of the wrong type; the message is what Go's JSON decoder says of it. */
+/** A value of the wrong type, with the error message of Go's JSON decoder. */
 export class DecodeError extends Error {
   override readonly name = 'DecodeError';
 }
 
 export interface Decoded {
-  /** A fresh object: without unknown members, nulls and what says nothing, with what Go always writes, quantities and times in their canonical form. */
+  /**
+   * A new object, as Go would serialize it: without unknown fields, nulls and omitted zero values,
+   * with the fields that Go always writes, and with canonical quantities and times.
+   */
   readonly value: Record<string, unknown>;
-  /** Paths of the members that the schema does not know, such as `spec.containers[0].imag`. */
+  /** Paths of the unknown fields, such as `spec.containers[0].imag`. */
   readonly unknownFields: readonly string[];
 }
 
@@ -27,16 +30,16 @@ export function decodeModel(model: string, input: unknown): Decoded {
   return { value, unknownFields: walk.unknown };
 }
 
-/** Texts are only made of it for what is wrong. */
+/** The decoder's position. Paths are formatted only for errors and unknown fields. */
 interface Walk {
   readonly unknown: string[];
-  /** Names, keys and indexes down to the present value. */
+  /** The field names, map keys and list indexes that lead to the current value. */
   readonly path: (string | number)[];
-  /** The names of members alone: what Go's messages show. */
+  /** Only the field names, which is the path that Go's error messages show. */
   readonly names: string[];
 }
 
-/** @param struct the innermost model that the value is a member of */
+/** @param struct the innermost model that contains the value */
 function decodeValue(schema: Schema, input: unknown, struct: string, walk: Walk): unknown {
   switch (schema.type) {
     case 'ref':
@@ -79,14 +82,14 @@ function isZero(value: unknown): boolean {
   return true;
 }
 
-/** In the order of its keys, as Go writes maps. */
+/** Sorts the keys, as Go does when it serializes a map. */
 function decodeMap(of: Schema, input: Record<string, unknown>, struct: string, walk: Walk): Record<string, unknown> {
   const result: Record<string, unknown> = {};
   for (const key of Object.keys(input).sort()) setMember(result, key, decodeMember(of, input[key], key, struct, walk));
   return result;
 }
 
-/** Of a list or a map. */
+/** Decodes a list item or a map value. Null becomes the zero value. */
 function decodeMember(of: Schema, input: unknown, at: string | number, struct: string, walk: Walk): unknown {
   if (input === null) return zeroOf(of);
   walk.path.push(at);
@@ -116,17 +119,19 @@ function decodeScalar(type: Scalar, input: unknown, struct: string, walk: Walk):
     default:
       if (!isPlain(type, input)) throw wrongType(input, { type }, struct, walk);
       if (type === 'double') return Number(input);
-      return type === 'bytes' ? decodeBytes(input as string) : input; // isPlain has looked
+      return type === 'bytes' ? decodeBytes(input as string) : input; // isPlain checked the type
   }
 }
 
-/** Of what Go does not know here, nobody hears. */
+/**
+ * Decodes nested JSON schemas. As in Go, their unknown fields are dropped without being reported.
+ */
 function decodeSchemas(input: unknown): unknown {
   if (Array.isArray(input)) return input.map(decodeSchemas);
   return isRecord(input) ? decodeModel('JSONSchemaProps', input).value : input;
 }
 
-/** Whether a value has the type that JSON itself has for it. */
+/** Whether a value has the JSON type, and for integers the range, that the scalar type needs. */
 function isPlain(type: 'string' | 'bytes' | 'boolean' | 'double' | 'int32' | 'int64', input: unknown): boolean {
   switch (type) {
     case 'string':
@@ -165,13 +170,16 @@ function quantityTypeProblem(input: unknown): string {
 function decodeBytes(input: string): string {
   const text = input.replace(/[\r\n]/g, '');
   const bad = /^[A-Za-z0-9+/]*={0,2}$/.test(text) ? -1 : input.search(/[^A-Za-z0-9+/\r\n]/);
-  // What is cut off is wrong from its last group on, but for the padding.
+  // Truncated input is reported at the start of its last group, or at its end if it is padded.
   const cut = text.endsWith('=') ? text.length : text.length - (text.length % 4);
   if (bad >= 0 || text.length % 4 !== 0) throw new DecodeError(`illegal base64 data at input byte ${bad >= 0 ? bad : cut}`);
   return text;
 }
 
-/** A time in the form that it is stored in, of a day that every month has: most are. */
+/**
+ * Fast path for times that are already canonical. Matches only days 1 to 28, which need no calendar
+ * check.
+ */
 const storedTime = /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\dZ$/;
 
 function decodeTime(type: 'time' | 'micro-time', input: unknown): string {
@@ -190,12 +198,12 @@ function decodeTime(type: 'time' | 'micro-time', input: unknown): string {
   return `${seconds.slice(0, -1)}.${fraction.slice(0, 6).padEnd(6, '0')}Z`;
 }
 
-/** What is there of a struct of which nothing has been set. */
+/** Returns a struct's zero value as Go serializes it. */
 export function zeroStruct(model: string): Record<string, unknown> {
   return Object.fromEntries(modelSchema(model).written.map(([name, schema]) => [name, zeroOf(schema)]));
 }
 
-/** What Go has where nothing has been set. */
+/** Returns the Go zero value of a type. */
 function zeroOf(schema: Schema): unknown {
   if (schema.type === 'ref') return zeroStruct(schema.model);
   if (schema.type === 'map') return {};
@@ -215,7 +223,7 @@ function wrongType(input: unknown, schema: Schema, struct: string, { names }: Wa
   );
 }
 
-/** For the types that decode themselves: Go then no longer knows which field it is at. */
+/** A type error without a field path, as Go reports for types with a custom unmarshaler. */
 function unnamed(input: unknown, target: string): DecodeError {
   return new DecodeError(`json: cannot unmarshal ${jsonType(input)} into Go value of type ${target}`);
 }

@@ -1,7 +1,7 @@
 /**
- * By model: optional members of which an empty text or list, zero or false is not the same as nothing, because they are pointers
- * in Go, or checked for being there. Facts of Kubernetes' API types (their pointers and omitempty tags) and of its
- * checks, which the published models have lost.
+ * By model: optional fields whose zero value (empty string or list, 0, false) differs from unset,
+ * because they are pointers in Go or because Kubernetes checks for their presence. The published
+ * models lack this information.
  */
 export const keptZeros: Readonly<Record<string, string>> = {
   AdmissionregistrationV1ServiceReference: 'path port',

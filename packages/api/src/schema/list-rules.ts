@@ -1,10 +1,10 @@
 /** How patches and server-side apply treat one list (or, for `retainKeys`, one struct) of a model. */
 export interface ListRule {
-  /** Strategic merge patch: what merging does; lists without a rule are replaced. */
+  /** The strategy for strategic merge patch. Lists without one are replaced. */
   readonly patchStrategy?: 'merge' | 'replace' | 'retainKeys' | 'merge,retainKeys';
-  /** The member that tells the items of a merged list apart; a merged list without one holds scalars. */
+  /** The field that identifies the items of a merged list. Absent for a list of scalars. */
   readonly patchMergeKey?: string;
-  /** Server-side apply: one owner for all of it, or one for each item. */
+  /** For server-side apply: whether the list is owned as a whole or per item. */
   readonly listType?: 'atomic' | 'set' | 'map';
   readonly listMapKeys?: readonly string[];
 }
@@ -15,7 +15,7 @@ const byKey = (key: string, ...listMapKeys: readonly string[]): ListRule => ({
   listType: 'map',
   listMapKeys: listMapKeys.length > 0 ? listMapKeys : [key],
 });
-/** Merged by patches, but never made a map for server-side apply. */
+/** Merged by strategic merge patch, but not a map list for server-side apply. */
 const patchedByKey = (key: string): ListRule => ({ patchStrategy: 'merge', patchMergeKey: key });
 const appliedByKey = (...keys: readonly string[]): ListRule => ({ listType: 'map', listMapKeys: keys });
 const scalarSet: ListRule = { patchStrategy: 'merge', listType: 'set' };
@@ -26,7 +26,7 @@ const retained = (key: string): ListRule => ({
   listMapKeys: [key],
 });
 const atomic: ListRule = { listType: 'atomic' };
-/** Sets and maps for server-side apply that patches replace as a whole. */
+/** A set for server-side apply, which strategic merge patch replaces as a whole. */
 const appliedSet: ListRule = { listType: 'set' };
 
 const containerLists = {
@@ -37,8 +37,8 @@ const containerLists = {
 };
 
 /**
- * By model and member: facts of Kubernetes' API types (their patchStrategy, patchMergeKey, listType and listMapKey tags),
- * which the published models have lost.
+ * The patchStrategy, patchMergeKey, listType and listMapKey tags of Kubernetes' API types, by model
+ * and field. The published models lack them.
  */
 export const listRules: Readonly<Record<string, Readonly<Record<string, ListRule>>>> = {
   ObjectMeta: { ownerReferences: byKey('uid'), finalizers: scalarSet, managedFields: atomic },
@@ -122,7 +122,7 @@ export const listRules: Readonly<Record<string, Readonly<Record<string, ListRule
   ValidatingAdmissionPolicySpec: { matchConditions: byKey('name'), variables: byKey('name') },
 };
 
-/** Structs that server-side apply owns as a whole. */
+/** Structs that server-side apply treats as atomic. */
 export const atomicStructs: ReadonlySet<string> = new Set([
   'LabelSelector',
   'ObjectReference',
@@ -153,7 +153,7 @@ export const atomicStructs: ReadonlySet<string> = new Set([
   'Subject',
 ]);
 
-/** Maps that server-side apply owns as a whole; all others have an owner for each member. */
+/** Maps that server-side apply treats as atomic. All others are owned per key. */
 export const atomicMaps: ReadonlySet<string> = new Set([
   'PodSpec.nodeSelector',
   'ReplicationControllerSpec.selector',
@@ -161,10 +161,10 @@ export const atomicMaps: ReadonlySet<string> = new Set([
   'ServiceSpec.selector',
 ]);
 
-/** Of structs that are owned as a whole elsewhere: members that have an owner for each of theirs. */
+/** Fields that override an atomic struct type as granular. */
 export const granularStructs: ReadonlySet<string> = new Set(['PersistentVolumeSpec.claimRef']);
 
-/** What a key of a map list counts as where an item lacks it, by the items' model. */
+/** Default values of list map keys, by the items' model. */
 export const keyDefaults: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
   ContainerPort: { protocol: 'TCP' },
   ServicePort: { protocol: 'TCP' },

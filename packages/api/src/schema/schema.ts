@@ -4,9 +4,10 @@ import { alwaysWritten, requiredOmitempty, requiredPointers } from './always-wri
 import { keptZeros } from './kept-zeros.js';
 
 /**
- * What the wire allows for one value. `ref` names another model; `list` and `map` hold values of one type.
- * Scalars keep Kubernetes' distinctions: `int32` and `int64` are whole numbers, `quantity` is `100m` or a number,
- * `bytes` is base64, `time` and `micro-time` are RFC 3339, `any` is any JSON, `schemas` a JSON schema, a list of them, or a bool.
+ * The wire type of a value. `ref` names another model; `list` and `map` hold values of one type.
+ * Scalars follow Kubernetes: `int32` and `int64` are integers, `quantity` is a string such as
+ * `100m` or a number, `bytes` is base64, `time` and `micro-time` are RFC 3339, `any` is any JSON,
+ * and `schemas` is a JSON schema, a list of schemas or a boolean.
  */
 export type Schema =
   | { readonly type: 'ref'; readonly model: string }
@@ -31,13 +32,21 @@ export type Scalar =
 export interface ModelSchema {
   readonly name: string;
   readonly fields: ReadonlyMap<string, Schema>;
-  /** As the published OpenAPI has it: missing members are reported by validation, not by decoding. */
+  /**
+   * The required fields in the published OpenAPI. Validation reports missing ones; decoding does
+   * not.
+   */
   readonly required: readonly string[];
-  /** Members that are absent to Go when they are an empty text, list or map, zero or false. */
+  /** Fields that Go omits when they are an empty string, list or map, 0 or false. */
   readonly omittable: ReadonlySet<string>;
-  /** Members that Go writes although nobody has set them: structs, empty texts, zeros, false. */
+  /**
+   * Fields that Go serializes as a zero value when unset: a struct, an empty string, 0 or false.
+   */
   readonly written: readonly (readonly [name: string, schema: Schema])[];
-  /** Lists and maps that Go writes as null when nobody has set them. Here they are absent, but count as if they were there. */
+  /**
+   * Lists and maps that Go serializes as null when unset. Flotilla omits them, but field management
+   * treats them as present.
+   */
   readonly nulls: ReadonlySet<string>;
 }
 
@@ -53,7 +62,9 @@ let texts: Readonly<Record<string, ModelText>> | undefined;
 const models = new Map<string, ModelSchema>();
 const schemas = new Map<TypeText, Schema>();
 
-/** Parsed on first use, because most processes look at few models or none. */
+/**
+ * Returns a model's schema. Parsed on first use, because most processes need few models or none.
+ */
 export function modelSchema(name: string): ModelSchema {
   let model = models.get(name);
   if (model === undefined) {
@@ -71,7 +82,7 @@ export function modelSchema(name: string): ModelSchema {
   return model;
 }
 
-/** The published models say nothing of these. */
+/** Fields that hold nested JSON schemas, but are untyped in the published models. */
 const looseSchemas: ReadonlySet<string> = new Set(
   ['items', 'additionalProperties', 'additionalItems'].map((field) => `JSONSchemaProps.${field}`),
 );
@@ -85,7 +96,7 @@ function writtenBy(model: string, fields: ReadonlyMap<string, Schema>, required:
   return [...fields].filter(([name]) => names.has(name));
 }
 
-/** What is null in Go until somebody sets it. */
+/** Types whose Go zero value serializes as null. */
 const nullable: ReadonlySet<string> = new Set(['list', 'map', 'bytes', 'time', 'micro-time', 'schemas', 'any']);
 
 function omittable(model: string, fields: ReadonlyMap<string, Schema>, required: readonly string[]): ReadonlySet<string> {
@@ -95,7 +106,7 @@ function omittable(model: string, fields: ReadonlyMap<string, Schema>, required:
   return new Set(names);
 }
 
-/** Structs, and what is a struct in Go. */
+/** Types that are structs in Go, so `omitempty` never omits them. */
 const neverZero: ReadonlySet<string> = new Set(['ref', 'any', 'schemas', 'int-or-string', 'quantity', 'time', 'micro-time']);
 
 export function modelNames(): readonly string[] {
@@ -103,7 +114,8 @@ export function modelNames(): readonly string[] {
 }
 
 function modelTexts(): Readonly<Record<string, ModelText>> {
-  texts ??= JSON.parse(schemasJson) as Readonly<Record<string, ModelText>>; // our own generator's text
+  // Written by the type generator.
+  texts ??= JSON.parse(schemasJson) as Readonly<Record<string, ModelText>>;
   return texts;
 }
 
@@ -136,5 +148,5 @@ const scalars: ReadonlySet<string> = new Set<Scalar>([
 
 function scalarOf(text: string): Scalar {
   assert(scalars.has(text), `${text} is a scalar type of the generated schemas`);
-  return text as Scalar; // the set holds nothing else
+  return text as Scalar; // the set contains only Scalar values
 }

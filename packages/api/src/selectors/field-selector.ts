@@ -25,8 +25,8 @@ export function parseFieldSelector(text: string): readonly FieldRequirement[] {
 }
 
 /**
- * Reads the fields of a kind's objects once, for many objects.
- * @throws SelectorError for a field by which this kind cannot be selected
+ * Compiles field requirements into a predicate, so that the getters are looked up only once.
+ * @throws SelectorError if the kind does not support a field
  */
 export function fieldMatcher<T>(
   definition: Pick<Definition, 'selectableFields'>,
@@ -38,7 +38,8 @@ export function fieldMatcher<T>(
     if (read === undefined) throw new SelectorError(notSupported(field, Object.keys(fields)));
     return { read, equal: operator === '=', value };
   });
-  return (object) => checks.every(({ read, equal, value }) => (read(object as never) === value) === equal); // its own kind's object
+  // The object is of the definition's kind.
+  return (object) => checks.every(({ read, equal, value }) => (read(object as never) === value) === equal);
 }
 
 function notSupported(field: string, supported: readonly string[]): string {

@@ -16,14 +16,16 @@ export function matchesLabelSelector(
   return selector !== undefined && matchesRequirements(labelSelectorRequirements(selector), labels ?? {});
 }
 
-/** As it stands in a URL's labelSelector, and as kubectl prints it: `app=web,tier in (back,front)`. */
+/**
+ * Formats a selector as in a URL's labelSelector and in kubectl: `app=web,tier in (back,front)`.
+ */
 export function labelSelectorText(selector: LabelSelector): string {
   return labelSelectorRequirements(selector).map(requirementText).join(',');
 }
 
 /**
- * Sorted by key, as Kubernetes keeps them.
- * @throws RangeError for an operator that there is not, with Kubernetes' text
+ * Converts a selector to requirements, sorted by key as in Kubernetes.
+ * @throws RangeError for an unknown operator, with Kubernetes' message
  */
 export function labelSelectorRequirements(selector: LabelSelector): readonly Requirement[] {
   const equalities = Object.entries(selector.matchLabels ?? {}).map(
@@ -39,7 +41,7 @@ function fromExpression({ key, operator, values = [] }: LabelSelectorRequirement
   return { key, operator: known, values: [...values].sort() };
 }
 
-/** As Go prints the struct, which is what some messages of Kubernetes show. */
+/** Formats a selector as Go prints the struct, which some Kubernetes error messages include. */
 export function labelSelectorGoText({ matchLabels = {}, matchExpressions = [] }: LabelSelector): string {
   const labels = Object.entries(matchLabels)
     .sort(([a], [b]) => (a < b ? -1 : 1))

@@ -10,7 +10,7 @@ const operators: Readonly<Record<string, Requirement['operator']>> = {
   Lt: 'lt',
 };
 
-/** `nodeSelector` and the required node affinity, both. */
+/** Whether a node matches both the pod's `nodeSelector` and its required node affinity. */
 export function matchesRequiredNodes(pod: Pod, node: Node): boolean {
   const labels = node.metadata.labels ?? {};
   if (!Object.entries(pod.spec.nodeSelector ?? {}).every(([key, value]) => labels[key] === value)) return false;
@@ -24,7 +24,7 @@ export function matchesTerm(term: NodeSelectorTerm, node: Node): boolean {
   if (matchExpressions.length + matchFields.length === 0) return false;
   const expressions = readAll(matchExpressions);
   const fields = readAll(matchFields);
-  // A requirement that cannot be read matches nothing; the API server refuses such pods.
+  // A requirement with an unknown operator matches nothing. The API server rejects such pods.
   if (expressions === undefined || fields === undefined) return false;
   return (
     matchesRequirements(expressions, node.metadata.labels ?? {}) &&

@@ -2,7 +2,7 @@ import { type FieldError, fieldErrorText, invalid } from '../errors/field-error.
 import { labelValueProblems, qualifiedNameProblems } from '../validation/names.js';
 import type { Requirement } from './requirement.js';
 
-/** A selector that cannot be read; the message is what Kubernetes says. */
+/** An invalid selector, with Kubernetes' error message. */
 export class SelectorError extends Error {
   override readonly name = 'SelectorError';
 }
@@ -76,7 +76,7 @@ function parseValue(tokens: Tokens): string {
   return next.type === 'end' || next.text === ',' ? '' : tokens.word('identifier');
 }
 
-/** `(a,b)`; where nothing stands before a comma or a parenthesis, the empty value does. */
+/** Parses a value list such as `(a,b)`. An omitted value is the empty string. */
 function parseValues(tokens: Tokens): readonly string[] {
   const open = tokens.take();
   if (open.text !== '(') throw new SelectorError(`found '${open.text}' expected: '('`);

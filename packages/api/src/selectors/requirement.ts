@@ -5,7 +5,7 @@ export interface Requirement {
   readonly values: readonly string[];
 }
 
-/** Whether all of them hold. */
+/** Whether the labels satisfy all requirements. */
 export function matchesRequirements(requirements: readonly Requirement[], labels: Readonly<Record<string, string>>): boolean {
   return requirements.every((requirement) => matchesRequirement(requirement, labels));
 }
@@ -31,7 +31,10 @@ function matchesRequirement({ key, operator, values }: Requirement, labels: Read
 }
 
 const searchedMax = 16;
-/** Longer lists, as sets: a list of thousands is looked into for thousands of objects. */
+/**
+ * Caches long value lists as sets, because thousands of values may be matched against thousands of
+ * objects.
+ */
 const sets = new WeakMap<readonly string[], ReadonlySet<string>>();
 
 function contains(values: readonly string[], value: string): boolean {
@@ -50,7 +53,7 @@ function comparesWith(operator: 'gt' | 'lt', value: string | undefined, bound: s
   return operator === 'gt' ? left > right : left < right;
 }
 
-/** In the grammar of a URL's labelSelector. */
+/** Formats a requirement in the syntax of a URL's labelSelector. */
 export function requirementText({ key, operator, values }: Requirement): string {
   switch (operator) {
     case 'exists':

@@ -6,7 +6,10 @@ import { apiVersionOf, type Draft, type KubernetesObject } from '../objects.js';
 import { DecodeError, decodeModel } from '../schema/decode.js';
 import { warnOfDisabledFields } from '../warnings/disabled-fields.js';
 
-/** A request's fieldValidation: what happens to members that the schema does not know. They are never stored. */
+/**
+ * A request's fieldValidation parameter, which decides how unknown fields are reported. They are
+ * never stored.
+ */
 export type FieldValidation = 'Ignore' | 'Warn' | 'Strict';
 
 export interface DecodedObject {
@@ -19,20 +22,23 @@ export interface DecodedObject {
 
 export interface DecodeOptions {
   readonly fieldValidation?: FieldValidation;
-  /** Members that the body had twice, as its parser found them: `duplicate field "spec.replicas"` is said of them. */
+  /**
+   * Paths of the duplicate fields that the body's parser found. Each is reported like
+   * `duplicate field "spec.replicas"`.
+   */
   readonly duplicateFields?: readonly string[];
-  /** Makes the error of a body of wrong types; absent: BadRequest. */
+  /** Builds the error for a body that cannot be decoded. Defaults to BadRequest. */
   readonly refuse?: Refuse;
 }
 
-/** What a client is told of a body that is not what it should be. */
+/** Converts a decoding failure to the error returned to the client. */
 export type Refuse = (why: string) => StatusError;
 
 type Decodable = Pick<Definition, 'group' | 'version' | 'kind' | 'model' | 'schema'>;
 
 /**
- * A request's body as an object of its kind, before defaults.
- * The object's own apiVersion and kind, where it has them, must be the definition's.
+ * Decodes a request body as an object of the definition's kind, without defaulting. The body's
+ * apiVersion and kind, if set, must match the definition.
  * @throws StatusError BadRequest
  */
 export function decodeObject(definition: Decodable, input: unknown, options: DecodeOptions = {}): DecodedObject {
@@ -69,7 +75,10 @@ function decodeAs({ schema, model }: Decodable, input: Record<string, unknown>) 
   return schema === undefined ? decodeModel(model, input) : decodeCustom(schema, input);
 }
 
-/** @param refuse given for a patched object: then the whole request is not of another version, but its patch is wrong */
+/**
+ * @param refuse set for a patched object, so that a mismatch is reported as an invalid patch rather
+ *   than as a request for the wrong version
+ */
 function checkKind(definition: Decodable, input: Record<string, unknown>, refuse: Refuse | undefined): void {
   const wanted = apiVersionOf(definition);
   const apiVersion = typeOfBody(input, 'apiVersion', refuse) ?? wanted;
@@ -88,7 +97,7 @@ function checkKind(definition: Decodable, input: Record<string, unknown>, refuse
   throw statusErrors.badRequest(`${kind} in version "${definition.version}" cannot be handled as a ${definition.kind}: ${why}`);
 }
 
-/** What the body says of itself; undefined when it says nothing. */
+/** Returns the body's apiVersion or kind, or undefined if it is not set. */
 function typeOfBody(
   input: Record<string, unknown>,
   name: 'apiVersion' | 'kind',

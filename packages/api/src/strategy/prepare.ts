@@ -7,12 +7,12 @@ import { modelSchema } from '../schema/schema.js';
 
 type AnyObject = Draft<KubernetesObject> & { spec?: unknown; status?: unknown };
 
-/** Fills in what the client left out. Runs after decoding, and again after admission has changed the object. */
+/** Sets default values. Runs after decoding, and again after admission has mutated the object. */
 export function applyDefaults(definition: Definition, draft: Draft<KubernetesObject>): void {
   definition.defaults?.(draft);
 }
 
-/** Takes away what no client can say of a new object, before anybody else sees it. */
+/** Removes the server-populated metadata from a new object, before admission sees it. */
 export function dropSystemMeta({ metadata = {} }: Draft<KubernetesObject>): void {
   delete metadata.uid;
   delete metadata.creationTimestamp;
@@ -21,7 +21,10 @@ export function dropSystemMeta({ metadata = {} }: Draft<KubernetesObject>): void
   delete metadata.selfLink;
 }
 
-/** What a new object begins with: its status, and its generation where that is counted. The registry sets the rest. */
+/**
+ * Initializes a new object's status and, if the kind has one, its generation. The registry sets the
+ * other metadata.
+ */
 export function prepareForCreate(definition: Definition, draft: Draft<KubernetesObject>): void {
   const object: AnyObject = draft;
   const meta = object.metadata ?? {};
@@ -31,7 +34,10 @@ export function prepareForCreate(definition: Definition, draft: Draft<Kubernetes
   definition.prepareForCreate?.(draft);
 }
 
-/** An update of the main resource keeps the status, and counts a change of anything else as a generation. */
+/**
+ * Prepares an update of the main resource: keeps the old status, and increments the generation if
+ * anything other than metadata changed.
+ */
 export function prepareForUpdate(definition: Definition, draft: Draft<KubernetesObject>, old: KubernetesObject): void {
   const object: AnyObject = draft;
   keepSystemMeta(object, old);
@@ -40,7 +46,10 @@ export function prepareForUpdate(definition: Definition, draft: Draft<Kubernetes
   countGeneration(definition, object, old);
 }
 
-/** An update of a part of the object: everything else becomes what it was. */
+/**
+ * Prepares a subresource update, such as `/resize`. All fields outside the subresource keep their
+ * old values.
+ */
 export function prepareForPartUpdate(
   definition: Definition,
   part: PartUpdate,
@@ -66,7 +75,7 @@ function countGeneration(definition: Definition, object: AnyObject, old: Kuberne
 }
 
 /**
- * An update of the status subresource changes the status, and of everything else no more than metadata.
+ * Prepares an update of the status subresource, which can change only status and metadata.
  * @param now RFC 3339
  */
 export function prepareForStatusUpdate(
@@ -98,14 +107,15 @@ function keepSystemMeta(object: AnyObject, old: KubernetesObject): void {
   object.metadata = meta;
   delete meta.selfLink;
   for (const name of ['creationTimestamp', 'generation'] as const) keep(meta, old.metadata, name);
-  // A deletion cannot be taken back; one that the client has made up is refused.
+  // An update cannot undo a deletion. A deletionTimestamp that only the client set is rejected by
+  // validation.
   const { deletionTimestamp, deletionGracePeriodSeconds } = old.metadata;
   if (deletionTimestamp !== undefined) meta.deletionTimestamp = deletionTimestamp;
   if (deletionGracePeriodSeconds !== undefined) meta.deletionGracePeriodSeconds ??= deletionGracePeriodSeconds;
   meta.uid ??= old.metadata.uid;
 }
 
-/** Makes a member what it was, absent members too. */
+/** Restores a field to its old value, or deletes it if it was absent. */
 function keep(target: object, old: object, name: string): void {
   const value: unknown = Reflect.get(old, name);
   if (value === undefined) Reflect.deleteProperty(target, name);
@@ -113,11 +123,12 @@ function keep(target: object, old: object, name: string): void {
 }
 
 function withoutMeta(object: object): object {
-  const { metadata, apiVersion, kind, ...rest } = object as Record<string, unknown>; // any object of the API has these
+  // Every API object has these.
+  const { metadata, apiVersion, kind, ...rest } = object as Record<string, unknown>;
   return rest;
 }
 
-/** Kinds whose status is written apart do not count its changes. */
+/** With a status subresource, status changes do not increment the generation. */
 function withoutStatus(object: object): object {
   const { status, ...rest } = object as Record<string, unknown>; // as above
   return rest;

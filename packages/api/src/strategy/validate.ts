@@ -4,7 +4,7 @@ import { type StatusError, statusErrors } from '../errors/status-error.js';
 import type { Draft, KubernetesObject } from '../objects.js';
 import { validateObjectMeta, validateObjectMetaUpdate } from '../validation/object-meta.js';
 
-/** @throws StatusError Invalid, with a cause for everything that is wrong */
+/** @throws StatusError Invalid, with a cause for each field error */
 export function checkCreate(definition: Definition, draft: Draft<KubernetesObject>): void {
   const meta = draft.metadata ?? {};
   raise(definition, meta.name ?? '', () => [
@@ -45,7 +45,8 @@ export function checkPartUpdate(
 }
 
 function raise(definition: Definition, name: string, validate: () => readonly FieldError[]): void {
-  // Those of a schema stop by themselves: judging alternatives makes errors that nobody hears of.
+  // Custom resources skip `firstErrors`, which would also count the discarded errors of anyOf and
+  // oneOf alternatives. Schema validation has its own limit.
   const errors = definition.schema === undefined ? firstErrors(validate) : validate();
   if (errors.length > 0) throw invalidError(definition, name, errors);
 }

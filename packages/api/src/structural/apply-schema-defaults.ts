@@ -2,8 +2,9 @@ import { cloneJson, isRecord, setMember } from '../json.js';
 import { additionalSchema, memberSchema, type StructuralSchema } from './structural-schema.js';
 
 /**
- * Fills in the schema's defaults, also below what other defaults have filled in. A null where none is allowed counts as missing.
- * @param value changed in place
+ * Applies the schema's defaults recursively, also inside defaulted values. A null in a non-nullable
+ * field counts as missing.
+ * @param value modified in place
  */
 export function applySchemaDefaults(value: unknown, schema: StructuralSchema | undefined): void {
   if (schema === undefined) return;
@@ -33,7 +34,7 @@ function defaultMembers(value: Record<string, unknown>, schema: StructuralSchema
   }
 }
 
-/** Nulls that mean nothing: neither allowed by the schema, nor replaced by a default. */
+/** Removes nulls from fields that are not nullable and have no default. */
 export function dropForbiddenNulls(value: unknown, schema: StructuralSchema | undefined): void {
   if (Array.isArray(value)) for (const item of value) dropForbiddenNulls(item, schema?.items);
   if (!isRecord(value)) return;

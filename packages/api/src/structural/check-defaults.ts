@@ -5,7 +5,7 @@ import type { StructuralSchema } from './structural-schema.js';
 import { validateEmbedded } from './validate-embedded.js';
 import { validateValue } from './validate-value.js';
 
-/** Defaults have to fulfil the schema that they stand in: nobody could create an object otherwise. */
+/** Validates each default against its own schema. An invalid default would make creates fail. */
 export function checkDefaults(path: string, schema: StructuralSchema): FieldError[] {
   const own = schema.default === undefined || schema.default === null ? [] : checkDefault(`${path}.default`, schema);
   const items = schema.items === undefined ? [] : checkDefaults(`${path}.items`, schema.items);
@@ -25,7 +25,10 @@ function checkDefault(field: string, schema: StructuralSchema): FieldError[] {
   return [...pruned, ...(errors.length > 0 ? errors : validateValue(withoutIntOrString(schema), schema.default, { field }))];
 }
 
-/** Kubernetes asks of a default only what OpenAPI says. */
+/**
+ * Strips x-kubernetes-int-or-string, because Kubernetes validates defaults against plain OpenAPI
+ * only.
+ */
 function withoutIntOrString({ 'x-kubernetes-int-or-string': _, ...schema }: StructuralSchema): StructuralSchema {
   const { items, properties, additionalProperties: additional } = schema;
   return {

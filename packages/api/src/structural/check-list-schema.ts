@@ -3,7 +3,7 @@ import { isRecord } from '../json.js';
 import { repeated } from '../validation/repeated.js';
 import { propertySchema, type StructuralSchema } from './structural-schema.js';
 
-/** Whether x-kubernetes-list-type and x-kubernetes-list-map-keys fit the list that they stand at. */
+/** Validates a schema's x-kubernetes-list-type and x-kubernetes-list-map-keys. */
 export function checkListSchema(path: string, schema: StructuralSchema): FieldError[] {
   const listType = schema['x-kubernetes-list-type'];
   const keys = schema['x-kubernetes-list-map-keys'] ?? [];
@@ -53,7 +53,7 @@ function checkMapItems(path: string, { items }: StructuralSchema, keys: readonly
     return [...errors, invalid(`${path}.items.type`, items.type ?? '', why)];
   }
   const strangers = keys.filter((key) => propertySchema(items, key) === undefined);
-  // Each once, for they show all keys.
+  // Report each key error only once, because its message lists all keys.
   if (strangers.length > 0) errors.push(invalid(keysAt, keys, 'entries must all be names of item properties'));
   for (const key of keys) {
     const property = propertySchema(items, key);

@@ -3,7 +3,10 @@ import { jsonText } from '../exact-json.js';
 import { isRecord, sortedMembers } from '../json.js';
 import { additionalSchema, childPath, propertySchema, type StructuralSchema } from './structural-schema.js';
 
-/** Items that are twice in a set, or that have the keys of another item of a map: x-kubernetes-list-type. */
+/**
+ * Enforces x-kubernetes-list-type: rejects duplicate items in a set and duplicate keys in a map
+ * list.
+ */
 export function checkListTypes(path: string, schema: StructuralSchema | undefined, value: unknown): FieldError[] {
   if (schema === undefined) return [];
   if (Array.isArray(value)) {
@@ -38,7 +41,7 @@ function keyOf(item: unknown, names: readonly string[]): Record<string, unknown>
   return key;
 }
 
-/** The index of the second one of each. */
+/** Returns the index of the second occurrence of each repeated item. */
 function repeated(items: readonly unknown[]): number[] {
   const times = new Map<string, number>();
   return items.flatMap((item, index) => {

@@ -5,7 +5,10 @@ import type { StructuralSchema } from './structural-schema.js';
 
 const reasons = ['FieldValueDuplicate', 'FieldValueForbidden', 'FieldValueInvalid', 'FieldValueRequired'];
 
-/** The members of x-kubernetes-validations beside the expressions, which the engine compiles. */
+/**
+ * Validates the fields of x-kubernetes-validations rules. The CEL expressions are compiled
+ * elsewhere.
+ */
 export function checkRules(path: string, schema: StructuralSchema): FieldError[] {
   const rules = schema['x-kubernetes-validations'] ?? [];
   return rules.flatMap((rule, index) => checkRule(`${path}.x-kubernetes-validations[${index}]`, rule, schema));

@@ -6,7 +6,7 @@ import { metaMembers, type StructuralSchema } from './structural-schema.js';
 
 const types = ['array', 'boolean', 'integer', 'number', 'object', 'string'];
 
-/** Why a schema may not have a default here; undefined: it may. */
+/** Why a default is forbidden at this position; undefined if it is allowed. */
 type NoDefault = string | undefined;
 
 interface Scope {
@@ -15,7 +15,7 @@ interface Scope {
   readonly noDefault: NoDefault;
 }
 
-/** What OpenAPI allows and a CustomResourceDefinition does not. Runs on whatever the client sent. */
+/** Rejects the OpenAPI constructs that CRDs do not support. The schema need not be structural. */
 export function checkSchema(path: string, schema: StructuralSchema): FieldError[] {
   return check(path, schema, { root: true, insideMeta: false, noDefault: undefined });
 }

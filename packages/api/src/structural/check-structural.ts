@@ -6,8 +6,9 @@ import { additionalSchema, propertySchema, type StructuralSchema } from './struc
 type Level = 'root' | 'item' | 'field';
 
 /**
- * Whether a schema is structural: every member and item has a type outside of the junctors (allOf, anyOf, oneOf, not), which only
- * say more about values; metadata is left to Kubernetes. Source: "Specifying a structural schema" of the CustomResourceDefinition guide.
+ * Checks that a schema is structural: every field and item has a type outside the logical junctors
+ * (allOf, anyOf, oneOf, not), the junctors only constrain values, and metadata is left to
+ * Kubernetes. See "Specifying a structural schema" in the CustomResourceDefinition guide.
  */
 export function checkStructural(path: string, schema: StructuralSchema): FieldError[] {
   return [...checkInvariants(path, schema, 'root'), ...checkComplete(path, schema)].sort((a, b) =>
@@ -109,7 +110,10 @@ interface Exempt {
 }
 const nothingExempt: Exempt = { anyOf: false, firstAllOf: false };
 
-/** The two forms in which controller-gen writes int-or-string with types in an anyOf. */
+/**
+ * Detects the two forms in which controller-gen writes int-or-string, which may have types inside
+ * `anyOf`.
+ */
 function intOrStringIn(schema: StructuralSchema): Exempt {
   const exempt = schema['x-kubernetes-int-or-string'] === true;
   return {
@@ -131,7 +135,7 @@ function checkValues(path: string, schema: StructuralSchema, exempt: Exempt): Fi
   return errors;
 }
 
-/** What a junctor may not say, with why: structure belongs outside. */
+/** Keywords that are forbidden inside a logical junctor, with their error messages. */
 const forbiddenInside: readonly (readonly [keyof StructuralSchema, string])[] = [
   ['type', 'must be empty to be structural'],
   ['additionalProperties', 'must be undefined to be structural'],
@@ -165,7 +169,7 @@ function isSet(value: unknown): boolean {
   return value !== undefined && value !== '' && value !== false && !(Array.isArray(value) && value.length === 0);
 }
 
-/** The schemas of the junctors, each with its path. */
+/** Returns the subschemas of allOf, anyOf, oneOf and not, each with its path. */
 function nestedOf(path: string, { allOf = [], anyOf = [], oneOf = [], not }: StructuralSchema): [string, StructuralSchema][] {
   const list = (name: string, schemas: readonly StructuralSchema[]) =>
     schemas.map((schema, index): [string, StructuralSchema] => [`${path}.${name}[${index}]`, schema]);
@@ -177,7 +181,10 @@ function nestedOf(path: string, { allOf = [], anyOf = [], oneOf = [], not }: Str
   ];
 }
 
-/** Everything that the junctors at the root speak of has to be there outside of them as well; of those further inside nobody asks it. */
+/**
+ * Every field or item that a root-level junctor mentions must also be specified outside it.
+ * Junctors deeper in the schema are not checked.
+ */
 function checkComplete(path: string, schema: StructuralSchema): FieldError[] {
   return nestedOf(path, schema).flatMap(([at, nested]) => checkCovered(path, schema, at, nested));
 }

@@ -12,7 +12,7 @@ const matching =
 const uuid = (version: string, variant: string) =>
   matching(new RegExp(`^[0-9a-f]{8}-?[0-9a-f]{4}-?${version}[0-9a-f]{3}-?${variant}[0-9a-f]{3}-?[0-9a-f]{12}$`, 'i'));
 
-/** The formats of strings that are checked, by name without dashes: those that the CustomResourceDefinition reference lists. */
+/** The validated string formats, as listed in the CRD reference. Keys are names without dashes. */
 const formats: Readonly<Record<string, Check>> = {
   bsonobjectid: matching(/^[0-9a-f]{24}$/i),
   uri: isUri,
@@ -44,7 +44,7 @@ const formats: Readonly<Record<string, Check>> = {
   k8slongname: (text) => dns1123SubdomainProblems(text).length === 0,
 };
 
-/** Formats that are not known are not checked, so everything has them. */
+/** Whether a string is valid in a format. Unknown formats accept everything. */
 export function hasFormat(text: string, format: string): boolean {
   const name = format.replaceAll('-', '');
   return !Object.hasOwn(formats, name) || formats[name]?.(text) !== false;
@@ -115,12 +115,15 @@ function isDateTime(text: string): boolean {
   return hours < 24 && minutes < 60 && seconds < 60;
 }
 
-/** Go's notation, or one number with a unit in words: `22 ns`, `1.5 hours`. */
+/**
+ * Accepts a Go duration, or one number with a unit that may be spelled out: `22 ns`, `1.5 hours`.
+ */
 function isDuration(text: string): boolean {
   return isGoDuration(text) || wordyDuration.test(text);
 }
 
-// One letter beyond Latin-1 in a bundled file has V8 keep all of it in two bytes a letter: 1 MB in each process.
+// Keep `\u03bc` escaped. A single non-Latin-1 character makes V8 store the whole bundled file with
+// two bytes per character, which costs 1 MB per process.
 const wordyDuration =
   /^\d+(?:\.\d+)?\s*(?:n|ns|nanos?|nanoseconds?|us|µs|\u03bcs|micros?|microseconds?|ms|millis?|milliseconds?|s|secs?|seconds?|m|mins?|minutes?|h|hr|hours?|d|days?|w|wk|weeks?)$/;
 

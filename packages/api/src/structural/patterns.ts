@@ -4,12 +4,13 @@ import { isRecord } from '../json.js';
 import { compileGoRegexp, regexpSteps } from '../values/go-regexp.js';
 
 const compiled = new Map<string, RE2JS | undefined>();
-/** Patterns of all schemas together that are kept compiled; beyond it they are compiled again. */
+/** Size of the compiled-pattern cache that all schemas share. It is cleared when full. */
 const compiledMax = 4_096;
 
 /**
- * A `pattern` of a schema, which is a Go regular expression: what matches takes time linear in the text, whoever has written either.
- * @returns undefined when it is none
+ * Compiles a schema's `pattern`, which is a Go regular expression. Matching takes linear time, even
+ * for untrusted patterns and input.
+ * @returns undefined if the pattern is invalid
  */
 export function compilePattern(pattern: string): RE2JS | undefined {
   if (compiled.has(pattern)) return compiled.get(pattern);
@@ -19,7 +20,7 @@ export function compilePattern(pattern: string): RE2JS | undefined {
   return result;
 }
 
-/** Why a pattern is none, in Go's words. */
+/** Returns Go's error message for an invalid pattern. */
 export function patternProblem(pattern: string): string | undefined {
   if (compilePattern(pattern) !== undefined) return undefined;
   try {
@@ -30,10 +31,13 @@ export function patternProblem(pattern: string): string | undefined {
   }
 }
 
-/** Steps of different patterns of one definition together: they take about as many microseconds to compile, twice. */
+/**
+ * Limit on the total `regexpSteps` of a CRD's distinct patterns. A step takes about a microsecond
+ * to compile, and each pattern is compiled twice.
+ */
 const stepsMax = 200_000;
 
-/** Whether a definition has so many and so large patterns that compiling them would hold up everybody else. */
+/** Whether compiling a CRD's patterns would block the API server for too long. */
 export function hasTooManyPatterns(definition: unknown): boolean {
   const steps = [...patternsIn(definition)].reduce((sum, pattern) => sum + regexpSteps(pattern), 0);
   return steps > stepsMax;

@@ -2,9 +2,9 @@ import { isRecord } from '../json.js';
 import { additionalSchema, childPath, metaMembers, propertySchema, type StructuralSchema } from './structural-schema.js';
 
 /**
- * Takes away what the schema does not know, and tells where it was: `spec.imag`, `spec.list[0].x`.
- * Where the schema says x-kubernetes-preserve-unknown-fields, unknown members stay.
- * @param value an object of the kind; changed in place
+ * Prunes unknown fields, except under x-kubernetes-preserve-unknown-fields.
+ * @param value a custom resource, modified in place
+ * @returns the pruned paths, such as `spec.imag` and `spec.list[0].x`
  */
 export function pruneObject(value: Record<string, unknown>, schema: StructuralSchema): readonly string[] {
   const unknown: string[] = [];
@@ -12,14 +12,16 @@ export function pruneObject(value: Record<string, unknown>, schema: StructuralSc
   return unknown.sort();
 }
 
-/** For a value that is not a whole object, such as a default. */
+/** Like `pruneObject`, for a value that is not a whole resource, such as a default. */
 export function pruneValue(value: unknown, schema: StructuralSchema): readonly string[] {
   const unknown: string[] = [];
   prune(value, schema, '', unknown);
   return unknown.sort();
 }
 
-/** The root of an object is an embedded resource of its own: its apiVersion, kind and metadata are not the schema's business. */
+/**
+ * Treats the root as an embedded resource, so that apiVersion, kind and metadata are not pruned.
+ */
 function asResource(schema: StructuralSchema): StructuralSchema {
   return schema['x-kubernetes-embedded-resource'] === true ? schema : { ...schema, 'x-kubernetes-embedded-resource': true };
 }
@@ -28,7 +30,8 @@ function prune(value: unknown, schema: StructuralSchema | undefined, path: strin
   const keeps = schema?.['x-kubernetes-preserve-unknown-fields'] === true;
   if (Array.isArray(value)) {
     value.forEach((item, index) => {
-      // What stands in a list that preserves is preserved too, unless its own schema knows better.
+      // The items of a list inherit its x-kubernetes-preserve-unknown-fields. Properties that the
+      // item schema declares are still pruned.
       if (keeps && schema.items === undefined) return;
       prune(item, keeps ? preserving(schema.items) : schema?.items, `${path}[${index}]`, unknown);
     });

@@ -1,6 +1,9 @@
 import { additionalSchema, propertySchema, type StructuralSchema } from './structural-schema.js';
 
-/** `.spec.x['y']` as the names that it leads through; undefined when it is no such path. */
+/**
+ * Splits a rule's fieldPath, such as `.spec.x['y']`, into names. Returns undefined if it is
+ * malformed.
+ */
 export function rulePathNames(path: string): readonly string[] | undefined {
   const names: string[] = [];
   const part = /\.([A-Za-z_][\w-]*)|\['((?:\\.|[^'\\])*)'\]/y;
@@ -12,7 +15,7 @@ export function rulePathNames(path: string): readonly string[] | undefined {
   return names.length === 0 ? undefined : names;
 }
 
-/** Where a path leads within a schema; lists cannot be passed. */
+/** Returns the subschema at a fieldPath. A path cannot descend into a list. */
 export function schemaAtPath(path: string, schema: StructuralSchema): StructuralSchema | undefined {
   let at: StructuralSchema | undefined = schema;
   for (const name of rulePathNames(path) ?? ['']) {

@@ -6,11 +6,11 @@ import { hasFormat } from './formats.js';
 import { compilePattern } from './patterns.js';
 import type { StructuralSchema } from './structural-schema.js';
 
-/** A value's place: as error fields name it, and as the sentences do, which begin with it. */
+/** A value's location: `field` is the FieldError's field, and `path` starts the error message. */
 export interface Place {
   readonly field: string;
   readonly path: string;
-  /** The field of the value that is judged as a whole. */
+  /** The field of the root value being validated. */
   readonly whole: string;
 }
 
@@ -21,7 +21,7 @@ export function checkType(schema: StructuralSchema, value: unknown, place: Place
   if (value === null) {
     return wanted.length === 0 || schema.nullable === true ? [] : [wrongType(place, wanted.join(','), 'null')];
   }
-  // Formats of strings are checked by themselves, and then also say what the type is.
+  // For a string with a format, the format check replaces the type check.
   const numeric = wanted.includes('number') || wanted.includes('integer');
   if (schema.format !== undefined && schema.format !== '' && typeof value === 'string' && !numeric) return [];
   const fits = wanted.includes(actual) || (actual === 'integer' && wanted.includes('number'));
@@ -44,7 +44,9 @@ function jsonType(value: unknown): string {
   return isInt64(value) ? 'integer' : typeof value;
 }
 
-/** Of its length and its pattern, only the first thing that is wrong; its format is another matter. */
+/**
+ * Validates a string. Reports at most one length or pattern error, and a format error separately.
+ */
 export function checkString(schema: StructuralSchema, value: string, { field, path }: Place): FieldError[] {
   const { format } = schema;
   const problem = lengthError(schema, value, { field, path }) ?? patternError(schema, value, { field, path });
@@ -89,7 +91,7 @@ export function checkNumber(schema: StructuralSchema, value: number | bigint, pl
   return [...errors, ...checkNumberFormat(schema, value, place)];
 }
 
-/** Kubernetes compares whole numbers with whole bounds: it takes the fractions off these. */
+/** Kubernetes truncates a bound to an integer when it validates an integer value. */
 function wholeBound(limit: number | undefined): number | bigint | undefined {
   if (limit === undefined) return undefined;
   const whole = Math.trunc(limit);
@@ -113,7 +115,10 @@ function isMultiple(value: number | bigint, factor: number | bigint): boolean {
 
 const scalars = new WeakMap<readonly unknown[], ReadonlySet<unknown>>();
 
-/** There may be thousands of values allowed, for a list of thousands. */
+/**
+ * Checks enum membership with a cached set, because both the enum and the validated list may have
+ * thousands of entries.
+ */
 function isAmong(allowed: readonly unknown[], value: unknown): boolean {
   if (typeof value === 'object') return allowed.some((one) => equalJson(one, value));
   let known = scalars.get(allowed);

@@ -16,12 +16,12 @@ type Nested =
   | '$ref';
 
 /**
- * The schema of a custom resource's version: JSONSchemaProps as it stands in the CustomResourceDefinition, once
- * `checkStructural` has found that every member has one type, that `items` is one schema, and that there are no references.
+ * The schema of a CRD version after validation: JSONSchemaProps in which every field has one type,
+ * `items` is a single schema, and there is no `$ref`.
  */
 export interface StructuralSchema extends Omit<JSONSchemaProps, Nested> {
   readonly items?: StructuralSchema;
-  /** Every other member's schema; `true` allows anything there, `false` nothing. */
+  /** The schema of undeclared properties; `true` allows any and `false` none. */
   readonly additionalProperties?: StructuralSchema | boolean;
   readonly properties?: Readonly<Record<string, StructuralSchema>>;
   readonly allOf?: readonly StructuralSchema[];
@@ -31,16 +31,19 @@ export interface StructuralSchema extends Omit<JSONSchemaProps, Nested> {
   readonly 'x-kubernetes-validations'?: readonly ValidationRule[];
 }
 
-/** The members of every object that the schema of a resource leaves to Kubernetes. */
+/** The fields of every resource that Kubernetes manages, regardless of the schema. */
 export const metaMembers: ReadonlySet<string> = new Set(['apiVersion', 'kind', 'metadata']);
 
-/** The schema that `properties` has for a member. A user may well name one `constructor`. */
+/**
+ * Returns a declared property's schema. Reads own properties only, because a field may be named
+ * `constructor`.
+ */
 export function propertySchema(schema: StructuralSchema | undefined, name: string): StructuralSchema | undefined {
   const properties = schema?.properties;
   return properties !== undefined && Object.hasOwn(properties, name) ? properties[name] : undefined;
 }
 
-/** The schema of members that `properties` does not name. */
+/** Returns the `additionalProperties` schema, unless it is absent or a boolean. */
 export function additionalSchema(schema: StructuralSchema | undefined): StructuralSchema | undefined {
   const additional = schema?.additionalProperties;
   return typeof additional === 'object' ? additional : undefined;
@@ -50,7 +53,7 @@ export function memberSchema(schema: StructuralSchema | undefined, name: string)
   return propertySchema(schema, name) ?? additionalSchema(schema);
 }
 
-/** Where a member lies: `spec`, `spec.x`; and `spec[key]` for a member of a map, as Kubernetes' field paths have it. */
+/** Appends a field name to a path: `spec`, `spec.x`. */
 export function childPath(path: string, name: string): string {
   return path === '' ? name : `${path}.${name}`;
 }

@@ -7,7 +7,9 @@ import { dns1035LabelProblems, pathSegmentProblems } from '../validation/names.j
 import { validateObjectMeta } from '../validation/object-meta.js';
 import { additionalSchema, childPath, propertySchema, type StructuralSchema } from './structural-schema.js';
 
-/** The apiVersion, kind and metadata of objects within the object: x-kubernetes-embedded-resource. */
+/**
+ * Validates the apiVersion, kind and metadata of each x-kubernetes-embedded-resource in a value.
+ */
 export function validateEmbedded(path: string, value: unknown, schema: StructuralSchema | undefined): FieldError[] {
   if (schema === undefined) return [];
   if (Array.isArray(value)) {

@@ -6,18 +6,18 @@ import { additionalSchema, childPath, propertySchema, type StructuralSchema } fr
 import { merged, resultOf, type ValueResult } from './value-result.js';
 
 export interface ValidateOptions {
-  /** Where the value lies, when it is not the whole object: `status`. */
+  /** The value's field path if it is not the whole object, such as `status`. */
   readonly field?: string;
   /**
-   * What was there before an update. What has not changed is not judged again, so that a stricter schema does not stand in the way of
-   * changes elsewhere (KEP-4008, validation ratcheting).
+   * The value before an update. Unchanged values are not revalidated, so that a stricter schema
+   * does not block unrelated changes (KEP-4008, validation ratcheting).
    */
   readonly old?: unknown;
 }
 
 /**
- * What the schema's value rules say of a value: types, ranges, lengths, patterns, formats, enums, required members, and the junctors.
- * Rules in CEL and list types are checked elsewhere.
+ * Validates a value against the OpenAPI keywords: types, ranges, lengths, patterns, formats, enums,
+ * required fields and logical junctors. CEL rules and list types are checked elsewhere.
  */
 export function validateValue(schema: StructuralSchema, value: unknown, options: ValidateOptions = {}): readonly FieldError[] {
   const field = options.field ?? '';
@@ -62,10 +62,13 @@ function judgeList(schema: StructuralSchema, items: readonly unknown[], old: unk
   return merged(results);
 }
 
-/** The items of the old list, by the keys that tell what a new one is a change of: only those of a list of type map do. */
+/**
+ * Indexes the old list's items by key, for ratcheting. Only the items of a map list can be
+ * correlated with new ones.
+ */
 function counterparts(schema: StructuralSchema, old: unknown): ReadonlyMap<string | undefined, unknown> | undefined {
   if (schema['x-kubernetes-list-type'] !== 'map' || !Array.isArray(old)) return undefined;
-  // In reverse, so that of two the first stays.
+  // Reversed, so that the first of two items with the same key wins.
   return new Map(
     old
       .filter(isRecord)
@@ -109,7 +112,7 @@ function judgeObject(schema: StructuralSchema, value: Record<string, unknown>, o
   return merged(results);
 }
 
-/** allOf, anyOf, oneOf and not. What they say as a whole is said of the whole value. */
+/** Validates allOf, anyOf, oneOf and not. Their summary errors are reported on the root value. */
 function judgeJunctors(schema: StructuralSchema, value: unknown, old: unknown, place: Place): ValueResult {
   const { allOf = [], anyOf = [], oneOf = [], not } = schema;
   const results: ValueResult[] = [];

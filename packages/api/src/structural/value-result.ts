@@ -1,9 +1,12 @@
 import type { FieldError } from '../errors/field-error.js';
 
-/** What one schema says of one value. */
+/** The result of validating one value against one schema. */
 export interface ValueResult {
   readonly errors: readonly FieldError[];
-  /** How many rules were looked at: of several alternatives that all fail, the one that got furthest tells why. */
+  /**
+   * The number of checks that passed. If all alternatives fail, the errors of the one with the most
+   * are reported.
+   */
   readonly matches: number;
 }
 
@@ -16,7 +19,7 @@ export function merged(results: readonly ValueResult[]): ValueResult {
     matches += result.matches;
     if (result.errors.length > 0) failed += 1;
   }
-  // Nearly all values are as they should be, and there may be a million.
+  // Avoid an allocation for valid values: nearly all are, and there may be a million.
   return { errors: failed === 0 ? none : results.flatMap(({ errors }) => errors), matches };
 }
 

@@ -12,10 +12,13 @@ import {
 } from '../strategy/prepare.js';
 import { checkCreate, checkPartUpdate, checkStatusUpdate, checkUpdate } from '../strategy/validate.js';
 
-/** When updates are made. */
+/** The time used for all updates. */
 export const now = '2026-01-02T03:04:05Z';
 
-/** An object by the name x as it is stored. @throws StatusError */
+/**
+ * Runs a create and returns the object to store. Its name defaults to `x`.
+ * @throws StatusError
+ */
 export function created(definition: Definition, body: object): KubernetesObject {
   const { object } = decodeObject(definition, body);
   object.metadata = { ...(definition.namespaced ? { namespace: 'default' } : {}), name: 'x', ...object.metadata };
@@ -26,8 +29,9 @@ export function created(definition: Definition, body: object): KubernetesObject 
 }
 
 /**
- * What an update makes of `old` when it sends it back with these members changed.
- * @param path `main`, or the name of a subresource that is a part of the object
+ * Runs an update that sends `old` back with the fields in `change` replaced, and returns the
+ * result.
+ * @param path `main`, `status`, or the name of a subresource that updates part of the object
  * @throws StatusError
  */
 export function updated(definition: Definition, old: KubernetesObject, change: object, path = 'main'): KubernetesObject {
@@ -48,7 +52,10 @@ export function updated(definition: Definition, old: KubernetesObject, change: o
   return draft as KubernetesObject; // it was checked
 }
 
-/** What is said of an object by the name x, and of its update when there is one; empty when it is accepted. */
+/**
+ * Creates an object, and updates it if `change` is given. Returns the error message, or an empty
+ * string on success.
+ */
 export function refusal(definition: Definition, body: object, change?: object, path = 'main'): string {
   try {
     const old = created(definition, body);
@@ -60,7 +67,7 @@ export function refusal(definition: Definition, body: object, change?: object, p
   }
 }
 
-/** The same, without the kind and the name. */
+/** Like `refusal`, without the kind and name prefix. */
 export function complaint(definition: Definition, body: object, change?: object, path = 'main'): string {
   return refusal(definition, body, change, path).replace(/^.*? is invalid: /, '');
 }

@@ -2,10 +2,10 @@ import { tableOf } from '../columns/table.js';
 import type { Definition } from '../definition.js';
 
 const nowMs = Date.parse('2024-01-01T01:00:00Z');
-/** Of an object that is an hour old. */
+/** The metadata of an object that is one hour old. */
 export const rowMetadata = { name: 'x', namespace: 'default', creationTimestamp: '2024-01-01T00:00:00Z' };
 
-/** The cells of one row; wide ones after a bar. */
+/** Formats an object's table row. The `-o wide` cells follow a `|`. */
 export function row(definition: Definition, members: object): string {
   const object = { apiVersion: 'v1', kind: definition.kind, metadata: rowMetadata, ...members };
   const cells = tableOf(definition, [object], nowMs).rows[0]?.cells ?? [];

@@ -1,6 +1,6 @@
 import { type FieldError, invalid, notSupported, required } from '../errors/field-error.js';
 
-/** Checks that many kinds share, in Kubernetes' words. Each answers with the errors of one member. */
+/** Shared validators with Kubernetes' messages. Each returns the errors of one field. */
 
 export function isEmpty(text: string | undefined): boolean {
   return text === undefined || text === '';
@@ -27,18 +27,18 @@ function betweenMessage(min: number, max: number): string {
   return `must be between ${min} and ${max}, inclusive`;
 }
 
-/** A member that must be there, and one of these; the message lists them in the order given. */
+/** Validates a required enum field. The message lists the supported values in the given order. */
 export function oneOf(field: string, value: string | undefined, supported: readonly string[]): FieldError[] {
   if (value === undefined || value === '') return [required(field)];
   return supported.includes(value) ? [] : [notSupported(field, value, supported)];
 }
 
-/** The same of what is a pointer in Go: there, an empty text is a value too. */
+/** Like `oneOf`, for a pointer field in Go: an empty string is unsupported rather than missing. */
 export function pointsToOneOf(field: string, value: string | undefined, supported: readonly string[]): FieldError[] {
   return value === '' ? [notSupported(field, value, supported)] : oneOf(field, value, supported);
 }
 
-/** One error per problem, each a sentence about `value`. */
+/** Returns one Invalid error per problem message. */
 export function problemsOf(field: string, value: string, problems: readonly string[]): FieldError[] {
   return problems.map((problem) => invalid(field, value, problem));
 }

@@ -9,7 +9,7 @@ const statuses = ['False', 'True', 'Unknown'];
 const reasonMax = 1_024;
 const messageMax = 32_768;
 
-/** meta/v1 Conditions, of which each type has one. */
+/** Validates a list of meta/v1 Conditions, whose types must be unique. */
 export function validateConditions(conditions: readonly Draft<Condition>[] = [], field: string): FieldError[] {
   const repeats = repeated(conditions.map(({ type = '' }) => type));
   return conditions.flatMap((condition, index) => {

@@ -2,7 +2,7 @@ import { type FieldError, invalid, required } from '../errors/field-error.js';
 import { problemsOf } from './check.js';
 import { dns1123SubdomainProblems } from './names.js';
 
-/** `example.com/controller`: a name that a domain answers for. */
+/** Validates a domain-prefixed path such as `example.com/controller`. */
 export function validateDomainPrefixedPath(at: string, value: string): FieldError[] {
   if (value === '') return [required(at)];
   const slash = value.indexOf('/');

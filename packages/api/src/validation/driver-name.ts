@@ -4,7 +4,7 @@ import { dns1123SubdomainProblems } from './names.js';
 
 const bytesMax = 63;
 
-/** The name by which a CSI driver is known to clusters and kubelets. */
+/** Validates a CSI driver name. */
 export function validateDriverName(name = '', field: string): FieldError[] {
   return [
     ...(name === '' ? [required(field)] : []),

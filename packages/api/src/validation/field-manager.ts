@@ -1,19 +1,19 @@
 import { type FieldError, invalid, tooLong } from '../errors/field-error.js';
 import { utf8Length } from '../values/utf8.js';
 
-/** Of the name of a field manager. */
+/** Length limit of a field manager name. */
 export const fieldManagerBytesMax = 128;
 const subresourceBytesMax = 256;
-/** What Go's unicode.IsPrint says no to. */
+/** The characters that Go's unicode.IsPrint rejects. */
 const unprintable = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u;
 
 export function isPrintable(character: string): boolean {
   return !unprintable.test(character);
 }
 
-/** What is wrong with the name by which somebody owns fields. */
+/** Validates a field manager name. */
 export function validateFieldManager(manager: string, field: string): FieldError[] {
-  // Of what is too long not every character is named: each time the whole would be shown.
+  // Skip the per-character errors for an overlong name, because each would repeat the whole name.
   if (utf8Length(manager) > fieldManagerBytesMax) return [tooLong(field, fieldManagerBytesMax)];
   const errors: FieldError[] = [];
   if (isPrintable(manager)) return errors;
@@ -28,7 +28,9 @@ export function validateFieldManager(manager: string, field: string): FieldError
   return errors;
 }
 
-/** Of managedFields whose form is known to be right. */
+/**
+ * Validates the manager and subresource names of managedFields that are known to be well-formed.
+ */
 export function validateManagedFields(
   entries: readonly { readonly manager?: string | undefined; readonly subresource?: string | undefined }[],
   field: string,

@@ -12,13 +12,13 @@ export function validateIntOrPercent(value: IntOrString | undefined, field: stri
   return isPercent(value) ? [] : [invalid(field, value, percentProblem)];
 }
 
-/** A share of a whole is 100% at most. */
+/** Rejects a percentage above 100%. */
 export function notAboveAll(value: IntOrString | undefined, field: string): FieldError[] {
   const above = value !== undefined && isPercent(value) && percentOf(value) > 100;
   return above ? [invalid(field, value, 'must not be greater than 100%')] : [];
 }
 
-/** The number in front of the sign, or the count itself; 0 for what is neither. */
+/** Returns the number in a percentage, an integer as it is, or 0 for any other string. */
 export function percentOf(value: IntOrString): number {
   if (typeof value === 'number') return value;
   return isPercent(value) ? Number.parseInt(value, 10) : 0;

@@ -11,7 +11,7 @@ export function validateCidr(field: string, text: string): FieldError[] {
   return [invalid(field, text, 'must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)')];
 }
 
-/** Whether one range lies within the other and is smaller. */
+/** Whether the CIDR `inner` is contained in `outer` and smaller than it. */
 export function isStrictSubset(inner: string, outer: string): boolean {
   const [small, large] = [parseCidr(inner), parseCidr(outer)];
   return small !== undefined && large !== undefined && small.prefix > large.prefix && cidrContains(large, small);
@@ -26,12 +26,18 @@ const linkLocal: readonly SpecialRange[] = [
   [ranges('224.0.0.0/24', 'ff02::/16'), 'may not be in the link-local multicast range (224.0.0.0/24, ff02::/10)'],
 ];
 
-/** Addresses that mean another machine to everybody who uses them lead nowhere. */
+/**
+ * Rejects unspecified, loopback and link-local addresses, which do not identify the same host for
+ * every client.
+ */
 export function validateOrdinaryIp(field: string, text: string): FieldError[] {
   return validateOutside(field, text, [loopback, ...linkLocal]);
 }
 
-/** The same, but that addresses of the machine itself are let in: a cluster of one machine has no others. */
+/**
+ * Like `validateOrdinaryIp`, but allows loopback addresses, which are all that a single-machine
+ * cluster has.
+ */
 export function validateEndpointIp(field: string, text: string): FieldError[] {
   return validateOutside(field, text, linkLocal);
 }

@@ -3,8 +3,8 @@ import { jsonTypeName, readJson } from '../json.js';
 import { DecodeError, decodeModel } from '../schema/decode.js';
 
 /**
- * What is wrong with a list that stands in an annotation, from before there was a member for it.
- * @param model of the items, which Kubernetes' own programs call the same
+ * Validates a JSON list in a legacy annotation that predates the corresponding field.
+ * @param model the items' model, which is also the Go type name in error messages
  */
 export function checkListAnnotation(
   annotations: Readonly<Record<string, string | undefined>>,

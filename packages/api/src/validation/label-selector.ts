@@ -15,7 +15,7 @@ export function validateLabelSelector(selector: Draft<LabelSelector> | undefined
   ];
 }
 
-/** @param newOperators operators that there may be one day are none's fault */
+/** @param newOperators whether to accept unknown operators, for forward compatibility */
 export function validateLabelRequirement(
   { key = '', operator = '', values = [] }: Draft<LabelSelectorRequirement>,
   field: string,

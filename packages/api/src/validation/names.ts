@@ -1,6 +1,6 @@
 /**
- * What is wrong with names, in the words of k8s.io/apimachinery's validation package.
- * Every function answers with sentences; none means that the value is fine.
+ * Name validation, with the messages of k8s.io/apimachinery's validation package. Each function
+ * returns a list of messages, which is empty for a valid value.
  */
 
 const label = '[a-z0-9]([-a-z0-9]*[a-z0-9])?';
@@ -114,20 +114,23 @@ export function portNameProblems(value: string): string[] {
   return problems;
 }
 
-/** The name of an environment variable, by the relaxed rule: Kubernetes' own since 1.34. */
+/**
+ * Validates an environment variable name by the relaxed rule, which is standard since Kubernetes
+ * 1.34.
+ */
 export function envVarNameProblems(value: string): string[] {
   return /^[ -<>-~]+$/.test(value)
     ? []
     : ["a valid environment variable name must consist only of printable ASCII characters other than '='"];
 }
 
-/** A name that is one segment of a path: what RBAC's objects have. */
+/** Validates a name that only has to be a URL path segment, as for RBAC objects. */
 export function pathSegmentProblems(value: string): string[] {
   if (value === '.' || value === '..') return [`may not be '${value}'`];
   return ['/', '%'].filter((character) => value.includes(character)).map((character) => `may not contain '${character}'`);
 }
 
-/** A domain that resolvers search: labels may begin with an underscore. */
+/** Validates a DNS search domain, whose labels may start with an underscore. */
 export function searchDomainProblems(value: string): string[] {
   const part = '_?[a-z0-9]([-_a-z0-9]*[a-z0-9])?';
   return [
@@ -172,14 +175,17 @@ export function cIdentifierProblems(value: string): string[] {
   return patternProblems(value, '[A-Za-z_][A-Za-z0-9_]*', rule, ['my_name', 'MY_NAME', 'MyName']);
 }
 
-/** A name such as `policy.example.com`: a domain of three parts at least. */
+/** Validates a domain with at least three labels, such as `policy.example.com`. */
 export function fullyQualifiedNameProblems(value: string): string[] {
   const problems = dns1123SubdomainProblems(value);
   if (problems.length > 0) return [problems.join(',')];
   return value.split('.').length < 3 ? ['should be a domain with at least three segments separated by dots'] : [];
 }
 
-/** A generateName: what will follow it ends it properly, so that a trailing dash is fine, and what is before it too. */
+/**
+ * Masks a generateName's trailing dash, which is valid because a suffix will follow. The character
+ * before the dash is masked too.
+ */
 export function maskTrailingDash(name: string): string {
   return name.length > 1 && name.endsWith('-') ? `${name.slice(0, -2)}a` : name;
 }
@@ -188,7 +194,7 @@ function lengthProblems(value: string, max: number): string[] {
   return value.length > max ? [`must be no more than ${max} characters`] : [];
 }
 
-/** By their patterns, which are few and all stand in this file. */
+/** Compiled expressions by pattern. Bounded, because all patterns are constants in this file. */
 const expressions = new Map<string, RegExp>();
 
 function patternProblems(value: string, pattern: string, rule: string, examples: readonly string[]): string[] {

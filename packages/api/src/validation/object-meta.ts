@@ -8,21 +8,21 @@ import { isEmpty, nonNegative, problemsOf } from './check.js';
 import { validateManagedFields } from './field-manager.js';
 import { dns1123LabelProblems, labelValueProblems, pathSegmentProblems, qualifiedNameProblems } from './names.js';
 
-/** What an object may carry of annotations, keys and values together. */
+/** Limit on the total size of an object's annotation keys and values. */
 const annotationsBytesMax = 256 * 1024;
 const standardFinalizers = ['orphan', 'foregroundDeletion', 'kubernetes'];
-/** Two ways to deal with what an object owns, of which one only can be taken. */
+/** The finalizers of the two deletion propagation policies that cannot be combined. */
 const exclusiveFinalizers = ['orphan', 'foregroundDeletion'] as const;
 export const immutableMessage = 'field is immutable';
 
 interface MetaRules {
   readonly namespaced: boolean;
-  /** Whether finalizers need no domain: of the kinds that came after the first ones. */
+  /** Whether finalizer names may omit the domain prefix, as for all but the oldest kinds. */
   readonly plainFinalizers?: boolean;
   nameProblems(name: string, prefix: boolean): readonly string[];
 }
 
-/** What metadata must fulfil on create, once a name has been generated. */
+/** Validates metadata on create, after name generation. */
 export function validateObjectMeta(meta: Draft<ObjectMeta>, rules: MetaRules): FieldError[] {
   const errors = generateNameErrors(meta, (prefix) => rules.nameProblems(prefix, true));
   const { name = '' } = meta;
@@ -31,7 +31,7 @@ export function validateObjectMeta(meta: Draft<ObjectMeta>, rules: MetaRules): F
   return [...errors, ...validateNamespace(meta.namespace, rules), ...validateMetaMembers(meta), ...validateOrigins(meta, rules)];
 }
 
-/** What metadata must fulfil on update. */
+/** Validates metadata on update. */
 export function validateObjectMetaUpdate(
   meta: Draft<ObjectMeta>,
   old: ObjectMeta,
@@ -126,7 +126,7 @@ function validateOwnerReferences(references: readonly Draft<OwnerReference>[]): 
     if (reference.controller === true) controllers.push(`${kind}/${name}`);
   }
   if (controllers.length < 2) return errors;
-  // Once, for it shows all of them.
+  // Report only one error, because its message includes all references.
   const why = `Only one reference can have Controller set to true. Found "true" in references for ${controllers.slice(0, 2).join(' and ')}`;
   return [...errors, invalid(field, references, why)];
 }
@@ -137,7 +137,7 @@ function validateFinalizerNames(finalizers: readonly string[], field: string): F
   return [...errors, invalid(field, finalizers, `finalizer ${exclusiveFinalizers.join(' and ')} cannot be both set`)];
 }
 
-/** A finalizer's owner shows in its name, but for those that Kubernetes itself knows, and in kinds that do not ask for it. */
+/** Requires a domain prefix on non-standard finalizers, unless the kind allows plain names. */
 function validateOrigins(
   { finalizers = [] }: Draft<ObjectMeta>,
   { plainFinalizers = false }: Pick<MetaRules, 'plainFinalizers'>,
@@ -152,14 +152,17 @@ function validateKnown(finalizer: string, field: string): FieldError[] {
   return [invalid(field, finalizer, 'name is neither a standard finalizer name nor is it fully qualified')];
 }
 
-/** A finalizer of what an object holds: its name is a proper one, and known or qualified. */
+/**
+ * Validates a finalizer outside metadata, such as in a Namespace's spec: a qualified name that is
+ * standard or has a domain prefix.
+ */
 export function validateFinalizer(finalizer: string, field: string): FieldError[] {
   return [...problemsOf(field, finalizer, qualifiedNameProblems(finalizer)), ...validateKnown(finalizer, field)];
 }
 
 /**
- * @param shape how the message shows the member, where Kubernetes names what is in it as in Go
- * @returns an error when the member has changed
+ * @param shape formats the value with Go field names, where Kubernetes' message does
+ * @returns an error if the field has changed
  */
 export function immutable(field: string, now: unknown, before: unknown, shape?: GoShape): FieldError[] {
   if (equalButEmptyLists(now, before)) return [];

@@ -1,6 +1,7 @@
 /**
- * The places of those that have stood before in the same list: of `['a', 'b', 'a']`, 2. Looking back from each of them would
- * take minutes in the longest lists that a request can hold.
+ * Returns the indexes of keys that occurred earlier in the list, such as 2 for `['a', 'b', 'a']`.
+ * Takes linear time: a quadratic search would take minutes on the longest lists that fit in a
+ * request.
  */
 export function repeated(keys: readonly (string | number | undefined)[]): ReadonlySet<number> {
   const seen = new Set<string | number | undefined>();

@@ -2,7 +2,7 @@ import { type FieldError, invalid } from '../errors/field-error.js';
 import { compareQuantities, parseQuantity } from '../values/quantity.js';
 import { qualifiedNameProblems } from './names.js';
 
-/** What there can be so and so much of: what Kubernetes itself counts, and what others add under names of their own. */
+/** Validation of resource names: Kubernetes' standard resources and extended resources. */
 
 const ofContainers = new Set(['cpu', 'ephemeral-storage', 'memory']);
 const ofQuotas = new Set([
@@ -25,7 +25,7 @@ const ofQuotas = new Set([
   'services.loadbalancers',
 ]);
 const standard = new Set([...ofQuotas, 'storage']);
-/** Things are counted whole. */
+/** Object-count resources, whose quantities must be integers. */
 const counted = new Set([
   'pods',
   'resourcequotas',
@@ -70,7 +70,7 @@ export function quotaResourceProblems(name: string): string[] {
   return name.includes('/') || isStandardQuotaName(name) ? problems : [...problems, 'must be a standard resource for quota'];
 }
 
-/** Whether a name is of Kubernetes' own. */
+/** Whether a resource is native: it has no domain prefix, or one under kubernetes.io. */
 export function isNative(name: string): boolean {
   return !name.includes('/') || name.includes('kubernetes.io/');
 }
@@ -79,7 +79,7 @@ export function isExtended(name: string): boolean {
   return !isNative(name) && !name.startsWith('requests.') && qualifiedNameProblems(`requests.${name}`).length === 0;
 }
 
-/** What can be promised more often than it is there; devices and huge pages cannot. */
+/** Whether a resource can be overcommitted. Extended resources and hugepages cannot. */
 export function overcommits(name: string): boolean {
   return isNative(name) && !isHugePages(name);
 }

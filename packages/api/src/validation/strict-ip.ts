@@ -2,9 +2,9 @@ import { addressText, cidrText, isStandardAddress, networkOf, parseAddress, pars
 import { type FieldError, invalid } from '../errors/field-error.js';
 import { validateCidr } from './ip.js';
 
-/** Addresses of newer kinds are written in one way only, so that the same one is never found under two names. */
+/** Newer API kinds require canonical IPs and CIDRs, so that one address never has two spellings. */
 
-/** What is wrong with an address, each as a sentence; empty when nothing is. */
+/** Returns the error messages for an invalid or non-canonical IP address. */
 export function strictIpProblems(text: string): string[] {
   const address = parseAddress(text);
   if (address === undefined) return ['must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)'];
@@ -30,7 +30,7 @@ export function validateStrictCidr(field: string, text: string): FieldError[] {
   return text === canonical ? [] : [invalid(field, text, `must be in canonical form (${JSON.stringify(canonical)})`)];
 }
 
-/** An address of an interface with the length of its network's prefix: `10.9.8.7/24`. */
+/** Validates an interface address with its prefix length, such as `10.9.8.7/24`. */
 export function validateInterfaceAddress(text: string, field: string): FieldError[] {
   const cidr = parseCidr(text);
   if (cidr === undefined) {

@@ -18,7 +18,9 @@ function base64(bytes: Uint8Array): string {
   return result;
 }
 
-/** The bytes of base64 as text, one character a byte: enough to look for what is ASCII. */
+/**
+ * Decodes base64 to a string with one character per byte, which suffices to search for ASCII text.
+ */
 export function binaryTextOfBase64(base64: string): string {
   let result = '';
   let bits = 0;

@@ -1,6 +1,9 @@
 import { compareText } from '@flotilla/base';
 
-/** Of an API: `v2` before `v1`, `v1` before `v1beta2`, that before `v1alpha1`, and anything else last, by name. */
+/**
+ * Sorts API versions by priority: GA, then beta, then alpha, each with higher numbers first. Other
+ * names come last, alphabetically.
+ */
 export function compareVersions(a: string, b: string): number {
   const [x, y] = [rank(a), rank(b)];
   for (const index of [0, 1, 2] as const) if (x[index] !== y[index]) return y[index] - x[index];

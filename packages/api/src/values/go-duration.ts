@@ -1,6 +1,6 @@
 export { parseGoDuration } from '@flotilla/base';
 
-/** The shortest of Go's notations: `1h0m0s`, `1.5s`, `300ms`, `0s`. */
+/** Formats a duration like Go's Duration.String: `1h0m0s`, `1.5s`, `300ms`, `0s`. */
 export function goDurationText(durationMs: number): string {
   if (durationMs === 0) return '0s';
   const sign = durationMs < 0 ? '-' : '';

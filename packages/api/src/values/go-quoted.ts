@@ -1,5 +1,5 @@
 import { jsonText } from '../exact-json.js';
-/** How Go writes what has a name of its own in texts. */
+/** The single-character escapes of Go string literals. */
 export const goEscapes: Readonly<Record<string, string>> = {
   '\x07': '\\a',
   '\b': '\\b',
@@ -12,7 +12,7 @@ export const goEscapes: Readonly<Record<string, string>> = {
   '"': '\\"',
 };
 
-/** In quotes, as Go's `%q` and its messages have it: only what cannot be printed is escaped. */
+/** Quotes a string like Go's `%q`. Escapes only quotes, backslashes and unprintable characters. */
 export function goQuoted(text: string): string {
   return `"${text.replace(/["\\]|[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/gu, escaped)}"`;
 }
@@ -26,7 +26,7 @@ function escaped(character: string): string {
   return `\\${letter}${code.toString(16).padStart(digits, '0')}`;
 }
 
-/** As Go writes JSON: fit to stand in HTML. */
+/** Serializes JSON like Go, which escapes HTML-sensitive characters. */
 export function goJson(value: unknown): string {
   return jsonText(value ?? null).replace(
     /[<>&\u2028\u2029]/g,

@@ -1,18 +1,26 @@
 import { RE2JS } from 're2js';
 
-/** Steps of a compiled expression. It takes some microseconds to compile each, and to try each on every character of a text. */
+/**
+ * Limit on the size of a compiled expression. Each step costs microseconds to compile, and to match
+ * against each input character.
+ */
 const stepsMax = 20_000;
 
 /**
- * A Go regular expression: what matches takes time linear in the text, whoever has written either.
- * @throws Error with Go's text when it is none, or so large that it would hold up everybody else
+ * Compiles a Go (RE2) regular expression. Matching takes linear time, even for untrusted patterns
+ * and input.
+ * @throws Error with Go's message if the pattern is invalid, or so large that it would block the
+ *   process
  */
 export function compileGoRegexp(pattern: string): RE2JS {
   if (regexpSteps(pattern) > stepsMax) throw new RangeError('error parsing regexp: expression too large');
   return RE2JS.compile(pattern);
 }
 
-/** How many steps the expression has at most once its repetitions are written out: `(ab){3}` has about twelve. */
+/**
+ * Estimates an upper bound on the compiled size, with counted repetitions expanded: `(ab){3}` has
+ * about 12 steps.
+ */
 export function regexpSteps(pattern: string): number {
   const outer: number[] = [];
   let steps = 0;
@@ -38,7 +46,10 @@ export function regexpSteps(pattern: string): number {
   return outer.reduce((sum, more) => sum + more, steps);
 }
 
-/** The last index of what begins at `start`: a character, an escape, a quotation (`\Q…\E`) or a class. */
+/**
+ * Returns the last index of the atom at `start`: a character, an escape, a quotation (`\Q…\E`) or a
+ * class.
+ */
 function endOfAtom(pattern: string, start: number): number {
   if (pattern.startsWith('\\Q', start)) {
     const end = pattern.indexOf('\\E', start + 2);

@@ -1,4 +1,4 @@
-/** What a field like maxSurge or targetPort holds. */
+/** The type of fields such as maxSurge and targetPort. */
 export type IntOrString = number | string;
 
 /** Whether `value` is text such as `25%`. */
@@ -7,8 +7,8 @@ export function isPercent(value: IntOrString): value is string {
 }
 
 /**
- * The number that `value` means: itself, or that share of `total`, as whole units.
- * @throws RangeError when it is text but no percentage
+ * Resolves an integer or percentage to an integer. A percentage is taken of `total` and rounded.
+ * @throws RangeError for a string that is not a percentage
  */
 export function scaledValue(value: IntOrString, total: number, round: 'up' | 'down'): number {
   if (typeof value === 'number') return value;

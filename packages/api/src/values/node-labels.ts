@@ -1,4 +1,4 @@
-/** Labels of nodes that had other names before they were stable. */
+/** Deprecated beta node labels, with their stable replacements. */
 export const renamedNodeLabels: ReadonlyMap<string, { readonly name: string; readonly since: string }> = new Map([
   ['beta.kubernetes.io/arch', { name: 'kubernetes.io/arch', since: 'v1.14' }],
   ['beta.kubernetes.io/os', { name: 'kubernetes.io/os', since: 'v1.14' }],

@@ -1,6 +1,6 @@
 /**
- * A resource quantity: a decimal number with an optional suffix, `100m`, `1.5`, `128Mi`, `2e3`.
- * Kept exactly, as a whole number of nano units: Kubernetes rounds anything finer up.
+ * A resource quantity: a decimal number with an optional suffix, such as `100m`, `1.5`, `128Mi` or
+ * `2e3`. Stored exactly, as an integer of nano units; Kubernetes rounds finer values up.
  */
 export interface Quantity {
   readonly nano: bigint;
@@ -23,19 +23,25 @@ const decimalSuffixes: ReadonlyMap<string, number> = new Map([
 const suffixOfExponent = new Map([...decimalSuffixes].map(([suffix, exponent]) => [exponent, suffix]));
 const nanoDigits = 9;
 const nanoUnit = 10n ** 9n;
-/** Decimal numbers of more digits are capped at `valueMax`; shorter ones are kept, whatever their suffix makes of them. */
+/**
+ * Decimal numbers with more digits are capped at `valueMax`. Shorter ones are not, even if their
+ * suffix takes them beyond it.
+ */
 const exactDigits = 18;
 const valueMax = (2n ** 63n - 1n) * nanoUnit;
 
 const quantityProblem = "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'";
 const quantitySuffixProblem = "unable to parse quantity's suffix";
 
-/** An object's quantities are looked at many times while it is written, and most objects have the same few. */
+/**
+ * Size of the parse cache. Each write parses an object's quantities many times, and most objects
+ * use the same few.
+ */
 const rememberedMax = 4_096;
 const rememberedLengthMax = 24;
 const remembered = new Map<string, Quantity>();
 
-/** @throws RangeError with the text that Kubernetes has for it */
+/** @throws RangeError with Kubernetes' message */
 export function parseQuantity(given: string | number): Quantity {
   const text = String(given);
   const known = remembered.get(text);
@@ -45,7 +51,10 @@ export function parseQuantity(given: string | number): Quantity {
   return parsed;
 }
 
-/** Far more than any amount has; what is longer is refused, for arithmetic with millions of digits takes seconds. */
+/**
+ * Longer input is rejected, because arithmetic on millions of digits takes seconds. No real
+ * quantity comes close.
+ */
 const lengthMax = 10_000;
 
 function parse(text: string): Quantity {
@@ -70,12 +79,15 @@ function parse(text: string): Quantity {
 const plainlyWhole = /^\d+(?:[kMGTPE]|[KMGTPE]i)?$/;
 const plainlyMilli = /^\d+(?:[mkMGTPE]|[KMGTPE]i)?$/;
 
-/** Whether one can see without arithmetic that a quantity has no part finer than the unit. False says nothing. */
+/** A fast syntactic check that a quantity is a multiple of the unit. False is inconclusive. */
 export function isPlainlyWhole(text: string, unit: 'one' | 'milli'): boolean {
   return (unit === 'one' ? plainlyWhole : plainlyMilli).test(text);
 }
 
-/** The form in which Kubernetes prints it: no fraction, the largest suffix that loses nothing. */
+/**
+ * Formats a quantity in canonical form: no fraction, and the largest suffix that loses no
+ * precision.
+ */
 export function quantityText({ nano, format }: Quantity): string {
   const sign = nano < 0n ? '-' : '';
   const absolute = nano < 0n ? -nano : nano;
@@ -93,7 +105,7 @@ export function quantityText({ nano, format }: Quantity): string {
   return `${sign}${digits}${suffixOfExponent.get(exponent) ?? ''}`;
 }
 
-/** `1500m`, `1.5` and `1500e-3` are one quantity, and this is how it is stored. */
+/** Returns the canonical form in which a quantity is stored, such as `1500m` for `1.5`. */
 export function canonicalQuantity(text: string | number): string {
   return quantityText(parseQuantity(text));
 }
@@ -132,13 +144,14 @@ function binaryText(value: bigint): string {
 }
 
 function shift(digits: bigint, places: number): bigint {
-  // Beyond these the value is clamped or rounds up to one nano anyway, and 10n ** 1e9n would never end.
+  // Beyond these bounds the value is clamped or rounds up to one nano anyway, and a power such as
+  // 10n ** 1000000000n is too expensive to compute.
   if (places > 100) return digits === 0n ? 0n : valueMax;
   if (places < -400) return digits === 0n ? 0n : 1n;
   return places >= 0 ? digits * 10n ** BigInt(places) : divideUp(digits, 10n ** BigInt(-places));
 }
 
-/** Away from zero, as Kubernetes rounds. */
+/** Divides and rounds away from zero, as Kubernetes does. */
 function divideUp(dividend: bigint, divisor: bigint): bigint {
   const rest = dividend % divisor;
   return dividend / divisor + (rest === 0n ? 0n : dividend < 0n ? -1n : 1n);

@@ -8,17 +8,23 @@ export function microTimeText(wallMs: number): string {
   return `${new Date(wallMs).toISOString().slice(0, -1)}000Z`;
 }
 
-/** Of Go's longest Duration, about 292 years. */
+/** The maximum of Go's time.Duration, about 292 years. */
 const durationSecondsMax = 9_223_372_036;
 
-/** How long a field such as `terminationGracePeriodSeconds` says, at most as long as Go can. */
+/**
+ * Converts a field such as `terminationGracePeriodSeconds` to milliseconds, capped at Go's maximum
+ * duration.
+ */
 export function durationMs(seconds: number | bigint): number {
   return Math.min(Number(seconds), durationSecondsMax) * 1_000;
 }
 
 const rfc3339 = /^(\d{4})-(\d\d)-(\d\d)T(\d\d):(\d\d):(\d\d)(?:[.,](\d+))?(Z|[+-]\d\d:\d\d)$/;
 
-/** @returns milliseconds since the epoch, or undefined for text that is not RFC 3339 or no instant of the calendar */
+/**
+ * @returns milliseconds since the epoch, or undefined if the text is not RFC 3339 or names a
+ *   nonexistent date or time
+ */
 export function parseTime(text: string): number | undefined {
   const match = rfc3339.exec(text);
   if (match === null) return undefined;

@@ -1,4 +1,7 @@
-/** UTF-8 by hand: pure packages see no TextEncoder. An unpaired surrogate becomes U+FFFD. */
+/**
+ * UTF-8 encoding without TextEncoder, which pure packages cannot use. An unpaired surrogate becomes
+ * U+FFFD.
+ */
 
 export function utf8Length(text: string): number {
   let length = 0;
@@ -45,7 +48,7 @@ export function utf8(text: string): Uint8Array {
   return bytes;
 }
 
-/** Whether a high surrogate stands at `index`, and its low one after it. */
+/** Whether a surrogate pair starts at `index`. */
 function isPair(text: string, index: number): boolean {
   const unit = text.charCodeAt(index);
   const next = text.charCodeAt(index + 1);

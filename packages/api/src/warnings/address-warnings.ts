@@ -2,7 +2,7 @@ import { addressText, bitsOf, cidrText, isStandardAddress, networkOf, parseAddre
 
 const why = 'will be considered invalid in a future Kubernetes release';
 
-/** Of addresses that can be written in more ways than one. Whatever is no address has been refused. */
+/** Warns of a non-canonical IP address. Validation has already rejected invalid ones. */
 export function warnOfAddress(text: string, at: string): string[] {
   const address = parseAddress(text);
   if (address === undefined) return [];
@@ -13,7 +13,7 @@ export function warnOfAddress(text: string, at: string): string[] {
   return [`${at}: IPv6 address ${shown} should be in RFC 5952 canonical format (${wanted})`];
 }
 
-/** Of ranges that can be written in more ways than one, or that may have been meant as one address. */
+/** Warns of a CIDR that is not canonical, or is ambiguous because it has host bits set. */
 export function warnOfCidr(text: string, at: string): string[] {
   const range = parseCidr(text);
   if (range === undefined) return [];

@@ -7,7 +7,10 @@ const counted = ['memory', 'ephemeral-storage'];
 
 type Amounts = Readonly<Record<string, string | undefined>>;
 
-/** Of memory and storage there are whole bytes only. @param at the path of the amounts */
+/**
+ * Warns of fractional byte values in memory and storage quantities.
+ * @param at the field path of the resource list
+ */
 export function warnOfFractions(amounts: Amounts | undefined, names: readonly string[], at: string): string[] {
   return names.flatMap((name) => {
     const amount = amounts?.[name];
@@ -28,7 +31,10 @@ export function warnOfResources({ resources }: Draft<Container>, at: string): st
   ]);
 }
 
-/** A variable that is given twice; that its second value contains its first is the one good reason for it. */
+/**
+ * Warns of a duplicate environment variable, unless the later value extends the earlier one through
+ * `$(NAME)`.
+ */
 export function warnOfEnv(variables: readonly Draft<EnvVar>[], at: string): string[] {
   const names = new Set<string>();
   return variables.flatMap(({ name = '', value = '', valueFrom }, index) => {

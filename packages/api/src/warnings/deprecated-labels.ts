@@ -1,6 +1,6 @@
 import { renamedNodeLabels } from '../values/node-labels.js';
 
-/** Labels that mean nothing any more or go by another name, each with what Kubernetes says of it. */
+/** Deprecated and renamed labels, with Kubernetes' warning for each. */
 const deprecatedLabels: ReadonlyMap<string, string> = new Map([
   ...[...renamedNodeLabels].map(([old, { name, since }]) => [old, `deprecated since ${since}; use "${name}" instead`] as const),
   ['app.kubernetes.io/created-by', 'deprecated since v1.9'],
@@ -8,7 +8,7 @@ const deprecatedLabels: ReadonlyMap<string, string> = new Map([
   ['node-role.kubernetes.io/master', 'use "node-role.kubernetes.io/control-plane" instead'],
 ]);
 
-/** @param text makes the warning of what is to be said of the label */
+/** @param text builds the full warning from the label's deprecation message */
 export function warnOfLabel(label: string, text: (message: string) => string): string[] {
   const message = deprecatedLabels.get(label);
   return message === undefined ? [] : [text(message)];

@@ -1,4 +1,4 @@
-/** Types of volumes that nothing serves any more, each with its name in the message and what it says. */
+/** Deprecated volume types, each with its name in the warning and the warning's text. */
 const deprecated = {
   photonPersistentDisk: ['photonPersistentDisk', 'deprecated in v1.11, non-functional in v1.16+'],
   gitRepo: ['gitRepo', 'deprecated in v1.11, and disabled by default in v1.33+'],
@@ -15,7 +15,7 @@ type Deprecated = keyof typeof deprecated;
 
 export const deprecatedVolumes = Object.keys(deprecated) as readonly Deprecated[];
 
-/** @param types those that a volume of this sort is warned of, if it is one */
+/** @param types the deprecated volume types to check for */
 export function warnOfVolumeTypes<T extends Deprecated>(
   volume: { readonly [Type in T]?: unknown },
   at: string,

@@ -11,14 +11,17 @@ import { warnOfPorts } from './port-warnings.js';
 import { warnOfNodes, warnOfPodAffinity } from './scheduling-warnings.js';
 import { warnOfVolumes } from './volume-warnings.js';
 
-/** Annotations that nobody reads any more. */
+/** Deprecated annotations that no longer have any effect. */
 const deprecatedAnnotations: readonly (readonly [string, string])[] = [
   ['scheduler.alpha.kubernetes.io/critical-pod', 'non-functional in v1.16+; use the "priorityClassName" field instead'],
   ['security.alpha.kubernetes.io/sysctls', 'non-functional in v1.11+; use the "sysctls" field instead'],
   ['security.alpha.kubernetes.io/unsafe-sysctls', 'non-functional in v1.11+; use the "sysctls" field instead'],
 ];
 
-/** What whoever creates a pod is warned of. Updates are silent: mostly machines make them. */
+/**
+ * Returns the warnings for a pod create. Updates get none, because they mostly come from
+ * controllers.
+ */
 export function warningsOfPod({ metadata = {}, spec = {} }: Draft<Pod>): string[] {
   const problems = dns1123LabelProblems(metadata.name ?? '');
   const surprising = "metadata.name: this is used in the Pod's hostname, which can result in surprising behavior";
@@ -83,7 +86,10 @@ function warnOfRepeats({ hostAliases = [], imagePullSecrets = [] }: Draft<PodSpe
   ];
 }
 
-/** Only where the field of the whole pod does not say the same. */
+/**
+ * Warns of AppArmor annotations, unless the container has its own `appArmorProfile` or the pod's is
+ * the same.
+ */
 function warnOfAppArmor({ annotations = {} }: Draft<ObjectMeta>, spec: Draft<PodSpec>, at: string): string[] {
   const ofPod = spec.securityContext?.appArmorProfile;
   return containersWithPaths(spec, '').flatMap(([{ name = '', securityContext }]) => {

@@ -1,7 +1,10 @@
 import type { Container, ContainerPort } from '../generated/types.js';
 import type { Draft } from '../objects.js';
 
-/** Each is compared with all before it, and a request can hold tens of thousands: more than these nobody reads about. */
+/**
+ * Only this many ports are checked. The check is quadratic, a request can hold tens of thousands,
+ * and more warnings would not be read.
+ */
 const portsMax = 64;
 
 interface Placed {
@@ -9,7 +12,10 @@ interface Placed {
   readonly port: Draft<ContainerPort>;
 }
 
-/** Ports of a pod that get in each other's way. @param containers with their paths */
+/**
+ * Warns of duplicate or overlapping container ports in a pod.
+ * @param containers the containers with their field paths
+ */
 export function warnOfPorts(containers: readonly (readonly [Draft<Container>, string])[]): string[] {
   const all = containers
     .flatMap(([{ ports = [] }, at]) => ports.map((port, index) => ({ at: `${at}.ports[${index}]`, port })))

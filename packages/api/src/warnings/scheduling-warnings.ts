@@ -6,7 +6,10 @@ import { warnOfLabel } from './deprecated-labels.js';
 const needed = 'requiredDuringSchedulingIgnoredDuringExecution';
 const wished = 'preferredDuringSchedulingIgnoredDuringExecution';
 
-/** Where a pod wants to run by labels that are no more, or that no node can have. @param at the path of the spec */
+/**
+ * Warns of deprecated node labels and invalid label values in a pod's scheduling constraints.
+ * @param at the path of the spec
+ */
 export function warnOfNodes(spec: Draft<PodSpec>, at: string): string[] {
   const { nodeAffinity } = spec.affinity ?? {};
   const field = `${at}.affinity.nodeAffinity`;
@@ -30,7 +33,9 @@ export function warnOfNodes(spec: Draft<PodSpec>, at: string): string[] {
   ];
 }
 
-/** @param values whether they have been checked already: those of wishes have not */
+/**
+ * @param values whether validation has checked the label values; it does not for preferred terms
+ */
 export function warnOfTerm(
   { matchExpressions = [] }: Draft<NodeSelectorTerm>,
   at: string,

@@ -20,10 +20,13 @@ function warnOfVolume(volume: Draft<Volume>, at: string): string[] {
   ];
 }
 
-/** Each is compared with all before it, and a request can hold tens of thousands: more than these nobody reads about. */
+/**
+ * Only this many files per volume are checked. The check is quadratic, a request can hold tens of
+ * thousands, and more warnings would not be read.
+ */
 const filesMax = 64;
 
-/** A file of a volume, and where its content comes from, where there is more than one source. */
+/** A file in a volume. `source` names its origin in a projected volume and is otherwise empty. */
 interface File {
   readonly path: string;
   readonly source: string;
@@ -57,7 +60,7 @@ function filesOf(items: readonly { readonly path?: string | undefined }[] = [], 
   return items.map(({ path = '' }) => ({ path: path.replace(/(?<!\/)\/+$/, ''), source }));
 }
 
-/** Pairs of which one is, or lies below, the other. */
+/** Returns the pairs of paths that are equal or of which one contains the other. */
 function overlaps(files: readonly File[]): string[] {
   return files.slice(0, filesMax).flatMap((file, index) =>
     files

@@ -3,11 +3,14 @@ import type { Draft, KubernetesObject } from '../objects.js';
 import { dns1123LabelProblems } from '../validation/names.js';
 import { warningsOfTemplate } from './pod-warnings.js';
 
-/** From here on the text that tells which indexes are done may get too long (KEP-3850). */
+/** Above these limits, an Indexed Job's `completedIndexes` may get too long (KEP-3850). */
 const completionsMany = 100_000;
 const parallelismMany = 10_000;
 
-/** Of the pods of a workload, when it is new and whenever more than its metadata changes. @param field the path of their template */
+/**
+ * Returns a workload's pod template warnings, on create and whenever its generation changes.
+ * @param field the path of the template
+ */
 export function warningsOfPods(
   { metadata }: Draft<KubernetesObject>,
   old: KubernetesObject | undefined,
@@ -17,7 +20,9 @@ export function warningsOfPods(
   return metadata?.generation === old?.metadata.generation ? [] : warningsOfTemplate(template ?? {}, field);
 }
 
-/** The same, of a workload after which its pods are named. */
+/**
+ * Like `warningsOfPods`, and also warns if the name, which prefixes pod names, is not a DNS label.
+ */
 export function warningsOfNamedPods(
   workload: Draft<KubernetesObject>,
   old: KubernetesObject | undefined,
