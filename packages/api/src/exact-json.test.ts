@@ -19,18 +19,18 @@ for (const [text, value] of [
   ['3.14159265358979323846', Math.PI],
   ['1e-1234567890123456789', 0],
 ] as const) {
-  test(`${text} is ${typeof value === 'bigint' ? 'kept' : 'a number'}`, () => {
+  test(`after parsing, ${text} is ${typeof value === 'bigint' ? 'kept' : 'a number'}`, () => {
     assert.equal(parseJson(text), value);
     assert.deepEqual(parseJson(`{"id": ${text}\n, "ids":[1,${text}]}`), { id: value, ids: [1, value] });
   });
 }
 
-test('a text that looks like a long number stays a text', () => {
+test('a string that looks like a long integer stays a string', () => {
   const value = { '1234567890123456789': 'id: 1234567890123456789, "\\', long: '1234567890123456789', id: 5 };
   assert.deepEqual(parseJson(JSON.stringify(value)), value);
 });
 
-test('what is no JSON fails as in JSON.parse, with or without a long number', () => {
+test('invalid JSON throws the same error as JSON.parse, with or without a long integer', () => {
   for (const text of ['', '{"a":1234567890123456789', '[01234567890123456789]', '[1234567890123456789,]', '{"a"}']) {
     let wanted: unknown;
     try {
@@ -43,7 +43,7 @@ test('what is no JSON fails as in JSON.parse, with or without a long number', ()
   }
 });
 
-test('beside a long number everything is read as JSON.parse reads it', () => {
+test('parseJson matches JSON.parse for the other values in a text with a long integer', () => {
   fc.assert(
     fc.property(fc.json(), fc.constantFrom(undefined, 1, 4), (json, indent) => {
       const value: unknown = JSON.parse(json, (_name, member) => (Number.isInteger(member) ? (member % 1_000) + 0 : member));
@@ -54,7 +54,7 @@ test('beside a long number everything is read as JSON.parse reads it', () => {
   );
 });
 
-test('beside a long number everything is written as JSON.stringify writes it', () => {
+test('jsonText matches JSON.stringify for the other values in an object with a bigint', () => {
   const values = fc.anything({ withNullPrototype: false });
   fc.assert(
     fc.property(values, fc.constantFrom(undefined, 2), (value, indent) => {
@@ -65,7 +65,7 @@ test('beside a long number everything is written as JSON.stringify writes it', (
   );
 });
 
-test('every whole number of 64 bits comes back with the same digits', () => {
+test('every int64 survives a round trip with the same digits', () => {
   fc.assert(
     fc.property(fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }), (number) => {
       const text = `{"id":${number}}`;
@@ -74,7 +74,7 @@ test('every whole number of 64 bits comes back with the same digits', () => {
   );
 });
 
-test('a long run of digits takes no longer than its length', () => {
+test('parses a long run of digits in linear time', () => {
   const text = `["${'1'.repeat(2_000_000)}","${'a123456789012345'.repeat(100_000)}"]`;
   const before = process.cpuUsage();
   assert.deepEqual(parseJson(text), JSON.parse(text));

@@ -58,7 +58,8 @@ const spec = fc.record(
     size: fc.integer({ min: 0, max: 2 }),
     labels: values,
     whole: values,
-    // An empty list of items has no owner in structured-merge-diff: it can be applied, but never taken away.
+    // An empty associative list has no owner in structured-merge-diff, so it can be applied but is
+    // never pruned.
     tags: fc.uniqueArray(name, { minLength: 1 }),
     list: fc.array(name, { maxLength: 2 }),
     ports: fc.uniqueArray(port, { minLength: 1, selector: (item) => `${item.port}/${item.protocol}` }),
@@ -71,7 +72,7 @@ const nothing = { apiVersion: 'example.com/v1', kind: 'Thing', metadata: { name:
 const apply = (live: KubernetesObject, body: unknown, manager: string, force = true) =>
   stored(applyConfig(ownership, live, body, { manager, force }));
 
-/** What would be stored, and read again: nulls are gone. */
+/** Simulates a round trip through storage, which drops nulls. */
 function stored({ object, managedFields }: Applied): KubernetesObject {
   const text = JSON.stringify(
     { ...object, metadata: { ...(object['metadata'] as object), managedFields } },
@@ -84,7 +85,7 @@ const ownedBy = (object: KubernetesObject, manager: string) =>
   object.metadata.managedFields?.find((entry) => entry.manager === manager)?.fieldsV1 ?? {};
 const unowned = ({ metadata: { managedFields: _, ...metadata }, ...rest }: KubernetesObject) => ({ ...rest, metadata });
 
-test('applying twice is applying once', () => {
+test('apply is idempotent', () => {
   fc.assert(
     fc.property(config, config, (first, second) => {
       const once = apply(apply(nothing, first, 'one'), second, 'two');
@@ -93,7 +94,7 @@ test('applying twice is applying once', () => {
   );
 });
 
-test('after an apply the object holds the configuration, and the applier owns all of it', () => {
+test('after an apply, the object contains the configuration and the applier owns all its fields', () => {
   fc.assert(
     fc.property(config, config, (before, wanted) => {
       const after = apply(apply(nothing, before, 'one'), wanted, 'two');
@@ -108,7 +109,7 @@ test('after an apply the object holds the configuration, and the applier owns al
   );
 });
 
-test('who applies nothing any more leaves nothing of its own behind', () => {
+test('applying an empty configuration removes the fields that the manager added, and its entry', () => {
   fc.assert(
     fc.property(config, config, (base, extra) => {
       const before = apply(nothing, base, 'one');
@@ -128,7 +129,7 @@ test('who applies nothing any more leaves nothing of its own behind', () => {
   );
 });
 
-test('without force, a conflict exists exactly where a value of somebody else would change', () => {
+test("an unforced apply conflicts exactly when it would change another manager's field", () => {
   fc.assert(
     fc.property(config, config, (first, second) => {
       const live = apply(nothing, first, 'one');
@@ -147,7 +148,7 @@ test('without force, a conflict exists exactly where a value of somebody else wo
   );
 });
 
-test('lists keep their order: the configuration decides, and what only the object has stays in between', () => {
+test("a merged list follows the configuration's order, and live-only items keep their positions", () => {
   const cases: readonly (readonly [readonly string[], readonly string[], readonly string[]])[] = [
     [
       ['a', 'b'],
@@ -177,7 +178,7 @@ test('lists keep their order: the configuration decides, and what only the objec
   }
 });
 
-test('what differs one way differs the other way round', () => {
+test('swapping the compared objects swaps added and removed fields, and keeps modified ones', () => {
   fc.assert(
     fc.property(config, config, (a, b) => {
       const [there, back] = [compareObjects(schema, a, b), compareObjects(schema, b, a)];
@@ -189,7 +190,7 @@ test('what differs one way differs the other way round', () => {
   );
 });
 
-test('an item of which only the keys were owned, as a client may write it, stays one that can be told from others', () => {
+test('pruning keeps the keys of a list item when the applier owned only its key fields', () => {
   const fields = {
     'f:spec': { 'f:ports': { 'k:{"port":1,"protocol":"TCP"}': { 'f:port': {}, 'f:protocol': {} } } },
   };

@@ -54,10 +54,11 @@ const pods: readonly (readonly [string, object, readonly string[]])[] = [
 ];
 
 for (const [name, config, expected] of pods) {
-  test(`an applied pod with ${name}`, () => assert.deepEqual(configProblems(modelApplySchema('Pod'), config), expected));
+  test(`checks an applied pod configuration: ${name}`, () =>
+    assert.deepEqual(configProblems(modelApplySchema('Pod'), config), expected));
 }
 
-test('a structural schema says what there is, and what is left open', () => {
+test('checks an applied configuration against a structural schema, including x-kubernetes extensions', () => {
   const schema = structuralApplySchema({
     type: 'object',
     properties: {

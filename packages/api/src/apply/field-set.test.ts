@@ -4,18 +4,18 @@ import fc from 'fast-check';
 import { difference, equalSets, exclude, type FieldSet, intersection, isEmptySet, pathsOf, setOf, union } from './field-set.js';
 import { parseFieldSet } from './parse-field-set.js';
 
-/** Few names, so that sets overlap and paths lie above each other. */
+/** Uses few names, so that sets overlap and paths are prefixes of each other. */
 const path = fc.array(fc.constantFrom('f:a', 'f:b', 'k:{"n":1}'), { minLength: 1, maxLength: 4 });
 const set = fc.array(path, { maxLength: 6 }).map((paths) => setOf(...paths));
 
-/** The oracle: a set of paths is a set of texts. */
+/** The reference model: a field set as a set of path strings. */
 function modelOf(fields: FieldSet): Set<string> {
   return new Set([...pathsOf(fields)].map((elements) => elements.join('/')));
 }
 
 const texts = (model: Iterable<string>) => [...model].sort();
 
-test('sets of fields behave like sets of paths', () => {
+test('field set operations match those on plain sets of paths', () => {
   fc.assert(
     fc.property(set, set, (a, b) => {
       const [inA, inB] = [modelOf(a), modelOf(b)];
@@ -29,7 +29,7 @@ test('sets of fields behave like sets of paths', () => {
   );
 });
 
-test('sets are shared where nothing changes, and never changed', () => {
+test('field set operations never mutate their inputs, and reuse an input that does not change', () => {
   fc.assert(
     fc.property(set, set, (a, b) => {
       const before = JSON.stringify([a, b]);
@@ -44,7 +44,7 @@ test('sets are shared where nothing changes, and never changed', () => {
   );
 });
 
-test('what is written can be read again', () => {
+test('a field set survives a round trip through FieldsV1 JSON', () => {
   fc.assert(fc.property(set, (a) => assert.deepEqual(parseFieldSet(JSON.parse(JSON.stringify(a))), a)));
 });
 
@@ -61,5 +61,5 @@ const wire: readonly (readonly [string, unknown, unknown])[] = [
 ];
 
 for (const [name, input, expected] of wire) {
-  test(`FieldsV1 of a client: ${name}`, () => assert.deepEqual(parseFieldSet(input), expected));
+  test(`parses or rejects FieldsV1 from a client: ${name}`, () => assert.deepEqual(parseFieldSet(input), expected));
 }

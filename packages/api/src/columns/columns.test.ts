@@ -32,9 +32,9 @@ const ages: readonly [number, string][] = [
 ];
 
 for (const [durationMs, wanted] of ages)
-  test(`${durationMs} ms ago is ${wanted}`, () => assert.equal(ageText(durationMs), wanted));
+  test(`formats an age of ${durationMs} ms as ${wanted}`, () => assert.equal(ageText(durationMs), wanted));
 
-test('what has no time has no age', () => {
+test('the age of a missing or invalid timestamp is <unknown>', () => {
   assert.equal(sinceText(undefined, 0), '<unknown>');
   assert.equal(sinceText('soon', 0), '<unknown>');
 });
@@ -42,7 +42,7 @@ test('what has no time has no age', () => {
 const nowMs = Date.parse('2024-01-01T01:00:00Z');
 const metadata = { name: 'x', namespace: 'default', creationTimestamp: '2024-01-01T00:00:00Z' };
 
-test('a bookmark has cells of nothing, and is known where initial events end', () => {
+test('a bookmark row has null cells, and keeps the initial-events-end annotation with includeObject=None', () => {
   const bookmark = (annotations: Record<string, string>) => ({
     apiVersion: 'v1',
     kind: 'Pod',
@@ -59,7 +59,7 @@ test('a bookmark has cells of nothing, and is known where initial events end', (
   });
 });
 
-test('a scale has columns of its own, whichever kind it belongs to', () => {
+test('a Scale is printed with its own columns, for built-in kinds and custom resources', () => {
   const scale = { apiVersion: 'autoscaling/v1', kind: 'Scale', metadata, spec: { replicas: 3 }, status: { replicas: 2 } };
   for (const definition of [kinds.deployments, kinds.replicationControllers]) {
     const { columnDefinitions, rows } = tableOf(definition, [scale], nowMs);
@@ -79,7 +79,7 @@ test('a scale has columns of its own, whichever kind it belongs to', () => {
   assert.deepEqual(rows[0]?.cells, ['x', null, 2, '60m']);
 });
 
-test('rows carry what was asked for', () => {
+test('tables honor includeObject and can omit the column definitions', () => {
   const object = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { a: 'b' } };
   const carried = (includeObject: 'None' | 'Metadata' | 'Object') =>
     tableOf(kinds.configMaps, [object], nowMs, { includeObject }).rows[0]?.object;

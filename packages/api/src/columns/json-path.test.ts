@@ -46,10 +46,10 @@ for (const [path, found] of [
   ['.spec.constructor', []],
   ['.', [object]],
 ] as const) {
-  test(`${path} leads to ${JSON.stringify(found).slice(0, 40)}`, () =>
+  test(`JSONPath ${path} matches ${JSON.stringify(found).slice(0, 40)}`, () =>
     assert.deepEqual(JsonPath.parse(path).find(object), found));
 }
 
 for (const path of ['.spec[', '.spec[x]', '.a..', '.list[?(@.x==)]']) {
-  test(`${path} is no path`, () => assert.throws(() => JsonPath.parse(path), SyntaxError));
+  test(`rejects the malformed JSONPath ${path}`, () => assert.throws(() => JsonPath.parse(path), SyntaxError));
 }

@@ -32,12 +32,12 @@ const table: readonly (readonly [unknown, string])[] = [
   [[{ toString: 1 }], ''],
 ];
 for (const [color, expected] of table) {
-  test(`a selectable field that is ${JSON.stringify(color)} is ${JSON.stringify(expected)}`, () => {
+  test(`a selectable field with the value ${JSON.stringify(color)} reads as ${JSON.stringify(expected)}`, () => {
     assert.equal(selectableFields['spec.color']?.({ spec: { color } } as unknown as KubernetesObject), expected);
   });
 }
 
-test('who uses a deprecated version is told of the best one, unless the definition says something else', () => {
+test('a deprecated CRD version warns with the best newer served version, unless deprecationWarning is set', () => {
   const old = { ...version, name: 'v1beta1', storage: false, deprecated: true };
   const versions = [old, { ...old, name: 'v3alpha1', deprecated: false }, version, { ...version, name: 'v2', served: false }];
   const deprecation = (one: typeof old & { deprecationWarning?: string }) =>

@@ -9,10 +9,11 @@ const nowMs = Date.parse('2026-01-02T00:00:00Z');
 function cell(type: string, value: unknown): unknown {
   const [, column] = printerColumns([{ name: 'Of', type, jsonPath: '.of' }]);
   const object = { apiVersion: 'a/v1', kind: 'A', metadata: { name: 'x' }, of: value };
-  return column?.cell(object as unknown as KubernetesObject, nowMs); // whatever custom resources hold
+  // Custom resources can have any field.
+  return column?.cell(object as unknown as KubernetesObject, nowMs);
 }
 
-test('what cells show, by the type of their column', () => {
+test('formats printer column cells according to the column type', () => {
   for (const [type, value, shown] of [
     ['string', 'a <b>', 'a <b>'],
     ['string', undefined, null],
@@ -35,7 +36,7 @@ test('what cells show, by the type of their column', () => {
   }
 });
 
-test('a path that cannot be read ends the columns', () => {
+test('an invalid JSONPath drops its column and all later ones, and the default column is Age', () => {
   const column = (name: string, jsonPath: string): CustomResourceColumnDefinition => ({ name, type: 'string', jsonPath });
   const names = (...given: CustomResourceColumnDefinition[]) => printerColumns(given).map(({ name }) => name);
   assert.deepEqual(names(column('A', '.a'), column('B', '.b['), column('C', '.c')), ['Name', 'A']);

@@ -77,7 +77,7 @@ for (const [error, code, reason, message, details] of cases) {
   });
 }
 
-test('an invalid object has a cause for every mistake, and a message with all of them', () => {
+test('an Invalid status has one cause per field error, and a message that lists them all', () => {
   const one = statusErrors.invalid({ group: '', kind: 'Pod' }, 'x', [required('spec.containers')]);
   assert.equal(one.message, 'Pod "x" is invalid: spec.containers: Required value');
   const errors = [
@@ -103,14 +103,14 @@ test('an invalid object has a cause for every mistake, and a message with all of
   assert.equal(many.details?.kind, 'Deployment');
 });
 
-test('reasons are told apart', () => {
+test('hasReason matches only a StatusError with one of the given reasons', () => {
   const error: unknown = statusErrors.notFound(pods, 'x');
   assert.equal(hasReason(error, 'NotFound'), true);
   assert.equal(hasReason(error, 'Conflict', 'AlreadyExists'), false);
   assert.equal(hasReason(new Error('x'), 'NotFound'), false);
 });
 
-test('a cause is found at any position', () => {
+test('hasCause finds a cause at any position', () => {
   const causes = [{ reason: 'FieldValueInvalid' }, { reason: 'NamespaceTerminating' }];
   const error = new StatusError(403, 'Forbidden', 'denied', { causes });
   assert.equal(hasCause(error, 'NamespaceTerminating'), true);

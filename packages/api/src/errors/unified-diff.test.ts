@@ -53,10 +53,10 @@ const cases: readonly [string, unknown, unknown, string][] = [
   ],
 ];
 for (const [name, before, now, wanted] of cases) {
-  test(`what differs: ${name}`, () => assert.equal(unifiedDiff(before, now), wanted));
+  test(`unified diff of a change to ${name}`, () => assert.equal(unifiedDiff(before, now), wanted));
 }
 
-test('too much to be matched is told whole', () => {
+test('a region too large for the LCS table is shown as entirely removed and added', () => {
   const many = (start: number) => Array.from({ length: 1_100 }, (_, index) => start + index);
   const lines = unifiedDiff(many(0), many(5_000)).split('\n');
   assert.equal(lines.filter((line) => line.startsWith('-')).length, 1_100);

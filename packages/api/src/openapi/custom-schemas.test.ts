@@ -10,7 +10,7 @@ const parts = {
   conversionOf: () => ({}) as never, // nothing is converted
 };
 
-/** What is published of the kind Shirt, in the document of either version of OpenAPI. */
+/** Returns the published OpenAPI 2 and 3 schemas of a custom kind Shirt. */
 function published(openAPIV3Schema: StructuralSchema) {
   const version = { name: 'v1', served: true, storage: true, schema: { openAPIV3Schema } };
   const crd = {
@@ -37,13 +37,13 @@ const gvk = { 'x-kubernetes-group-version-kind': [{ group: 'example.com', versio
 const open = { 'x-kubernetes-preserve-unknown-fields': true };
 const text = { type: 'string' };
 
-test('of a kind that may hold anything, OpenAPI 2 says no more than that it is an object', () => {
+test('OpenAPI 2 publishes a kind that preserves unknown fields as a bare object', () => {
   const { v2, v3 } = published({ type: 'object', description: 'A shirt.', ...open, properties: { spec: { type: 'object' } } });
   assert.deepEqual(v2, { type: 'object', ...gvk });
   assert.deepEqual([v3['description'], v3.properties['spec']], ['A shirt.', { type: 'object' }]);
 });
 
-test('each member says in OpenAPI 2 what kubectl can bear', () => {
+test('OpenAPI 2 omits the schema keywords that kubectl cannot handle, and OpenAPI 3 keeps them', () => {
   const nullable = { type: 'string', nullable: true };
   const members: Readonly<Record<string, readonly [StructuralSchema, object]>> = {
     open: [
@@ -74,7 +74,7 @@ test('each member says in OpenAPI 2 what kubectl can bear', () => {
   }
 });
 
-test('apiVersion, kind and metadata are described as those of all kinds', () => {
+test('apiVersion, kind and metadata have the standard descriptions, also in embedded resources', () => {
   const embedded = { type: 'object', 'x-kubernetes-embedded-resource': true } as const;
   const { v2, v3, list } = published({
     type: 'object',

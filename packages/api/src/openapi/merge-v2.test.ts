@@ -20,7 +20,7 @@ const own = {
 const gv = { group: 'metrics.example.com', version: 'v1' };
 const path = '/apis/metrics.example.com/v1/pods';
 
-test('paths of the group version come with the definitions that they need, and no others', () => {
+test("merges only the registered group version's paths, and drops definitions that only other paths use", () => {
   const document = {
     swagger: '2.0',
     info: { title: 'other', version: 'v2' },
@@ -45,7 +45,7 @@ test('paths of the group version come with the definitions that they need, and n
   assert.deepEqual(merged['info'], own.info);
 });
 
-test('another definition of a known name gets a name of its own, and references follow', () => {
+test('renames a definition that conflicts with an existing one, and rewrites its references', () => {
   const document = {
     paths: { [path]: get('Usage') },
     definitions: {
@@ -62,7 +62,7 @@ test('another definition of a known name gets a name of its own, and references 
   });
 });
 
-test('what two extensions say alike is there once; a third with something else is counted on', () => {
+test('equal definitions of two extension servers share a name, and a different third one gets _v3', () => {
   const extension = (version: string, description: string) => ({
     group: gv.group,
     version,
@@ -78,7 +78,7 @@ test('what two extensions say alike is there once; a third with something else i
   assert.deepEqual(paths[`/apis/${gv.group}/v3/pods`], get('Meta_v3'));
 });
 
-test('a definition that says of another kind that it is it too, is the same one', () => {
+test('merges definitions that differ only in x-kubernetes-group-version-kind', () => {
   const definition = { type: 'object', [gvkMember]: [kind('apps'), kind('batch'), kind('')] };
   const document = { paths: { [path]: get('Options') }, definitions: { Options: definition } };
   const merged = mergeOpenApiV2(own, [{ ...gv, document }]);
@@ -89,7 +89,7 @@ test('a definition that says of another kind that it is it too, is the same one'
   assert.deepEqual(own.definitions.Options[gvkMember], [kind('batch')], 'what is merged is not changed');
 });
 
-test('parameters that are shared are renamed as well', () => {
+test('renames conflicting shared parameters', () => {
   const shared = (name: string) => ({ $ref: `#/parameters/${name}` });
   const document = (description: string) => ({
     paths: { [path]: { get: {}, parameters: [shared('limit')] } },
@@ -103,7 +103,7 @@ test('parameters that are shared are renamed as well', () => {
   assert.deepEqual((second['paths'] as Record<string, unknown>)['/apis/b/v1/x'], { parameters: [shared('limit_v2')] });
 });
 
-test('of one path that two serve, the first one’s stays; what is no document changes nothing', () => {
+test('the first document wins a duplicate path, and malformed documents add no definitions', () => {
   const document = { paths: { [path]: get('Pod') }, definitions: { Pod: {} } };
   const first = mergeOpenApiV2(own, [{ ...gv, document }]);
   assert.deepEqual(mergeOpenApiV2(first, [{ ...gv, document: { paths: { [path]: {} } } }]), first);

@@ -25,7 +25,7 @@ function references(value: unknown): string[] {
   );
 }
 
-test('every reference leads somewhere, and every operation has an id of its own', () => {
+test('every $ref resolves, and every operationId is unique', () => {
   for (const [document, ...schemas] of [
     [core, 'components', 'schemas'],
     [apps, 'components', 'schemas'],
@@ -40,7 +40,7 @@ test('every reference leads somewhere, and every operation has an id of its own'
   }
 });
 
-test('kubectl finds out by a patch operation that the server validates fields', () => {
+test('the patch operation lists fieldValidation, by which kubectl detects server-side validation', () => {
   const patch = at(apps, 'paths', '/apis/apps/v1/namespaces/{namespace}/deployments/{name}', 'patch');
   assert.deepEqual(patch['x-kubernetes-group-version-kind'], { group: 'apps', version: 'v1', kind: 'Deployment' });
   assert.equal(patch['x-kubernetes-action'], 'patch');
@@ -51,7 +51,7 @@ test('kubectl finds out by a patch operation that the server validates fields', 
   assert.equal(patch.operationId, 'patchAppsV1NamespacedDeployment');
 });
 
-test('what all operations of a path take is said once', () => {
+test('parameters that all operations of a path share are listed once, on the path item', () => {
   const item = at(apps, 'paths', '/apis/apps/v1/namespaces/{namespace}/deployments/{name}');
   assert.deepEqual(
     item.parameters.map(({ name }: { name: string }) => name),
@@ -60,7 +60,7 @@ test('what all operations of a path take is said once', () => {
   assert.equal(item.get.parameters, undefined);
 });
 
-test('members say which values they may have, in lists too, and what they are given', () => {
+test('field schemas have enums (also for list items), defaults and list types', () => {
   const schemas = at(core, 'components', 'schemas');
   const member = (model: string, name: string) => at(schemas, `io.k8s.api.core.v1.${model}`, 'properties', name);
   assert.deepEqual(member('PodSpec', 'restartPolicy').enum, ['Always', 'Never', 'OnFailure']);
@@ -71,8 +71,8 @@ test('members say which values they may have, in lists too, and what they are gi
   assert.equal(member('Container', 'args')['x-kubernetes-list-type'], 'atomic');
 });
 
-test('what a path speaks of has a schema that names it, in every group and version', () => {
-  // Options of streams and proxies are no schemas: Kubernetes publishes their members as parameters.
+test('the GVK of every operation has a matching schema, in every group version', () => {
+  // Streaming and proxy options have no schemas: Kubernetes publishes their fields as parameters.
   const isOptions = (kind: string) => /(?:Proxy|Exec|Attach|PortForward)Options$/.test(kind);
   for (const { group, version } of definitions) {
     const document = openApiV3({ group, version }, definitions, info);
@@ -90,7 +90,7 @@ test('what a path speaks of has a schema that names it, in every group and versi
   }
 });
 
-test('two versions of a kind have schemas of their own', () => {
+test('two versions of a kind have separate schemas', () => {
   const spec = (version: string) =>
     at(openApiV3({ group: 'autoscaling', version }, definitions, info), 'components', 'schemas')[
       `io.k8s.api.autoscaling.${version}.HorizontalPodAutoscalerSpec`
@@ -99,7 +99,7 @@ test('two versions of a kind have schemas of their own', () => {
   assert.ok('metrics' in spec('v2') && !('targetCPUUtilizationPercentage' in spec('v2')));
 });
 
-test('operations have the names that client generators know', () => {
+test('operationIds match those that client generators expect', () => {
   const id = (path: string, method: string) => at(core, 'paths', path, method, 'operationId');
   assert.equal(id('/api/v1/pods', 'get'), 'listCoreV1PodForAllNamespaces');
   assert.equal(id('/api/v1/namespaces/{namespace}/pods', 'get'), 'listCoreV1NamespacedPod');
@@ -151,7 +151,7 @@ function contents(bytes: Uint8Array, wanted: number): Uint8Array[] {
 const text = (bytes: Uint8Array | undefined) => Buffer.from(bytes ?? []).toString('utf8');
 const first = (bytes: Uint8Array | undefined, field: number) => contents(bytes ?? new Uint8Array(), field)[0];
 
-test('the protobuf form tells the same as the JSON form', () => {
+test('the protobuf encoding matches the JSON document', () => {
   const document = encodeOpenApiV2(all);
   assert.equal(text(first(document, 1)), '2.0');
   assert.equal(text(first(first(document, 2), 2)), 'v1.34.0');

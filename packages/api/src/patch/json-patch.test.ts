@@ -5,7 +5,7 @@ import { StatusError } from '../errors/status-error.js';
 import { jsonMergePatch } from './json-merge-patch.js';
 import { jsonPatch } from './json-patch.js';
 
-test('JSON patch applies all operations or none, and leaves its input alone', () => {
+test('JSON patch applies every type of operation without mutating its input', () => {
   const target = { spec: { replicas: 1, list: [1, 2] }, metadata: { labels: { a: 'b' } } };
   const before = structuredClone(target);
   const result = jsonPatch(target, [
@@ -56,7 +56,7 @@ const badPatches: readonly [string, unknown, number, RegExp][] = [
 ];
 
 for (const [name, patch, code, message] of badPatches) {
-  test(`JSON patch refuses ${name}`, () => {
+  test(`JSON patch rejects an invalid patch: ${name}`, () => {
     assert.throws(
       () => jsonPatch({ a: 1, list: [1, 2] }, patch),
       (error) => error instanceof StatusError && error.code === code && message.test(error.message),
@@ -77,7 +77,7 @@ function deeper(levels: number): readonly object[] {
   return [start, ...Array.from({ length: 2 * levels }, (_, i) => step(i)).flat()];
 }
 
-test('JSON patch knows no special names', () => {
+test('JSON patch treats __proto__ and constructor as ordinary keys', () => {
   const result = jsonPatch({ data: {} }, [
     { op: 'add', path: '/data/__proto__', value: 'x' },
     { op: 'add', path: '/data/constructor', value: {} },
@@ -87,7 +87,7 @@ test('JSON patch knows no special names', () => {
   assert.equal(JSON.stringify(result), '{"data":{"__proto__":"x","constructor":{"prototype":"y"}}}');
 });
 
-test('JSON patch replaces what was not there, and knows it as null', () => {
+test('JSON patch can replace a missing key, and tests it as equal to null', () => {
   const operations = [
     { op: 'test', path: '/b', value: null },
     { op: 'replace', path: '/b', value: 2 },
@@ -105,7 +105,7 @@ test('negative indices of JSON patch count from the end', () => {
   assert.throws(() => patched({ op: 'remove', path: '/list/-4' }));
 });
 
-test('JSON patch replaces the document itself', () => {
+test('JSON patch can replace the root of the document', () => {
   assert.deepEqual(jsonPatch({ a: 1 }, [{ op: 'replace', path: '', value: { b: 2 } }]), { b: 2 });
   assert.deepEqual(jsonPatch({ a: { b: 2 } }, [{ op: 'move', from: '/a', path: '' }]), { b: 2 });
 });
@@ -139,7 +139,7 @@ for (const [target, patch, wanted] of mergeExamples) {
   });
 }
 
-test('a merge patch applied twice changes nothing the second time, and never its arguments', () => {
+test('a merge patch is idempotent and does not mutate its arguments', () => {
   fc.assert(
     fc.property(fc.jsonValue(), fc.jsonValue(), (target, patch) => {
       const copies = [structuredClone(target), structuredClone(patch)];

@@ -117,13 +117,13 @@ for (const [name, target, patch, wanted] of examples) {
   });
 }
 
-test('strategic merge patch keeps the rest of a deployment strategy out', () => {
+test('$retainKeys clears rollingUpdate when a Deployment strategy changes to Recreate', () => {
   const target = { spec: { strategy: { type: 'RollingUpdate', rollingUpdate: { maxSurge: 1 } } } };
   const patch = { spec: { strategy: { $retainKeys: ['type'], type: 'Recreate' } } };
   assert.deepEqual(strategicMergePatch('Deployment', target, patch), { spec: { strategy: { type: 'Recreate' } } });
 });
 
-test('a port that gets a twin of another protocol is merged as by Kubernetes, which keeps one of them', () => {
+test('Service ports with one number and different protocols merge into one, as in Kubernetes', () => {
   const target = { spec: { ports: [{ name: 'plain', protocol: 'UDP', port: 5353, targetPort: 5353 }] } };
   const twin = { name: 'long', port: 5353, protocol: 'TCP' };
   const own = { name: 'plain', port: 5353, protocol: 'UDP' };
@@ -132,7 +132,7 @@ test('a port that gets a twin of another protocol is merged as by Kubernetes, wh
   assert.deepEqual(strategicMergePatch('Service', { spec: {} }, patch), { spec: { ports: [twin, own] } }, 'a new list has both');
 });
 
-test('strategic merge patch refuses to merge many items into one', () => {
+test('strategic merge patch rejects too many items with the same merge key', () => {
   const many = containers(...Array.from({ length: 100 }, (_, i) => ({ name: 'a', env: [{ name: `e${i}` }] })));
   const merge = () => strategicMergePatch('Pod', containers({ name: 'a' }), many);
   assert.throws(merge, /too many items with one merge key for containers/);
@@ -160,7 +160,7 @@ const refused: readonly [string, object, RegExp][] = [
 ];
 
 for (const [name, patch, message] of refused) {
-  test(`strategic merge patch refuses ${name}`, () => {
+  test(`strategic merge patch rejects ${name}`, () => {
     assert.throws(
       () => strategicMergePatch('Pod', {}, patch),
       (error) => error instanceof StatusError && error.reason === 'BadRequest' && message.test(error.message),
@@ -179,7 +179,7 @@ const pod = fc.record(
   plain,
 );
 
-test('a patch without directives is idempotent, and a pod is its own patch', () => {
+test('a patch without directives is idempotent, and patching a pod with itself changes nothing', () => {
   fc.assert(
     fc.property(pod, pod, (target, patch) => {
       const once = strategicMergePatch('Pod', target, patch);
@@ -189,7 +189,7 @@ test('a patch without directives is idempotent, and a pod is its own patch', () 
   );
 });
 
-test('ordering keeps every item, follows the order asked for, and keeps the server order of the others', () => {
+test('$setElementOrder keeps all items, sorts the listed ones, and keeps the server order of the others', () => {
   const names: fc.Arbitrary<string[]> = fc.uniqueArray(fc.constantFrom('a', 'b', 'c', 'd', 'e', 'f'));
   fc.assert(
     fc.property(names, names, (before, order) => {

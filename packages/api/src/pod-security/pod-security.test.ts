@@ -13,7 +13,7 @@ const good = {
 // biome-ignore lint/suspicious/noExplicitAny: rows write down parts of pods
 type Loose = any;
 
-/** A container that is restricted but for what the row says. */
+/** A container that meets the Restricted level, except for the given overrides. */
 function container(securityContext: Loose = {}, more: Loose = {}) {
   return { name: 'c', securityContext: { ...good, ...securityContext }, ...more };
 }

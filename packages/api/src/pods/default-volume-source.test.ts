@@ -21,7 +21,7 @@ const sources = {
 } as const;
 
 for (const [name, [given, defaults]] of Object.entries(sources)) {
-  test(`a volume of type ${name} is defaulted alike in pods and persistent volumes`, () => {
+  test(`a ${name} volume source gets the same defaults in pods and PersistentVolumes`, () => {
     const whole = { ...given, ...defaults };
     const spec = { containers: [{ name: 'c', image: 'i' }], volumes: [{ name: 'v', [name]: given }] };
     const pod = created(kinds.pods, { spec }) as { readonly spec?: { readonly volumes?: readonly object[] } };

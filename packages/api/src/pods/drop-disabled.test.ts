@@ -7,7 +7,7 @@ const container = { name: 'c', image: 'i:1' };
 const rules = [{ action: 'Restart', exitCodes: { operator: 'In', values: [1] } }];
 const reader = { name: 'KEY', valueFrom: { fileKeyRef: { volumeName: 'v', path: 'p', key: 'k' } } };
 
-/** What is stored of these members of a spec, in a pod and in a template. */
+/** Returns the stored values of the given spec fields, for a pod and for a pod template. */
 function stored(members: object): readonly unknown[] {
   const spec = { containers: [container], ...members };
   const template = { metadata: { labels: { a: 'b' } }, spec };
@@ -89,19 +89,19 @@ const cases: readonly [string, object, object][] = [
 ];
 
 for (const [name, members, wanted] of cases) {
-  test(`features that are off: ${name}`, () => {
+  test(`drops the fields of disabled feature gates: ${name}`, () => {
     for (const found of stored(members)) assert.deepEqual(found, wanted);
   });
 }
 
-test('a variable whose only source belongs to a feature that is off has none', () => {
+test('rejects an env var whose only source is the dropped fileKeyRef', () => {
   assert.equal(
     complaint(kinds.pods, { spec: { containers: [{ ...container, env: [reader] }] } }),
     'spec.containers[0].env[0].valueFrom: Invalid value: "": must specify one of: `fieldRef`, `resourceFieldRef`, `configMapKeyRef` or `secretKeyRef`',
   );
 });
 
-test('an ephemeral container says nothing of restarts either', () => {
+test('drops restartPolicy and restartPolicyRules from ephemeral containers', () => {
   const pod = created(kinds.pods, { spec: { containers: [container] } });
   const debug = { name: 'd', image: 'i:1', restartPolicy: 'Always', restartPolicyRules: rules };
   const spec = { containers: [container], ephemeralContainers: [debug] };
@@ -109,7 +109,7 @@ test('an ephemeral container says nothing of restarts either', () => {
   assert.deepEqual(ephemeralContainers, [{ name: 'd', image: 'i:1', ...defaults }]);
 });
 
-test('features that are off: what a status says of them', () => {
+test('drops the pod status fields of disabled feature gates', () => {
   const pod = created(kinds.pods, { spec: { containers: [container] } });
   const running = { name: 'c', ready: true, restartCount: 0, image: '', imageID: '', state: {}, lastState: {} };
   const status = {
@@ -120,7 +120,7 @@ test('features that are off: what a status says of them', () => {
   assert.deepEqual(now, { containerStatuses: [running], qosClass: 'BestEffort' });
 });
 
-test('annotations in which init containers once stood are dropped', () => {
+test('drops the legacy init container annotations from pods and templates', () => {
   const old = { 'pod.beta.kubernetes.io/init-containers': '[]', 'pod.alpha.kubernetes.io/init-container-statuses': '[]' };
   const spec = { containers: [container] };
   const both = { metadata: { annotations: { ...old, a: 'b' } }, spec };

@@ -13,7 +13,7 @@ function specOf(members: object) {
   return Reflect.get(created(kinds.pods, { metadata: { labels }, spec: { containers: [container], ...members } }), 'spec');
 }
 
-test('the keys of labels that a pod goes by become requirements of its terms', () => {
+test('merges matchLabelKeys and mismatchLabelKeys into the selectors of pod affinity terms', () => {
   const merged = {
     matchLabels: { app: 'a' },
     matchExpressions: [
@@ -32,12 +32,12 @@ test('the keys of labels that a pod goes by become requirements of its terms', (
   ]);
 });
 
-test('and of its spread constraints', () => {
+test('merges matchLabelKeys into the selectors of topology spread constraints', () => {
   const [constraint] = specOf({ topologySpreadConstraints: [{ ...spread, matchLabelKeys: ['hash'] }] }).topologySpreadConstraints;
   assert.deepEqual(constraint.labelSelector, { matchExpressions: [{ key: 'hash', operator: 'In', values: ['x'] }] });
 });
 
-test('templates keep the keys as they are', () => {
+test('does not merge matchLabelKeys in pod templates', () => {
   const spec = { containers: [container], topologySpreadConstraints: [{ ...spread, matchLabelKeys: ['hash'] }] };
   const { template } = created(kinds.podTemplates, { template: { metadata: { labels }, spec } }) as never as {
     template: { spec: typeof spec };
@@ -45,7 +45,7 @@ test('templates keep the keys as they are', () => {
   assert.deepEqual(template.spec.topologySpreadConstraints, spec.topologySpreadConstraints);
 });
 
-test('a key cannot be both selected by and taken from the pod', () => {
+test('rejects a key that is in both matchLabelKeys and labelSelector', () => {
   const constraint = { ...spread, labelSelector: { matchLabels: { hash: 'y' } }, matchLabelKeys: ['hash'] };
   assert.equal(
     complaint(kinds.pods, { metadata: { labels }, spec: { containers: [container], topologySpreadConstraints: [constraint] } }),
@@ -53,7 +53,7 @@ test('a key cannot be both selected by and taken from the pod', () => {
   );
 });
 
-test('keys without a selector', () => {
+test('rejects matchLabelKeys without a labelSelector', () => {
   const { labelSelector: _, ...constraint } = { ...spread, matchLabelKeys: ['hash'] };
   assert.equal(
     complaint(kinds.pods, { metadata: { labels }, spec: { containers: [container], topologySpreadConstraints: [constraint] } }),

@@ -62,14 +62,14 @@ const cases: readonly [string, object, string][] = [
 ];
 
 for (const [name, pod, wanted] of cases) {
-  test(`annotations ask for ${name}`, () => assert.equal(complaint(kinds.pods, pod), wanted));
-  test(`annotations of a template ask for ${name}`, () => {
+  test(`validates pod annotations: ${name}`, () => assert.equal(complaint(kinds.pods, pod), wanted));
+  test(`validates pod template annotations: ${name}`, () => {
     const path = wanted.replaceAll('metadata.annotations', 'template.annotations').replaceAll(/^spec/g, 'template.spec');
     assert.equal(complaint(kinds.podTemplates, { template: pod }), path);
   });
 }
 
-test('a field follows from an AppArmor annotation', () => {
+test('copies an AppArmor annotation to appArmorProfile, unless the pod-level profile is the same', () => {
   const contextOf = (pod: object) => Reflect.get(created(kinds.pods, pod), 'spec').containers[0].securityContext;
   assert.deepEqual(contextOf(podOf({ [appArmorOfC]: 'localhost/x' }, {}, { runAsUser: 1 })), {
     runAsUser: 1,
@@ -88,7 +88,7 @@ const changes: readonly [string, object, object, string][] = [
 
 for (const [what, before, now, which] of changes) {
   for (const path of ['main', 'status']) {
-    test(`${path}: no update may ${what} ${which}`, () =>
+    test(`${path} update: may not ${what} ${which}`, () =>
       assert.equal(
         complaint(kinds.pods, podOf(before), { metadata: { annotations: now } }, path),
         `metadata.annotations[${appArmorOfC}]: Forbidden: may not ${what} ${which}`,

@@ -7,7 +7,7 @@ const container = { name: 'c', image: 'i:1' };
 const podOf = (members: object) => created(kinds.pods, { spec: { containers: [container], ...members } });
 const specOf = (members: object) => Reflect.get(podOf(members), 'spec');
 
-test('ports of the host network are filled in for pods, and not for templates', () => {
+test('with hostNetwork, hostPort defaults to containerPort in pods but not in templates', () => {
   const init = { name: 'i', image: 'i:1', ports: [{ containerPort: 81 }] };
   const members = { hostNetwork: true, containers: [{ ...container, ports: [{ containerPort: 80 }] }], initContainers: [init] };
   const { containers, initContainers } = specOf(members);
@@ -17,14 +17,14 @@ test('ports of the host network are filled in for pods, and not for templates', 
   assert.deepEqual(template.spec.containers[0].ports, [{ containerPort: 80, protocol: 'TCP' }]);
 });
 
-test('a pod that may take less than no time to end takes a second; a template keeps what it says', () => {
+test('a negative terminationGracePeriodSeconds becomes 1 in pods, and is kept in templates', () => {
   const members = { containers: [container], terminationGracePeriodSeconds: -5 };
   assert.equal(specOf(members).terminationGracePeriodSeconds, 1);
   const template = Reflect.get(created(kinds.podTemplates, { template: { spec: members } }), 'template');
   assert.equal(template.spec.terminationGracePeriodSeconds, -5);
 });
 
-test('what shows something of its own pod says of which version, and divided by what', () => {
+test('defaults the apiVersion and divisor of downward API references', () => {
   const shows = { fieldRef: { fieldPath: 'metadata.name' }, resourceFieldRef: { containerName: 'c', resource: 'limits.cpu' } };
   const wanted = {
     fieldRef: { ...shows.fieldRef, apiVersion: 'v1' },
@@ -49,7 +49,7 @@ test('what shows something of its own pod says of which version, and divided by 
   assert.deepEqual(spec.volumes[1].projected.sources, [{ downwardAPI: { items: files } }]);
 });
 
-test('a pod that is gated says since when', () => {
+test('a pod with scheduling gates gets a SchedulingGated condition with its creation time', () => {
   const creationTimestamp = '2024-01-01T00:00:00Z';
   const spec = { containers: [container], schedulingGates: [{ name: 'a.b/c' }] };
   const { conditions } = Reflect.get(created(kinds.pods, { metadata: { creationTimestamp }, spec }), 'status');
@@ -64,7 +64,7 @@ test('a pod that is gated says since when', () => {
   ]);
 });
 
-test('amounts that are finer than thousandths are rounded up', () => {
+test('rounds resource quantities up to milli precision', () => {
   const fine = { requests: { cpu: '100u', memory: '1Ki' }, limits: { cpu: '1500100n' } };
   const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '0.0011' } } };
   const volumes = [{ name: 'v', ephemeral: { volumeClaimTemplate: { spec: claim } } }];
@@ -99,8 +99,7 @@ const whole: readonly [string, object, object[], object | undefined][] = [
 ];
 
 for (const [name, resources, containers, wanted] of whole) {
-  test(`a pod that says of its resources as a whole: ${name}`, () =>
-    assert.deepEqual(specOf({ resources, containers }).resources, wanted));
+  test(`defaults pod-level resources: ${name}`, () => assert.deepEqual(specOf({ resources, containers }).resources, wanted));
 }
 
 const qualities: readonly [string, object, object[], string][] = [
@@ -111,7 +110,7 @@ const qualities: readonly [string, object, object[], string][] = [
 ];
 
 for (const [name, resources, containers, wanted] of qualities) {
-  test(`the quality of service of a pod that says of itself: ${name}`, () =>
+  test(`derives the QoS class from pod-level resources: ${name}`, () =>
     assert.equal(Reflect.get(podOf({ resources, containers }), 'status').qosClass, wanted));
 }
 
@@ -126,12 +125,12 @@ const addresses: readonly [string, object, object][] = [
 ];
 
 for (const [name, status, wanted] of addresses) {
-  test(`addresses of a pod, of which a status tells ${name}`, () => {
+  test(`keeps podIP and podIPs in sync in a status update: ${name}`, () => {
     const now = Reflect.get(updated(kinds.pods, podOf({}), { status }, 'status'), 'status');
     assert.deepEqual({ podIP: now.podIP, podIPs: now.podIPs }, wanted);
   });
 }
 
-test('a pod template that says nothing lacks containers', () => {
+test('rejects an empty PodTemplate because it has no containers', () => {
   assert.equal(complaint(kinds.podTemplates, {}), 'template.spec.containers: Required value');
 });

@@ -9,7 +9,7 @@ const debug = { name: 'd', image: 'busybox:1' };
 const spec = (members: object) => ({ spec: { ...pod.spec, ...members } });
 const withResources = (resources: object, more: object = {}) => spec({ containers: [{ ...container, ...more, resources }] });
 
-test('/ephemeralcontainers adds containers, counts that as a generation and changes nothing else', () => {
+test('/ephemeralcontainers adds containers, increments the generation and changes nothing else', () => {
   const old = created(kinds.pods, pod);
   const wanted = { metadata: { labels: {} }, status: {}, spec: { containers: [], ephemeralContainers: [debug] } };
   const now = updated(kinds.pods, old, wanted, 'ephemeralcontainers');
@@ -45,11 +45,11 @@ const ephemeral: readonly [string, object, object, string][] = [
 ];
 
 for (const [name, metadata, members, wanted] of ephemeral) {
-  test(`/ephemeralcontainers with ${name}`, () =>
+  test(`/ephemeralcontainers rejects an invalid container: ${name}`, () =>
     assert.equal(complaint(kinds.pods, { ...pod, metadata }, spec(members), 'ephemeralcontainers'), wanted));
 }
 
-test('/ephemeralcontainers neither removes nor changes one, and mirrors have none', () => {
+test('ephemeral containers cannot be removed, changed, added to a mirror pod or set on create', () => {
   const old = updated(kinds.pods, created(kinds.pods, pod), spec({ ephemeralContainers: [debug] }), 'ephemeralcontainers');
   const refused = (list: object[]) => () => updated(kinds.pods, old, spec({ ephemeralContainers: list }), 'ephemeralcontainers');
   assert.throws(refused([]), /existing ephemeral containers "d" may not be removed/);
@@ -65,7 +65,7 @@ test('/ephemeralcontainers neither removes nor changes one, and mirrors have non
   );
 });
 
-test('/resize changes resources alone', () => {
+test('/resize changes the resources and ignores a changed image', () => {
   const old = created(kinds.pods, pod);
   const change = withResources({ requests: { cpu: '2', memory: '1Gi' } }, { image: 'other:1' });
   const now = Reflect.get(updated(kinds.pods, old, change, 'resize'), 'spec').containers[0];
@@ -144,10 +144,10 @@ const resizes: readonly [string, object, object, string][] = [
 ];
 
 for (const [name, body, change, wanted] of resizes) {
-  test(`/resize of ${name}`, () => assert.equal(complaint(kinds.pods, body, change, 'resize'), wanted));
+  test(`validates a /resize request: ${name}`, () => assert.equal(complaint(kinds.pods, body, change, 'resize'), wanted));
 }
 
-test('/resize of a pod whose kubelet does not tell what its containers have', () => {
+test('/resize is rejected if the status of a running container has no resources', () => {
   const status = {
     containerStatuses: [{ name: 'c', ready: true, restartCount: 0, image: '', imageID: '', state: { running: {} } }],
   };
@@ -161,7 +161,7 @@ test('/resize of a pod whose kubelet does not tell what its containers have', ()
 const ended = { name: 'c', ready: false, restartCount: 0, image: '', imageID: '', state: { terminated: { exitCode: 0 } } };
 const running = { ...ended, state: { running: {} } };
 
-test('/status: what has ended for good does not run again, and the quality of service stays', () => {
+test('/status rejects restarting a finished container, changing the QoS class, and inconsistent IPs', () => {
   const once = created(kinds.pods, spec({ restartPolicy: 'Never' }));
   const over = updated(kinds.pods, once, { status: { phase: 'Succeeded', containerStatuses: [ended] } }, 'status');
   assert.equal(Reflect.get(over, 'status').qosClass, 'Burstable');

@@ -32,9 +32,7 @@ export const ephemeralContainers: PartUpdate<Pod> = {
   },
 };
 
-/**
- * The `/resize` subresource, which changes the resources and resizePolicy of containers in place.
- */
+/** The `/resize` subresource, which changes the CPU and memory of containers in place. */
 export const resize: PartUpdate<Pod> = {
   merge: (old, { spec = {} }) => ({
     ...old,

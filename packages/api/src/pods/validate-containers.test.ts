@@ -100,7 +100,7 @@ const cases: readonly [string, object, string][] = [
 ];
 
 for (const [name, members, wanted] of cases) {
-  test(`a pod with ${name}`, () =>
+  test(`validates a pod with ${name}`, () =>
     assert.equal(complaint(kinds.pods, { spec: { containers: [container], ...members } }), wanted));
 }
 
@@ -132,11 +132,11 @@ const wholes: readonly [string, object, object, string][] = [
 ];
 
 for (const [name, resources, ofContainer, wanted] of wholes) {
-  test(`a pod that has as a whole ${name}`, () =>
+  test(`rejects invalid pod-level resources: ${name}`, () =>
     assert.equal(complaint(kinds.pods, { spec: { containers: [{ ...container, resources: ofContainer }], resources } }), wanted));
 }
 
-test('a template need not say as a whole what its containers ask for', () => {
+test('the pod-level resources of a template may omit a resource that its containers request', () => {
   const spec = {
     containers: [{ ...container, resources: { requests: { memory: '1Gi' } } }],
     resources: { requests: { cpu: '1' } },
@@ -144,13 +144,13 @@ test('a template need not say as a whole what its containers ask for', () => {
   assert.equal(complaint(kinds.podTemplates, { template: { spec } }), '');
 });
 
-test('a mirror has no resource claims', () => {
+test('rejects resource claims in a mirror pod', () => {
   const metadata = { annotations: { 'kubernetes.io/config.mirror': 'x' } };
   const spec = { containers: [container], nodeName: 'n', resourceClaims: [{ name: 'a', resourceClaimName: 'b' }] };
   assert.equal(complaint(kinds.pods, { metadata, spec }), ': Forbidden: static pods do not support resource claims');
 });
 
-test('the cost of deleting a pod is a number as Go reads them', () => {
+test('the pod-deletion-cost annotation must be an int32 in the syntax that Kubernetes accepts', () => {
   const key = 'controller.kubernetes.io/pod-deletion-cost';
   const said = (cost: string) =>
     complaint(kinds.pods, { metadata: { annotations: { [key]: cost } }, spec: { containers: [container] } });

@@ -37,10 +37,10 @@ const cases: readonly [string, object, string][] = [
 ];
 
 for (const [name, status, wanted] of cases) {
-  test(`a status with ${name}`, () => assert.equal(complaint(kinds.pods, pod, { status }, 'status'), wanted));
+  test(`validates a pod status with ${name}`, () => assert.equal(complaint(kinds.pods, pod, { status }, 'status'), wanted));
 }
 
-test('a Windows container has no Linux user', () => {
+test('rejects a Linux user in a container status of a Windows pod', () => {
   const windows = { spec: { ...pod.spec, os: { name: 'windows' } } };
   const status = { initContainerStatuses: [{ ...running, user: { linux: { uid: 0, gid: 0 } } }] };
   assert.equal(
@@ -49,7 +49,7 @@ test('a Windows container has no Linux user', () => {
   );
 });
 
-test('a generation that has been observed is not forgotten', () => {
+test('a status update that omits observedGeneration keeps the old values, also in conditions', () => {
   const conditions = (...generations: (number | undefined)[]) =>
     generations.map((observedGeneration) => ({
       type: 'Ready',

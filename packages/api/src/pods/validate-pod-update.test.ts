@@ -12,12 +12,12 @@ const silent = {
 };
 const spec = { containers: [{ ...container, ports: [{ containerPort: 80 }] }] };
 
-test('an update may leave out what says nothing, or put it in', () => {
+test('a pod update may add or omit fields that have zero values', () => {
   assert.equal(complaint(kinds.pods, { spec: silent }, { spec }), '');
   assert.equal(complaint(kinds.pods, { spec }, { spec: silent }), '');
 });
 
-test('what says no is not left out', () => {
+test('a pod update may not omit a pointer field that was explicitly false', () => {
   const no = { containers: [{ ...container, securityContext: { privileged: false } }] };
   assert.match(
     complaint(kinds.pods, { spec: no }, { spec: { containers: [container] } }),
@@ -25,7 +25,7 @@ test('what says no is not left out', () => {
   );
 });
 
-test('a gated pod says in Go what it wants', () => {
+test('rejects widening the node selection of a gated pod, with Go field names in the error', () => {
   const gated = { containers: [container], schedulingGates: [{ name: 'a.b/c' }] };
   const affinity = (...matchExpressions: object[]) => ({
     nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions }] } },
@@ -45,7 +45,7 @@ test('a gated pod says in Go what it wants', () => {
   );
 });
 
-test('a pod that was stored before there were some defaults, and while some features were on, can be updated', () => {
+test('a pod stored without newer defaults, and with fields of disabled features, can be updated', () => {
   const valueFrom = { resourceFieldRef: { containerName: 'c', resource: 'limits.cpu' } };
   const env = [{ name: 'A', valueFrom }];
   const pod = created(kinds.pods, { spec: { containers: [{ ...container, env }] } });

@@ -116,7 +116,7 @@ const specs: readonly [string, object, readonly string[]][] = [
   ],
 ];
 
-for (const [name, spec, wanted] of specs) test(`a pod with ${name}`, () => assert.deepEqual(problems(spec), wanted));
+for (const [name, spec, wanted] of specs) test(`validates a pod with ${name}`, () => assert.deepEqual(problems(spec), wanted));
 
 const containers: readonly [string, object, readonly string[]][] = [
   ['no name', { name: '' }, ['….name: Required value']],
@@ -228,9 +228,9 @@ const containers: readonly [string, object, readonly string[]][] = [
 ];
 
 for (const [name, members, wanted] of containers)
-  test(`a container with ${name}`, () => assert.deepEqual(ofContainer(members), wanted));
+  test(`validates a container with ${name}`, () => assert.deepEqual(ofContainer(members), wanted));
 
-test('ports of the host network are the host ports', () => {
+test('with hostNetwork, hostPort must match containerPort', () => {
   assert.deepEqual(ofContainer({ ports: [{ containerPort: 80 }] }, { hostNetwork: true }), []);
   assert.deepEqual(ofContainer({ ports: [{ containerPort: 80, hostPort: 81 }] }, { hostNetwork: true }), [
     '….ports[0].hostPort: Invalid value: 81: must match `containerPort` when `hostNetwork` is true',
@@ -252,14 +252,14 @@ const policies: readonly [string, string][] = [
 ];
 
 for (const [image, wanted] of policies) {
-  test(`image ${image} is pulled ${wanted}`, () => {
+  test(`imagePullPolicy of ${image} defaults to ${wanted}`, () => {
     const spec: Draft<PodSpec> = { containers: [{ name: 'c', image }] };
     defaultPodSpec(spec);
     assert.equal(spec.containers?.[0]?.imagePullPolicy, wanted);
   });
 }
 
-test('volumes have the modes and defaults of Kubernetes', () => {
+test('volumes and serviceAccount get the same defaults as in Kubernetes', () => {
   const spec: Draft<PodSpec> = {
     serviceAccountName: 'sa',
     volumes: [

@@ -12,7 +12,7 @@ type Loose = any;
 const core = (resource: string) => ({ group: '', resource });
 const nowMs = Date.parse('2026-01-01T00:01:00Z');
 
-describe('what one object takes of quotas', () => {
+describe('quota usage of one object', () => {
   const container = (requests: Loose, limits: Loose = {}, more: Loose = {}) => ({
     name: 'c',
     resources: { requests, limits },
@@ -91,12 +91,12 @@ describe('what one object takes of quotas', () => {
   for (const [name, resource, object, expected] of rows) {
     test(name, () => assert.deepEqual(quotaUsageOf(core(resource), object, nowMs), expected));
   }
-  test('other groups are only counted', () => {
+  test('objects outside the core group use only count/ quota', () => {
     assert.deepEqual(quotaUsageOf({ group: 'apps', resource: 'deployments' }, {}, nowMs), { 'count/deployments.apps': '1' });
   });
 });
 
-test('which names are about which resource', () => {
+test('quotaNamesOf selects the quota resource names that apply to a resource', () => {
   const names = [
     ...['pods', 'limits.cpu', 'requests.nvidia.com/gpu', 'hugepages-2Mi', 'count/pods', 'requests.storage', 'services.nodeports'],
     ...['gold.storageclass.storage.k8s.io/requests.storage', 'secrets', 'count/deployments.apps', 'persistentvolumeclaims'],
@@ -113,7 +113,7 @@ test('which names are about which resource', () => {
   assert.equal(of('deployments', 'other.io'), '');
 });
 
-describe('scopes', () => {
+describe('quota scopes', () => {
   const term = { topologyKey: 'k', namespaces: ['other'] };
   const rows: readonly (readonly [Loose, string, Loose, boolean])[] = [
     [{}, 'secrets', {}, true],
@@ -153,13 +153,13 @@ describe('scopes', () => {
     ],
   ];
   for (const [spec, resource, object, expected] of rows) {
-    test(`${JSON.stringify(spec)} of ${JSON.stringify(object)}`, () => {
+    test(`evaluates ${JSON.stringify(spec)} against ${JSON.stringify(object)}`, () => {
       assert.equal(inQuotaScopes(spec, core(resource), object), expected);
     });
   }
 });
 
-test('what a request would take back is not given back before it happens', () => {
+test('an update that lowers usage does not release quota at admission', () => {
   const quota: Loose = {
     metadata: { name: 'q' },
     spec: { hard: { 'services.nodeports': '3' } },
@@ -170,7 +170,7 @@ test('what a request would take back is not given back before it happens', () =>
   assert.deepEqual(result, { quotas: [quota] });
 });
 
-test('a recount keeps what it cannot know', () => {
+test('a recount keeps the old usage of resources that were not counted', () => {
   const spec = { hard: { pods: '5', 'count/widgets.example.com': '3' } };
   const quota: Loose = { metadata: { name: 'q' }, spec, status: { used: { pods: '4', 'count/widgets.example.com': '1' } } };
   const objects = [{ spec: { containers: [] } }] as Loose;

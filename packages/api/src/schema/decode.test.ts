@@ -30,7 +30,7 @@ test('decoding prunes what is unknown, drops nulls and writes values in their ca
   assert.deepEqual(unknownFields, ['spec.foo', 'spec.containers[0].imag', 'extra']);
 });
 
-test('scalars that decode themselves', () => {
+test('decodes int-or-string, base64 and MicroTime values', () => {
   assert.deepEqual(decodeModel('ServicePort', { port: 1, targetPort: 'web' }).value, { port: 1, targetPort: 'web' });
   assert.deepEqual(decodeModel('Secret', { data: { a: 'aGk=\n' } }).value, { metadata: {}, data: { a: 'aGk=' } });
   const times = { renewTime: '2024-01-01T00:00:00.5Z', acquireTime: '2024-01-01T02:00:00.123456+02:00' };
@@ -40,7 +40,7 @@ test('scalars that decode themselves', () => {
   });
 });
 
-test('a label may be named like a member of Object', () => {
+test('treats __proto__ and constructor as ordinary label keys and field names', () => {
   const labels = JSON.parse('{"__proto__":"a","constructor":"b"}');
   const { value } = decodeModel('ObjectMeta', { labels });
   assert.deepEqual(Object.entries(value['labels'] as object), [
@@ -110,7 +110,7 @@ const wrong: readonly [string, unknown, string][] = [
 ];
 
 for (const [model, input, message] of wrong) {
-  test(`${model} ${JSON.stringify(input)} is of the wrong type`, () => {
+  test(`decoding ${model} ${JSON.stringify(input)} fails with Go's error`, () => {
     assert.throws(
       () => decodeModel(model, input),
       (error) => error instanceof DecodeError && error.message === message,
@@ -141,7 +141,7 @@ const refused: readonly [string, unknown, object, string][] = [
 ];
 
 for (const [name, input, options, message] of refused) {
-  test(`a pod's body must not be ${name}`, () => {
+  test(`rejects a pod body with 400: ${name}`, () => {
     assert.throws(
       () => decodeObject(kinds.pods, input, options),
       (error) => error instanceof StatusError && error.reason === 'BadRequest' && error.message === message,
@@ -149,14 +149,14 @@ for (const [name, input, options, message] of refused) {
   });
 }
 
-test('unknown fields are warned of, or ignored; either way they are gone', () => {
+test('unknown fields are dropped, with a warning unless fieldValidation is Ignore', () => {
   const body = { spec: { foo: 1 } };
   const empty = { kind: 'Pod', apiVersion: 'v1', metadata: {}, spec: {}, status: {} };
   assert.deepEqual(decodeObject(kinds.pods, body), { object: empty, warnings: ['unknown field "spec.foo"'] });
   assert.deepEqual(decodeObject(kinds.pods, body, { fieldValidation: 'Ignore' }), { object: empty, warnings: [] });
 });
 
-test('what is nothing to Go is left out, what it points at stays', () => {
+test('omits the zero values of omitempty fields, and keeps those of pointer fields', () => {
   const container = { name: 'c', stdin: false, workingDir: '', image: 'i', env: [], ports: [{ containerPort: 80, hostPort: 0 }] };
   const { value } = decodeModel('PodSpec', {
     hostNetwork: false,
@@ -178,13 +178,13 @@ test('what is nothing to Go is left out, what it points at stays', () => {
   });
 });
 
-test('what Go always writes is there', () => {
+test('adds the fields that Go always serializes', () => {
   const condition = { type: 'Ready', status: 'True', reason: '', message: '' };
   assert.deepEqual(decodeModel('Condition', { type: 'Ready', status: 'True' }).value, condition);
   assert.deepEqual(decodeModel('Service', {}).value, { metadata: {}, spec: {}, status: { loadBalancer: {} } });
 });
 
-test('what keeps its zeros is there', () => {
+test('every field in keptZeros exists and is optional', () => {
   for (const [model, names] of Object.entries(keptZeros)) {
     const { fields, required } = modelSchema(model);
     const optional = [...fields.keys()].filter((name) => !required.includes(name));

@@ -7,7 +7,7 @@ import { modelNames, modelSchema, type Schema } from './schema.js';
 const fieldOf = (model: string, field: string): Schema | undefined =>
   modelNames().includes(model) ? modelSchema(model).fields.get(field) : undefined;
 
-test('every rule is about a list or struct that exists, and its keys are members of the items', () => {
+test('every list rule names an existing list or struct, and its keys are fields of the items', () => {
   for (const [model, fields] of Object.entries(listRules)) {
     for (const [field, { listType, listMapKeys = [], patchMergeKey }] of Object.entries(fields)) {
       const schema = fieldOf(model, field);
@@ -24,7 +24,7 @@ test('every rule is about a list or struct that exists, and its keys are members
   }
 });
 
-test('every other fact is about something that exists', () => {
+test('the other schema tables name only existing models and fields', () => {
   for (const model of [...atomicStructs, ...Object.keys(keyDefaults)]) assert.ok(modelNames().includes(model), model);
   for (const path of atomicMaps) {
     const [model = '', field = ''] = path.split('.');

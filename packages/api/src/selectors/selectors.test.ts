@@ -34,7 +34,7 @@ const selections: readonly [string, boolean][] = [
 ];
 
 for (const [text, wanted] of selections) {
-  test(`label selector ${JSON.stringify(text)}`, () => {
+  test(`parses, matches and formats the label selector ${JSON.stringify(text)}`, () => {
     const requirements = parseLabelSelector(text);
     assert.equal(matchesRequirements(requirements, labels), wanted);
     assert.deepEqual(parseLabelSelector(requirements.map(requirementText).join(',')), requirements, 'it survives being printed');
@@ -57,7 +57,7 @@ const refusedLabels: readonly [string, string][] = [
 ];
 
 for (const [text, message] of refusedLabels) {
-  test(`label selector ${JSON.stringify(text)} is refused`, () => {
+  test(`rejects the label selector ${JSON.stringify(text)}`, () => {
     assert.throws(
       () => parseLabelSelector(text),
       (error) => error instanceof SelectorError && error.message === message,
@@ -65,7 +65,7 @@ for (const [text, message] of refusedLabels) {
   });
 }
 
-test('no text makes the parser of selectors throw anything but its own error', () => {
+test('the label selector parser throws only SelectorError, for any input', () => {
   fc.assert(
     fc.property(fc.string({ unit: fc.constantFrom('a', '=', '!', '(', ')', ',', ' ', 'in', 'notin', '<', '/', '-') }), (text) => {
       try {
@@ -97,7 +97,7 @@ test('a selector is the conjunction of its requirements', () => {
   );
 });
 
-test('selector objects: an empty one selects all, none selects nothing, expressions are all needed', () => {
+test('an empty LabelSelector matches everything, an absent one nothing, and all expressions must match', () => {
   assert.equal(matchesLabelSelector({}, undefined), true);
   assert.equal(matchesLabelSelector(undefined, labels), false);
   const expression = (key: string, operator: string, ...values: string[]) => ({ matchExpressions: [{ key, operator, values }] });
@@ -126,14 +126,14 @@ const fieldSelections: readonly [string, boolean][] = [
 ];
 
 for (const [text, wanted] of fieldSelections) {
-  test(`field selector ${JSON.stringify(text)}`, () => {
+  test(`parses, matches and formats the field selector ${JSON.stringify(text)}`, () => {
     const requirements = parseFieldSelector(text);
     assert.equal(fieldMatcher(kinds.pods, requirements)(pod), wanted);
     assert.deepEqual(parseFieldSelector(fieldSelectorText(requirements)), requirements);
   });
 }
 
-test('field selectors: escapes, pinned values, and what is refused', () => {
+test('field selectors support escapes and exact-match lookup, and reject bad syntax and unknown fields', () => {
   assert.deepEqual(parseFieldSelector('a=x\\,y\\=z\\\\'), [{ field: 'a', operator: '=', value: 'x,y=z\\' }]);
   assert.equal(requiredFieldValue(parseFieldSelector('spec.nodeName=n,metadata.name!=m'), 'spec.nodeName'), 'n');
   assert.equal(requiredFieldValue(parseFieldSelector('metadata.name!=m'), 'metadata.name'), undefined);

@@ -47,7 +47,7 @@ const deployment = { metadata: { name: 'd' }, spec: { selector: { matchLabels: {
 const pod = { metadata: { name: 'p' }, spec: template.spec };
 const service = { metadata: { name: 's' }, spec: { ports: [{ port: 80 }] } };
 
-test('a deployment has the defaults of Kubernetes', () => {
+test('a Deployment gets the same defaults as in Kubernetes', () => {
   const { spec } = created(kinds.deployments, deployment);
   assert.deepEqual(spec, {
     replicas: 1,
@@ -78,7 +78,7 @@ test('a deployment has the defaults of Kubernetes', () => {
   });
 });
 
-test('clients decide neither status nor generation of what they create', () => {
+test('a create ignores the status and generation that the client sent', () => {
   const meta = { name: 'd', generation: 7 };
   const object = created(kinds.deployments, { ...deployment, metadata: meta, status: { replicas: 9 } });
   assert.deepEqual(object.status, {});
@@ -89,7 +89,7 @@ test('clients decide neither status nor generation of what they create', () => {
   });
 });
 
-test('the generation counts changes of the spec alone, and the main resource keeps the status', () => {
+test('only spec changes increment the generation, and an update of the main resource keeps the status', () => {
   const old = created(kinds.deployments, deployment);
   old.status = { replicas: 1 };
   const relabelled = updated(kinds.deployments, old, (object) => {
@@ -105,7 +105,7 @@ test('the generation counts changes of the spec alone, and the main resource kee
   assert.equal(rescaled.metadata.generation, 2);
 });
 
-test('a status update changes the status alone', () => {
+test('a status update of a Deployment ignores changes to its spec and labels', () => {
   const old = created(kinds.deployments, deployment);
   const draft = cloneJson(old);
   draft.spec['replicas'] = 9;
@@ -115,7 +115,7 @@ test('a status update changes the status alone', () => {
   assert.deepEqual(draft, { ...old, status: { replicas: 2 } });
 });
 
-test('which metadata an update of the status may change too', () => {
+test('a status update resets the metadata fields that its kind protects', () => {
   const metadata = {
     labels: { a: 'b' },
     annotations: { c: 'd' },
@@ -134,7 +134,7 @@ test('which metadata an update of the status may change too', () => {
   assert.deepEqual(kept(kinds.flowSchemas as unknown as Definition), Object.keys(metadata));
 });
 
-test('qualities of service', () => {
+test('derives the QoS class from container requests and limits', () => {
   const quality = (...resources: object[]) => {
     const containers = resources.map((each, index) => ({ name: `c${index}`, image: 'i', resources: each }));
     return created(kinds.pods, { metadata: { name: 'p' }, spec: { containers } }).status['qosClass'];
@@ -148,7 +148,7 @@ test('qualities of service', () => {
   assert.equal(quality({ requests: { cpu: '1' } }), 'Burstable');
 });
 
-test('how long a pod may take to end', () => {
+test("a pod's deletion grace period is the requested one or its own, and 0 if it is unscheduled or terminal", () => {
   const grace = (change: object, requested?: number) =>
     kinds.pods.gracePeriodSeconds?.({ ...created(kinds.pods, pod), ...change } as never, requested);
   const bound = { spec: { nodeName: 'n', containers: [], terminationGracePeriodSeconds: 30 } };
@@ -160,7 +160,7 @@ test('how long a pod may take to end', () => {
   assert.equal(grace({ ...bound, status: { phase: 'Succeeded' } }, 5), 0);
 });
 
-test('a service keeps what was allotted to it', () => {
+test('a Service update keeps the allocated cluster IPs and node ports', () => {
   const old = created(kinds.services, { ...service, spec: { ...service.spec, type: 'NodePort' } });
   Object.assign(old.spec, { clusterIP: '10.0.0.1', clusterIPs: ['10.0.0.1'], ipFamilies: ['IPv4'] });
   old.spec['ports'][0].nodePort = 30_001;
@@ -179,13 +179,13 @@ test('a service keeps what was allotted to it', () => {
   );
 });
 
-test('text of a secret is encoded, and wins', () => {
+test('Secret stringData is base64-encoded into data and overrides it', () => {
   const secret = created(kinds.secrets, { metadata: { name: 's' }, data: { a: 'eA==', b: 'eQ==' }, stringData: { a: 'z' } });
   assert.deepEqual(Reflect.get(secret, 'data'), { a: 'eg==', b: 'eQ==' });
   assert.equal(Reflect.get(secret, 'stringData'), undefined);
 });
 
-test('what an update may not change', () => {
+test('an update rejects changes to immutable fields, and accepts a new image or toleration', () => {
   const d = created(kinds.deployments, deployment);
   const p = created(kinds.pods, pod);
   const cases: readonly [string, () => unknown, RegExp][] = [

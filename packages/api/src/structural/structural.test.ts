@@ -48,7 +48,7 @@ for (const [name, schema, value, pruned, unknown] of [
   });
 }
 
-test('defaults are filled in below defaults, and for nulls that may not be', () => {
+test('applies defaults inside defaulted values, and in place of non-nullable nulls', () => {
   const inner = object({ n: { type: 'integer', default: 3 }, keep: { type: 'string', nullable: true } });
   const schema = object({
     o: { ...inner, default: {} },
@@ -81,7 +81,7 @@ for (const [schema, value, messages] of [
   ],
   [{ type: 'string', not: { enum: ['x'] } }, 'x', ['Invalid value: "" must not validate the schema (not)']],
 ] as const) {
-  test(`${JSON.stringify(schema)} of ${JSON.stringify(value)}`, () => {
+  test(`validates ${JSON.stringify(value)} against ${JSON.stringify(schema)}`, () => {
     const found = validateValue(schema, value).map(({ message }) => message);
     assert.deepEqual(
       found.map((one) => one.replace('Invalid value: "": ""', 'Invalid value: ""')),
@@ -90,7 +90,7 @@ for (const [schema, value, messages] of [
   });
 }
 
-test('junctors may only speak of what is there outside of them', () => {
+test('anyOf may not set a type or mention a property that is not declared outside it', () => {
   const schema = object({ a: text }, { anyOf: [{ properties: { b: { type: 'string' } } }] });
   assert.deepEqual(
     checkStructural('s', schema).map(({ field, message }) => `${field}: ${message}`),
@@ -117,6 +117,6 @@ for (const [format, good, bad] of [
   ['hexcolor', '#FFFFFF', '#GGG'],
   ['creditcard', '4111111111111111', '4111111111111112'],
 ] as const) {
-  test(`${format}: ${good}, not ${bad}`, () =>
+  test(`format ${format} accepts ${good} and rejects ${bad}`, () =>
     assert.deepEqual([hasFormat(good, format), hasFormat(bad, format)], [true, false]));
 }

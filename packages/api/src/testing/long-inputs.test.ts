@@ -20,11 +20,14 @@ import { parseGoDuration } from '../values/go-duration.js';
 import { canonicalQuantity } from '../values/quantity.js';
 import { warnOfVolumes } from '../warnings/volume-warnings.js';
 
-/** No test here looks at a clock: what grows with the square of its input, or faster, takes minutes or years for these. */
+/**
+ * These tests measure no time: a quadratic or worse algorithm would take minutes or years on these
+ * inputs.
+ */
 const many = 1_000_000;
 const list = <T>(count: number, item: (index: number) => T) => Array.from({ length: count }, (_, index) => item(index));
 
-test('base64 with very many line feeds', () => {
+test('decodes base64 with a million line feeds', () => {
   assert.deepEqual(decodeModel('Secret', { data: { a: `${'\n'.repeat(many)}YQ=\n=\n` } }).value['data'], { a: 'YQ==' });
   assert.throws(
     () => decodeModel('Secret', { data: { a: `${'\n'.repeat(many)}!` } }),
@@ -32,19 +35,19 @@ test('base64 with very many line feeds', () => {
   );
 });
 
-test('numbers of very many digits', () => {
+test('parses or rejects quantities and durations with a million digits', () => {
   assert.throws(() => canonicalQuantity('9'.repeat(many)), /quantities must match/);
   assert.throws(() => parseGoDuration(`${'9'.repeat(many)}h`), /invalid duration/);
   assert.equal(parseGoDuration(`${'0'.repeat(many)}1.5${'0'.repeat(many)}s`), 1_500);
 });
 
-test('a field path with very many brackets', () => {
+test('rejects a fieldPath with a million brackets', () => {
   const errors = validateFieldRef({ apiVersion: 'v1', fieldPath: `a${"['".repeat(many)}` }, [], 'at');
   assert.match(errors[0]?.message ?? '', /field label not supported/);
   assert.deepEqual(validateFieldRef({ apiVersion: 'v1', fieldPath: "metadata.labels['a']" }, [], 'at'), []);
 });
 
-test('paths of files with very many slashes', () => {
+test('checks volume file paths with a million slashes for overlaps', () => {
   const items = (path: string) => [
     {
       name: 'v',
@@ -60,42 +63,42 @@ test('paths of files with very many slashes', () => {
   assert.deepEqual(warnOfVolumes(items(`b${'/'.repeat(many)}`), 'spec.volumes'), []);
 });
 
-test('a JSON path with very many backslashes outside of its quotes', () => {
+test('rejects a JSONPath with many unquoted backslashes without exponential backtracking', () => {
   assert.throws(() => JsonPath.parse(`[\\'${'\\\\'.repeat(200)}]`), SyntaxError);
 });
 
-test('a name of a manager with very many characters that cannot be printed', () => {
+test('reports one error for a field manager name of a million unprintable characters', () => {
   assert.equal(validateFieldManager('\n'.repeat(many), 'at').length, 1);
   assert.equal(validateFieldManager('\n'.repeat(5), 'at').length, 5);
 });
 
-test('a definition of very many patterns', () => {
+test('rejects a CRD with 50,000 patterns', () => {
   const property = (i: number) => [`p${i}`, { type: 'string', pattern: `(${'a'.repeat(i % 10)}b{10}){${i % 1_000}}` }];
   const versions = [{ schema: { openAPIV3Schema: { properties: Object.fromEntries(list(50_000, property)) } } }];
   const [error] = kinds.customResourceDefinitions.validate?.({ spec: { versions } }).slice(1) ?? [];
   assert.equal(error?.field, 'spec.versions');
 });
 
-test('a list of very many values, each one of very many that are allowed', () => {
+test('validates a long list against an enum of 50,000 values, and caps the errors', () => {
   const schema = { type: 'array', items: { type: 'string', enum: list(50_000, (i) => `v${i}`) } } as const;
   const values = list(200_000, (i) => `v${49_999 - (i % 100)}`);
   assert.deepEqual(validateValue(schema, values), []);
   assert.equal(validateValue(schema, [...values, ...list(50_000, (i) => `w${i}`)]).length, fieldErrorsMax);
 });
 
-test('a selector of very many values, for very many objects', () => {
+test('matches a selector with 50,000 values against 50,000 objects', () => {
   const requirement = { key: 'a', operator: 'notin', values: list(50_000, (i) => `v${i}`) } as const;
   const objects = list(50_000, (i) => ({ a: `w${i}` }));
   assert.equal(objects.filter((labels) => matchesRequirements([requirement], labels)).length, 50_000);
 });
 
-test('a JSON patch that moves a long list again and again', () => {
+test('rejects a JSON patch that shifts a long list thousands of times', () => {
   const patch = list(10_000, () => ({ op: 'add', path: '/a/0', value: 1 }));
   assert.throws(() => jsonPatch({ a: list(many, () => 1) }, patch), /rejected our request/);
   assert.equal((jsonPatch({ a: [] }, patch) as { a: unknown[] }).a.length, 10_000);
 });
 
-test('a strategic merge patch that goes deep into a large object', () => {
+test('applies a deeply nested strategic merge patch to a large object', () => {
   const nested = (depth: number, inner: object): object =>
     depth === 0 ? inner : { properties: { a: nested(depth - 1, inner) } };
   const large = { enum: list(many, (i) => i) };
@@ -109,7 +112,7 @@ const owner = (operation: Manager['operation'], i: number): Manager => ({
   fields: { 'f:data': { [`f:k${i}`]: leaf } },
 });
 
-test('very many fields are applied, and half of them left out', () => {
+test('applies 50,000 fields, then prunes half of them', () => {
   const data = (from: number) => ({
     apiVersion: 'v1',
     kind: 'ConfigMap',
@@ -126,7 +129,7 @@ test('very many fields are applied, and half of them left out', () => {
   assert.deepEqual(second.object['data'], data(25_000).data);
 });
 
-test('very many owners, and very many fields that change or go', () => {
+test('computes the conflicts of 20,000 field managers whose fields change or are removed', () => {
   const count = 20_000;
   const data = (from: number, value: string) => ({ data: Object.fromEntries(list(count, (i) => [`k${from + i}`, value])) });
   const ownership = { apiVersion: 'v1', schema, nothing: {}, subresource: '', reset: {}, now: '', version: () => undefined };
@@ -136,7 +139,7 @@ test('very many owners, and very many fields that change or go', () => {
   assert.deepEqual([conflicts.length, others.length], [half, 0]);
 });
 
-test('very many owners who have updated become one', () => {
+test('caps 20,000 Update managers at 10 entries without losing fields', () => {
   const owners = list(20_000, (i) => owner('Update', i));
   const capped = capUpdateManagers(owners);
   assert.equal(capped.length, 10);

@@ -50,15 +50,15 @@ const cases: readonly [string, Definition, object, string][] = [
   ['a prefix of two characters, of which one is a dash', configMaps, { generateName: '.-' }, ''],
 ];
 for (const [name, definition, metadata, wanted] of cases) {
-  test(`metadata with ${name}`, () => assert.equal(complaint(definition, { metadata }), wanted));
+  test(`validates metadata with ${name}`, () => assert.equal(complaint(definition, { metadata }), wanted));
 }
 
-test('a label is told from a domain', () => {
+test('rejects a DNS subdomain where a DNS label is required', () => {
   const body = { subsets: [{ addresses: [{ ip: '10.0.0.1', hostname: 'a.b' }] }] };
   assert.equal(complaint(endpoints, body), 'subsets[0].addresses[0].hostname: Invalid value: "a.b": must not contain dots');
 });
 
-test('a driver without a name is none', () => {
+test('an empty CSI driver name is reported as both required and invalid', () => {
   const spec = { accessModes: ['ReadWriteOnce'], capacity: { storage: '1' }, csi: { volumeHandle: 'h' } };
   const text = complaint(persistentVolumes, { spec });
   assert.match(

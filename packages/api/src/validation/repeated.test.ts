@@ -15,7 +15,7 @@ import { validateValue } from '../structural/validate-value.js';
 import { validateObjectMetaUpdate } from './object-meta.js';
 import { repeated } from './repeated.js';
 
-test('of many mistakes the first are told', () => {
+test('validation stops after fieldErrorsMax errors', () => {
   const containers = Array.from({ length: 5 * fieldErrorsMax }, () => ({}));
   const pod = { metadata: { name: 'x', namespace: 'default' }, spec: { containers } };
   assert.throws(
@@ -24,7 +24,7 @@ test('of many mistakes the first are told', () => {
   );
 });
 
-test('an object says once that it has several controllers, for it shows them all', () => {
+test('multiple controller owner references cause a single error', () => {
   const ownerReferences = Array.from({ length: 1_000 }, (_, i) => ({
     ...{ apiVersion: 'v1', kind: 'Pod', name: `p${i}`, uid: `u${i}` },
     controller: true,
@@ -34,11 +34,11 @@ test('an object says once that it has several controllers, for it shows them all
   assert.match(errors[0]?.message ?? '', /Found "true" in references for Pod\/p0 and Pod\/p1$/);
 });
 
-test('what has stood before is found', () => {
+test('repeated returns the indexes of duplicate keys', () => {
   assert.deepEqual([...repeated(['a', 'b', 'a', undefined, 'a', undefined])], [2, 4, 5]);
 });
 
-/** Far more than it takes, and far less than it takes to look back from every item. */
+/** Far above the linear run time, and far below the quadratic one. */
 const msMax = 2_000;
 const many = <T>(count: number, item: (index: number) => T) => Array.from({ length: count }, (_, index) => item(index));
 const containers = (image: string) => ({ spec: { containers: many(30_000, (i) => ({ name: `c${i}`, image })) } });
@@ -112,8 +112,8 @@ const large: readonly (readonly [string, () => unknown])[] = [
   ['a strategic patch of many items', () => strategicMergePatch('Pod', containers('x'), containers('y'))],
 ];
 for (const [name, run] of large) {
-  test(`${name} takes time that grows with their number only`, () => {
-    const before = process.cpuUsage(); // not the clock's time: others may be at work on this machine
+  test(`processes ${name} in linear time`, () => {
+    const before = process.cpuUsage(); // CPU time, because the machine may be busy
     run();
     const { user, system } = process.cpuUsage(before);
     const tookMs = (user + system) / 1_000;

@@ -52,16 +52,16 @@ const canonical: readonly [string | number, string][] = [
 ];
 
 for (const [text, wanted] of canonical) {
-  test(`quantity ${text} is ${wanted}`, () => assert.equal(canonicalQuantity(text), wanted));
+  test(`the canonical form of quantity ${text} is ${wanted}`, () => assert.equal(canonicalQuantity(text), wanted));
 }
 
 for (const bad of ['', 'a', '1.2.3', '1mm', '1 Mi', '1KB', '--1', '1e', '1e+', 'Mi', '.', '0x10', 'NaN', 'Infinity']) {
-  test(`quantity ${JSON.stringify(bad)} is refused`, () => {
+  test(`rejects the quantity ${JSON.stringify(bad)}`, () => {
     assert.throws(() => parseQuantity(bad), RangeError);
   });
 }
 
-test('quantities survive being printed, compare as numbers do, and add up', () => {
+test('quantities survive a round trip through text, compare numerically and add exactly', () => {
   const amount = fc.tuple(
     fc.bigInt(-(10n ** 21n), 10n ** 21n),
     fc.constantFrom('DecimalSI' as const, 'BinarySI' as const, 'DecimalExponent' as const),
@@ -77,7 +77,7 @@ test('quantities survive being printed, compare as numbers do, and add up', () =
   );
 });
 
-test('quantities as whole units and thousandths, rounded up', () => {
+test('quantityValue and quantityMilliValue round up', () => {
   assert.equal(quantityValue('1Ki'), 1024);
   assert.equal(quantityValue('1500m'), 2);
   assert.equal(quantityMilliValue('0.1'), 100);
@@ -99,7 +99,7 @@ for (const [value, total, round, wanted] of scaled) {
   test(`${value} of ${total}, rounded ${round}, is ${wanted}`, () => assert.equal(scaledValue(value, total, round), wanted));
 }
 
-test('text that is no percentage cannot be scaled', () => {
+test('scaledValue rejects a string that is not a percentage', () => {
   assert.throws(() => scaledValue('3', 10, 'up'), /string is not a percentage/);
   assert.deepEqual(['25%', '3', 3, '-1%'].map(isPercent), [true, false, false, false]);
 });
@@ -118,7 +118,7 @@ const durations: readonly [string, number, string][] = [
 ];
 
 for (const [text, wantedMs, wantedText] of durations) {
-  test(`duration ${text}`, () => {
+  test(`parses and formats the duration ${text}`, () => {
     assert.equal(parseGoDuration(text), wantedMs);
     assert.equal(goDurationText(wantedMs), wantedText);
   });
@@ -131,7 +131,7 @@ for (const [bad, message] of [
   ['s', /invalid duration/],
   ['1h-5m', /unknown unit "h-"/],
 ] as const) {
-  test(`duration ${JSON.stringify(bad)} is refused`, () => assert.throws(() => parseGoDuration(bad), message));
+  test(`rejects the duration ${JSON.stringify(bad)}`, () => assert.throws(() => parseGoDuration(bad), message));
 }
 
 test('times are written in UTC, to the second or the microsecond', () => {
@@ -152,7 +152,7 @@ test('times are written in UTC, to the second or the microsecond', () => {
   }
 });
 
-test('UTF-8 and base64 are what Node.js makes of the same text', () => {
+test('UTF-8 and base64 encoding match the Buffer of Node.js', () => {
   fc.assert(
     fc.property(fc.string({ unit: 'binary' }), (text) => {
       assert.deepEqual(utf8(text), new Uint8Array(Buffer.from(text, 'utf8')));
@@ -162,7 +162,7 @@ test('UTF-8 and base64 are what Node.js makes of the same text', () => {
   assert.deepEqual([...utf8('\ud800')], [0xef, 0xbf, 0xbd]);
 });
 
-test('a regular expression that would take minutes to compile is refused, and others are not', () => {
+test('rejects regular expressions that would take minutes to compile, and accepts ordinary ones', () => {
   for (const pattern of [
     'x{1000}'.repeat(1_000),
     '((ab){900}){900}',

@@ -17,14 +17,14 @@ const canonical: readonly [string, string][] = [
 ];
 
 for (const [text, wanted] of canonical) {
-  test(`address ${text}`, () =>
+  test(`warns of the IPv6 address ${text} only if it is not canonical`, () =>
     assert.deepEqual(
       warnOfAddress(text, 'x'),
       text === wanted ? [] : [`x: IPv6 address "${text}" should be in RFC 5952 canonical format ("${wanted}")`],
     ));
 }
 
-test('IPv4 addresses in IPv6', () => {
+test('warns of IPv4-mapped IPv6 addresses', () => {
   const why = 'will be considered invalid in a future Kubernetes release';
   for (const text of ['::ffff:10.0.0.1', '::ffff:a00:1']) {
     assert.deepEqual(warnOfAddress(text, 'x'), [`x: non-standard IP address "${text}" ${why}: use "10.0.0.1"`]);
@@ -32,7 +32,7 @@ test('IPv4 addresses in IPv6', () => {
   assert.deepEqual(warnOfAddress('10.0.0.1', 'x'), []);
 });
 
-test('addresses of pods that are warned of', () => {
+test('warns of non-canonical IPs in dnsConfig and hostAliases', () => {
   const spec = {
     containers: [{ name: 'c', image: 'i:1' }],
     dnsConfig: { nameservers: ['10.0.0.1', 'FD00::1'] },

@@ -120,10 +120,11 @@ const cases: readonly [string, object, readonly string[]][] = [
 const warningsOf = (pod: object) => kinds.pods.warnings?.(created(kinds.pods, pod) as never);
 
 for (const [name, members, wanted] of cases) {
-  test(`a pod with ${name}`, () => assert.deepEqual(warningsOf({ spec: { containers: [container], ...members } }), wanted));
+  test(`warnings for a pod with ${name}`, () =>
+    assert.deepEqual(warningsOf({ spec: { containers: [container], ...members } }), wanted));
 }
 
-test('names and annotations of pods', () => {
+test('warns of a pod name that is not a DNS label, and of deprecated annotations', () => {
   const annotations = {
     'security.alpha.kubernetes.io/sysctls': 'x',
     'seccomp.security.alpha.kubernetes.io/pod': 'unconfined',
@@ -142,7 +143,7 @@ test('names and annotations of pods', () => {
   ]);
 });
 
-test('templates warn when they are new, and when they change; pods are updated in silence', () => {
+test('templates warn on create and on a spec change, and pod updates never warn', () => {
   const key = 'container.apparmor.security.beta.kubernetes.io/c';
   const template = {
     metadata: { annotations: { [key]: 'unconfined' } },
@@ -163,7 +164,7 @@ test('templates warn when they are new, and when they change; pods are updated i
   assert.deepEqual(kinds.pods.warnings?.(pod as never, pod as never), []);
 });
 
-test('a pod of very many ports and files is warned of in no time', () => {
+test('the number of warnings is bounded for a pod with 20,000 ports and files', () => {
   const many = <T>(item: (index: number) => T) => Array.from({ length: 20_000 }, (_, index) => item(index));
   const spec = {
     ...withPorts(...many(() => ({ containerPort: 80 }))),

@@ -17,7 +17,7 @@ const zone =
 
 const job = { manualSelector: true, selector, template: template({ restartPolicy: 'Never' }) };
 
-/** What a kind warns of a new object, and of one that has changed. */
+/** The expected warnings on create, by kind. */
 const cases: readonly [string, Definition, object, readonly string[]][] = [
   ['a deployment', kinds.deployments, { spec: { selector, template: template() } }, [name, fraction('spec.template')]],
   ['a replica set', kinds.replicaSets, { spec: { selector, template: template() } }, [name, fraction('spec.template')]],
@@ -67,7 +67,7 @@ const cases: readonly [string, Definition, object, readonly string[]][] = [
 ];
 
 for (const [title, definition, body, wanted] of cases) {
-  test(`whoever makes ${title} is warned`, () => {
+  test(`warns when creating ${title}`, () => {
     const { metadata = {} } = body as { metadata?: object };
     const object = { ...body, metadata: { ...metadata, name: 'a.b' } };
     assert.equal(complaint(definition, object), '');
@@ -75,7 +75,7 @@ for (const [title, definition, body, wanted] of cases) {
   });
 }
 
-test('what has not changed is not warned of again; what has is, but for the name', () => {
+test('an update repeats template warnings only if the spec changed, and never the name warning', () => {
   const old = created(kinds.deployments, { metadata: { name: 'a.b' }, spec: { selector, template: template() } });
   const warnings = (change: object) =>
     kinds.deployments.warnings?.(updated(kinds.deployments, old, change) as never, old as never);
@@ -83,7 +83,7 @@ test('what has not changed is not warned of again; what has is, but for the name
   assert.deepEqual(warnings({ spec: { selector, replicas: 5, template: template() } }), [fraction('spec.template')]);
 });
 
-test('a stateful set is warned of its claims and its history', () => {
+test('a StatefulSet warns of fractional storage in claim templates and of a negative revisionHistoryLimit', () => {
   const claim = {
     metadata: { name: 'd' },
     spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1500m' } } },
@@ -104,7 +104,7 @@ test('a stateful set is warned of its claims and its history', () => {
   ]);
 });
 
-test('a job that cannot tell which of its indexes are done', () => {
+test('warns of an Indexed Job too large to track completedIndexes', () => {
   const spec = { ...job, completionMode: 'Indexed', completions: 100_001, parallelism: 10_001 };
   assert.match(
     kinds.jobs.warnings?.(created(kinds.jobs, { metadata: { name: 'a' }, spec }) as never)[0] ?? '',
@@ -112,7 +112,7 @@ test('a job that cannot tell which of its indexes are done', () => {
   );
 });
 
-test('a zone in the schedule of a cron job is warned of when it changes', () => {
+test('warns when an update adds TZ to the schedule of a CronJob', () => {
   const jobTemplate = { spec: { template: template({ restartPolicy: 'Never' }) } };
   const old = created(kinds.cronJobs, { metadata: { name: 'a' }, spec: { schedule: '* * * * *', jobTemplate } });
   const changed = { ...old, spec: { schedule: 'TZ=UTC * * * * *', jobTemplate } };
