@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import test from 'node:test';
 import * as client from './index.js';
 
-test('who has no etcd loads no gRPC', () => {
+test('importing the package does not load gRPC', () => {
   assert.equal(typeof client.openDetected, 'function');
   const loaded = Object.keys(createRequire(import.meta.url).cache);
   assert(

@@ -13,16 +13,17 @@ import type {
 } from '@flotilla/mvcc';
 
 /**
- * The etcd v3 key-value model, as every driver offers it; its shapes are explained in `@flotilla/mvcc`.
- * Every call throws `StoreError` for what etcd would refuse, and the signal's reason when cancelled.
+ * The etcd v3 key-value API that every driver implements. Its request and response types are
+ * documented in `@flotilla/mvcc`. Every call throws `StoreError` where etcd would return an error,
+ * and the signal's reason when aborted.
  */
 export interface KeyValueStore {
   range(request: RangeRequest, signal?: AbortSignalLike): Promise<RangeResponse>;
   put(request: PutRequest, signal?: AbortSignalLike): Promise<PutResponse>;
   deleteRange(request: DeleteRangeRequest, signal?: AbortSignalLike): Promise<DeleteRangeResponse>;
-  /** Atomic: compares, then one of the two branches, all at one revision. */
+  /** Evaluates the comparisons and runs one of the two branches atomically, at one revision. */
   txn(request: TxnRequest, signal?: AbortSignalLike): Promise<TxnResponse>;
-  /** Forgets history before `revision`. */
+  /** Discards the history before `revision`. */
   compact(revision: number, signal?: AbortSignalLike): Promise<void>;
   /** Events from `startRevision` on (or from now), in order, each exactly once, across reconnects and failovers. */
   watch(request: WatchRequest): WatchStream;
@@ -30,15 +31,18 @@ export interface KeyValueStore {
   leaseRevoke(id: bigint): Promise<void>;
   /** @returns the renewed time to live in seconds; 0 when the lease is gone */
   leaseKeepAlive(id: bigint): Promise<number>;
-  /** Asks one endpoint how it is: for readiness checks and the status command. */
+  /** Returns one endpoint's status, for readiness checks and the status command. */
   status(signal?: AbortSignalLike): Promise<StoreStatus>;
   close(): Promise<void>;
 }
 
 export interface WatchStream extends AsyncIterable<WatchResponse> {
-  /** Resolves with the store revision once the watch stands: every later change will be delivered. */
+  /**
+   * Resolves with the store revision once the watch is established. Every later change is
+   * delivered.
+   */
   readonly created: Promise<number>;
-  /** Asks for a response without events that tells how far the watch has come. */
+  /** Requests a progress notification: a response without events that has the watch's revision. */
   requestProgress(): void;
   /** Ends the iteration. */
   cancel(): void;
@@ -48,7 +52,7 @@ export interface StoreStatus {
   readonly version: string;
   readonly clusterId: bigint;
   readonly memberId: bigint;
-  /** 0n: no leader known. */
+  /** 0n if no leader is known. */
   readonly leader: bigint;
   readonly raftTerm: number;
   readonly raftIndex: number;

@@ -5,15 +5,15 @@ import type { KeyValueStore } from '../key-value-store.js';
 import { scale } from './scale-checks.js';
 import { all, bytes, type Check, checkTimeoutMs, take, text, told, under } from './support.js';
 
-/** A store under test, empty at first, and what takes it down. */
+/** An initially empty store under test, and its teardown function. */
 export interface OpenedStore {
   readonly kv: KeyValueStore;
   close(): Promise<void>;
 }
 
 /**
- * What every driver of `KeyValueStore` has to do. Run it from a test file of the driver:
- * `contractSuite('local', async () => ({ kv, close }))`.
+ * The contract tests that every `KeyValueStore` driver must pass. Call it from the driver's test
+ * file: `contractSuite('local', async () => ({ kv, close }))`.
  */
 export function contractSuite(driver: string, open: () => Promise<OpenedStore>): void {
   const check: Check = (name, body) => {
@@ -27,7 +27,7 @@ export function contractSuite(driver: string, open: () => Promise<OpenedStore>):
       }
     });
   };
-  describe(`${driver} keeps the contract of KeyValueStore`, () => {
+  describe(`${driver} satisfies the KeyValueStore contract`, () => {
     readAndWrite(check);
     transactions(check);
     refusals(check);

@@ -4,23 +4,23 @@ import type { KeyValueStore } from '../key-value-store.js';
 import { Relay } from './relay.js';
 import { bytes, checkTimeoutMs, consecutive, take, takeRevisions, text } from './support.js';
 
-/** Members that serve one and the same store, empty at first. */
+/** An initially empty store cluster under test. */
 export interface OpenedCluster {
-  /** URLs of its members; one is enough, several are better. */
+  /** The members' URLs. One is enough, but several exercise failover better. */
   readonly endpoints: readonly string[];
   close(): Promise<void>;
 }
 
 interface Scene {
-  /** The client under test. It reaches each member over a relay. */
+  /** The client under test. It connects to each member through a relay. */
   readonly kv: KeyValueStore;
-  /** A client that nothing happens to. */
+  /** A client that connects directly, so the relays' faults do not affect it. */
   readonly witness: KeyValueStore;
   readonly relays: readonly Relay[];
 }
 
 /**
- * What every driver of a remote store has to do when its connections break.
+ * The tests of connection loss that every driver of a remote store must pass.
  * @param connect opens the driver under test
  */
 export function failoverSuite(
@@ -44,7 +44,7 @@ export function failoverSuite(
       }
     });
   };
-  describe(`${driver} survives the loss of connections`, () => {
+  describe(`${driver} survives connection loss`, () => {
     brokenWatches(check);
     brokenRequests(check);
   });
@@ -128,7 +128,7 @@ function brokenRequests(check: Stage): void {
     for (const relay of relays) relay.holdAnswers();
     const write = kv.put({ key, value: bytes('after') });
     write.catch(() => {}); // awaited below
-    await take(watch, 1); // now it has been made
+    await take(watch, 1); // the write has now been applied
     down(relays);
     await assert.rejects(write, { code: 'unknown-outcome' });
     up(relays);

@@ -1,7 +1,10 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 
-/** A TCP relay in front of a member, for cutting its clients off. Its address stays the same over `down` and `up`. */
+/**
+ * A TCP proxy in front of a member, used to disconnect its clients. Its address stays the same
+ * across `down` and `up`.
+ */
 export class Relay {
   readonly url: string;
   readonly #server: Server;
@@ -24,12 +27,12 @@ export class Relay {
     return new Relay(server, new URL(target));
   }
 
-  /** Connections that are relayed now. */
+  /** The number of open client connections. */
   get connections(): number {
     return this.#pairs.size;
   }
 
-  /** Cuts every connection, and every new one. */
+  /** Resets all open connections, and every new one until `up` is called. */
   down(): void {
     this.#open = false;
     for (const pair of this.#pairs) for (const socket of pair) socket.resetAndDestroy();
@@ -40,7 +43,7 @@ export class Relay {
     this.#held = false;
   }
 
-  /** What clients send still arrives; what the member answers does not. */
+  /** Drops the member's responses until `up` is called. Requests are still forwarded. */
   holdAnswers(): void {
     this.#held = true;
   }

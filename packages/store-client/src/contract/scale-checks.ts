@@ -4,11 +4,11 @@ import { watchWindowBytes } from '../limits.js';
 import { all, bytes, type Check, consecutive, take, takeRevisions, text, under } from './support.js';
 
 const keysMany = 50_000;
-/** etcd takes no more in one transaction. */
+/** etcd's default limit of operations per transaction. */
 const opsMax = 128;
 const watchesMany = 300;
 
-/** What has to hold with a lot of everything. */
+/** Contract tests with many keys, many watches or large values. */
 export function scale(check: Check): void {
   check('an answer of 50,000 keys', async (kv) => {
     const name = (i: number) => `/many/${String(i).padStart(5, '0')}`;
@@ -100,7 +100,7 @@ interface Followed {
   readonly marks: readonly { readonly revision: number; readonly seenBefore: number }[];
 }
 
-/** Reads a watch and asks for progress all the time, until it is told to have come to `end()`. */
+/** Reads a watch and keeps requesting progress until a progress notification reaches `end()`. */
 async function follow(watch: WatchStream, end: () => number | undefined): Promise<Followed> {
   const seen: number[] = [];
   const marks: { revision: number; seenBefore: number }[] = [];

@@ -12,7 +12,7 @@ export const text = (value: Uint8Array): string => Buffer.from(value).toString()
 export const all = { key: bytes('\0'), rangeEnd: bytes('\0') };
 export const under = (prefix: string) => ({ key: bytes(prefix), rangeEnd: prefixEnd(bytes(prefix)) });
 
-/** `type key=value` per event. */
+/** Formats each event as `type key=value`. */
 export const told = (response: WatchResponse): string[] =>
   response.events.map(({ type, kv }) => `${type} ${text(kv.key)}${type === 'put' ? `=${text(kv.value)}` : ''}`);
 

@@ -30,10 +30,10 @@ async function portOf(t: TestContext, server: Server): Promise<number> {
 const detect = (endpoint: string) =>
   detectProtocol({ endpoints: [endpoint], clock, random: { next: () => 0 }, log: silentLogger });
 
-/** As gRPC's servers do, these hang up on whoever does not begin as HTTP/2 does. */
+/** Like a gRPC server, the test server closes connections that lack the HTTP/2 preface. */
 const http2 = createHttp2Server();
 
-test('an etcd whose URL is for gRPC alone is recognised', async (t) => {
+test('detects etcd on an endpoint that serves only gRPC', async (t) => {
   const server = createServer((socket) => {
     socket.on('error', () => {});
     socket.once('data', (chunk: Buffer) => {
@@ -46,7 +46,7 @@ test('an etcd whose URL is for gRPC alone is recognised', async (t) => {
   assert.equal(await detect(`http://127.0.0.1:${await portOf(t, server)}`), 'etcd');
 });
 
-test('who hangs up whatever is said is no store', async (t) => {
+test('reports an endpoint that closes every connection as unreachable', async (t) => {
   const port = await portOf(
     t,
     createServer((socket) => socket.destroy()),

@@ -11,9 +11,10 @@ export type StoreProtocol = 'native' | 'etcd';
 const notFound = 404;
 
 /**
- * Asks every endpoint once for the native protocol; the first that answers tells what all of them speak. An etcd knows
- * no such page, or, with `--listen-client-http-urls`, no HTTP but gRPC's on its other URLs.
- * @throws StoreError `unavailable` when none answers, with each one's reason
+ * Probes every endpoint once for the native protocol. The first response decides the protocol for
+ * all of them. etcd responds with 404 or, if it runs with `--listen-client-http-urls`, accepts only
+ * gRPC on its other client URLs.
+ * @throws StoreError `unavailable` if no endpoint responds, with the reason for each
  */
 export async function detectProtocol({ endpoints, tls, clock }: DialerOptions): Promise<StoreProtocol> {
   const material = typeof tls === 'function' ? tls() : tls;
@@ -25,7 +26,7 @@ export async function detectProtocol({ endpoints, tls, clock }: DialerOptions): 
   }
 }
 
-/** Rejects with a text. */
+/** Probes one endpoint. Rejects with a string that gives the reason. */
 function protocolOf(endpoint: string, tls: TlsMaterial | undefined, clock: Clock): Promise<StoreProtocol> {
   return new Promise((resolve, reject) => {
     const socket = new WebSocket(new URL(nativePath, endpoint.replace(/^http/, 'ws')), nativeProtocol, {
@@ -47,16 +48,16 @@ function protocolOf(endpoint: string, tls: TlsMaterial | undefined, clock: Clock
       else fail(`unexpected response with status ${statusCode}`);
     });
     socket.on('error', ({ message }) => {
-      if (ended) return; // it was we who closed it
-      // Whoever speaks HTTP/2 alone hangs up on anything else.
+      if (ended) return; // caused by `terminate` above
+      // A server that supports only HTTP/2 closes HTTP/1.1 connections.
       void speaksHttp2(endpoint, tls, clock).then((yes) => (yes ? end(() => resolve('etcd')) : fail(message)));
     });
   });
 }
 
-/** Whether a server begins to talk HTTP/2 when that is all it is offered. Never rejects. */
+/** Whether the server accepts an HTTP/2-only connection. Never rejects. */
 async function speaksHttp2(endpoint: string, tls: TlsMaterial | undefined, clock: Clock): Promise<boolean> {
-  const { connect } = await import('node:http2'); // few stores need it
+  const { connect } = await import('node:http2'); // loaded lazily: rarely needed
   return new Promise((resolve) => {
     const session = connect(endpoint, { ...tls });
     const end = (yes: boolean) => {

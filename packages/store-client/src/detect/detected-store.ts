@@ -19,9 +19,9 @@ import { detectProtocol } from './detect-protocol.js';
 import { LateWatch } from './late-watch.js';
 
 /**
- * A store that speaks the native protocol, or an etcd: which of them is found out when it is first used, once and for
- * all. The driver for etcd is loaded only if it is one.
- * @throws TypeError when an endpoint is no http(s) URL, or there is none
+ * Opens a client for either the native protocol or etcd. The protocol is detected once, on first
+ * use. The etcd driver is loaded only if the store is etcd.
+ * @throws TypeError if `endpoints` is empty or contains a URL that is not http(s)
  */
 export function openDetected(options: DialerOptions): KeyValueStore {
   checkEndpoints(options.endpoints);
@@ -88,7 +88,7 @@ class DetectedStore implements KeyValueStore {
     return this.#store ?? this.#open(signal, retryWindowMs);
   }
 
-  /** Tries again until some endpoint has answered, or the time is up. */
+  /** Retries protocol detection until an endpoint responds or `windowMs` has elapsed. */
   async #open(signal: AbortSignalLike | undefined, windowMs: number): Promise<KeyValueStore> {
     const { clock, random } = this.#options;
     const startMs = clock.monotonicMs();
@@ -105,7 +105,7 @@ class DetectedStore implements KeyValueStore {
     }
   }
 
-  /** One attempt at a time, for all who wait. */
+  /** Concurrent callers share one detection attempt. */
   #detect(): Promise<KeyValueStore> {
     this.#detection ??= this.#attempt().finally(() => {
       this.#detection = undefined;

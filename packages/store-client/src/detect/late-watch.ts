@@ -18,7 +18,8 @@ export class LateWatch implements WatchStream {
       return stream;
     });
     this.created = this.#stream.then(({ created }) => created);
-    this.created.catch(() => {}); // whoever does not await it learns of the error by iterating
+    // A caller that does not await `created` gets the error from the iterator.
+    this.created.catch(() => {});
   }
 
   requestProgress(): void {
@@ -33,7 +34,8 @@ export class LateWatch implements WatchStream {
       const stream = await Promise.race([this.#stream, this.#cancel]);
       if (stream !== undefined) yield* stream;
     } catch (error) {
-      if (!isStoreError(error, 'cancelled')) throw error; // the client was closed: that ends watches, it breaks none
+      // Closing the client ends its watches without an error.
+      if (!isStoreError(error, 'cancelled')) throw error;
     }
     return undefined;
   }

@@ -2,10 +2,10 @@ import { assert } from '@flotilla/base';
 import { loadSync, type MethodDefinition } from '@grpc/proto-loader';
 import { etcdProtoFiles } from './proto-files.js';
 
-/** A call of etcd's API. Its messages have the shapes of `messages.ts`. */
+/** A gRPC method of the etcd API. Its message types are in `messages.ts`. */
 export type CallDefinition = MethodDefinition<object, object>;
 
-/** @returns finds a call by its name: `KV/Range` */
+/** @returns a function that looks up a method by name, such as `KV/Range` */
 export function loadCalls(): (name: string) => CallDefinition {
   const services = loadSync(etcdProtoFiles, { keepCase: true });
   return (name) => {

@@ -3,7 +3,7 @@ import test from 'node:test';
 import { storeErrorOf } from './errors.js';
 import { answersProgressInOrder } from './progress-versions.js';
 
-test('what etcd says becomes a code; what nobody knows the outcome of can be asked again only if it reads', () => {
+test('maps etcd errors to codes; an inconclusive error is retryable for reads but not for writes', () => {
   const cases = [
     [11, 'etcdserver: mvcc: required revision has been compacted', 'compacted', 'compacted'],
     [8, 'etcdserver: mvcc: database space exceeded', 'no-space', 'no-space'],
@@ -30,7 +30,7 @@ test('what etcd says becomes a code; what nobody knows the outcome of can be ask
   assert.equal(dropped.message, 'etcdserver: connection lost: Connection dropped');
 });
 
-test('which servers answer progress requests in order', () => {
+test('identifies the etcd versions that order progress notifications after events', () => {
   for (const version of ['3.4.31', '3.5.13', '3.5.20', '3.6.0', '3.10.1', '4.0.0'])
     assert(answersProgressInOrder(version), version);
   for (const version of ['3.3.27', '3.4.23', '3.4.30', '3.5.0', '3.5.12', '', 'unknown'])

@@ -1,13 +1,13 @@
 import { StoreError, type StoreErrorCode, storeErrors } from '@flotilla/mvcc';
 
-/** How a gRPC call failed: `rpctypes/error.go` of etcd is the register of what its servers say. */
+/** The status of a failed gRPC call. etcd lists its errors in `rpctypes/error.go`. */
 export interface CallFailure {
   /** gRPC status code. */
   readonly code: number;
   readonly details: string;
 }
 
-/** Texts that tell more than their gRPC code does. */
+/** Error messages that are more specific than their gRPC status code. */
 const codesOfTexts = new Map<string, StoreErrorCode>([
   ['etcdserver: mvcc: required revision has been compacted', 'compacted'],
   ['etcdserver: mvcc: required revision is a future revision', 'future-revision'],
@@ -18,7 +18,7 @@ const codesOfTexts = new Map<string, StoreErrorCode>([
   ['etcdserver: lease already exists', 'lease-exists'],
   ['etcdserver: too large lease TTL', 'lease-ttl-too-large'],
   ['etcdserver: key not found', 'key-not-found'],
-  // Said before anything is proposed.
+  // etcd returns these before it proposes the request, so a retry is safe.
   ['etcdserver: no leader', 'unavailable'],
   ['etcdserver: not capable', 'unavailable'],
   ['etcdserver: revision of auth store is old', 'auth-old-revision'],
@@ -27,7 +27,7 @@ const codesOfTexts = new Map<string, StoreErrorCode>([
 
 const grpc = { cancelled: 1, unknown: 2, deadlineExceeded: 4, resourceExhausted: 8, internal: 13, unavailable: 14 } as const;
 
-/** gRPC codes that say it all. */
+/** gRPC status codes that determine the error code regardless of the message. */
 const codesOfStatus = new Map<number, StoreErrorCode>([
   [7, 'permission-denied'],
   [9, 'failed-precondition'],
@@ -35,10 +35,13 @@ const codesOfStatus = new Map<number, StoreErrorCode>([
   [16, 'unauthenticated'],
 ]);
 
-/** Nobody knows what became of the call: the connection broke, or the member gave up waiting for the cluster. */
+/**
+ * Status codes that leave the outcome unknown: the connection broke, or the member timed out
+ * waiting for the cluster.
+ */
 const inconclusive: readonly number[] = [grpc.cancelled, grpc.unknown, grpc.deadlineExceeded, grpc.internal, grpc.unavailable];
 
-/** @param write whether it may have changed the store; what only reads can be asked again */
+/** @param write whether the request may have modified the store; a read can be retried */
 export function storeErrorOf({ code, details }: CallFailure, write: boolean): StoreError {
   const known = codesOfTexts.get(details);
   if (known !== undefined) return new StoreError(known, details);
@@ -46,7 +49,7 @@ export function storeErrorOf({ code, details }: CallFailure, write: boolean): St
     const text = details.startsWith('etcdserver: ') ? details : `etcdserver: connection lost: ${details}`;
     return new StoreError(write ? 'unknown-outcome' : 'unavailable', text);
   }
-  // gRPC's own limit lies a little above etcd's, and refuses what is far above it.
+  // gRPC's message size limit is slightly above etcd's, so gRPC rejects much larger requests first.
   if (code === grpc.resourceExhausted && details.includes('larger than max')) return storeErrors.tooLarge();
   return new StoreError(codesOfStatus.get(code) ?? 'invalid', details);
 }

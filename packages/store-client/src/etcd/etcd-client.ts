@@ -7,7 +7,7 @@ import { grpcKeepAlive, grpcWindowBytes } from '../limits.js';
 import type { CallDefinition } from './calls.js';
 import type { WatchCallStream } from './watch-call.js';
 
-/** A call under way. */
+/** An in-flight call. */
 export interface Ongoing {
   cancel(): void;
 }
@@ -16,7 +16,10 @@ type Done = (error: ServiceError | null, answer?: object) => void;
 
 const asIs = (payload: Buffer): Buffer => payload;
 
-/** gRPC to one member: one connection, what is sent with every call, and no cleverness of the library's own. */
+/**
+ * A gRPC client for one member. It owns one connection and the metadata of every call. The
+ * library's retries, proxy support and service config are disabled.
+ */
 export class EtcdClient {
   readonly #client: Client;
   readonly #withLeader = new Metadata();
@@ -27,7 +30,8 @@ export class EtcdClient {
     const host = urlHost(endpoint);
     const port = endpoint.port || (secure ? '443' : '80');
     this.#client = new Client(`${endpoint.hostname}:${port}`, secure ? secured(tls, host) : credentials.createInsecure(), {
-      'grpc.use_local_subchannel_pool': 1, // a connection is this client's own, and so are its certificates
+      // Do not share connections, and thus certificates, with other clients.
+      'grpc.use_local_subchannel_pool': 1,
       'grpc.enable_http_proxy': 0,
       'grpc.enable_retries': 0,
       'grpc.service_config_disable_resolution': 1,
@@ -41,22 +45,22 @@ export class EtcdClient {
     this.#withLeader.set('hasleader', 'true');
   }
 
-  /** Whether what is sent now goes out on a connection that stands. */
+  /** Whether the connection is established. */
   get ready(): boolean {
     return this.#client.getChannel().getConnectivityState(false) === connectivityState.READY;
   }
 
-  /** Calls `lost` when the connection, which stands now, does so no more. */
+  /** Calls `lost` when the currently established connection leaves the READY state. */
   onLost(lost: () => void): void {
     this.#client.getChannel().watchConnectivityState(connectivityState.READY, Number.POSITIVE_INFINITY, lost);
   }
 
-  /** Sent with every call from now on. */
+  /** Sets the auth token for all later calls. */
   setToken(token: string): void {
     for (const metadata of [this.#withLeader, this.#anyhow]) metadata.set('token', token);
   }
 
-  /** @param leaderless false: a member that knows no leader refuses the call at once */
+  /** @param leaderless if false, a member without a leader rejects the call immediately */
   call(definition: CallDefinition, payload: Buffer, leaderless: boolean, done: Done, traceparent?: string): Ongoing {
     const shared = leaderless ? this.#anyhow : this.#withLeader;
     const metadata = traceparent === undefined ? shared : shared.clone();
@@ -74,7 +78,7 @@ export class EtcdClient {
     this.#client.close();
   }
 
-  /** One message each way on a stream. */
+  /** Sends one request on a bidirectional stream and returns the first response. */
   #exchange({ path, responseDeserialize }: CallDefinition, payload: Buffer, metadata: Metadata, done: Done): Ongoing {
     const stream = this.#client.makeBidiStreamRequest(path, asIs, responseDeserialize, metadata);
     let answer: object | undefined;
@@ -90,7 +94,10 @@ export class EtcdClient {
   }
 }
 
-/** TLS asks servers by name, never by address (RFC 6066), and the library knows no way to leave the name out. */
+/**
+ * The SNI name for endpoints that are IP addresses. SNI must not be an address (RFC 6066), and the
+ * gRPC library cannot omit it.
+ */
 const nameOfAddresses = 'etcd';
 
 function secured(tls: TlsMaterial | undefined, host: string) {

@@ -15,14 +15,16 @@ import { WatchCall, type WatchCallEvents } from './watch-call.js';
 
 export interface EtcdRequest {
   readonly call: CallDefinition;
-  /** The message, serialized. */
+  /** The serialized request message. */
   readonly payload: Buffer;
-  /** May be answered by a member that knows no leader; any other is refused by such a member at once. */
+  /**
+   * Whether a member without a leader may serve it. Otherwise such a member rejects it immediately.
+   */
   readonly leaderless: boolean;
   readonly traceparent?: string | undefined;
 }
 
-/** Of etcd's own users. */
+/** Credentials for etcd's built-in authentication. */
 export interface EtcdUser {
   readonly username: string;
   readonly password: string;
@@ -31,7 +33,7 @@ export interface EtcdUser {
 export interface EtcdConnectionOptions {
   readonly user: EtcdUser | undefined;
   readonly clock: Clock;
-  /** The calls that a connection makes by itself. */
+  /** The gRPC methods that the connection itself calls. */
   readonly calls: {
     readonly authenticate: CallDefinition;
     readonly status: CallDefinition;
@@ -40,7 +42,7 @@ export interface EtcdConnectionOptions {
   };
 }
 
-/** One HTTP/2 connection to one member of an etcd. */
+/** One HTTP/2 connection to one etcd member. */
 export class EtcdConnection implements MemberConnection<EtcdRequest> {
   readonly #client: EtcdClient;
   readonly #options: EtcdConnectionOptions;
@@ -118,14 +120,14 @@ export class EtcdConnection implements MemberConnection<EtcdRequest> {
     this.#close('closed by the client');
   }
 
-  /** Whether what is sent now goes out on the connection that was opened. */
+  /** Whether the handshake is complete and the connection is still established. */
   get #ready(): boolean {
     return this.#state === 'open' && this.#client.ready;
   }
 
   /**
-   * A call without which the connection does not open.
-   * @param forgiven gRPC codes with which the member may refuse it all the same
+   * Makes one call of the handshake. If it fails, the connection is closed.
+   * @param forgiven gRPC status codes that do not fail the handshake
    */
   #dial(call: CallDefinition, message: Message, forgiven: readonly status[], next: (answer: object) => void): void {
     this.#client.call(call, call.requestSerialize(message), true, (error, answer = {}) => {
@@ -135,7 +137,7 @@ export class EtcdConnection implements MemberConnection<EtcdRequest> {
     });
   }
 
-  /** First of all: once users have to sign in, newer etcds tell nobody else their version. */
+  /** Authenticates first: with auth enabled, newer etcd versions require a token for `Status`. */
   #signIn(): void {
     const { user, calls } = this.#options;
     if (user === undefined) {
@@ -143,14 +145,17 @@ export class EtcdConnection implements MemberConnection<EtcdRequest> {
       return;
     }
     const request = { name: user.username, password: user.password };
-    // "authentication is not enabled": then no token is needed.
+    // FAILED_PRECONDITION means "authentication is not enabled", so no token is needed.
     this.#dial(calls.authenticate, request, [status.FAILED_PRECONDITION], ({ token = '' }: WireAuthenticateResponse) => {
       if (token !== '') this.#client.setToken(token);
       this.#greet();
     });
   }
 
-  /** Who may not know the version is told so at each request, too, and better. */
+  /**
+   * Fetches the server version. Auth errors are ignored here, because each later request reports
+   * them more clearly.
+   */
   #greet(): void {
     const refusals = [status.INVALID_ARGUMENT, status.PERMISSION_DENIED, status.UNAUTHENTICATED];
     this.#dial(this.#options.calls.status, {}, refusals, (answer) => this.#open(answer));
@@ -195,12 +200,15 @@ export class EtcdConnection implements MemberConnection<EtcdRequest> {
     this.#events.watchEnded(id, error);
   }
 
-  /** etcd does not tell with the error how far history has been compacted; a watch of the beginning is told. */
+  /**
+   * Reports a failed request. etcd's "compacted" error lacks the compact revision, so this obtains
+   * it from a watch that starts at revision 1.
+   */
   #failed(id: number, error: StoreError): void {
-    // The token has run out, or none was needed before; nothing was executed.
+    // The token expired, or auth was enabled after connecting. The request was not executed.
     const isStranger = error.code === 'unauthenticated' || error.message === 'etcdserver: user name is empty';
     if (isStranger && this.#options.user !== undefined) {
-      // The next connection gets a new one.
+      // The next connection gets a new token.
       this.#events.failed(id, new StoreError('unavailable', error.message));
       this.#leave(error.message);
       return;

@@ -36,7 +36,7 @@ describe('a real etcd', requires(longRun, program('etcd', 'etcdctl')), () => {
     (endpoints) => openDetected({ endpoints, clock, random, log: silentLogger }),
   );
 
-  test('with users in force, the driver authenticates, and again when its token is gone', { timeout: 60_000 }, async () => {
+  test('with auth enabled, authenticates, and reauthenticates when its token is invalidated', { timeout: 60_000 }, async () => {
     const etcd = await RealEtcd.start();
     const etcdctl = (...args: string[]) => {
       const flags = ['--endpoints', etcd.endpoints.join(','), ...args];
@@ -56,7 +56,8 @@ describe('a real etcd', requires(longRun, program('etcd', 'etcdctl')), () => {
     assert.equal((await root.put({ key, value: key })).revision, 2);
     await assert.rejects(nobody.put({ key, value: key }), { message: 'etcdserver: user name is empty' });
     await assert.rejects(impostor.put({ key, value: key }), /authentication failed, invalid user ID or password/);
-    etcdctl('--user', 'root:secret', 'auth', 'disable'); // forgets all tokens; the connection stands
+    // Invalidates all tokens but keeps the connection open.
+    etcdctl('--user', 'root:secret', 'auth', 'disable');
     etcdctl('auth', 'enable');
     assert.equal((await root.put({ key, value: key })).revision, 3);
     const seen: number[] = [];
@@ -66,7 +67,7 @@ describe('a real etcd', requires(longRun, program('etcd', 'etcdctl')), () => {
     await etcd.close();
   });
 
-  test('without a quorum, writes are refused as not executed, and reads that may be stale go on', {
+  test('without a quorum, writes fail as unavailable and serializable reads succeed', {
     timeout: 120_000,
   }, async () => {
     const etcd = await RealEtcd.start(3);
@@ -78,7 +79,7 @@ describe('a real etcd', requires(longRun, program('etcd', 'etcdctl')), () => {
         () => assert.fail('written without a quorum'),
         (error) => String(error.code),
       );
-    // The member that is left does not know at once that its leader is gone.
+    // The remaining member takes a while to notice that it has no leader.
     let code = await outcome();
     while (code === 'unknown-outcome') code = await outcome();
     assert.equal(code, 'unavailable');
@@ -89,7 +90,7 @@ describe('a real etcd', requires(longRun, program('etcd', 'etcdctl')), () => {
     await etcd.close();
   });
 
-  test('three members, one after the other killed under load: nothing acknowledged is lost, no event twice', {
+  test('killing each of three members in turn under load loses no acknowledged write and duplicates no event', {
     timeout: 120_000,
   }, async () => {
     const etcd = await RealEtcd.start(3);
@@ -105,7 +106,8 @@ describe('a real etcd', requires(longRun, program('etcd', 'etcdctl')), () => {
     })();
     const acknowledged: string[] = [];
     const write = async (value: string) => {
-      // Only a write that was sent and not answered may fail, and only then may it be there or not.
+      // The only allowed failure is a write that was sent but got no response. It may have been
+      // applied.
       await kv.put({ key, value: Buffer.from(value) }).then(
         () => acknowledged.push(value),
         (error) => assert.equal(error.code, 'unknown-outcome'),

@@ -21,14 +21,15 @@ import { deleteRangeRequest, putRequest, rangeRequest, txnRequest } from './requ
 import { deleteRangeResponse, putResponse, rangeResponse, statusResponse, txnResponse } from './responses.js';
 
 export interface EtcdOptions extends DialerOptions {
-  /** Where etcd's own users are in force; a client certificate's common name serves as well. */
+  /** Credentials for an etcd with auth enabled. A client certificate's common name also works. */
   readonly user?: EtcdUser;
 }
 
 /**
- * A store that speaks etcd's v3 API over gRPC: an etcd, or this project's own store. Connects when first used; requests
- * and watches survive the loss of members as long as one of the endpoints answers in time.
- * @throws TypeError when an endpoint is no http(s) URL, or there is none
+ * Opens a client for the etcd v3 gRPC API, which etcd and Flotilla's store both serve. It connects
+ * on first use. Requests and watches survive the loss of members as long as one endpoint responds
+ * in time.
+ * @throws TypeError if `endpoints` is empty or contains a URL that is not http(s)
  */
 export function openEtcd(options: EtcdOptions): KeyValueStore {
   return new EtcdStore(options);
@@ -36,7 +37,7 @@ export function openEtcd(options: EtcdOptions): KeyValueStore {
 
 interface CallOptions {
   readonly signal?: AbortSignalLike | undefined;
-  /** May change the store. */
+  /** Whether the request may modify the store. */
   readonly write?: boolean;
   readonly leaderless?: boolean;
 }
@@ -98,7 +99,8 @@ class EtcdStore implements KeyValueStore {
   }
 
   async leaseKeepAlive(id: bigint): Promise<number> {
-    const answer = await this.#request<WireLeaseResponse>('Lease/LeaseKeepAlive', { ID: id.toString() }); // renewing twice does no harm
+    // Not marked as a write: renewal is idempotent.
+    const answer = await this.#request<WireLeaseResponse>('Lease/LeaseKeepAlive', { ID: id.toString() });
     return numberOf(answer.TTL);
   }
 
@@ -116,6 +118,6 @@ class EtcdStore implements KeyValueStore {
     const payload = call.requestSerialize(message);
     const traceparent = this.#traceparent?.();
     const answer = await this.#remote.request({ call, payload, leaderless, traceparent }, payload.length, write, signal);
-    return answer as Answer; // what `etcd.proto` says that the call answers
+    return answer as Answer; // the response type that `etcd.proto` declares for the method
   }
 }

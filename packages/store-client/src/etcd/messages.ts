@@ -1,13 +1,16 @@
 /**
- * etcd's messages as gRPC decodes them: names of `etcd.proto`, bytes as Buffers, fields that have their default value
- * left out, enums as numbers, 64-bit integers in two halves.
+ * etcd's messages as the gRPC library decodes them. Field names are those of `etcd.proto`, bytes
+ * are Buffers, fields with default values are omitted, enums are numbers, and 64-bit integers are
+ * split into two 32-bit halves.
  */
 export interface Long {
   readonly high: number;
   readonly low: number;
 }
 
-/** A message to be sent: the same names; 64-bit integers may be numbers, or decimal strings. */
+/**
+ * An outgoing message, with the same field names. 64-bit integers are numbers or decimal strings.
+ */
 export type Message = Readonly<Record<string, unknown>>;
 
 export interface WireHeader {
@@ -57,7 +60,7 @@ export interface WireTxnResponse {
 }
 
 export interface WireEvent {
-  /** 0 or left out: put; 1: delete. */
+  /** 0 or absent: put. 1: delete. */
   readonly type?: number;
   readonly kv?: WireKeyValue;
   readonly prev_kv?: WireKeyValue;
@@ -91,12 +94,12 @@ export interface WireStatusResponse {
   readonly raftAppliedIndex?: Long;
 }
 
-/** Exact below 2^53: revisions, counts, sizes. */
+/** Converts a revision, count or size. Exact below 2^53. */
 export function numberOf(value: Long | undefined): number {
   return value === undefined ? 0 : value.high * 2 ** 32 + (value.low >>> 0);
 }
 
-/** Ids: all 64 bits, unsigned. */
+/** Converts an ID to an unsigned 64-bit integer. */
 export function idOf(value: Long | undefined): bigint {
   return value === undefined ? 0n : (BigInt(value.high >>> 0) << 32n) | BigInt(value.low >>> 0);
 }

@@ -1,7 +1,10 @@
-/** The first release of each line whose answers to progress requests come after the events that they speak of. */
+/**
+ * For each etcd minor version, the first patch release that never sends a requested progress
+ * notification ahead of the events that it covers.
+ */
 const mendedIn: Readonly<Record<string, number>> = { '3.4': 31, '3.5': 13 };
 
-/** @param version of the server, such as `3.4.23`; what is no version is mistrusted */
+/** @param version the server version, such as `3.4.23`; an unparsable version yields false */
 export function answersProgressInOrder(version: string): boolean {
   const [, major, minor, patch] = /^(\d+)\.(\d+)\.(\d+)/.exec(version) ?? [];
   const line = `${major}.${minor}`;

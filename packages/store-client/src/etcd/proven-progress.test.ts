@@ -9,7 +9,7 @@ import type { WatchCallEvents } from './watch-call.js';
 const bytes = (text: string) => new Uint8Array(Buffer.from(text));
 const numbers = { createRevision: 0, version: 0, lease: 0n, value: bytes('') };
 
-/** What happened, in words. */
+/** A log of the calls that `ProvenProgress` made. */
 let told: string[];
 let index: WatchCallEvents;
 let memberRevision: number;
@@ -42,7 +42,7 @@ async function request(id: number, revision: number): Promise<void> {
   await setImmediate();
 }
 
-test('a watch has come as far as the last change of its keys that it has delivered', async () => {
+test('reports progress only after the watch has delivered every event up to that revision', async () => {
   progress.created(1, { key: bytes('a'), startRevision: 5 }, 9);
   progress.created(2, { key: bytes('b') }, 9);
   await request(1, 12);
@@ -65,21 +65,21 @@ test('a watch has come as far as the last change of its keys that it has deliver
   assert.equal(told.at(-1), '1 at 12', 'again, without anything new');
 });
 
-test('the index begins anew for a watch that begins before it', async () => {
+test('restarts the index for a watch that starts before it', async () => {
   progress.created(1, { key: bytes('a'), startRevision: 5_000 }, 9_000);
   progress.created(2, { key: bytes('b'), startRevision: 4_500 }, 9_000);
   progress.created(3, { key: bytes('b'), startRevision: 3_000 }, 9_000);
   assert.deepEqual(told, ['index from 4000', 'index ends', 'index from 2000']);
 });
 
-test('history that was compacted ends the watches that need it, and no other', async () => {
+test('compaction cancels only the watches that need the compacted revisions', async () => {
   progress.created(1, { key: bytes('a'), startRevision: 5 }, 200);
   progress.created(2, { key: bytes('b'), startRevision: 150 }, 200);
   index.ended(storeErrors.compacted(100));
   assert.deepEqual(told, ['index from 1', '1 ends: compacted', 'index ends', 'index from 100']);
 });
 
-test('quiet watches are told how far they are before the index forgets it', async () => {
+test('sends idle watches a progress notification before the index drops old entries', async () => {
   progress.created(1, { key: bytes('quiet'), startRevision: 1 }, 1);
   for (let revision = 1; revision <= 2 * indexedChanges; revision++) change(revision, 'loud');
   assert.deepEqual(told.slice(1), [`1 at ${2 * indexedChanges}`]);
@@ -88,7 +88,7 @@ test('quiet watches are told how far they are before the index forgets it', asyn
   assert.equal(told.at(-1), `1 at ${2 * indexedChanges + 1}`, 'the index still covers it');
 });
 
-test('who may not read every key is told nothing', async () => {
+test('sends no progress notification if the watch on all keys is rejected', async () => {
   progress.created(1, { key: bytes('a'), startRevision: 5 }, 9);
   index.ended(storeErrors.leaseNotFound());
   await request(1, 9);

@@ -5,34 +5,39 @@ import type { WatchCall, WatchCallEvents } from './watch-call.js';
 
 type IndexCall = Pick<WatchCall, 'acknowledge' | 'cancel'>;
 
-/** What the proof needs of the connection. */
+/** The connection operations that `ProvenProgress` uses. */
 export interface ProgressLink {
   openWatch(request: WatchRequest, events: WatchCallEvents): IndexCall;
-  /** The member's present revision. */
+  /** Fetches the member's current revision. */
   revision(): Promise<number>;
-  /** The watch has seen everything up to `revision`. */
+  /** Sends a progress notification: the watch has delivered all events up to `revision`. */
   tell(id: number, revision: number): void;
-  /** How far the watch has come can no longer be found out. */
+  /** Ends a watch whose progress can no longer be determined. */
   end(id: number, error: StoreError): void;
   broke(reason: string): void;
 }
 
 interface Watched {
   readonly span: KeySpan;
-  /** First revision not seen yet. */
+  /** The first revision that the watch has not delivered yet. */
   next: number;
-  /** Asked for: to be told when it has come this far. Infinity: the member's revision is not known yet. */
+  /**
+   * The revision at which a requested progress notification is due. Infinity while the member's
+   * revision is being fetched, and undefined if there is no request.
+   */
   target: number | undefined;
 }
 
-/** Every change there is: none of their values matters, but etcd has no watch of keys alone. */
+/** The range of all keys. Values are not needed, but etcd has no keys-only watch. */
 const everything = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
 
 /**
- * How far watches have come, for an etcd whose own answers run ahead of the events (etcd issue 15220, mended in 3.4.31
- * and 3.5.13). A watch of everything tells which keys each revision changed. Every revision changes some key, so that
- * watch always knows how far it has come; and another watch has come as far as soon as it has delivered the last change
- * of its own keys up to there.
+ * Computes progress notifications on the client, for etcd versions that can send them ahead of
+ * events (etcd issue 15220, fixed in 3.4.31 and 3.5.13).
+ *
+ * A watch on all keys builds an index of the keys that each revision changed. Every revision
+ * changes at least one key, so the progress of that watch is always known. Another watch has
+ * reached a revision once it has delivered the last change to its own keys up to that revision.
  */
 export class ProvenProgress {
   readonly #link: ProgressLink;
@@ -76,7 +81,7 @@ export class ProvenProgress {
     this.#watches.clear();
   }
 
-  /** Makes the index reach back to `next`. */
+  /** Restarts the index from an earlier revision if it does not cover `next`. */
   #cover(next: number): void {
     if (this.#index === undefined || next < this.#index.from) this.#start(Math.max(1, next - indexMarginRevisions));
   }
@@ -104,10 +109,13 @@ export class ProvenProgress {
     this.#call = call;
   }
 
-  /** History before some revision was compacted; which watches have seen it cannot be told. */
+  /**
+   * After a compaction, restarts the index at the compact revision. Ends the watches that are
+   * behind it, because they may have missed events.
+   */
   #restart(error: StoreError): void {
     const from = error.compactRevision;
-    if (from === undefined) return; // not allowed to read every key: nothing can be proven, and nothing is told
+    if (from === undefined) return; // no permission to read all keys, so progress is never reported
     for (const [id, { next }] of [...this.#watches]) if (next < from) this.#link.end(id, error);
     this.#start(from);
   }
@@ -115,7 +123,7 @@ export class ProvenProgress {
   #advanced(full: boolean): void {
     for (const [id, watch] of this.#watches) this.#check(id, watch);
     if (!full || this.#index === undefined) return;
-    // Quiet watches are brought up to date before what proves it is forgotten.
+    // Advance idle watches before dropping the index entries that prove their progress.
     for (const [id, watch] of this.#watches) if (watch.target === undefined) this.#tellIfSeen(id, watch, this.#index.position);
     this.#index.drop();
   }
@@ -134,7 +142,7 @@ export class ProvenProgress {
     this.#link.tell(id, revision);
   }
 
-  /** One question for all watches that ask meanwhile. */
+  /** Fetches the member's revision once for all watches that are waiting for it. */
   #ask(): void {
     if (this.#asking) return;
     this.#asking = true;
@@ -149,7 +157,8 @@ export class ProvenProgress {
         if ([...this.#watches.values()].some(({ target }) => target === Number.POSITIVE_INFINITY)) this.#ask();
       },
       () => {
-        this.#asking = false; // the connection is failing; the watch asks again on the next one
+        // The connection is failing; the watch repeats its request on the next one.
+        this.#asking = false;
       },
     );
   }

@@ -1,7 +1,7 @@
 import type { Compare, DeleteRangeRequest, PutRequest, RangeRequest, RequestOp, TxnRequest, WatchRequest } from '@flotilla/mvcc';
 import type { Message } from './messages.js';
 
-/** Numbers of etcd's enums are positions here. */
+/** The array indexes are the values of etcd's enums. */
 const sortOrders = ['none', 'ascend', 'descend'] as const;
 const sortTargets = ['key', 'version', 'create', 'mod', 'value'] as const;
 const compareResults = ['equal', 'greater', 'less', 'not_equal'] as const;

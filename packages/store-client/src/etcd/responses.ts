@@ -66,7 +66,9 @@ export function statusResponse(s: WireStatusResponse): StoreStatus {
   };
 }
 
-/** etcd sends the events of several revisions in one message; ours are told revision by revision. */
+/**
+ * Splits the events of one etcd message, which may span revisions, into one response per revision.
+ */
 export function watchResponses(events: readonly WireEvent[]): WatchResponse[] {
   const responses: WatchResponse[] = [];
   let batch: WatchEvent[] = [];
@@ -82,7 +84,7 @@ export function watchResponses(events: readonly WireEvent[]): WatchResponse[] {
   return responses;
 }
 
-/** What a response costs in memory, about. */
+/** Estimates the memory that a response uses, in bytes. */
 export function responseBytes({ events }: WatchResponse): number {
   return events.reduce(
     (sum, { kv, prevKv }) => sum + eventBytes + kv.key.length + kv.value.length + (prevKv?.value.length ?? 0),
@@ -90,7 +92,7 @@ export function responseBytes({ events }: WatchResponse): number {
   );
 }
 
-/** Objects and numbers beside an event's bytes. */
+/** Estimated memory overhead per event, in addition to its key and values. */
 const eventBytes = 200;
 
 function watchEvent({ type = 0, kv, prev_kv: prevKv }: WireEvent): WatchEvent {

@@ -7,7 +7,7 @@ const bytes = (text: string) => new Uint8Array(Buffer.from(text));
 const a = keySpan(bytes('a'), undefined);
 const fromB = keySpan(bytes('b'), bytes('d'));
 
-test('knows which keys changed between two revisions', () => {
+test('reports whether a key range changed between two revisions', () => {
   const index = new RevisionIndex(5, 100);
   assert.deepEqual([index.from, index.position], [5, 4]);
   index.add(5, ['a']);
@@ -25,12 +25,12 @@ test('knows which keys changed between two revisions', () => {
   }
 });
 
-test('forgets whole revisions, and says from where on it is complete', () => {
+test('drop removes whole revisions and advances the start of the index', () => {
   const index = new RevisionIndex(1, 4);
   const full = Array.from({ length: 4 }, (_, i) => index.add(i + 1, ['a', 'b']));
   assert.deepEqual(full, [false, false, false, true]);
   index.add(5, ['b', 'c', 'd']);
-  index.drop(); // keeps four changes: one of revision 4, which is therefore not complete, and those of 5
+  index.drop(); // keeps the last four changes, then discards the incomplete revision 4
   assert.deepEqual([index.from, index.position], [5, 5]);
   assert.equal(index.changed(a, 5, 5), false);
   assert.equal(index.changed(fromB, 5, 5), true);

@@ -1,8 +1,8 @@
 import { type KeySpan, spanContains } from '@flotilla/mvcc';
 
 /**
- * The keys that changed at the latest revisions. Complete from `from` to `position`; what is added beyond the capacity
- * drops the oldest.
+ * An index of the keys that changed in recent revisions. It is complete from `from` to `position`.
+ * `drop` removes the oldest entries beyond the capacity.
  */
 export class RevisionIndex {
   readonly #capacity: number;
@@ -10,7 +10,10 @@ export class RevisionIndex {
   #from: number;
   #position: number;
 
-  /** @param from the first revision that will be added @param capacity changes kept, at least */
+  /**
+   * @param from the first revision that will be added
+   * @param capacity the approximate number of changes that `drop` retains
+   */
   constructor(from: number, capacity: number) {
     this.#from = from;
     this.#position = from - 1;
@@ -25,14 +28,14 @@ export class RevisionIndex {
     return this.#position;
   }
 
-  /** @returns true: full; call `drop` before long */
+  /** @returns true if the index is full and the caller should call `drop` soon */
   add(revision: number, keys: readonly string[]): boolean {
     for (const key of keys) this.#entries.push({ revision, key });
     this.#position = revision;
     return this.#entries.length >= 2 * this.#capacity;
   }
 
-  /** Forgets the older half. */
+  /** Drops the older half of the entries. */
   drop(): void {
     const kept = this.#entries.slice(-this.#capacity);
     const oldest = kept[0]?.revision ?? this.#position;
@@ -41,7 +44,9 @@ export class RevisionIndex {
     this.#from = oldest + 1;
   }
 
-  /** Has a key of the span changed in [from, to]? Only what lies within the index is known. */
+  /**
+   * Whether a key in `span` changed in revisions [from, to]. Only indexed revisions are checked.
+   */
   changed(span: KeySpan, from: number, to: number): boolean {
     for (let i = this.#firstAt(from); i < this.#entries.length; i++) {
       const entry = this.#entries[i];
@@ -51,7 +56,7 @@ export class RevisionIndex {
     return false;
   }
 
-  /** Where the entries of `revision` and later begin. */
+  /** Returns the position of the first entry at or after `revision`. */
   #firstAt(revision: number): number {
     let [low, high] = [0, this.#entries.length];
     while (low < high) {

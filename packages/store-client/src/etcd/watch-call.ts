@@ -10,24 +10,29 @@ import { responseBytes, revisionOf, watchResponses } from './responses.js';
 export type WatchCallStream = ClientDuplexStream<Message, WireWatchResponse>;
 
 export interface WatchCallEvents {
-  /** The watch stands. @param revision the store's at that time */
+  /**
+   * The watch is established.
+   * @param revision the store's revision at that time
+   */
   created(revision: number): void;
   response(response: WatchResponse, bytes: number): void;
-  /** The store refuses the watch, or takes it back. Nothing follows. */
+  /** The store rejected or cancelled the watch. No more events follow. */
   ended(error: StoreError): void;
-  /** The stream broke: the watch has to be made anew, elsewhere. Nothing follows. */
+  /**
+   * The stream failed, and the watch must be recreated on a new connection. No more events follow.
+   */
   broke(reason: string): void;
 }
 
 /**
- * One etcd watch on a stream of its own, so that one which is not read delays no other: it is the stream that is then
- * paused, and etcd feeds the watch from history later.
+ * One etcd watch on its own gRPC stream, so that a slow consumer does not block other watches. Only
+ * its stream is paused, and etcd catches the watch up from history later.
  */
 export class WatchCall {
   readonly #stream: WatchCallStream;
   readonly #clock: Clock;
   readonly #events: WatchCallEvents;
-  /** Bytes told and not yet acknowledged. */
+  /** Bytes delivered but not yet acknowledged. */
   #ahead = 0;
   #cancelRetry: Cancel | undefined;
   #over = false;
@@ -47,7 +52,9 @@ export class WatchCall {
     if (this.#ahead < watchWindowBytes && this.#stream.isPaused()) this.#stream.resume();
   }
 
-  /** Asks until it is answered: etcd overlooks the question while the watch is catching up. */
+  /**
+   * Repeats the request until etcd responds, because etcd ignores it while the watch is unsynced.
+   */
   requestProgress(): void {
     if (this.#over) return;
     this.#stream.write({ progress_request: {} });
@@ -93,8 +100,11 @@ export class WatchCall {
   }
 }
 
-/** A new connection has a new token. */
+/** This error is handled by reconnecting, which obtains a new token. */
 const tokenGone = 'etcdserver: invalid auth token';
 
-/** etcd gives the reason in words alone, such as a permission that is missing. */
+/**
+ * The gRPC status code assumed for a cancelled watch. etcd sends only a reason string, such as a
+ * missing permission.
+ */
 const invalidArgument = 3;

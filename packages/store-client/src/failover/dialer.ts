@@ -3,23 +3,26 @@ import { drainMs, reconnectBackoff } from '../limits.js';
 import type { TlsMaterial } from './member-connection.js';
 
 export interface DialerOptions {
-  /** `https://host:2379`, or `http://…` without TLS. The first one is picked by chance, to spread clients. */
+  /**
+   * `https://host:2379`, or `http://…` without TLS. The client starts at a random endpoint, to
+   * spread the load.
+   */
   readonly endpoints: readonly string[];
-  /** Read for every connection, so that a rotated certificate is used by the next. */
+  /** Read for each new connection, so that rotated certificates are picked up. */
   readonly tls?: TlsMaterial | (() => TlsMaterial);
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
-  /** Which trace a request that is made now belongs to (W3C Trace Context); the store is told. Absent: none. */
+  /** Returns the W3C Trace Context `traceparent` to send with the current request, if any. */
   readonly traceparent?: (() => string | undefined) | undefined;
 }
 
-/** What the dialer needs of a connection. */
+/** The part of a connection that the dialer uses. */
 export interface Dialled {
   close(): void;
 }
 
-/** What a connection tells its dialer. */
+/** The events that a connection reports to its dialer. */
 export interface DialEvents {
   opened(): void;
   alive(): void;
@@ -30,17 +33,17 @@ export interface DialEvents {
 export interface DialerHooks<Connection extends Dialled> {
   connect(endpoint: string, tls: TlsMaterial | undefined, events: DialEvents): Connection;
   opened(connection: Connection): void;
-  /** The present connection takes no more requests: the next is on its way. */
+  /** The current connection accepts no more requests, and the dialer is switching members. */
   left(): void;
-  /** A connection is gone; it need not be the present one. */
+  /** A connection closed. It may be a draining connection instead of the current one. */
   lost(connection: Connection, reason: string): void;
-  /** An attempt failed; others follow while `wanted`. */
+  /** A connection attempt failed. The dialer retries while `wanted` returns true. */
   unreachable(reason: string): void;
-  /** Is there anything to be connected for? */
+  /** Whether any request or watch needs a connection. */
   wanted(): boolean;
 }
 
-/** @throws TypeError when an endpoint is no http(s) URL, or there is none */
+/** @throws TypeError if `endpoints` is empty or contains a URL that is not http(s) */
 export function checkEndpoints(endpoints: readonly string[]): void {
   if (endpoints.length === 0) throw new TypeError('no store endpoint given');
   for (const endpoint of endpoints) {
@@ -48,19 +51,21 @@ export function checkEndpoints(endpoints: readonly string[]): void {
   }
 }
 
-/** Keeps one connection to one of the endpoints while it is wanted, going round them when it fails. */
+/**
+ * Maintains one connection while it is needed, and fails over through the endpoints round-robin.
+ */
 export class Dialer<Connection extends Dialled> {
   readonly #options: DialerOptions;
   readonly #hooks: DialerHooks<Connection>;
   #endpoint: number;
   #failures = 0;
   #connection: Connection | undefined;
-  /** Connections that were left, with what calls off their end. */
+  /** Draining connections, each with the function that cancels its close timer. */
   readonly #left = new Map<Connection, Cancel>();
   #cancelDelay: Cancel | undefined;
   #closed = false;
 
-  /** @throws TypeError when an endpoint is no http(s) URL, or there is none */
+  /** @throws TypeError if `endpoints` is empty or contains a URL that is not http(s) */
   constructor(options: DialerOptions, hooks: DialerHooks<Connection>) {
     checkEndpoints(options.endpoints);
     this.#options = options;
@@ -68,12 +73,15 @@ export class Dialer<Connection extends Dialled> {
     this.#endpoint = randomInt(options.random, 0, options.endpoints.length);
   }
 
-  /** Starts connecting, unless connected or about to be. */
+  /** Starts connecting, unless a connection exists or an attempt is scheduled. */
   ensure(): void {
     if (!this.#closed && this.#connection === undefined && this.#cancelDelay === undefined) this.#dial();
   }
 
-  /** Leaves the present member for the next one. What it has yet to answer may still come. */
+  /**
+   * Switches to the next member. The old connection stays open for `drainMs`, so that in-flight
+   * requests can complete.
+   */
   switchMember(): void {
     const left = this.#connection;
     if (left === undefined) return;
@@ -106,7 +114,8 @@ export class Dialer<Connection extends Dialled> {
         this.#hooks.opened(connection);
       },
       alive: () => {
-        this.#failures = 0; // not when opened: a member that greets and then hangs up has failed too
+        // Not reset on open: a member that disconnects right after the handshake has also failed.
+        this.#failures = 0;
       },
       leaving: (reason) => {
         if (connection !== this.#connection) return;
@@ -136,7 +145,7 @@ export class Dialer<Connection extends Dialled> {
     this.#redial();
   }
 
-  /** One warning per endpoint and outage; what follows only repeats it. */
+  /** Logs one warning per endpoint and outage. Repeated failures are logged at debug level. */
   #report(endpoint: string, reason: string, opened: boolean): void {
     const { endpoints, log } = this.#options;
     const message = opened ? 'connection to the store lost' : 'store member not reachable';
@@ -144,7 +153,7 @@ export class Dialer<Connection extends Dialled> {
     else log.warn({ endpoint, reason }, message);
   }
 
-  /** Each endpoint gets one try at once; delays start when all of them have failed. */
+  /** Tries each endpoint once without delay. Backoff starts after all of them have failed. */
   #redial(): void {
     if (this.#closed || !this.#hooks.wanted()) return;
     const rounds = Math.max(0, this.#failures - this.#options.endpoints.length);

@@ -1,29 +1,35 @@
 import type { StoreError, WatchRequest, WatchResponse } from '@flotilla/mvcc';
 
-/** PEM texts. */
+/** PEM-encoded certificates and key. */
 export interface TlsMaterial {
   readonly ca?: string | Buffer;
   readonly cert?: string | Buffer;
   readonly key?: string | Buffer;
 }
 
-/** A request under way. Its id, and those of watches, are unique within a store client. */
+/** A pending request. Request and watch IDs are unique within a store client. */
 export interface Outgoing<Request> {
   readonly id: number;
   readonly request: Request;
-  /** What it counts against the bytes that may be pending. */
+  /** The size counted against `pendingBytesMax`. */
   readonly bytes: number;
-  /** May change the store: once sent, it is never sent again unless the member says that it was not executed. */
+  /**
+   * Whether the request may modify the store. A write that was sent is retried only if the member
+   * reports that it was not executed.
+   */
   readonly write: boolean;
 }
 
-/** One connection to one member, as a driver makes it; what comes of it is told by `MemberEvents`, later than the call. */
+/** A driver's connection to one member. Results are reported through `MemberEvents`. */
 export interface MemberConnection<Request> {
   send(outgoing: Outgoing<Request>): void;
-  /** Nobody waits for this answer any more. */
+  /** The caller no longer waits for the response to this request. */
   abandon(id: number): void;
   createWatch(id: number, request: WatchRequest): void;
-  /** So many bytes of this watch's responses have been consumed. The member may run `watchWindowBytes` ahead, no more. */
+  /**
+   * Acknowledges consumed bytes of a watch's responses. The member may send at most
+   * `watchWindowBytes` of unacknowledged data.
+   */
   acknowledge(id: number, bytes: number): void;
   requestProgress(id: number): void;
   cancelWatch(id: number): void;
@@ -32,22 +38,28 @@ export interface MemberConnection<Request> {
 
 export interface MemberEvents<Answer> {
   opened(): void;
-  /** The member works: it has answered something, if only a question whether it is there. */
+  /** The member is responsive: it has responded to a request or a ping. */
   alive(): void;
   answered(id: number, answer: Answer): void;
-  /** `unavailable`: not executed, or a read; it is sent again. Everything else is final. */
+  /**
+   * `unavailable` means that the request was not executed or is a read, so it is retried. Every
+   * other error is final.
+   */
   failed(id: number, error: StoreError): void;
   watchCreated(id: number, revision: number): void;
-  /** All events of one revision, or none: everything up to that revision has been told. */
+  /** All events of one revision. A response without events is a progress notification. */
   watchResponse(id: number, response: WatchResponse, bytes: number): void;
   watchEnded(id: number, error: StoreError): void;
-  /** It takes no more requests, and its watches have ended; answers may still come. */
+  /**
+   * The connection is draining: it accepts no more requests and its watches have ended, but
+   * responses may still arrive.
+   */
   leaving(reason: string): void;
-  /** Once, also when it never opened. Nothing follows. */
+  /** The last event. It is reported exactly once, even if the connection never opened. */
   closed(reason: string): void;
 }
 
-/** @param tls none: in the clear */
+/** @param tls undefined for a plaintext connection */
 export type Connect<Request, Answer> = (
   endpoint: string,
   tls: TlsMaterial | undefined,

@@ -10,8 +10,9 @@ import { Requests } from './requests.js';
 const clientClosed = () => new StoreError('cancelled', 'the store client was closed');
 
 /**
- * What the drivers of remote stores have in common: requests and watches that survive the loss of members as long as one
- * of the endpoints answers in time. It connects when first used. A driver adds what a connection speaks.
+ * The failover logic that the remote drivers share. Requests and watches survive the loss of
+ * members as long as one endpoint responds in time. It connects on first use. Each driver supplies
+ * the wire protocol.
  */
 export class RemoteStore<Request, Answer> {
   readonly #clock: Clock;
@@ -24,7 +25,7 @@ export class RemoteStore<Request, Answer> {
   #lastId = 0;
   #closed = false;
 
-  /** @throws TypeError when an endpoint is no http(s) URL, or there is none */
+  /** @throws TypeError if `endpoints` is empty or contains a URL that is not http(s) */
   constructor(options: DialerOptions, connect: Connect<Request, Answer>) {
     this.#clock = options.clock;
     this.#connect = connect;
@@ -51,8 +52,8 @@ export class RemoteStore<Request, Answer> {
   }
 
   /**
-   * @param bytes what it counts against the bytes that may be pending
-   * @param write false: doing it twice is the same as doing it once, so it is tried again when an answer gets lost
+   * @param bytes the size counted against `pendingBytesMax`
+   * @param write false for an idempotent request, which is retried if its response is lost
    */
   async request(request: Request, bytes: number, write: boolean, signal?: AbortSignalLike): Promise<Answer> {
     if (this.#closed) throw clientClosed();
@@ -96,7 +97,10 @@ export class RemoteStore<Request, Answer> {
     this.#requests.sendAll();
   }
 
-  /** A connection that was left may still answer; its watches were created anew elsewhere. */
+  /**
+   * Returns a connection's event handlers. A draining connection may still deliver responses, but
+   * its watch events are ignored, because the watches are recreated on the next connection.
+   */
   #listen(present: () => boolean): Omit<MemberEvents<Answer>, keyof DialEvents> {
     const watchOf = (id: number) => (present() ? this.#watches.get(id) : undefined);
     return {

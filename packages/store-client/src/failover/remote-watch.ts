@@ -2,7 +2,7 @@ import type { WatchRequest, WatchResponse } from '@flotilla/mvcc';
 import type { WatchStream } from '../key-value-store.js';
 import { watchWindowBytes } from '../limits.js';
 
-/** What a watch asks of the connection it is on, if any. */
+/** The operations that a watch performs on the current connection, if there is one. */
 export interface WatchLink {
   acknowledge(watch: RemoteWatch, bytes: number): void;
   progress(watch: RemoteWatch): void;
@@ -15,8 +15,9 @@ interface Waiter {
 }
 
 /**
- * A watch that outlives connections: it remembers the next revision it needs, and is created again from there.
- * Unread responses are bounded, because the server sends no more than a window beyond what was acknowledged.
+ * A watch that survives reconnects: it tracks the next revision and is recreated from there. Unread
+ * responses are bounded, because the server sends at most `watchWindowBytes` of unacknowledged
+ * data.
  */
 export class RemoteWatch implements WatchStream, AsyncIterator<WatchResponse, undefined> {
   readonly id: number;
@@ -41,10 +42,11 @@ export class RemoteWatch implements WatchStream, AsyncIterator<WatchResponse, un
       this.#resolveCreated = resolve;
       this.#rejectCreated = reject;
     });
-    this.created.catch(() => {}); // whoever does not await it learns of the error by iterating
+    // A caller that does not await `created` gets the error from the iterator.
+    this.created.catch(() => {});
   }
 
-  /** The request to make on a new connection. */
+  /** Returns the request that resumes the watch on a new connection. */
   resumption(): WatchRequest {
     this.#unacknowledged = 0;
     return { ...this.#request, startRevision: this.#next };
@@ -53,12 +55,14 @@ export class RemoteWatch implements WatchStream, AsyncIterator<WatchResponse, un
   onCreated(revision: number): void {
     if (this.#next === 0) this.#next = revision + 1;
     this.#resolveCreated(revision);
-    if (this.#progressWanted) this.#link.progress(this); // the question may have got lost with a connection
+    // The progress request may have been lost with the previous connection.
+    if (this.#progressWanted) this.#link.progress(this);
   }
 
   onResponse(response: WatchResponse, bytes: number): void {
     if (this.#end !== undefined) return;
-    // Events below `next` were delivered on an earlier connection; progress marks may repeat.
+    // Events before `#next` were delivered on an earlier connection. Progress notifications may
+    // repeat.
     if (response.events.length > 0 && response.revision < this.#next) {
       this.#consumed(bytes);
       return;
@@ -73,7 +77,9 @@ export class RemoteWatch implements WatchStream, AsyncIterator<WatchResponse, un
     }
   }
 
-  /** Ends the iteration after what is unread; with an error, by throwing it. */
+  /**
+   * Ends the iteration after the unread responses. If `end` has an error, the iterator throws it.
+   */
   onEnd(end: { readonly error?: unknown }): void {
     if (this.#end !== undefined) return;
     this.#end = end;

@@ -3,7 +3,7 @@ import { StoreError, storeErrors } from '@flotilla/mvcc';
 import { pendingBytesMax, pendingRequestsMax, requestTimeoutMs, retryBackoff, retryWindowMs } from '../limits.js';
 import type { Outgoing } from './member-connection.js';
 
-/** Stands for a connection. */
+/** The connection that a request was sent on. */
 interface Link {
   abandon(id: number): void;
 }
@@ -14,7 +14,7 @@ interface Pending<Request, Answer> extends Outgoing<Request> {
   readonly createdMs: number;
   readonly resolve: (answer: Answer) => void;
   readonly reject: (error: unknown) => void;
-  /** Where it was sent and not answered yet. */
+  /** The connection that the request is in flight on, if any. */
   sentOn: Link | undefined;
   sentMs: number;
   attempts: number;
@@ -22,22 +22,26 @@ interface Pending<Request, Answer> extends Outgoing<Request> {
 }
 
 /**
- * Requests from the moment they are made until they are settled, whatever happens to connections meanwhile.
+ * Tracks requests across reconnects until they settle.
  *
- * What was never sent, was refused as not executed, or only reads is sent again, until its time is up; a write
- * whose answer got lost ends as `unknown-outcome`.
+ * Reads, unsent requests and requests that a member rejected as not executed are retried until
+ * their deadline. A write whose response is lost fails with `unknown-outcome`.
  */
 export class Requests<Request, Answer> {
   readonly #clock: Clock;
   readonly #random: Random;
-  readonly #pending = new Map<number, Pending<Request, Answer>>(); // oldest first, and so by deadline
+  // Insertion order, which is deadline order.
+  readonly #pending = new Map<number, Pending<Request, Answer>>();
   readonly #retries = new Set<number>();
   readonly #send: (request: Outgoing<Request>) => Link | undefined;
   #bytes = 0;
   #cancelTimeout: Cancel | undefined;
   #cancelRetry: Cancel | undefined;
 
-  /** @param send tells over what it sent; undefined when there is no connection: `sendAll` is called when there is one */
+  /**
+   * @param send sends a request and returns the connection that it used, or undefined if there is
+   *   none; the owner then calls `sendAll` once it has connected
+   */
   constructor(clock: Clock, random: Random, send: (request: Outgoing<Request>) => Link | undefined) {
     this.#clock = clock;
     this.#random = random;
@@ -76,7 +80,7 @@ export class Requests<Request, Answer> {
     });
   }
 
-  /** A connection stands. */
+  /** Sends every request that is neither in flight nor waiting for a retry. */
   sendAll(): void {
     for (const pending of this.#pending.values()) {
       if (pending.sentOn === undefined && !this.#retries.has(pending.id)) this.#trySend(pending);
@@ -88,8 +92,9 @@ export class Requests<Request, Answer> {
   }
 
   /**
-   * A member refused or failed the request.
-   * @returns when it was not executed: since when the member has kept it (monotonic milliseconds)
+   * Handles a member's error response.
+   * @returns if the request was not executed, the time at which it was sent (monotonic
+   *   milliseconds)
    */
   fail(id: number, error: StoreError): number | undefined {
     const pending = this.#pending.get(id);
@@ -109,7 +114,7 @@ export class Requests<Request, Answer> {
     return sentMs;
   }
 
-  /** The connection is gone, and with it every answer that was on its way. */
+  /** Fails the writes that were in flight on the lost connection, and resends the reads. */
   connectionLost(link: Link, reason: string): void {
     for (const pending of [...this.#pending.values()]) {
       if (pending.sentOn !== link) continue;
@@ -120,7 +125,7 @@ export class Requests<Request, Answer> {
     this.sendAll();
   }
 
-  /** Why no connection can be made, for those whose time runs out meanwhile. */
+  /** Records why connecting failed, as the error for unsent requests that time out. */
   unreachable(reason: string): void {
     const error = new StoreError('unavailable', `etcdserver: no member reachable: ${reason}`);
     for (const pending of this.#pending.values()) if (pending.sentOn === undefined) pending.lastError = error;
@@ -185,7 +190,8 @@ export class Requests<Request, Answer> {
     let dueMs = Number.POSITIVE_INFINITY;
     for (const pending of this.#pending.values()) {
       dueMs = Math.min(dueMs, deadlineMs(pending));
-      if (pending.createdMs + retryWindowMs > nowMs) break; // what follows is younger, and due later
+      // The remaining requests are newer and due later.
+      if (pending.createdMs + retryWindowMs > nowMs) break;
     }
     if (dueMs === Number.POSITIVE_INFINITY) return;
     this.#cancelTimeout = this.#clock.after(Math.max(dueMs - nowMs, deadlineFloorMs), () => {
@@ -210,7 +216,7 @@ export class Requests<Request, Answer> {
   }
 }
 
-/** Deadlines are looked at no more often than this. */
+/** The minimum interval between deadline checks. */
 const deadlineFloorMs = 50;
 
 function deadlineMs(pending: Timed): number {

@@ -11,7 +11,7 @@ const open = () => {
 
 contractSuite('local', async () => ({ kv: open().kv, close: async () => {} }));
 
-test('a lease that nobody keeps alive expires', async () => {
+test('a lease expires and deletes its key unless it is renewed', async () => {
   const { clock, kv } = open();
   const { id } = await kv.leaseGrant(10);
   const key = Buffer.from('a');

@@ -22,13 +22,13 @@ import type { KeyValueStore, StoreStatus, WatchStream } from '../key-value-store
 import { LocalWatch } from './local-watch.js';
 
 export interface LocalOptions {
-  /** Measures leases. */
+  /** Drives lease expiry. */
   readonly clock: Clock;
-  /** Chooses lease ids. */
+  /** Generates lease IDs. */
   readonly random: Random;
 }
 
-/** A store in this process, in memory, alone: for tests. Gone when the process is. */
+/** Opens an in-process, in-memory, single-member store for tests. */
 export function openLocal(options: LocalOptions): KeyValueStore {
   return new LocalStore(options);
 }

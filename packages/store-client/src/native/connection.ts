@@ -12,7 +12,7 @@ export interface NativeRequest {
   readonly traceparent?: string | undefined;
 }
 
-/** One WebSocket to one member. Frames of one turn of the event loop travel in one message. */
+/** One WebSocket to one member. The frames of one event loop turn are batched into one message. */
 export class Connection implements MemberConnection<NativeRequest> {
   readonly #socket: WebSocket;
   readonly #clock: Clock;
@@ -33,7 +33,9 @@ export class Connection implements MemberConnection<NativeRequest> {
       perMessageDeflate: false,
       maxPayload: answerBytesMax,
       skipUTF8Validation: true,
-      generateMask() {}, // masks protect proxies from scripts in browsers; with zeros both sides spare themselves a pass over all bytes
+      // Masking only protects proxies from browser scripts. A zero mask saves both sides a pass
+      // over the data.
+      generateMask() {},
     });
     this.#batch = new FrameBatch((message) => this.#socket.send(message));
     this.#socket.on('message', (data) => this.#receive(data as Buffer)); // binaryType is nodebuffer, ws's default
@@ -44,14 +46,14 @@ export class Connection implements MemberConnection<NativeRequest> {
 
   send({ id, request: { type, payload, traceparent } }: Outgoing<NativeRequest>): void {
     if (payload.length > this.#requestBytesMax) {
-      this.#events.failed(id, storeErrors.tooLarge()); // the member would hang up
+      this.#events.failed(id, storeErrors.tooLarge()); // the member would close the connection
       return;
     }
     if (traceparent !== undefined && this.#takesTraces) this.#send(frameTypes.trace, id, (w) => w.raw(Buffer.from(traceparent)));
     this.#send(type, id, (w) => w.raw(payload));
   }
 
-  /** The member answers all the same; the answer finds nobody. */
+  /** Does nothing: the member still responds, and the response is discarded. */
   abandon(): void {}
 
   createWatch(id: number, request: WatchRequest): void {
@@ -116,7 +118,7 @@ export class Connection implements MemberConnection<NativeRequest> {
     const events = this.#events;
     const reader = new ByteReader(payload);
     if (type === frameTypes.answer && id === 0)
-      events.alive(); // to a ping
+      events.alive(); // the response to a ping
     else if (type === frameTypes.answer) events.answered(id, payload);
     else if (type === frameTypes.error) events.failed(id, readError(reader));
     else if (type === frameTypes.watchCreated) events.watchCreated(id, reader.u53());
@@ -124,7 +126,7 @@ export class Connection implements MemberConnection<NativeRequest> {
     else if (type === frameTypes.watchEnd) events.watchEnded(id, readError(reader));
   }
 
-  /** One response, read once for all watches that are told of it. */
+  /** Decodes a watch response once and delivers it to every watch that the frame lists. */
   #watchEvents(id: number, reader: ByteReader): void {
     const response = readWatchResponse(reader);
     const bytes = reader.offset;
@@ -132,7 +134,7 @@ export class Connection implements MemberConnection<NativeRequest> {
     while (reader.remaining > 0) this.#events.watchResponse(reader.u32(), response, bytes);
   }
 
-  /** A host that vanished says nothing: neither data nor the end of the connection. */
+  /** Detects a dead peer. A host that disappears sends neither data nor a connection close. */
   #watchSilence(): void {
     this.#timer = this.#clock.after(silence.checkMs, () => {
       this.#silentChecks++;

@@ -3,35 +3,36 @@ import type { StoreStatus } from '../key-value-store.js';
 import { messageBytesTarget } from '../limits.js';
 
 /**
- * The native protocol: one WebSocket, binary messages, each a run of frames, each frame
- * `length:u32 · type:u8 · id:u32 · payload`, where length counts what follows it. An id names a request or a watch
- * and is the client's choice; an answer carries the id of what it answers. Answers come in any order.
+ * The native protocol runs over one WebSocket. Each binary message is a sequence of frames of the
+ * form `length:u32 · type:u8 · id:u32 · payload`, where `length` counts the bytes after it. The
+ * client chooses an ID for each request or watch, and responses carry that ID. Responses may arrive
+ * in any order.
  */
 export const nativePath = '/flotilla/v1';
 export const nativeProtocol = 'flotilla-store.v1';
 
 export const frameTypes = {
-  /** server → client, once, first: what the client must know. */
+  /** server → client: the first frame, sent once. Its payload is a `Hello`. */
   hello: 1,
-  /** A command of the state machine, encoded as it goes into the log; the answer depends on its kind. */
+  /** A state machine command in its Raft log encoding. The response type depends on the command. */
   command: 2,
   range: 3,
   status: 4,
   ping: 5,
-  /** The id is the watch's from here on, until `watchEnd`. */
+  /** Creates a watch. The frame's ID identifies the watch until `watchEnd`. */
   watchCreate: 6,
   watchCancel: 7,
   watchProgress: 8,
-  /** client → server: so many bytes of this watch's responses have been consumed. */
+  /** client → server: the number of bytes of this watch's responses that were consumed. */
   watchAck: 9,
-  /** The `traceparent` of the request that follows; only for members that take it. */
+  /** The `traceparent` of the next request. Sent only if the member set `takesTraces`. */
   trace: 10,
 
   answer: 16,
   error: 17,
-  /** payload: the store revision at which the watch stands. */
+  /** payload: the store revision at which the watch was established. */
   watchCreated: 18,
-  /** payload: a watch response, then the ids (u32) of the other watches that are told the same. */
+  /** payload: a watch response, then the IDs (u32) of other watches that get the same response. */
   watchEvents: 19,
   /** payload: an error, or nothing after a cancel. */
   watchEnd: 20,
@@ -45,7 +46,7 @@ export interface Frame {
   readonly payload: Uint8Array;
 }
 
-/** The frame at the end of a batch, as long as others may be told the same. */
+/** The last frame of a batch, while more watch IDs can still be appended to it. */
 interface WatchFrame {
   readonly start: number;
   readonly response: WatchResponse;
@@ -69,8 +70,8 @@ export class FrameBatch {
   }
 
   /**
-   * Tells a watch of a response. It is written once for all that are told of the same object one after the other.
-   * @returns its size in bytes, as the watch's window counts it
+   * Adds a watch response. Consecutive calls with the same response object share one frame.
+   * @returns the response's size in bytes, as counted against the watch's flow-control window
    */
   addWatchEvents(id: number, response: WatchResponse): number {
     const w = this.#writer;
@@ -118,7 +119,7 @@ export function* readFrames(message: Uint8Array): Generator<Frame> {
   }
 }
 
-/** Numbers on the wire are positions here: append only. */
+/** The array indexes are the wire values, so only append to this list. */
 const errorCodes: readonly StoreErrorCode[] = [
   'invalid',
   'compacted',
@@ -142,7 +143,7 @@ const errorCodes: readonly StoreErrorCode[] = [
   'member-not-found',
 ];
 
-/** Message texts are ASCII: etcd's, or ours about codec errors. */
+/** Error messages are ASCII: either etcd's or those of codec errors. */
 export function writeError(w: ByteWriter, error: StoreError): void {
   w.u8(Math.max(0, errorCodes.indexOf(error.code)))
     .u53(error.compactRevision ?? 0)
@@ -158,9 +159,9 @@ export function readError(r: ByteReader): StoreError {
 
 export interface Hello {
   readonly memberId: bigint;
-  /** Commands beyond this are refused. */
+  /** The member rejects larger commands. */
   readonly requestBytesMax: number;
-  /** Whether the member wants to know to which traces requests belong. */
+  /** Whether the member accepts `trace` frames. */
   readonly takesTraces: boolean;
 }
 

@@ -29,9 +29,9 @@ import { frameTypes, readStatus } from './frames.js';
 export type NativeOptions = DialerOptions;
 
 /**
- * A store reached over the native protocol. Connects when first used; requests and watches survive the loss of
- * members as long as one of the endpoints answers in time.
- * @throws TypeError when an endpoint is no http(s) URL, or there is none
+ * Opens a client for the native protocol. It connects on first use. Requests and watches survive
+ * the loss of members as long as one endpoint responds in time.
+ * @throws TypeError if `endpoints` is empty or contains a URL that is not http(s)
  */
 export function openNative(options: NativeOptions): KeyValueStore {
   return new NativeStore(options);
@@ -87,7 +87,8 @@ class NativeStore implements KeyValueStore {
   }
 
   async leaseKeepAlive(id: bigint): Promise<number> {
-    const answer = await this.#command({ leaseKeepAlive: { id } }, undefined, false); // renewing twice does no harm
+    // Not marked as a write: renewal is idempotent.
+    const answer = await this.#command({ leaseKeepAlive: { id } }, undefined, false);
     answer.i64();
     return answer.u53();
   }
@@ -109,7 +110,7 @@ class NativeStore implements KeyValueStore {
     return new ByteReader(await this.#remote.request({ type, payload, traceparent }, payload.length, write, signal));
   }
 
-  /** 63 bits, not zero: etcd's lease ids are positive. */
+  /** Returns a random nonzero 63-bit ID, because etcd's lease IDs are positive. */
   #randomId(): bigint {
     const high = BigInt(Math.floor(this.#random.next() * 2 ** 31));
     const low = BigInt(1 + Math.floor(this.#random.next() * (2 ** 32 - 1)));

@@ -13,7 +13,9 @@ interface Member {
   process: ChildProcess | undefined;
 }
 
-/** A real etcd of one or more members, on free ports of the loopback interface, in a folder of its own. */
+/**
+ * A real etcd cluster of one or more members, on free loopback ports and in a temporary directory.
+ */
 export class RealEtcd {
   readonly #folder = mkdtempSync(join(tmpdir(), 'flotilla-etcd-'));
   readonly #members: readonly Member[];
@@ -40,7 +42,7 @@ export class RealEtcd {
     return this.#members.map(({ client }) => client);
   }
 
-  /** Starts a member, anew or on what it had; resolves when it serves. */
+  /** Starts or restarts a member, and resolves when it is healthy. */
   async startMember(index: number): Promise<void> {
     const member = this.#members[index]!;
     const { name, client, peer } = member;
