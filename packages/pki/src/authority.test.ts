@@ -23,12 +23,14 @@ function openssl(...args: readonly string[]): string {
   return execFileSync('openssl', args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] });
 }
 
-/** With the type of each text: `CN = UTF8STRING:authority`. */
+/**
+ * Returns a certificate's issuer or subject with ASN.1 string types: `CN = UTF8STRING:authority`.
+ */
 function namesOf(file: string, which: '-issuer' | '-subject'): string {
   return openssl('x509', '-noout', which, '-nameopt', 'show_type,sname,sep_multiline', '-in', file).replace(/^\w+=\s*/, '');
 }
 
-/** A key in its own format, in a file. */
+/** Generates a private key with `openssl` and returns the path of its file. */
 function makeKey(name: string, args: readonly string[]): string {
   const file = join(folder, `${name}.key`);
   const [command = '', ...options] = args;
@@ -42,10 +44,10 @@ function makeRequest(keyFile: string): string {
   return openssl('req', '-new', '-key', keyFile, '-subj', subject, '-addext', names);
 }
 
-describe('an authority signs what others ask for', () => {
+describe('Authority.sign', () => {
   const nowMs = Date.now();
   for (const [kind, args] of Object.entries(keys)) {
-    test(`with a key of ${kind}`, async () => {
+    test(`signs a CSR with a CA key of type ${kind}`, async () => {
       const keyFile = makeKey(kind.replaceAll(/\W/g, ''), args);
       const cert = openssl('req', '-x509', '-new', '-key', keyFile, '-subj', '/CN=authority', '-days', '1');
       const certFile = join(folder, 'authority.crt');
@@ -78,14 +80,14 @@ describe('an authority signs what others ask for', () => {
     });
   }
 
-  test('never for longer than it is there itself', async () => {
+  test('caps the expiry of a certificate at that of the CA', async () => {
     const { authority, pair } = await Authority.create('short', 1, nowMs);
     const request = await SigningRequest.parse(makeRequest(makeKey('long', keys['P-384, SEC 1'])));
     const pem = await authority.sign(request, { usages: [], notBeforeMs: nowMs, notAfterMs: nowMs + 10 * 86_400_000 });
     assert.equal(new X509Certificate(pem).validTo, new X509Certificate(pair.cert).validTo);
   });
 
-  test('for no usage that there is not', async () => {
+  test('rejects an unknown key usage', async () => {
     const { authority } = await Authority.create('strict', 1, nowMs);
     const request = await SigningRequest.parse(makeRequest(makeKey('strict', keys['P-384, SEC 1'])));
     const signed = authority.sign(request, { usages: ['constructor'], notBeforeMs: nowMs, notAfterMs: nowMs + 1_000 });
@@ -93,8 +95,8 @@ describe('an authority signs what others ask for', () => {
   });
 });
 
-describe('a request', () => {
-  test('tells what is asked for', async () => {
+describe('SigningRequest', () => {
+  test('parses the subject and the subject alternative names', async () => {
     const request = await SigningRequest.parse(makeRequest(makeKey('ask', keys['P-384, SEC 1'])));
     assert.equal(request.commonName, 'system:node:n');
     assert.deepEqual(
@@ -103,7 +105,7 @@ describe('a request', () => {
     );
   });
 
-  test('is made with its key', async () => {
+  test('askForCertificate returns a CSR and its matching private key', async () => {
     const { request, key } = await askForCertificate({
       commonName: 'system:node:n',
       organizations: ['o'],
@@ -119,7 +121,7 @@ describe('a request', () => {
     assert.ok(new X509Certificate(cert).checkPrivateKey(createPrivateKey(key)));
   });
 
-  test('is refused when it is none, or not signed by its key', async () => {
+  test('rejects a malformed CSR or one with an invalid signature', async () => {
     await assert.rejects(SigningRequest.parse('x'), /PEM block type must be CERTIFICATE REQUEST/);
     await assert.rejects(
       SigningRequest.parse('-----BEGIN CERTIFICATE REQUEST-----\nAAAA\n-----END CERTIFICATE REQUEST-----'),

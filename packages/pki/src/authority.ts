@@ -4,13 +4,13 @@ import type { SigningRequest } from './signing-request.js';
 import { usageExtensions } from './usages.js';
 import { x509 } from './x509.js';
 
-/** ECDSA P-256: the cheapest handshakes that every client understands. */
+/** ECDSA P-256 has the cheapest handshakes among the algorithms that every client supports. */
 export const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const;
 
-/** OpenSSL's names of curves, in the Web Crypto API's words. */
+/** Maps OpenSSL curve names to Web Crypto names. */
 const curves: Readonly<Record<string, string>> = { prime256v1: 'P-256', secp384r1: 'P-384', secp521r1: 'P-521' };
 
-/** Two clocks of one cluster may differ by this much. */
+/** The tolerated clock skew within a cluster. `notBefore` is backdated by this much. */
 const clockSkewMs = 5 * 60_000;
 
 export interface CertificateRequest {
@@ -23,16 +23,16 @@ export interface CertificateRequest {
   readonly validDays: number;
 }
 
-/** What is added to a request by who signs it; times in milliseconds. */
+/** The certificate fields that the signer sets instead of the CSR. */
 export interface SigningPolicy {
-  /** By Kubernetes' names: `digital signature`, `client auth`. */
+  /** Key usages by their Kubernetes names, such as `digital signature` and `client auth`. */
   readonly usages: readonly string[];
   readonly notBeforeMs: number;
-  /** Never beyond the authority's own end. */
+  /** Capped at the CA's expiry. */
   readonly notAfterMs: number;
 }
 
-/** PEM texts. */
+/** A PEM-encoded certificate and private key. */
 export interface KeyPair {
   readonly cert: string;
   readonly key: string;
@@ -48,7 +48,7 @@ export class Authority {
     this.#key = key;
   }
 
-  /** Makes a new self-signed authority. */
+  /** Creates a self-signed CA. */
   static async create(commonName: string, validDays: number, nowMs: number): Promise<{ authority: Authority; pair: KeyPair }> {
     const keys = await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
     const cert = await x509.X509CertificateGenerator.createSelfSigned({
@@ -64,8 +64,8 @@ export class Authority {
   }
 
   /**
-   * The same authority for longer: the same name and key, so that whoever trusts the certificate of before trusts what this one issues, and
-   * the other way round.
+   * Renews the CA certificate with the same subject and key. Certificates issued under the old CA
+   * certificate verify against the new one, and vice versa.
    */
   async renew(validDays: number, nowMs: number): Promise<{ authority: Authority; pair: KeyPair }> {
     const { subjectName, publicKey } = this.#cert;
@@ -83,8 +83,8 @@ export class Authority {
   }
 
   /**
-   * @param pair the key in PKCS #8, PKCS #1 or SEC 1: RSA, ECDSA or Ed25519
-   * @throws when the texts are no certificate and key
+   * @param pair its key is RSA, ECDSA or Ed25519, in PKCS #8, PKCS #1 or SEC 1 format
+   * @throws if the certificate or the key cannot be parsed
    */
   static async load(pair: KeyPair): Promise<Authority> {
     const key = createPrivateKey(pair.key);
@@ -101,7 +101,7 @@ export class Authority {
     const hosts = request.hosts ?? [];
     const cert = await x509.X509CertificateGenerator.create({
       subject: nameOf(request.commonName, request.organizations ?? []),
-      issuer: this.#cert.subjectName, // to the byte: Go compares it so
+      issuer: this.#cert.subjectName, // keep the encoding: Go compares names byte by byte
       serialNumber: serialNumber(),
       ...validity(request.validDays, nowMs, this.#cert.notAfter),
       signingAlgorithm: { ...this.#key.algorithm, hash: 'SHA-256' },
@@ -119,15 +119,15 @@ export class Authority {
   }
 
   /**
-   * Signs what was asked for: subject, names and key are the request's.
-   * @returns PEM text
-   * @throws RangeError for a usage that there is not
+   * Signs a CSR. The subject, subject alternative names and public key are copied from it.
+   * @returns the PEM-encoded certificate
+   * @throws RangeError for an unknown key usage
    */
   async sign(request: SigningRequest, policy: SigningPolicy): Promise<string> {
     const { parsed, subjectAlternativeNames: names } = request;
     const cert = await x509.X509CertificateGenerator.create({
       subject: parsed.subjectName,
-      issuer: this.#cert.subjectName, // to the byte: Go compares it so
+      issuer: this.#cert.subjectName, // keep the encoding: Go compares names byte by byte
       serialNumber: serialNumber(),
       notBefore: new Date(policy.notBeforeMs),
       notAfter: new Date(Math.min(policy.notAfterMs, this.#cert.notAfter.getTime())),
@@ -144,12 +144,12 @@ export class Authority {
     return pem(cert);
   }
 
-  /** From when on its own certificate is valid. */
+  /** The CA certificate's `notBefore`. */
   get validFromMs(): number {
     return this.#cert.notBefore.getTime();
   }
 
-  /** Until when it is. */
+  /** The CA certificate's `notAfter`. */
   get validToMs(): number {
     return this.#cert.notAfter.getTime();
   }
@@ -159,8 +159,8 @@ export class Authority {
   }
 
   /**
-   * @returns whether this authority signed `cert`, and until when it is valid; undefined when it did not
-   * @param nowMs a certificate that is not valid yet counts as none
+   * @param nowMs the current time, to reject a certificate that is not valid yet
+   * @returns the expiry of `cert`, or undefined if this CA did not sign it or it is not valid yet
    */
   async validUntilMs(cert: string, nowMs = Number.POSITIVE_INFINITY): Promise<number | undefined> {
     const parsed = new x509.X509Certificate(cert);
@@ -169,7 +169,10 @@ export class Authority {
   }
 }
 
-/** An ECDSA P-256 key pair that signs service account tokens: `key` PKCS #8, `cert` the public key (SPKI). */
+/**
+ * Generates an ECDSA P-256 key pair for signing service account tokens. The private key is PKCS #8
+ * and the public key is SPKI, both in PEM.
+ */
 export async function createSigningKey(): Promise<{ readonly privateKey: string; readonly publicKey: string }> {
   const keys = await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
   const spki = await webcrypto.subtle.exportKey('spki', keys.publicKey);
@@ -199,7 +202,7 @@ export function nameOf(commonName: string, organizations: readonly string[]): x5
   return [...organizations.map((organization) => ({ O: [organization] })), { CN: [commonName] }];
 }
 
-/** @param latest the end of who signs: nothing outlives it */
+/** @param latest the issuer's expiry, which caps `notAfter` */
 function validity(days: number, nowMs: number, latest?: Date): { notBefore: Date; notAfter: Date } {
   const notAfterMs = Math.min(nowMs + days * 86_400_000, latest?.getTime() ?? Number.POSITIVE_INFINITY);
   return { notBefore: new Date(nowMs - clockSkewMs), notAfter: new Date(notAfterMs) };

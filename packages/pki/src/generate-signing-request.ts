@@ -5,11 +5,11 @@ import { x509 } from './x509.js';
 export interface Asked {
   /** PEM, type `CERTIFICATE REQUEST`. */
   readonly request: string;
-  /** PEM, PKCS #8: it stays with who asks. */
+  /** The private key in PKCS #8 PEM. It stays with the requester. */
   readonly key: string;
 }
 
-/** Makes a key pair, and the request (PKCS #10) for a certificate of it. */
+/** Generates a key pair and a certificate signing request (PKCS #10) for it. */
 export async function askForCertificate({
   commonName,
   organizations = [],

@@ -1,10 +1,10 @@
 import { errorMessage } from '@flotilla/base';
 import { x509 } from './x509.js';
 
-/** A certificate that somebody asks for (PKCS #10, RFC 2986). */
+/** A parsed certificate signing request (CSR; PKCS #10, RFC 2986). */
 export class SigningRequest {
   readonly #parsed: x509.Pkcs10CertificateRequest;
-  /** As it is asked for; undefined when no names are. */
+  /** The requested extension, or undefined if the CSR has none. */
   readonly subjectAlternativeNames: x509.SubjectAlternativeNameExtension | undefined;
   readonly #names: readonly { readonly type: string; readonly value: string }[];
 
@@ -17,7 +17,7 @@ export class SigningRequest {
 
   /**
    * @param pem one block of type `CERTIFICATE REQUEST`
-   * @throws RangeError when it cannot be read, or is not signed with the key that it is about
+   * @throws RangeError if the CSR is malformed or its signature does not match its public key
    */
   static async parse(pem: string): Promise<SigningRequest> {
     const body = /-----BEGIN CERTIFICATE REQUEST-----[^-]+-----END CERTIFICATE REQUEST-----/.exec(pem)?.[0];
@@ -67,7 +67,7 @@ export class SigningRequest {
     return this.#ofType('url');
   }
 
-  /** For the authority that signs it. */
+  /** The underlying CSR, for `Authority.sign`. */
   get parsed(): x509.Pkcs10CertificateRequest {
     return this.#parsed;
   }

@@ -2,7 +2,7 @@ import { x509 } from './x509.js';
 
 const { KeyUsageFlags: flags } = x509;
 
-/** What a key may be used for (RFC 5280 §4.2.1.3), by the names that Kubernetes has for it. */
+/** Key usages (RFC 5280 §4.2.1.3) by their Kubernetes names. */
 const keyUsages: Readonly<Record<string, number>> = {
   signing: flags.digitalSignature,
   'digital signature': flags.digitalSignature,
@@ -18,7 +18,7 @@ const keyUsages: Readonly<Record<string, number>> = {
 
 const purposes = '1.3.6.1.5.5.7.3';
 
-/** Purposes (RFC 5280 §4.2.1.12), likewise. */
+/** Extended key usages (RFC 5280 §4.2.1.12) by their Kubernetes names. */
 const extendedKeyUsages: Readonly<Record<string, string>> = {
   any: '2.5.29.37.0',
   'server auth': `${purposes}.1`,
@@ -35,7 +35,7 @@ const extendedKeyUsages: Readonly<Record<string, string>> = {
   'netscape sgc': '2.16.840.1.113730.4.1',
 };
 
-/** @throws RangeError for a name that there is not */
+/** @throws RangeError for an unknown usage */
 export function usageExtensions(usages: readonly string[]): readonly x509.Extension[] {
   const unknown = usages.find((usage) => !Object.hasOwn(keyUsages, usage) && !Object.hasOwn(extendedKeyUsages, usage));
   if (unknown !== undefined) throw new RangeError(`unrecognized usage: ${unknown}`);

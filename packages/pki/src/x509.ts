@@ -1,4 +1,4 @@
-import 'reflect-metadata'; // which the library needs before it is loaded
+import 'reflect-metadata'; // must be loaded before the X.509 library
 import { webcrypto } from 'node:crypto';
 import * as x509 from '@peculiar/x509';
 
