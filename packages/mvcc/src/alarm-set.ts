@@ -2,7 +2,7 @@ import type { Alarm, PlainCommand } from './model.js';
 import { spaceNeeded } from './space.js';
 import { type StoreError, storeErrors } from './store-error.js';
 
-/** The alarms that are up. They last until someone takes them down, whatever became of their cause. */
+/** The active alarms. An alarm stays active until it is disarmed, even if its cause is gone. */
 export class AlarmSet {
   readonly #alarms = new Map<string, Alarm>();
 
@@ -18,7 +18,7 @@ export class AlarmSet {
     return { memberId, type };
   }
 
-  /** @returns the alarm that was up, if there was one */
+  /** @returns the alarm, if it was active */
   deactivate(alarm: Alarm): Alarm | undefined {
     const name = nameOf(alarm);
     const found = this.#alarms.get(name);
@@ -27,9 +27,10 @@ export class AlarmSet {
   }
 
   /**
-   * Why an alarm forbids `command`, if one does: while any member lacks space, what needs some; while any is corrupt, every
-   * change of keys, history and leases. Reads are no commands and go on: etcd's do, too.
-   * @returns `no-space` or `corrupt`
+   * Checks `command` against the active alarms. A NOSPACE alarm of any member rejects commands that
+   * need space. A CORRUPT alarm rejects all key writes, compactions, and lease grants, revocations
+   * and expiries. Reads are not commands and still succeed, as in etcd.
+   * @returns a `no-space` or `corrupt` error, or undefined if the command is allowed
    */
   refusal(command: PlainCommand): StoreError | undefined {
     if (this.#alarms.size === 0) return undefined;

@@ -7,7 +7,7 @@ import type { Header } from './model.js';
 
 export type PermissionType = 'read' | 'write' | 'readwrite';
 
-/** What a role may do with one key, or with [key, rangeEnd) by the conventions of a range request. */
+/** A role's access to one key, or to [key, rangeEnd) with the conventions of a range request. */
 export interface Permission {
   readonly type: PermissionType;
   readonly key: Uint8Array;
@@ -16,26 +16,32 @@ export interface Permission {
 
 export interface User {
   readonly name: string;
-  /** Made by the servers; opaque here. Absent: the user has no password, and proves itself by a certificate. */
+  /**
+   * Computed by the server and opaque here. Absent if the user has no password and authenticates
+   * with a client certificate.
+   */
   readonly passwordHash?: Uint8Array;
-  /** Ascending. */
+  /** Sorted in ascending order. */
   readonly roles: readonly string[];
 }
 
 export interface Role {
   readonly name: string;
-  /** By key, ascending. */
+  /** Sorted by key in ascending order. */
   readonly permissions: readonly Permission[];
 }
 
-/** This user may do everything once it has this role. */
+/** The name of both the root user and the root role, which grants every permission. */
 export const rootName = 'root';
 
-/** A change of users and roles, or the start of a session. A password never enters the log. */
+/** A change to users or roles, or a login. Plaintext passwords never enter the Raft log. */
 export type AuthRequest =
   | { readonly kind: 'enable' }
   | { readonly kind: 'disable' }
-  /** The password was right at `authRevision`; the token will be `tokenPrefix.index`, index being that of the command. */
+  /**
+   * The password was verified at `authRevision`. The token will be `tokenPrefix.index`, where
+   * `index` is the command's log index.
+   */
   | { readonly kind: 'authenticate'; readonly user: string; readonly tokenPrefix: string; readonly authRevision: number }
   | { readonly kind: 'userAdd'; readonly user: string; readonly passwordHash?: Uint8Array }
   | { readonly kind: 'userDelete'; readonly user: string }
@@ -48,21 +54,24 @@ export type AuthRequest =
   | { readonly kind: 'roleRevokePermission'; readonly role: string; readonly key: Uint8Array; readonly rangeEnd?: Uint8Array };
 
 export interface AuthResponse extends Header {
-  /** After `authenticate`. */
+  /** Set only in the response to `authenticate`. */
   readonly token?: string;
 }
 
-/** In whose name a command is, and as of which state of users and roles that was found out. */
+/** The user who issued a command, and the auth revision at which that user was authenticated. */
 export interface AuthInfo {
   readonly user: string;
   readonly authRevision: number;
 }
 
-/** Told of what concerns sessions, as it is applied. Tokens are no part of the state: a restart forgets them. */
+/**
+ * Notified when an applied command affects auth tokens. Tokens are not part of the stored state, so
+ * a restart invalidates them.
+ */
 export interface AuthObserver {
   tokenAssigned(user: string, token: string): void;
-  /** The user was removed, or has another password. */
+  /** The user was deleted or its password changed. */
   userChanged(user: string): void;
-  /** No token given out so far is good any longer. */
+  /** All tokens issued so far are invalid. */
   reset(): void;
 }

@@ -4,21 +4,27 @@ export interface BackendChange {
   readonly value: Uint8Array | undefined;
 }
 
-/** Some entries of a backend, in key order. A page is what is read at once: a promise for each entry costs more than the entry. */
+/**
+ * Consecutive backend entries in key order. Entries are read in pages, because a promise per entry
+ * would cost more than the entry itself.
+ */
 export type BackendPage = readonly (readonly [key: Uint8Array, value: Uint8Array])[];
 
 /**
- * The ordered byte map under the state machine. Reads and writes are synchronous: `get` sees every batch written
- * before it, whether or not that batch has reached the disk yet.
+ * The ordered key-value storage under the state machine. Reads and writes are synchronous: `get`
+ * sees every earlier batch, whether or not it has reached the disk.
  *
- * Durability is the owner's: a batch may reach the disk later, but batches reach it whole and in order, together
- * with the index of the last command applied. What a crash takes away is then applied again from the Raft log.
- * Only opening and copying it out read it in pages; nothing in steady state does.
+ * The implementation is responsible for durability. It may persist batches later, but must do so
+ * atomically and in order, together with the applied index. Changes lost in a crash are then
+ * replayed from the Raft log. `pages` is used only to open or copy the store, not in steady state.
  */
 export interface Backend {
   get(key: Uint8Array): Uint8Array | undefined;
-  /** In key order, `from` ≤ key < `to`, as of the call. */
+  /** Iterates over `from` ≤ key < `to` in key order, on a snapshot taken at the call. */
   pages(from: Uint8Array, to: Uint8Array): AsyncIterable<BackendPage>;
-  /** All or nothing. The arrays become the backend's: neither side changes them afterwards. */
+  /**
+   * Writes a batch atomically. The backend keeps the arrays, so neither side may modify them
+   * afterwards.
+   */
   write(changes: readonly BackendChange[]): void;
 }

@@ -1,7 +1,7 @@
-const chunkLength = 4096; // arguments of one fromCharCode call; engines cap them at about 65,000
+const chunkLength = 4096; // arguments per fromCharCode call; engines allow about 65,000
 
 /**
- * Bytes as a string of char codes 0–255: a compact map key whose `<` is the order of the bytes.
+ * Converts bytes to a string of char codes 0–255: a compact map key that sorts in byte order.
  * @example binaryString(Uint8Array.of(0x61, 0xff)) // 'aÿ'
  */
 export function binaryString(bytes: Uint8Array): string {
@@ -12,11 +12,11 @@ export function binaryString(bytes: Uint8Array): string {
 }
 
 function fromCharCodes(bytes: Uint8Array): string {
-  // The cast is about typing alone: `apply` takes any array-like of numbers.
+  // The cast only satisfies the type checker: `apply` accepts any array-like of numbers.
   return String.fromCharCode.apply(undefined, bytes as unknown as number[]);
 }
 
-/** The bytes of a string made by `binaryString`. */
+/** The inverse of `binaryString`. */
 export function binaryBytes(text: string): Uint8Array {
   const bytes = new Uint8Array(text.length);
   for (let i = 0; i < text.length; i++) bytes[i] = text.charCodeAt(i);
@@ -46,15 +46,18 @@ export function prefixEnd(prefix: Uint8Array): Uint8Array {
   return Uint8Array.of(0);
 }
 
-/** A span of keys as the index sees it: `end` is exclusive; undefined means no end. */
+/** A key range in the index's representation. `end` is exclusive, and undefined means unbounded. */
 export interface KeySpan {
   readonly start: string;
   readonly end: string | undefined;
-  /** Exactly the key `start`; `end` then means nothing. */
+  /** Whether the range is exactly the key `start`. If so, `end` is ignored. */
   readonly single: boolean;
 }
 
-/** etcd's range convention: no end is one key, a single zero byte is everything from the key on. */
+/**
+ * Follows etcd's range convention: an empty `rangeEnd` means one key, and a single zero byte means
+ * all keys from `key` on.
+ */
 export function keySpan(key: Uint8Array, rangeEnd: Uint8Array | undefined): KeySpan {
   const start = binaryString(key);
   if (rangeEnd === undefined || rangeEnd.length === 0) return { start, end: undefined, single: true };

@@ -24,14 +24,14 @@ import type { WatchHub } from './watch-hub.js';
 
 const noBytes = new Uint8Array(0);
 
-/** Who is told of what commands change, as they change it. */
+/** The observers that are notified synchronously of each change. */
 export interface ChangeEvents {
   readonly watches: WatchHub;
   readonly leases: ReadonlySet<LeaseObserver>;
   readonly auth: AuthObservers;
 }
 
-/** Carries out commands on one state. Each is one batch of the backend, whatever it comes to. */
+/** Executes commands on a `State`. Each command writes one backend batch, whatever its result. */
 export class CommandExecutor {
   readonly #state: State;
   readonly #events: ChangeEvents;
@@ -45,7 +45,7 @@ export class CommandExecutor {
     this.#scrubber = new Scrubber(state, counts);
   }
 
-  /** @throws StoreError for what is refused; nothing is changed then */
+  /** @throws StoreError if the command is rejected, in which case nothing has changed */
   execute(command: PlainCommand): CommandResponse {
     const refusal = this.#state.alarms.refusal(command);
     if (refusal !== undefined) throw refusal;
@@ -79,7 +79,10 @@ export class CommandExecutor {
     return result;
   }
 
-  /** What a command changes, with how far the log has been applied and what can be cleaned up beside it. */
+  /**
+   * Writes a command's changes in one batch with the applied index and the next removals of
+   * compacted history.
+   */
   write(writes: BackendChange[]): void {
     const state = this.#state;
     const removals = this.#scrubber.slice();

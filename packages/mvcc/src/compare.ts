@@ -3,7 +3,7 @@ import type { Compare } from './model.js';
 import type { ReadView } from './read-view.js';
 import type { KeyRevision } from './record.js';
 
-/** What the index knows of a key that is not there. */
+/** The revision that comparisons use for a key that does not exist. */
 const absent: KeyRevision = { main: 0, sub: 0, createRevision: 0, version: 0, bytes: 0 };
 
 /** @returns whether every key of the compare's range (or the one key, present or not) satisfies it */
@@ -16,7 +16,7 @@ export function holds(view: ReadView, compare: Compare): boolean {
     return all;
   });
   if (any) return all;
-  if ('value' in compare.target) return false; // a key that is not there has no value to compare
+  if ('value' in compare.target) return false; // a value comparison always fails for a missing key
   return satisfies(view, compare, absent);
 }
 
@@ -34,7 +34,10 @@ function satisfies(view: ReadView, compare: Compare, revision: KeyRevision): boo
   }
 }
 
-/** Reads a value only to compare it: every write compares revisions. */
+/**
+ * Loads the value only for a value comparison. Revision comparisons are on the path of every write
+ * and need only the index.
+ */
 function order(view: ReadView, target: Compare['target'], revision: KeyRevision): number {
   if ('version' in target) return revision.version - target.version;
   if ('createRevision' in target) return revision.createRevision - target.createRevision;

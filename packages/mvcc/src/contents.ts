@@ -2,19 +2,20 @@ import type { BackendPage } from './backend.js';
 import { revisionKeyBytes, revisionStart, stateEnd, stateStart } from './record.js';
 import type { State } from './state.js';
 
-/** Everything that is stored, as it was at one moment, for copying it out while the store goes on. */
+/** A point-in-time snapshot of the backend, for copying while the store keeps serving. */
 export interface StoredContents {
   readonly revision: number;
-  /** In key order. To be read once, and from the start: it holds on to the moment until it has ended. */
+  /** In key order. Iterate once, from the start: the snapshot is held until the iteration ends. */
   readonly pages: AsyncIterable<BackendPage>;
-  /** How many entries there are, and the bytes of their keys and values. */
+  /** Returns the number of entries and the total size of their keys and values. */
   size(): Promise<{ readonly entries: number; readonly bytes: number }>;
 }
 
 export function contentsOf(state: State): StoredContents {
   const { revision, bytes: changeBytes, changes } = state;
   const pages = state.backend.pages(stateStart, stateEnd);
-  // What is not history is little, and read twice; of history the state knows the size.
+  // The entries other than history are few, so they are read twice. `state` tracks the size of the
+  // history.
   const rest = state.backend.pages(stateStart, revisionStart);
   return {
     revision,

@@ -1,8 +1,8 @@
 import type { CommandResponse, RangeResponse, ResponseOp } from './model.js';
 
 /**
- * What a store has done since it was opened: numbers that only grow, for metrics. They are no part of the state, and
- * differ from member to member by the reads that each was asked for.
+ * Monotonic counters for metrics, since the store was opened. They are not replicated, and differ
+ * between members because each serves different reads.
  */
 export class StoreCounts {
   ranges = 0;
@@ -10,19 +10,19 @@ export class StoreCounts {
   deletes = 0;
   /** Transactions of more than one operation. */
   txns = 0;
-  /** Keys and values that were put. */
+  /** Total size of the keys and values that were put. */
   putBytes = 0;
   /** Changes that were removed after compactions. */
   scrubbed = 0;
-  /** Events that watchers got. */
+  /** Events delivered to watchers. */
   events = 0;
   leasesGranted = 0;
   leasesRenewed = 0;
-  /** Expired ones, too. */
+  /** Includes expired leases. */
   leasesRevoked = 0;
   leasesExpired = 0;
 
-  /** A command came to this. */
+  /** Counts the operations in a response. */
   answered(response: CommandResponse | { readonly range: RangeResponse }): void {
     if ('leaseGrant' in response) this.leasesGranted++;
     else if ('leaseKeepAlive' in response) this.leasesRenewed += response.leaseKeepAlive.ttlSeconds > 0 ? 1 : 0;

@@ -36,7 +36,7 @@ test('CRC-32C has the values of RFC 3720, appendix B.4', () => {
   assert.equal(crc32c(0, Buffer.from('123456789')), 0xe3069283);
 });
 
-test('it does not matter how the bytes are cut', () => {
+test('the CRC does not depend on how the input is split', () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 64 }), fc.nat(64), (bytes, cut) => {
       assert.equal(crc32c(crc32c(0, bytes.subarray(0, cut)), bytes.subarray(cut)), crc32c(0, bytes));

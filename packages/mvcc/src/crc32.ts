@@ -1,8 +1,9 @@
 const castagnoli = 0x82f63b78; // reversed polynomial of CRC-32C, the one etcd uses
 
-/** Four bytes at a time ("slicing by four"): table n tells what a byte does that has n more behind it. */
+/** Slicing-by-4 lookup tables: table n holds the CRC of a byte followed by n zero bytes. */
 const tables = [0, 1, 2, 3].map((more) => new Uint32Array(256).map((_, byte) => afterBits(byte, 8 * (more + 1))));
-const [table0, table1, table2, table3] = tables as [Uint32Array, Uint32Array, Uint32Array, Uint32Array]; // of four numbers
+// Map keeps the length.
+const [table0, table1, table2, table3] = tables as [Uint32Array, Uint32Array, Uint32Array, Uint32Array];
 
 function afterBits(byte: number, bits: number): number {
   let crc = byte;
@@ -11,8 +12,8 @@ function afterBits(byte: number, bits: number): number {
 }
 
 /**
- * CRC-32C of several pieces in a row.
- * @param crc what the pieces so far gave; 0 to start
+ * Updates a running CRC-32C with `bytes`.
+ * @param crc the previous result, or 0 to start
  */
 export function crc32c(crc: number, bytes: Uint8Array): number {
   let c = ~crc;

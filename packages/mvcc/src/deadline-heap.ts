@@ -1,10 +1,13 @@
-/** Something that falls due; `slot` is its place in the heap, which the heap alone changes. -1: in none. */
+/**
+ * An item with a deadline. Only the heap sets `slot`: the item's index, or -1 if it is not in a
+ * heap.
+ */
 export interface Due {
   dueMs: number;
   slot: number;
 }
 
-/** The item that falls due next, of many that come, go and change their time: each in O(log n). */
+/** A min-heap ordered by deadline. Insertion, removal and update take O(log n). */
 export class DeadlineHeap<T extends Due> {
   readonly #items: T[] = [];
 
@@ -32,7 +35,7 @@ export class DeadlineHeap<T extends Due> {
     this.moved(last);
   }
 
-  /** Tells that the item's `dueMs` is another. */
+  /** Restores the heap order after the item's `dueMs` has changed. */
   moved(item: T): void {
     this.#rise(item);
     this.#sink(item);

@@ -7,8 +7,8 @@ import { ScriptRunner } from './testing/script-runner.js';
 const folder = fileURLToPath(new URL('../testdata/', import.meta.url));
 
 /**
- * Each script is a story: comments, commands, and after `----` what the store answered. A test fails when it answers
- * otherwise. `UPDATE_GOLDEN=1` writes the answers anew, to be reviewed as a diff.
+ * Each golden script has comments, commands and, after `----`, the expected output.
+ * `UPDATE_GOLDEN=1` rewrites the expected output, so that it can be reviewed as a diff.
  */
 for (const name of readdirSync(folder).sort()) {
   test(`golden script ${name}`, async () => {

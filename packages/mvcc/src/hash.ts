@@ -6,28 +6,29 @@ import type { State } from './state.js';
 
 export interface HashResult {
   readonly hash: number;
-  /** Of the store, when the hash was begun. */
+  /** The store's revision when hashing started. */
   readonly revision: number;
-  /** Members can only be compared at the same one. */
+  /** Hashes of different members are comparable only at the same compact revision. */
   readonly compactRevision: number;
 }
 
 /**
- * A digest of the history in (compactRevision, revision] and of the state as of compactRevision. Two members that
- * agree on it hold the same data, however far each has come with removing what is compacted. Made in slices: changes
- * in between do not matter, a compaction does.
+ * A hash of the state at compactRevision and of the history in (compactRevision, revision]. Members
+ * with the same hash hold the same data, regardless of how much compacted history each has removed.
+ * It is computed in slices. Writes between slices do not affect it, but a compaction invalidates
+ * it.
  */
 export class StateHash {
   readonly #state: State;
-  /** The history that is hashed ends here. */
+  /** The last revision to hash. */
   readonly #upTo: number;
   readonly #revision: number;
   readonly #compactRevision: number;
   #crc = 0;
-  /** The next key to hash; undefined: all are. */
+  /** The next key to hash, or undefined when finished. */
   #resumeAt: string | undefined = '';
 
-  /** @param upTo 0: now */
+  /** @param upTo the last revision to hash, or 0 for the current revision */
   constructor(state: State, upTo: number) {
     this.#state = state;
     this.#revision = state.revision;
@@ -35,7 +36,10 @@ export class StateHash {
     this.#compactRevision = state.compactRevision;
   }
 
-  /** Hashes some more keys. @returns the result when there are no more */
+  /**
+   * Hashes the next batch of keys.
+   * @returns the result once all keys are hashed
+   */
   slice(): HashResult | undefined {
     const start = this.#resumeAt ?? '';
     let keys = 0;
@@ -52,7 +56,7 @@ export class StateHash {
     return { hash: this.#crc, revision: this.#revision, compactRevision: this.#compactRevision };
   }
 
-  /** A compaction came in between: start over. */
+  /** Whether a compaction has happened since hashing started. If so, the caller must start over. */
   get stale(): boolean {
     return this.#state.compactRevision !== this.#compactRevision;
   }

@@ -1,6 +1,6 @@
 import type { KeyRevision } from './record.js';
 
-/** All remembered revisions of one key, oldest first; a `version` of 0 ends a life of the key. */
+/** All retained revisions of one key, oldest first. A `version` of 0 is a tombstone. */
 export class KeyHistory {
   readonly key: string;
   #revisions: KeyRevision[] = [];
@@ -17,7 +17,9 @@ export class KeyHistory {
     return this.#revisions;
   }
 
-  /** Revisions arrive in order; the last one of those with the same `main` counts. */
+  /**
+   * Appends a revision; they must arrive in order. Among those with the same `main`, the last wins.
+   */
   push(revision: KeyRevision): void {
     this.#revisions.push(revision);
   }
@@ -34,9 +36,10 @@ export class KeyHistory {
   }
 
   /**
-   * Forgets what nobody can ask for any more: everything older than the state as of `main`, and a tombstone that
-   * is older than `main` itself. A tombstone made exactly at `main` stays: a watch may start there.
-   * @returns what was forgotten
+   * Removes the revisions that are unreadable after a compaction at `main`: everything older than
+   * the key's state at `main`, and a tombstone older than `main`. A tombstone exactly at `main` is
+   * kept, because a watch may start there.
+   * @returns the removed revisions
    */
   compact(main: number): readonly KeyRevision[] {
     const keep = this.#lastUpTo(main);
@@ -50,7 +53,8 @@ export class KeyHistory {
     let low = 0;
     let high = this.#revisions.length;
     const last = this.#revisions[high - 1];
-    if (last !== undefined && last.main <= main) return high - 1; // nearly every read is of the present
+    // Fast path: nearly all reads are at the current revision.
+    if (last !== undefined && last.main <= main) return high - 1;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if ((this.#revisions[middle]?.main ?? 0) <= main) low = middle + 1;

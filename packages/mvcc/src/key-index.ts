@@ -4,13 +4,15 @@ import type { KeySpan } from './bytes.js';
 import { KeyHistory } from './key-history.js';
 import type { KeyRevision } from './record.js';
 
-const { default: BTree } = sortedBtree; // a CommonJS module: its default export is a member
+const { default: BTree } = sortedBtree; // a CommonJS module: its default export is a property
 
-/** Keys in byte order, each with its remembered revisions. Values stay in the backend. */
+/**
+ * The in-memory index of keys in byte order, each with its revisions. Values stay in the backend.
+ */
 export class KeyIndex {
   readonly #tree = new BTree<string, KeyHistory>(undefined, compareText);
 
-  /** Keys remembered, deleted ones not yet compacted included. */
+  /** The number of keys, including deleted keys that are not yet compacted. */
   get size(): number {
     return this.#tree.size;
   }
@@ -19,7 +21,7 @@ export class KeyIndex {
     return this.#tree.get(key);
   }
 
-  /** @param known what `get` answered for the key, where that has been asked already */
+  /** @param known the result of an earlier `get(key)`, to avoid a second lookup */
   push(key: string, revision: KeyRevision, known = this.#tree.get(key)): void {
     if (known !== undefined) {
       known.push(revision);
@@ -34,7 +36,7 @@ export class KeyIndex {
     this.#tree.delete(key);
   }
 
-  /** Calls `visit` for each key of the span in order, until it answers false. */
+  /** Calls `visit` for each key of the span in order, until it returns false. */
   visit(span: KeySpan, visit: (history: KeyHistory) => boolean): void {
     if (span.single) {
       const history = this.#tree.get(span.start);
@@ -50,7 +52,9 @@ export class KeyIndex {
     this.#tree.forRange(span.start, span.end, false, (_key, history) => (visit(history) ? undefined : stop));
   }
 
-  /** Each live key of the span with its state as of revision `main`. */
+  /**
+   * Visits each key of the span that exists at revision `main`, with its state at that revision.
+   */
   visitLive(span: KeySpan, main: number, visit: (revision: KeyRevision, key: string) => boolean): void {
     this.visit(span, (history) => {
       const revision = history.at(main);

@@ -3,7 +3,7 @@ import type { LeaseCheckpoint } from './model.js';
 import type { LeaseRecord } from './record.js';
 import { storeErrors } from './store-error.js';
 
-/** A lease and what hangs on it. Says nothing about time left: that is the leader's clock's business (`Lessor`). */
+/** A lease and its attached keys. `Lessor` tracks the remaining TTL. */
 export interface Lease extends LeaseRecord {
   readonly keys: ReadonlySet<string>;
 }
@@ -14,18 +14,18 @@ interface MutableLease extends LeaseRecord {
   readonly keys: Set<string>;
 }
 
-/** Told of every change as it is applied. */
+/** Notified of every lease change as it is applied. */
 export interface LeaseObserver {
   granted(lease: LeaseRecord): void;
   renewed(lease: LeaseRecord): void;
-  /** The leader told how much time is left. */
+  /** The leader checkpointed the lease's remaining TTL. */
   checkpointed(lease: LeaseRecord): void;
   revoked(id: bigint): void;
-  /** Everything was replaced: forget, then start from these. */
+  /** The state was replaced: discard all known leases and start from these. */
   reset(leases: Iterable<LeaseRecord>): void;
 }
 
-/** The replicated part of leases: who exists, and which keys go when one does. */
+/** The replicated lease state: which leases exist and which keys are attached to each. */
 export class LeaseSet {
   readonly #leases = new Map<bigint, MutableLease>();
   readonly #leaseOfKey = new Map<string, bigint>();
@@ -42,7 +42,7 @@ export class LeaseSet {
     return this.#leases.values();
   }
 
-  /** For opening: takes a stored lease as it is. */
+  /** Loads a stored lease when the store is opened. */
   restore(record: LeaseRecord): void {
     const { id, ttlSeconds, renewals, remainingSeconds } = record;
     this.#leases.set(id, { id, ttlSeconds, renewals, remainingSeconds, keys: this.#leases.get(id)?.keys ?? new Set() });
@@ -65,7 +65,7 @@ export class LeaseSet {
     return lease;
   }
 
-  /** @returns undefined when the checkpoint is void */
+  /** @returns undefined if the lease is gone or has been renewed since the checkpoint was taken */
   checkpoint({ id, remainingSeconds, renewals }: LeaseCheckpoint): Lease | undefined {
     const lease = this.#leases.get(id);
     if (lease?.renewals !== renewals) return undefined;
@@ -73,7 +73,7 @@ export class LeaseSet {
     return lease;
   }
 
-  /** The keys themselves are the caller's to delete. */
+  /** Removes the lease. The caller must delete its keys. */
   remove(id: bigint): void {
     for (const key of this.#leases.get(id)?.keys ?? []) this.#leaseOfKey.delete(key);
     this.#leases.delete(id);
@@ -83,7 +83,7 @@ export class LeaseSet {
     return this.#leaseOfKey.get(key) ?? 0n;
   }
 
-  /** Binds `key` to `lease` instead of whatever it was bound to; 0n unbinds. */
+  /** Attaches `key` to `lease`, detaching it from any other lease. A lease of 0n only detaches. */
   bind(key: string, lease: bigint): void {
     const bound = this.#leaseOfKey.get(key);
     if (bound === lease) return;

@@ -22,7 +22,7 @@ const checkpoint = (id: bigint, remainingSeconds: number, renewals = 0): Command
   leaseCheckpoint: { checkpoints: [{ id, remainingSeconds, renewals }] },
 });
 
-test('only the leader asks for an expiry, and asks again until it is applied', () => {
+test('only the leader proposes an expiry, and it retries until the expiry is applied', () => {
   const { clock, apply, proposed, lessor } = setUp();
   apply({ leaseGrant: { id: 1n, ttlSeconds: 10 } });
   clock.advance(60_000);
@@ -40,7 +40,7 @@ test('only the leader asks for an expiry, and asks again until it is applied', (
   assert.equal(clock.pending, 0, 'no timer without leases');
 });
 
-test('a renewal starts the time anew', () => {
+test('a renewal resets the TTL', () => {
   const { clock, store, apply, proposed, lessor } = setUp();
   lessor.setLeading(true);
   apply({ leaseGrant: { id: 1n, ttlSeconds: 10 } });
@@ -57,7 +57,7 @@ test('a renewal starts the time anew', () => {
   assert.equal(store.leases().length, 0);
 });
 
-test('a leader that steps down asks for nothing any more', () => {
+test('a leader that steps down proposes no more commands', () => {
   const { clock, apply, proposed, lessor } = setUp();
   lessor.setLeading(true);
   apply({ leaseGrant: { id: 1n, ttlSeconds: 1_000 } });
@@ -67,7 +67,7 @@ test('a leader that steps down asks for nothing any more', () => {
   assert.equal(clock.pending, 0);
 });
 
-test('the leader stores the time left of leases that outlast the interval, and a renewal forgets it', () => {
+test('the leader checkpoints leases longer than the interval, and a renewal clears the checkpoint', () => {
   const { clock, store, apply, proposed, lessor } = setUp();
   lessor.setLeading(true);
   apply({ leaseGrant: { id: 1n, ttlSeconds: 60 } });
@@ -111,7 +111,7 @@ test('many leases are checkpointed in batches, and expire in batches', () => {
   assert.equal(store.leases().length, 0);
 });
 
-test('by chance granted, renewed, checkpointed and revoked: each lease expires once, at its time', () => {
+test('under a mix of grants, renewals, checkpoints and revocations, each lease expires once and on time', () => {
   const { clock, store, apply, proposed, lessor } = setUp();
   lessor.setLeading(true);
   const ends = new Map<bigint, number>();
@@ -138,7 +138,7 @@ test('by chance granted, renewed, checkpointed and revoked: each lease expires o
   assert.equal(store.leases().length, ends.size);
 });
 
-/** Members that apply the same log at once, or, while cut off, later. */
+/** A set of members that all apply each proposed command immediately. */
 class Members {
   readonly clock = new ManualClock();
   readonly #log: Uint8Array[] = [];
@@ -186,7 +186,7 @@ class Members {
   }
 }
 
-test('the leadership moves twice: a long lease ends when it should, but for the margins', () => {
+test('two leader changes extend a long lease only by the promotion margins', () => {
   const members = new Members(3);
   members.lead(0);
   members.propose({ leaseGrant: { id: 1n, ttlSeconds: 3_600 } });
@@ -200,7 +200,7 @@ test('the leadership moves twice: a long lease ends when it should, but for the 
   assert.deepEqual([members.leases(0), members.leases(1), members.leases(2)], [0, 0, 0]);
 });
 
-test('everything restarts: a long lease goes on from its checkpoint, never ends early, and is late by an interval at most', async () => {
+test('after a full restart, a lease resumes from its checkpoint and expires at most one interval late', async () => {
   const members = new Members(3);
   members.lead(0);
   members.propose({ leaseGrant: { id: 1n, ttlSeconds: 3_600 } });
@@ -215,7 +215,7 @@ test('everything restarts: a long lease goes on from its checkpoint, never ends 
   assert.equal(members.leases(1), 0);
 });
 
-test('a member that restarts learns with the next checkpoint what the leader knows', async () => {
+test('the next checkpoint corrects the remaining TTL on a restarted member', async () => {
   const members = new Members(3);
   members.lead(0);
   members.propose({ leaseGrant: { id: 1n, ttlSeconds: 3_600 } });

@@ -19,22 +19,26 @@ interface Countdown extends Due {
 }
 
 export interface LessorOptions {
-  /** What a new leader adds to every lease, so that its holders have time to find it: etcd takes the election timeout. */
+  /**
+   * The time that a new leader adds to every lease, so that clients can find it and renew. etcd
+   * uses the election timeout.
+   */
   readonly promotionMarginMs: number;
   /** Default: etcd's 5 minutes. */
   readonly checkpointIntervalMs?: number;
 }
 
 /**
- * Measures the time to live of leases with this member's clock. Every member runs one, fed by what it applies: since
- * nothing is applied before it was proposed, no member's countdown ends sooner than the leader's, and a new leader
- * goes on from its own. Only the leader's lessor acts, and what it asks for are replicated commands:
+ * Tracks lease TTLs on this member's clock. Every member runs one, driven by the commands that it
+ * applies. A command is applied after it is proposed, so no member's countdown ends too early, and
+ * a new leader continues from its own countdowns. Only the leader's lessor proposes commands:
  *
- * - `leaseExpire` when a countdown has ended;
- * - `leaseCheckpoint` every now and then, with the time left of leases longer than the interval, for a member that
- *   restarts: it has nothing but what is stored.
+ * - `leaseExpire` when a countdown reaches zero;
+ * - `leaseCheckpoint` periodically, with the remaining TTL of each lease longer than the interval,
+ *   because a restarted member has only the stored state.
  *
- * A change of leader, or a restart, may prolong a lease (by the margin, by the age of the checkpoint), never shorten it.
+ * A leader change can extend a lease by the margin, and a restart by the checkpoint's age. Neither
+ * can shorten it.
  */
 export class Lessor implements LeaseObserver {
   readonly #clock: Clock;
@@ -45,11 +49,11 @@ export class Lessor implements LeaseObserver {
   readonly #byDue = new DeadlineHeap<Countdown>();
   #leading = false;
   #timer: { readonly dueMs: number; readonly cancel: Cancel } | undefined;
-  /** Leases that this round of checkpoints has not come to yet. */
+  /** The leases that remain in the current round of checkpoints. */
   #toCheckpoint: bigint[] = [];
   #cancelCheckpoint: Cancel | undefined;
 
-  /** @param propose takes a command to replicate; an expiry is asked for again after a while if it came to nothing */
+  /** @param propose replicates a command; an expiry that is not applied is proposed again later */
   constructor(clock: Clock, propose: (command: Command) => void, options: LessorOptions) {
     this.#clock = clock;
     this.#propose = propose;
@@ -64,7 +68,7 @@ export class Lessor implements LeaseObserver {
     this.#scheduleCheckpoint(this.#checkpointIntervalMs);
   }
 
-  /** @returns milliseconds left, 0 when due; undefined when there is no such lease */
+  /** @returns the remaining milliseconds, 0 if expired, or undefined if the lease does not exist */
   remainingMs(id: bigint): number | undefined {
     const countdown = this.#countdowns.get(id);
     return countdown === undefined ? undefined : Math.max(0, countdown.deadlineMs - this.#clock.monotonicMs());
@@ -85,10 +89,14 @@ export class Lessor implements LeaseObserver {
     const countdown = this.#countdowns.get(lease.id);
     if (countdown === undefined) return;
     countdown.renewals = lease.renewals;
-    this.#setDeadline(countdown, this.#clock.monotonicMs() + countdown.ttlMs); // the timer may now fire early: it then looks again
+    // The timer may now fire early, in which case it reschedules itself.
+    this.#setDeadline(countdown, this.#clock.monotonicMs() + countdown.ttlMs);
   }
 
-  /** The leader knew best, and its word came later than it was said: still no sooner than the true end. */
+  /**
+   * Shortens the countdown to the leader's checkpoint. The checkpoint is applied after it was
+   * taken, so the new deadline is never earlier than the true one.
+   */
   checkpointed(lease: LeaseRecord): void {
     const countdown = this.#countdowns.get(lease.id);
     if (countdown === undefined) return;
@@ -123,7 +131,7 @@ export class Lessor implements LeaseObserver {
     this.#byDue.moved(countdown);
   }
 
-  /** The same for all of them: their order stays. */
+  /** Extends every lease by the same margin, so the heap is not reordered. */
   #extendAll(): void {
     const nowMs = this.#clock.monotonicMs();
     for (const countdown of this.#countdowns.values()) {
@@ -168,7 +176,10 @@ export class Lessor implements LeaseObserver {
     this.#cancelCheckpoint ??= this.#clock.after(delayMs, () => this.#checkpointSome());
   }
 
-  /** One batch of the round; applying all at once would hold up everybody else. */
+  /**
+   * Proposes one batch of checkpoints. Applying all of them in one command would delay other
+   * requests.
+   */
   #checkpointSome(): void {
     this.#cancelCheckpoint = undefined;
     if (this.#toCheckpoint.length === 0) this.#toCheckpoint = this.#longLeases();

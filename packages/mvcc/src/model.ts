@@ -12,23 +12,29 @@ export interface KeyValue {
   readonly value: Uint8Array;
   readonly createRevision: number;
   readonly modRevision: number;
-  /** Changes since creation, 1 for the first; 0 in a delete event. */
+  /** The number of writes since creation, starting at 1. It is 0 in a delete event. */
   readonly version: number;
-  /** 0n: none. */
+  /** 0n if the key has no lease. */
   readonly lease: bigint;
 }
 
 export interface RangeRequest {
   readonly key: Uint8Array;
-  /** Exclusive; absent: the one key; a single zero byte: everything from `key` on. See `prefixEnd`. */
+  /**
+   * Exclusive. If absent, the range is just `key`. A single zero byte means all keys from `key` on.
+   * See `prefixEnd`.
+   */
   readonly rangeEnd?: Uint8Array;
   /** 0 or absent: no limit. */
   readonly limit?: number;
-  /** Read the past; 0 or absent: now. */
+  /** The revision to read at. 0 or absent means the current revision. */
   readonly revision?: number;
   readonly sortOrder?: 'none' | 'ascend' | 'descend';
   readonly sortTarget?: 'key' | 'version' | 'create' | 'mod' | 'value';
-  /** True: answered by the contacted member alone, perhaps stale. Default: linearizable. */
+  /**
+   * If true, the contacted member responds from its local, possibly stale state. Reads are
+   * linearizable by default.
+   */
   readonly serializable?: boolean;
   readonly keysOnly?: boolean;
   readonly countOnly?: boolean;
@@ -38,16 +44,16 @@ export interface RangeRequest {
   readonly maxCreateRevision?: number;
 }
 
-/** Every answer carries the store revision at which it was made. */
+/** Every response carries the store revision at which it was generated. */
 export interface Header {
   readonly revision: number;
 }
 
 export interface RangeResponse extends Header {
   readonly kvs: readonly KeyValue[];
-  /** More keys exist than the limit let through. */
+  /** Whether the limit truncated the result. */
   readonly more: boolean;
-  /** Keys in the range, whatever the limit. */
+  /** The number of keys in the range, regardless of the limit. */
   readonly count: number;
 }
 
@@ -116,30 +122,36 @@ export interface TxnResponse extends Header {
 export interface WatchRequest {
   readonly key: Uint8Array;
   readonly rangeEnd?: Uint8Array;
-  /** First revision to deliver; 0 or absent: changes after the watch was made. */
+  /** The first revision to deliver. 0 or absent means changes after the watch is created. */
   readonly startRevision?: number;
   readonly prevKv?: boolean;
-  /** Asks for an empty response now and then, so that the watcher's revision keeps up. */
+  /** Requests periodic progress notifications, so that an idle watcher's revision stays current. */
   readonly progressNotify?: boolean;
   readonly filters?: readonly ('noput' | 'nodelete')[];
 }
 
 export interface WatchEvent {
   readonly type: 'put' | 'delete';
-  /** For a delete: only `key` and `modRevision` mean anything. */
+  /** For a delete, only `key` and `modRevision` are meaningful. */
   readonly kv: KeyValue;
   readonly prevKv?: KeyValue;
 }
 
-/** All events of one revision arrive in one response. No events: everything up to `revision` has been delivered. */
+/**
+ * All events of one revision arrive in one response. A response without events is a progress
+ * notification: everything up to `revision` has been delivered.
+ */
 export interface WatchResponse extends Header {
   readonly events: readonly WatchEvent[];
 }
 
-/** What goes through the Raft log. One command is one revision at most. */
+/** The payload of a Raft log entry. A command creates at most one revision. */
 export type Command = PlainCommand | { readonly authorized: AuthorizedCommand };
 
-/** A command in a user's name. Whether the user may do it is checked when it is applied: rights may change before. */
+/**
+ * A command issued by an authenticated user. It is authorized when it is applied, because
+ * permissions may change after it is proposed.
+ */
 export interface AuthorizedCommand extends AuthInfo {
   readonly command: PlainCommand;
 }
@@ -164,7 +176,7 @@ export interface CompactRequest {
 
 export interface LeaseGrantRequest {
   readonly ttlSeconds: number;
-  /** Chosen before the command is proposed: commands carry no chance. */
+  /** Chosen before the command is proposed, because applying it must be deterministic. */
   readonly id: bigint;
 }
 
@@ -172,28 +184,33 @@ export interface LeaseRequest {
   readonly id: bigint;
 }
 
-/** The leader saw the lease run out. Void when the lease was renewed in the meantime. */
+/**
+ * Proposed by the leader when a lease expires. Ignored if the lease was renewed in the meantime.
+ */
 export interface LeaseExpireRequest extends LeaseRequest {
-  /** Renewals of the lease that the leader had seen. */
+  /** The lease's renewal count when the leader proposed the command. */
   readonly renewals: number;
 }
 
-/** How much time the leader sees leases have left: what a restart goes on from. */
+/** The remaining TTLs according to the leader. A restarted member resumes from them. */
 export interface LeaseCheckpointRequest {
   readonly checkpoints: readonly LeaseCheckpoint[];
 }
 
-/** Void when the lease is gone, or was renewed in the meantime. */
+/** Ignored if the lease is gone or was renewed in the meantime. */
 export interface LeaseCheckpoint extends LeaseExpireRequest {
   /** Rounded up; at least 1. */
   readonly remainingSeconds: number;
 }
 
-/** What keeps the whole cluster from taking changes: a member without space, or one whose data differs from the others'. */
+/**
+ * A condition that blocks writes in the whole cluster: a member is out of space, or its data
+ * differs from that of the other members.
+ */
 export type AlarmType = 'no-space' | 'corrupt';
 
 export interface Alarm {
-  /** Unsigned, as members' ids are. 0n: nobody knows which member. */
+  /** Unsigned, like all member IDs. 0n if the member is unknown. */
   readonly memberId: bigint;
   readonly type: AlarmType;
 }
@@ -202,7 +219,10 @@ export interface AlarmRequest extends Alarm {
   readonly action: 'activate' | 'deactivate';
 }
 
-/** The alarm that was asked for, if it is up, or was until now. */
+/**
+ * Contains the alarm that was activated or deactivated. Empty if the alarm to deactivate was not
+ * active.
+ */
 export interface AlarmResponse extends Header {
   readonly alarms: readonly Alarm[];
 }

@@ -85,7 +85,10 @@ const valid = (txn: TxnRequest) => {
   }
 };
 
-/** The model keeps one state a revision: it cannot tell of a key that changes twice in one, where etcd allows it. */
+/**
+ * The model keeps one state per revision, so it cannot represent a key that changes twice in one
+ * revision, which etcd allows in some cases.
+ */
 const changesOnce = ({ success, failure }: TxnRequest) =>
   [success, failure].every((branch) => !putMeetsDelete(flattenOps(branch)));
 const flattenOps = (ops: readonly RequestOp[]): RequestOp[] =>
@@ -126,7 +129,7 @@ function applyTxn(store: MvccStore, txn: TxnRequest): TxnResponse {
   return result.response.txn;
 }
 
-test('answers what the naive model answers, at every revision', () => {
+test('transactions and ranges match the reference model at every revision', () => {
   fc.assert(
     fc.property(stepsArb, rangeArb, (steps, range) => {
       const { store } = openStore();
@@ -200,7 +203,7 @@ function expectedEvents(model: NaiveModel, from: number, span: { key: Uint8Array
   return out;
 }
 
-test('compaction keeps what is still readable, and a store opened again is the same store', async () => {
+test('compaction keeps the later revisions readable, and reopening the store preserves its state', async () => {
   await fc.assert(
     fc.asyncProperty(stepsArb, rangeArb, fc.nat(), async (steps, range, chance) => {
       const { store, backend, defer } = openStore();
@@ -234,7 +237,7 @@ test('compaction keeps what is still readable, and a store opened again is the s
 
 const digest = async (store: MvccStore, revision?: number) => (await store.hash(revision)).hash;
 
-test('members agree on the digest although one has removed compacted history and another has not', async () => {
+test('members have the same hash at a common revision, and different hashes after one has another write', async () => {
   const [early, late] = [openStore().store, openStore().store];
   const put = (store: MvccStore, value: string) =>
     store.apply(store.appliedIndex + 1, encodeCommand({ put: { key: Buffer.from('k'), value: Buffer.from(value) } }));
@@ -245,7 +248,7 @@ test('members agree on the digest although one has removed compacted history and
   assert.equal(await digest(early, 4), await digest(late, 4));
 });
 
-test('a digest is made in slices, between which the store goes on; a compaction starts it over', async () => {
+test('hashing runs in slices, is unaffected by concurrent writes, and restarts after a compaction', async () => {
   const deferred: (() => void)[] = [];
   const store = MvccStore.empty(new MemoryBackend(), { defer: (work) => deferred.push(work) });
   const apply = (command: Command) => store.apply(store.appliedIndex + 1, encodeCommand(command));
@@ -276,7 +279,7 @@ test('a digest is made in slices, between which the store goes on; a compaction 
   assert.equal(compacting.compactRevision, revision);
 });
 
-test('scrubbing removes at once what is compacted', async () => {
+test('scrub removes all compacted history without changing the hash', async () => {
   const backend = new MemoryBackend();
   const store = MvccStore.empty(backend, { defer: (work) => work() });
   const apply = (command: Command) => store.apply(store.appliedIndex + 1, encodeCommand(command));
@@ -293,7 +296,7 @@ test('scrubbing removes at once what is compacted', async () => {
   assert.notEqual(before.hash, expected.hash);
 });
 
-test('comparing revisions reads no values: every write does it', () => {
+test('only a value comparison reads from the backend', () => {
   const backend = new MemoryBackend();
   const store = MvccStore.empty(backend, { defer: setImmediate });
   const [key, value] = [Buffer.from('a'), Buffer.from('1')];
@@ -317,7 +320,7 @@ test('comparing revisions reads no values: every write does it', () => {
   assert.deepEqual(write(5, { value }), [true, 1]);
 });
 
-test('commands survive encoding', () => {
+test('commands round-trip through the codec', () => {
   fc.assert(
     fc.property(txnArb, (txn) => {
       const decoded = decodeCommand(encodeCommand({ txn }));
@@ -328,7 +331,7 @@ test('commands survive encoding', () => {
   );
 });
 
-test('a damaged command is answered with an error, and changes nothing', () => {
+test('a truncated command returns an error and only advances the applied index', () => {
   const command = encodeCommand({ put: { key: Buffer.from('key'), value: Buffer.from('value') } });
   const { store } = openStore();
   for (let length = 0; length < command.length; length++) {
@@ -339,13 +342,13 @@ test('a damaged command is answered with an error, and changes nothing', () => {
   assert.equal(store.appliedIndex, command.length);
 });
 
-test('after a snapshot took its state’s place, a store goes on, and so do its watches', async () => {
+test('after a snapshot is loaded, the store resumes, and watches continue unless they are compacted', async () => {
   const leader = openStore();
   const follower = openStore();
   const put = ({ store }: ReturnType<typeof openStore>, value: string) =>
     store.apply(store.appliedIndex + 1, encodeCommand({ put: { key: Buffer.from('k'), value: Buffer.from(value) } }));
   for (const member of [leader, follower]) for (let i = 2; i <= 5; i++) put(member, String(i));
-  for (let i = 6; i <= 9; i++) put(leader, String(i)); // the follower was away, and the log has been compacted
+  for (let i = 6; i <= 9; i++) put(leader, String(i)); // the follower misses these writes
 
   const seen: Record<string, number[]> = { live: [], lagging: [], slow: [] };
   const ended: (number | undefined)[] = [];
@@ -358,7 +361,7 @@ test('after a snapshot took its state’s place, a store goes on, and so do its 
   watch('live', 0);
   const slow = watch('slow', 3, 1);
   follower.settle();
-  watch('lagging', 4); // has not read anything when the snapshot comes
+  watch('lagging', 4); // has received nothing when the snapshot arrives
 
   leader.store.apply(leader.store.appliedIndex + 1, encodeCommand({ compact: { revision: 5 } }));
   const old: { key: Uint8Array; value: undefined }[] = [];
@@ -369,7 +372,8 @@ test('after a snapshot took its state’s place, a store goes on, and so do its 
     for (const [key, value] of page) follower.backend.write([{ key, value }]);
   const reloaded = follower.store.reload();
   assert.throws(() => follower.store.range({ key: Buffer.from('k') }), { code: 'unavailable' });
-  follower.settle(); // a slice of catch-up that was due meanwhile must not take the gap for an empty history
+  // A catch-up slice that runs during the reload must not treat the history as empty.
+  follower.settle();
   await reloaded;
 
   put(leader, '10');

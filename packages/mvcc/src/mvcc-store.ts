@@ -29,19 +29,23 @@ import { Transaction } from './transaction.js';
 import { isReadOnly, validateCommand, validateRange, validateTxn } from './validate.js';
 import { type Watcher, WatchHub, type WatchSink } from './watch-hub.js';
 
-/** What a command came to. An error changed nothing. */
+/** The result of a command. A command that failed has changed nothing. */
 export type ApplyResult = { readonly response: CommandResponse } | { readonly error: StoreError };
 
 export interface MvccOptions {
-  /** Runs work soon, outside the present call: `setImmediate` in a process. Slices of long work use it, such as watch catch-up. */
+  /**
+   * Schedules work after the current call, such as with `setImmediate`. Long-running tasks like
+   * watch catch-up use it to yield between slices.
+   */
   readonly defer: (work: () => void) => void;
 }
 
 /**
- * The replicated key-value state machine, with etcd v3's semantics. Synchronous and deterministic: the same
- * commands in the same order give the same state and the same answers on every member.
+ * The replicated key-value state machine, with etcd v3's semantics. It is synchronous and
+ * deterministic: the same commands in the same order produce the same state and responses on every
+ * member.
  *
- * Commands go through `apply`, in log order; reads and watches may come at any time between.
+ * Commands go through `apply`, in log order. Reads and watches may come between any two commands.
  */
 export class MvccStore {
   /** For metrics. */
@@ -74,12 +78,12 @@ export class MvccStore {
     this.#executor = this.#executorOf(state);
   }
 
-  /** A store on what `backend` holds; empty is fine. Reads all of it once. */
+  /** Opens a store on `backend`, which may be empty. Reads the whole backend once. */
   static async open(backend: Backend, options: MvccOptions): Promise<MvccStore> {
     return new MvccStore(await loadState(backend), options);
   }
 
-  /** A store on an empty backend, without waiting. */
+  /** Creates a store on an empty backend, synchronously. */
   static empty(backend: Backend, options: MvccOptions): MvccStore {
     return new MvccStore(new State(backend), options);
   }
@@ -98,7 +102,7 @@ export class MvccStore {
     return this.#state.appliedIndex;
   }
 
-  /** Bytes of all remembered changes: what a quota limits. */
+  /** The total size of all retained revisions, which the quota limits. */
   get bytes(): number {
     return this.#state.bytes;
   }
@@ -108,12 +112,15 @@ export class MvccStore {
     return this.#watches.counts();
   }
 
-  /** Keys remembered, deleted ones included until they are compacted: for metrics. */
+  /** The number of keys, including deleted keys that are not yet compacted. For metrics. */
   get keyCount(): number {
     return this.#state.index.size;
   }
 
-  /** Applies one command of the log. `index` must grow; an answer of `error` is an answer like any other. */
+  /**
+   * Applies one command from the log. `index` must increase. A rejected command is a normal result
+   * and still advances the applied index.
+   */
   apply(index: number, command: Uint8Array): ApplyResult {
     assert(!this.#reloading, 'nothing is applied while a snapshot is loaded');
     assert(index > this.#state.appliedIndex, `index ${index} comes after ${this.#state.appliedIndex}`);
@@ -131,7 +138,7 @@ export class MvccStore {
       if (error instanceof StoreError) return { error };
       if (error instanceof CodecError)
         return { error: new StoreError('invalid', `etcdserver: malformed command: ${error.message}`) };
-      throw error; // a bug: the process ends
+      throw error; // a bug, which terminates the process
     }
   }
 
@@ -144,7 +151,7 @@ export class MvccStore {
   }
 
   /**
-   * Answers a transaction that `isReadOnly` without a command.
+   * Runs a read-only transaction (see `isReadOnly`) without going through the log.
    * @throws StoreError
    */
   read(request: TxnRequest): TxnResponse {
@@ -168,44 +175,44 @@ export class MvccStore {
     return [...this.#state.leases];
   }
 
-  /** Everything that is stored, as of now. */
+  /** Returns a snapshot of everything that is stored. */
   contents(): StoredContents {
     return contentsOf(this.#readable());
   }
 
-  /** Why `apply` would refuse a command now because of an alarm. */
+  /** Returns the error with which an active alarm would make `apply` reject the command, if any. */
   refusal(command: PlainCommand): StoreError | undefined {
     return this.#state.alarms.refusal(command);
   }
 
-  /** The alarms that are up. */
+  /** The active alarms. */
   alarms(): readonly Alarm[] {
     return this.#state.alarms.list();
   }
 
-  /** Tells `observer` of all leases now, and of every change as it is applied. */
+  /** Passes the current leases to `observer`, then notifies it of every change as it is applied. */
   observeLeases(observer: LeaseObserver): void {
     observer.reset(this.#state.leases);
     this.#leaseObservers.add(observer);
   }
 
-  /** Users and roles, and what they allow. To be read, not changed: that takes a command. */
+  /** A read-only view of the users, roles and permissions. Only commands can change them. */
   get auth(): AuthView {
     return this.#state.auth;
   }
 
-  /** @throws StoreError `permission-denied` when `user` may not do this as things stand */
+  /** @throws StoreError `permission-denied` if `user` currently lacks permission for `op` */
   checkAccess(user: string, op: RequestOp): void {
     checkOp(this.#readable(), user, op);
   }
 
-  /** Tells `observer` of what concerns sessions, as it is applied. */
+  /** Notifies `observer` of applied commands that affect auth tokens. */
   observeAuth(observer: AuthObserver): void {
     this.#authObservers.add(observer);
   }
 
   /**
-   * Digest of the state up to `revision` (0: now), to compare members with.
+   * Hashes the state up to `revision` (0 for the current one), to compare members.
    * @throws StoreError `future-revision`, `compacted`
    */
   async hash(revision = 0): Promise<HashResult> {
@@ -222,8 +229,8 @@ export class MvccStore {
   }
 
   /**
-   * Removes at once what is compacted, instead of over the following commands. Not part of the state: each member may do it
-   * when it likes.
+   * Removes all compacted history now, instead of incrementally during later commands. This does
+   * not affect the replicated state, so each member may do it at any time.
    */
   async scrub(): Promise<void> {
     while (!this.#reloading && this.#state.scrubbedRevision < this.#state.compactRevision) {
@@ -237,8 +244,9 @@ export class MvccStore {
   }
 
   /**
-   * The backend's contents were replaced by a snapshot: loads them. Call it at that very moment: reads are refused
-   * as `unavailable` until it is done, and then watches go on out of the new history.
+   * Reloads the state from the backend. Call it as soon as a snapshot has replaced the backend's
+   * contents. Reads fail with `unavailable` until it finishes, and watches then resume from the new
+   * history.
    */
   async reload(): Promise<void> {
     this.#reloading = true;

@@ -4,7 +4,10 @@ import type { KeyValue, RangeRequest, RangeResponse } from './model.js';
 import type { KeyRevision } from './record.js';
 import { storeErrors } from './store-error.js';
 
-/** What a read needs: the store between commands, or a transaction that sees its own changes. */
+/**
+ * The state that a read runs against: the store between commands, or a transaction that sees its
+ * own changes.
+ */
 export interface ReadView {
   readonly index: KeyIndex;
   readonly revision: number;
@@ -26,8 +29,8 @@ export function rangeIn(view: ReadView, request: RangeRequest): RangeResponse {
   const span = keySpan(request.key, request.rangeEnd);
   const limit = request.limit ?? 0;
   const order = effectiveOrder(request);
-  // Sorted or filtered answers need every key before the limit can be applied. A sort target without an order sorts
-  // only what the limit let through, and one more: odd, but it is what etcd does.
+  // Sorting and filtering need every key before the limit is applied. With a sort target but no
+  // sort order, only the first `limit + 1` keys are sorted. That is odd, but matches etcd.
   const unordered = (request.sortOrder ?? 'none') === 'none' || order === 'as-is';
   const stopEarly = limit > 0 && unordered && !isFiltered(request);
   const found: KeyRevision[] = [];

@@ -4,19 +4,19 @@ import { ByteReader } from './codec/byte-reader.js';
 import { ByteWriter } from './codec/byte-writer.js';
 import type { Alarm, KeyValue } from './model.js';
 
-/** Backend keys, one letter and a big-endian number, so that revisions sort in the order they were made. */
+/** Backend keys are a one-letter prefix and a big-endian number, so revisions sort in order. */
 const metaKeyBytes = Uint8Array.of(0x6d); // m
 const leasePrefix = 0x6c; // l
 const alarmPrefix = 0x6e; // n
 const revisionPrefix = 0x72; // r
 
-/** Everything of ours lies in [a, s): users and roles first. */
+/** All state machine keys are in [a, s), starting with users and roles. */
 export const stateStart = Uint8Array.of(authPrefix);
 export const stateEnd = Uint8Array.of(revisionPrefix + 1);
-/** History begins here and goes to the end. */
+/** The revision records extend from this key to `stateEnd`. */
 export const revisionStart = Uint8Array.of(revisionPrefix);
 
-/** Where and how a key changed, as the index remembers it. `version` 0: the key was deleted here. */
+/** The index entry for one change of a key. A `version` of 0 is a tombstone. */
 export interface KeyRevision {
   readonly main: number;
   /** Position among the changes of that revision. */
@@ -25,11 +25,14 @@ export interface KeyRevision {
   readonly version: number;
   /** Size of the record. */
   readonly bytes: number;
-  /** Absent: none. */
+  /** Absent if the key has no lease. */
   readonly lease?: bigint;
 }
 
-/** The members are written out, with a lease or without: V8 gives each object that is a copy with one more its own hidden class, 350 bytes. */
+/**
+ * Builds the entry from one of two object literals. With a spread plus an extra field, V8 would
+ * give each object its own hidden class, which costs 350 bytes.
+ */
 export function keyRevision(
   main: number,
   sub: number,
@@ -42,7 +45,9 @@ export function keyRevision(
 export interface Meta {
   readonly revision: number;
   readonly compactRevision: number;
-  /** History has been removed up to here; behind `compactRevision` while removal is under way. */
+  /**
+   * The revision up to which history has been removed. It trails `compactRevision` during removal.
+   */
   readonly scrubbedRevision: number;
   readonly appliedIndex: number;
 }
@@ -51,7 +56,9 @@ export interface LeaseRecord {
   readonly id: bigint;
   readonly ttlSeconds: number;
   readonly renewals: number;
-  /** Left at the last checkpoint; 0: none since the lease was granted or renewed. */
+  /**
+   * The remaining TTL at the last checkpoint. 0 if there was none since the last grant or renewal.
+   */
   readonly remainingSeconds: number;
 }
 
@@ -61,7 +68,7 @@ export type StateRecord =
   | { readonly kind: 'alarm'; readonly alarm: Alarm }
   | { readonly kind: 'revision'; readonly main: number; readonly sub: number; readonly head: ChangeHead };
 
-/** What a change says beside the value, which stays in the backend. */
+/** The fields of a change other than the value, which stays in the backend. */
 type ChangeHead = Pick<KeyValue, 'key' | 'createRevision' | 'version' | 'lease'>;
 
 const writer = new ByteWriter(4096);
@@ -72,12 +79,12 @@ export function leaseKey(id: bigint): Uint8Array {
   return writer.u8(leasePrefix).i64(id).finish();
 }
 
-/** All there is to store of an alarm; its value is empty. */
+/** The key encodes the whole alarm, and its value is empty. */
 export function alarmKey(alarm: Alarm): Uint8Array {
   return writeAlarm(writer.u8(alarmPrefix), alarm).finish();
 }
 
-/** Size of every key that `revisionKey` makes. */
+/** The size of every key that `revisionKey` returns. */
 export const revisionKeyBytes = 13;
 
 export function revisionKey(main: number, sub: number): Uint8Array {
@@ -86,7 +93,7 @@ export function revisionKey(main: number, sub: number): Uint8Array {
 
 export function encodeMeta(meta: Meta): Uint8Array {
   const { revision, compactRevision, scrubbedRevision, appliedIndex } = meta;
-  // The compacted revisions start at -1.
+  // The compacted and scrubbed revisions start at -1, so they are stored plus one.
   return writer
     .u53(revision)
     .u53(compactRevision + 1)
@@ -96,8 +103,10 @@ export function encodeMeta(meta: Meta): Uint8Array {
 }
 
 /**
- * An entry of a store that goes back to an earlier state: its revision is `by` higher than it was then, and nothing before is history. Who has seen
- * what came between is told so, and reads all anew, instead of waiting for revisions that have another meaning now.
+ * Rewrites a backend entry for a restore from backup: bumps the store's revision by `by` and marks
+ * all earlier revisions as compacted. Clients that saw revisions after the backup then get a
+ * compaction error and relist, instead of waiting for revision numbers that have been reused.
+ * Entries other than the meta record are returned unchanged.
  */
 export function withLaterRevision(key: Uint8Array, value: Uint8Array, by: number): Uint8Array {
   const record = key[0] === metaKeyBytes[0] ? decodeRecord(key, value) : undefined;
@@ -110,12 +119,14 @@ export function encodeLease(lease: LeaseRecord): Uint8Array {
   return writer.u53(lease.ttlSeconds).u53(lease.renewals).u53(lease.remainingSeconds).finish();
 }
 
-/** A change: the key's new state, or with version 0 its tombstone. The revision is in the record's key. */
+/** Encodes a key's new state, or its tombstone (version 0). The revision is in the backend key. */
 export function encodeChange(kv: KeyValue): Uint8Array {
   return writer.u53(kv.createRevision).u53(kv.version).i64(kv.lease).bytes(kv.key).raw(kv.value).finish();
 }
 
-/** @returns a tombstone as version 0, with only `key` and `modRevision` meaning anything */
+/**
+ * @returns the key-value; in a tombstone (version 0), only `key` and `modRevision` are meaningful
+ */
 export function decodeChange(main: number, record: Uint8Array): KeyValue {
   const reader = new ByteReader(record);
   const { key, createRevision, version, lease } = readChangeHead(reader);
@@ -129,7 +140,10 @@ function readChangeHead(reader: ByteReader): ChangeHead {
   return { key: reader.bytes(), createRevision, version, lease };
 }
 
-/** @throws CodecError on an entry that is none of ours */
+/**
+ * @returns undefined for an unknown key prefix
+ * @throws CodecError if the entry is malformed
+ */
 export function decodeRecord(key: Uint8Array, value: Uint8Array): StateRecord | undefined {
   const reader = new ByteReader(key);
   const fields = new ByteReader(value);
@@ -140,7 +154,7 @@ export function decodeRecord(key: Uint8Array, value: Uint8Array): StateRecord | 
   }
   if (prefix === leasePrefix) {
     const lease = { id: reader.i64(), ttlSeconds: fields.u53(), renewals: fields.u53() };
-    // Records of before there were checkpoints end here.
+    // Records written by versions without lease checkpoints end here.
     return { kind: 'lease', lease: { ...lease, remainingSeconds: fields.remaining > 0 ? fields.u53() : 0 } };
   }
   if (prefix === alarmPrefix) return { kind: 'alarm', alarm: readAlarm(reader) };

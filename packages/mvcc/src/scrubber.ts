@@ -5,9 +5,9 @@ import { revisionKey } from './record.js';
 import type { State } from './state.js';
 
 /**
- * Removes compacted history a slice at a time, so that a compaction never stalls the store: what is compacted is
- * unreadable at once, its space comes back over the next commands. Where it is on its way is not remembered
- * across restarts; it then starts over, and finds little to do.
+ * Removes compacted history incrementally, so that a compaction never stalls the store. Compacted
+ * revisions are unreadable immediately, and their space is reclaimed during the following commands.
+ * The position is not persisted: after a restart the scan starts over and finds little to remove.
  */
 export class Scrubber {
   readonly #state: State;

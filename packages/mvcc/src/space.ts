@@ -2,8 +2,8 @@ import { leaseOverheadBytes, putOverheadBytes } from './limits.js';
 import type { PlainCommand, RequestOp, TxnRequest } from './model.js';
 
 /**
- * Bytes that a command may add to the store, estimated as etcd does for its quota. 0: it needs none, and is done even
- * while there is no space.
+ * Estimates the bytes that a command may add to the store, as etcd does for its quota. A command
+ * with an estimate of 0 is allowed even under a NOSPACE alarm.
  */
 export function spaceNeeded(command: PlainCommand): number {
   if ('put' in command) return ofOp(command);
@@ -11,7 +11,7 @@ export function spaceNeeded(command: PlainCommand): number {
   return 'leaseGrant' in command ? leaseOverheadBytes : 0;
 }
 
-/** Only one of the branches is taken: the dearer one counts. */
+/** Only one branch runs, so the larger one counts. */
 function ofTxn({ success, failure }: TxnRequest): number {
   const ofBranch = (branch: readonly RequestOp[]) => branch.reduce((bytes, op) => bytes + ofOp(op), 0);
   return Math.max(ofBranch(success), ofBranch(failure));

@@ -19,7 +19,10 @@ import {
   stateStart,
 } from './record.js';
 
-/** What the store holds in memory: the index, the leases, the alarms, users and roles, and a few counters. Values stay in the backend. */
+/**
+ * The store's in-memory state: the key index, leases, alarms, users, roles and a few counters.
+ * Values stay in the backend.
+ */
 export class State implements ReadView {
   readonly index = new KeyIndex();
   readonly leases = new LeaseSet();
@@ -32,7 +35,7 @@ export class State implements ReadView {
   compactRevision = -1;
   scrubbedRevision = -1;
   appliedIndex = 0;
-  /** All remembered changes: their records' bytes, and how many they are. */
+  /** The total size and the number of the retained change records. */
   bytes = 0;
   changes = 0;
 

@@ -21,13 +21,13 @@ export type StoreErrorCode =
   | 'cancelled';
 
 /**
- * An expected failure of a store call. `message` is etcd's text.
+ * An expected failure of a store call. `message` is etcd's error message.
  *
  * - `unavailable`: not executed; safe to retry.
- * - `unknown-outcome`: sent, not answered; it may or may not have been applied.
- * - `compacted`: `compactRevision` tells the oldest revision that can still be read.
- * - `auth-old-revision`: not executed; users or roles changed since the caller's were looked up.
- * - `unclassified`: the few that etcd gives no status code.
+ * - `unknown-outcome`: sent without a response; it may or may not have been applied.
+ * - `compacted`: `compactRevision` is the oldest revision that can still be read.
+ * - `auth-old-revision`: not executed; users or roles changed after the caller was authenticated.
+ * - `unclassified`: one of the few errors that have no gRPC status code in etcd.
  */
 export class StoreError extends Error {
   override readonly name = 'StoreError';
@@ -45,7 +45,10 @@ export function isStoreError(error: unknown, code?: StoreErrorCode): error is St
   return error instanceof StoreError && (code === undefined || error.code === code);
 }
 
-/** etcd's texts (`api/v3rpc/rpctypes/error.go` is their register). A fresh error each time, so that its stack tells where. */
+/**
+ * etcd's error messages (listed in `api/v3rpc/rpctypes/error.go`). Each call creates a new error,
+ * so that its stack trace shows the origin.
+ */
 export const storeErrors = {
   compacted: (compactRevision: number) =>
     new StoreError('compacted', 'etcdserver: mvcc: required revision has been compacted', compactRevision),

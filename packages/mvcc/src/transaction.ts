@@ -29,8 +29,8 @@ export interface Change {
 const noBytes = new Uint8Array(0);
 
 /**
- * The changes of one command: all of them at one new revision, visible to the reads that follow within it.
- * Everything that can be refused is refused before the first change, so a transaction never has to be undone.
+ * The changes of one command. They share one new revision and are visible to later reads in the
+ * same transaction. All checks run before the first change, so a rollback is never needed.
  */
 export class Transaction implements ReadView {
   readonly #base: ReadView;
@@ -92,7 +92,9 @@ export class Transaction implements ReadView {
     this.#change(key, tombstone);
   }
 
-  /** @throws StoreError for whatever in the branch taken cannot be done; nothing is changed then */
+  /**
+   * @throws StoreError if an operation of the chosen branch is rejected; nothing has changed then
+   */
   txn(request: TxnRequest): TxnResponse {
     const path = choosePath(this.#base, request);
     this.#checkPath(path);
@@ -134,12 +136,15 @@ export class Transaction implements ReadView {
     if (this.index.get(binaryString(request.key))?.at(this.#main) === undefined) throw storeErrors.keyNotFound();
   }
 
-  /** In etcd's order, which decides the error where several things are wrong: all puts first, then all reads. */
+  /**
+   * Checks all puts, then all reads. This is etcd's order, and it decides which error is returned
+   * if there are several.
+   */
   #checkPath(path: TxnPath): void {
     const ops = [...opsOf(path)];
     for (const op of ops) {
       if (!('put' in op)) continue;
-      this.#checkPresent(op.put); // a put by itself is checked the other way round, in etcd as well
+      this.#checkPresent(op.put); // a standalone put checks the lease first, as in etcd
       this.#checkLease(op.put);
     }
     for (const op of ops) if ('range' in op) checkReadable(this.#base, op.range.revision ?? 0);
@@ -158,7 +163,10 @@ export class Transaction implements ReadView {
   }
 }
 
-/** A transaction with its compares already decided, nested ones too: all of them see the state before it. */
+/**
+ * A transaction whose comparisons, including nested ones, have been evaluated against the state
+ * before it.
+ */
 interface TxnPath {
   readonly succeeded: boolean;
   readonly steps: readonly ({ readonly op: RequestOp } | { readonly path: TxnPath })[];

@@ -4,9 +4,9 @@ import type { Command, DeleteRangeRequest, PlainCommand, PutRequest, RangeReques
 import { storeErrors } from './store-error.js';
 
 /**
- * Refuses what can be refused without looking at any state: servers call it before they propose, and the state
- * machine again when it applies.
- * @throws StoreError `invalid`, with etcd's text
+ * Runs the checks that need no state. Servers call it before proposing, and the state machine again
+ * when applying.
+ * @throws StoreError `invalid` or `lease-ttl-too-large`, with etcd's message
  */
 export function validateCommand(command: PlainCommand): void {
   if ('put' in command) validatePut(command.put);
@@ -35,7 +35,7 @@ export function validateTxn(request: TxnRequest): void {
   collectWrites(request.failure);
 }
 
-/** @param opsMax what the transactions around this one have left of the limit */
+/** @param opsMax the operation limit that remains after the enclosing transactions */
 function validateTxnOps(request: TxnRequest, opsMax: number): void {
   const ops = Math.max(request.compare.length, request.success.length, request.failure.length);
   if (ops > opsMax) throw storeErrors.tooManyOps();
@@ -50,7 +50,10 @@ function validateOp(op: RequestOp, opsMax: number): void {
   else validateTxnOps(op.txn, opsMax);
 }
 
-/** As etcd sees them here: an open end is a zero byte like any other, and so lies before every key. */
+/**
+ * A deleted range as etcd's duplicate-key check sees it: an open end is a literal zero byte, so it
+ * sorts before every key.
+ */
 interface DeletedSpan {
   readonly start: string;
   readonly end: string;
@@ -62,11 +65,12 @@ interface Writes {
 }
 
 /**
- * Within one path through a transaction, a put may meet neither another put of its key nor a delete. The two branches
- * of a nested transaction exclude each other, so they may overlap.
+ * Checks that no path through a transaction puts a key twice, or both puts and deletes it. The two
+ * branches of a nested transaction are mutually exclusive, so they may overlap.
  *
- * The rule is etcd's, with its gaps: a put of a nested transaction is not held against the deletes of the nested ones
- * that follow, and an open-ended delete is held against nothing. There a key changes twice in one revision.
+ * The check has the same gaps as etcd's: a put in a nested transaction is not checked against the
+ * deletes of later nested transactions, and open-ended deletes are ignored. In those cases a key
+ * can change twice in one revision.
  */
 function collectWrites(branch: readonly RequestOp[]): Writes {
   const puts = new Set<string>();
@@ -97,13 +101,16 @@ function covers({ start, end }: DeletedSpan, key: string): boolean {
   return key >= start && key < end;
 }
 
-/** A transaction that changes nothing, whichever way it goes: it need not go through the log. */
+/** Whether neither branch writes, so that the transaction does not need to go through the log. */
 export function isReadOnly(request: TxnRequest): boolean {
   const reads = (op: RequestOp): boolean => 'range' in op || ('txn' in op && isReadOnly(op.txn));
   return request.success.every(reads) && request.failure.every(reads);
 }
 
-/** What clients may ask for as it stands; other commands are members' own, or come from calls that check more. */
+/**
+ * Whether clients may submit this command directly. Other commands are proposed by members, or come
+ * from API calls that make additional checks.
+ */
 export function isClientCommand(command: Command): command is PlainCommand {
   if ('put' in command || 'txn' in command || 'deleteRange' in command || 'compact' in command) return true;
   return 'leaseGrant' in command || 'leaseRevoke' in command || 'leaseKeepAlive' in command;

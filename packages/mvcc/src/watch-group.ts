@@ -1,13 +1,13 @@
 import { type KeySpan, keySpan, spanContains } from './bytes.js';
 import type { KeyValue, WatchEvent, WatchRequest, WatchResponse } from './model.js';
 
-/** One key's change as history remembers it. */
+/** One change of a key in the store's history. */
 export interface HistoryEvent {
   readonly key: string;
   readonly kv: KeyValue;
 }
 
-/** What watches need to know of the store. */
+/** The view of the store that watches read from. */
 export interface History {
   readonly revision: number;
   readonly compactRevision: number;
@@ -18,14 +18,14 @@ export interface History {
 }
 
 /**
- * The watches that ask for the same keys in the same way. What a revision says to them is worked out once, and they are all
- * given the same object, so that servers can encode it once.
+ * A set of watches with the same key range and options. The response for a revision is built once
+ * and shared, so that servers can encode it once.
  */
 export class WatchGroup<Watch> {
   readonly span: KeySpan;
-  /** Those that get each change as it is applied. */
+  /** The watches that receive each change as it is applied. */
   readonly synced = new Set<Watch>();
-  /** Watches in any state. */
+  /** The number of watches, in any state. */
   size = 0;
   readonly #request: WatchRequest;
   readonly #history: History;
@@ -37,8 +37,8 @@ export class WatchGroup<Watch> {
   }
 
   /**
-   * @param changes all of that revision
-   * @returns what they are told of it; undefined: nothing
+   * @param changes all changes of `revision`
+   * @returns the group's response, or undefined if no event matches
    */
   response(revision: number, changes: readonly HistoryEvent[]): WatchResponse | undefined {
     const events: WatchEvent[] = [];

@@ -2,7 +2,10 @@ import { binaryString, spanContains } from './bytes.js';
 import type { WatchRequest } from './model.js';
 import { type History, type HistoryEvent, WatchGroup } from './watch-group.js';
 
-/** Finds the groups that changes concern: those of one key by the key, the others by asking each. */
+/**
+ * Finds the watch groups that a change affects: single-key groups by lookup, and range groups by a
+ * linear scan.
+ */
 export class WatchGroups<Watch> {
   readonly #history: History;
   readonly #byKey = new Map<string, Set<WatchGroup<Watch>>>();
@@ -17,7 +20,9 @@ export class WatchGroups<Watch> {
     return this.#byRequest.values();
   }
 
-  /** The group of the watches that ask for this, with one more in it. Each `join` has one `leave`. */
+  /**
+   * Adds a watch to the group for `request` and returns the group. Pair each `join` with a `leave`.
+   */
   join(request: WatchRequest): WatchGroup<Watch> {
     const name = nameOf(request);
     const group = this.#byRequest.get(name) ?? this.#add(name, request);
@@ -34,7 +39,7 @@ export class WatchGroups<Watch> {
     if (sameKey?.size === 0) this.#byKey.delete(group.span.start);
   }
 
-  /** Those with a synced watch whose keys these are. */
+  /** Returns the groups that have a synced watch and cover one of the changed keys. */
   concerned(changes: readonly HistoryEvent[]): ReadonlySet<WatchGroup<Watch>> {
     const groups = new Set<WatchGroup<Watch>>();
     for (const { key } of changes) {
@@ -58,7 +63,7 @@ export class WatchGroups<Watch> {
   }
 }
 
-/** Equal for requests that are told the same. */
+/** Returns the group key, which is equal for requests that receive the same events. */
 function nameOf({ key, rangeEnd, prevKv = false, filters = [] }: WatchRequest): string {
   const without = ['noput', 'nodelete'].map((filter) => filters.some((each) => each === filter));
   const end = rangeEnd === undefined ? '' : binaryString(rangeEnd); // no end, or an empty one: a single key

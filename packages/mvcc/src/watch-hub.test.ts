@@ -7,7 +7,7 @@ import { MvccStore } from './mvcc-store.js';
 
 const bytes = (text: string) => Uint8Array.from(text, (char) => char.charCodeAt(0));
 
-/** A store, and watches of it that write down what they are told. */
+/** A store with watches that record their responses. */
 class Watched {
   readonly #deferred: (() => void)[] = [];
   readonly #store = MvccStore.empty(new MemoryBackend(), { defer: (work) => this.#deferred.push(work) });
@@ -21,7 +21,7 @@ class Watched {
     this.#store.apply(++this.#index, encodeCommand({ put: { key: bytes(key), value: bytes(value) } }));
   }
 
-  /** @param room how many responses it takes before it wants a pause */
+  /** @param room the number of responses that the sink accepts before it pauses the watch */
   watch(request: WatchRequest, room = Number.POSITIVE_INFINITY) {
     const told: WatchResponse[] = [];
     const watcher = this.#store.watch(request, {
@@ -31,7 +31,7 @@ class Watched {
     return { told, watcher };
   }
 
-  /** Does what was put off, and what that puts off. */
+  /** Runs deferred work until none is left. */
   settle(): void {
     for (let work = this.#deferred.shift(); work !== undefined; work = this.#deferred.shift()) work();
   }
@@ -39,7 +39,7 @@ class Watched {
 
 const prefix = { key: bytes('a/'), rangeEnd: bytes('a0') };
 
-test('watches that ask for the same are given one object; others what they asked for', () => {
+test('equivalent watches share one response object, and other watches get their own', () => {
   const watched = new Watched();
   const requests: WatchRequest[] = [
     prefix,
@@ -61,7 +61,7 @@ test('watches that ask for the same are given one object; others what they asked
   assert.equal(watches[2]?.told[1]?.events[0]?.prevKv?.modRevision, 2);
 });
 
-test('watches that catch up together are given one object as well', () => {
+test('watches that catch up together share one response object', () => {
   const watched = new Watched();
   for (let i = 0; i < 3; i++) watched.put(`a/${i}`);
   const watches = [watched.watch({ ...prefix, startRevision: 2 }), watched.watch({ ...prefix, startRevision: 3 })];
@@ -75,7 +75,7 @@ test('watches that catch up together are given one object as well', () => {
   assert.equal(second?.[0], first?.[1]);
 });
 
-test('one that wants a pause does not hold up the others, and misses nothing', () => {
+test('a paused watch does not block other watches and misses no events', () => {
   const watched = new Watched();
   const slow = watched.watch(prefix, 2);
   const quick = watched.watch(prefix);
@@ -91,7 +91,7 @@ test('one that wants a pause does not hold up the others, and misses nothing', (
   assert.deepEqual(slow.told, quick.told);
 });
 
-test('who leaves is told no more; the others are, and a watch may come back', () => {
+test('cancelling a watch stops only its own events, and the same range can be watched again', () => {
   const watched = new Watched();
   const staying = watched.watch(prefix);
   const leaving = watched.watch(prefix);
@@ -108,7 +108,7 @@ test('who leaves is told no more; the others are, and a watch may come back', ()
   assert.deepEqual(watched.counts, { synced: 1, lagging: 0, blocked: 0 });
 });
 
-test('a watch from a revision to come hears of nothing before it', () => {
+test('a watch from a future revision receives no earlier events', () => {
   const watched = new Watched();
   const now = watched.watch(prefix);
   const later = watched.watch({ ...prefix, startRevision: 4 });

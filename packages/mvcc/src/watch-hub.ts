@@ -6,24 +6,24 @@ import { type StoreError, storeErrors } from './store-error.js';
 import type { History, HistoryEvent, WatchGroup } from './watch-group.js';
 import { WatchGroups } from './watch-groups.js';
 
-/** Where a watch's responses go. Called synchronously, in order; must not call back into the store's `apply`. */
+/** Receives a watch's responses, synchronously and in order. Must not call the store's `apply`. */
 export interface WatchSink {
   /**
-   * Takes the response, always. Watches that ask for the same are given the same object.
-   * @returns false: send no more until `resume()`. The watch then lags and catches up from history: nothing is
-   * queued for it, so a slow watcher costs no memory.
+   * Must always accept the response. Equivalent watches receive the same object.
+   * @returns false to pause the watch until `resume()`. It then catches up from history. Nothing is
+   *   queued in the meantime, so a slow watcher uses no extra memory.
    */
   deliver(response: WatchResponse): boolean;
-  /** The watch has ended: what it waits for has been compacted. */
+  /** The watch was cancelled because its next revision has been compacted. */
   cancelled(error: StoreError): void;
 }
 
 export interface Watcher {
-  /** The sink has room again. */
+  /** Resumes a watch that the sink has paused. */
   resume(): void;
-  /** Has an empty response sent as soon as the watch has seen everything. */
+  /** Requests a progress notification, which is sent as soon as the watch is synced. */
   requestProgress(): void;
-  /** True: every change so far has been delivered. */
+  /** Whether every change so far has been delivered. */
   readonly synced: boolean;
   cancel(): void;
 }
@@ -35,7 +35,10 @@ interface Entry {
   readonly request: WatchRequest;
   readonly sink: WatchSink;
   state: State;
-  /** First revision not delivered yet. For synced watches only a lower bound: the store's is the truth. */
+  /**
+   * The first revision not delivered yet. For a synced watch it is only a lower bound, because the
+   * watch is at the store's revision.
+   */
   next: number;
   progressWanted: boolean;
 }
@@ -55,7 +58,7 @@ export class WatchHub {
   #catchUpDue = false;
   #paused = false;
 
-  /** @param defer runs the work soon, but not now: setImmediate in a process */
+  /** @param defer schedules work after the current call, such as with `setImmediate` */
   constructor(history: History, defer: (work: () => void) => void, delivered: Pick<StoreCounts, 'events'>) {
     this.#history = history;
     this.#groups = new WatchGroups(history);
@@ -88,7 +91,7 @@ export class WatchHub {
     };
   }
 
-  /** The store has just made `revision`. */
+  /** Delivers a newly applied revision to the synced watches. */
   publish(revision: number, changes: readonly HistoryEvent[]): void {
     for (const group of this.#groups.concerned(changes)) {
       const response = group.response(revision, changes);
@@ -97,12 +100,12 @@ export class WatchHub {
     }
   }
 
-  /** History is about to be replaced: nothing is read from it until `rewind`. */
+  /** Stops reading from history until `rewind`, because a snapshot is replacing it. */
   pause(): void {
     this.#paused = true;
   }
 
-  /** Another state took this one's place: every watch goes on from where it was, out of the new history. */
+  /** After a snapshot is loaded, resumes every watch at its position in the new history. */
   rewind(fromRevision: number): void {
     this.#paused = false;
     for (const entry of [...this.#groups].flatMap(({ synced }) => [...synced])) {
@@ -161,7 +164,7 @@ export class WatchHub {
   }
 
   #replay(entry: Entry, revision: number, response: WatchResponse | undefined): void {
-    if (entry.state !== 'lagging') return; // an earlier delivery of this slice ended it
+    if (entry.state !== 'lagging') return; // an earlier delivery in this slice ended it
     if (response !== undefined) this.#deliver(entry, response);
     else entry.next = revision + 1;
   }

@@ -6,15 +6,16 @@ import { isClientCommand } from '../validate.js';
 import { authErrors } from './auth-errors.js';
 import type { AuthState, AuthView } from './auth-state.js';
 
-/** What checking a command looks at: the store as of its turn. */
+/** The state that a command is authorized against, as of its position in the log. */
 export interface AccessView {
   readonly auth: AuthState;
   readonly leases: LeaseSet;
 }
 
 /**
- * Refuses a command that `who` may not give, by etcd's rules (`etcdserver/apply/auth.go`).
- * @param who undefined: proposed by a member itself, or by a client that was not asked who it is, just before that began
+ * Authorizes a command for `who`, following etcd's rules (`etcdserver/apply/auth.go`).
+ * @param who undefined if a member proposed the command itself, or if a client sent it just before
+ *   auth was enabled
  * @throws StoreError `permission-denied`, `auth-old-revision`, …
  */
 export function checkCommand(view: AccessView, command: PlainCommand, who: AuthInfo | undefined): void {
@@ -44,7 +45,8 @@ export function checkOp(view: AccessView, user: string, op: RequestOp): void {
 
 function checkPut(view: AccessView, user: string, { key, lease = 0n, prevKv }: PutRequest): void {
   view.auth.checkWrite(user, key);
-  // The key would go with the lease, and whoever cannot write the keys of the lease cannot revoke it.
+  // Attaching a key to a lease requires write access to the lease's other keys, as revoking it
+  // does. Otherwise a user could prevent others from revoking the lease.
   if (lease !== 0n) checkLease(view, user, lease);
   if (prevKv === true) view.auth.checkRead(user, key);
 }
@@ -54,7 +56,7 @@ function checkDeleteRange(view: AccessView, user: string, { key, rangeEnd, prevK
   if (prevKv === true) view.auth.checkRead(user, key, rangeEnd);
 }
 
-/** Compares, and both branches, whichever is taken. */
+/** Checks the comparisons and both branches, regardless of which branch runs. */
 function checkTxn(view: AccessView, user: string, { compare, success, failure }: TxnRequest): void {
   for (const { key, rangeEnd } of compare) view.auth.checkRead(user, key, rangeEnd);
   for (const branch of [success, failure]) for (const op of branch) checkOp(view, user, op);
@@ -65,7 +67,7 @@ function checkLease({ auth, leases }: AccessView, user: string, id: bigint): voi
   for (const key of leases.get(id)?.keys ?? []) auth.checkWrite(user, binaryBytes(key));
 }
 
-/** @throws StoreError `permission-denied` unless `user` may read every key that hangs on the lease */
+/** @throws StoreError `permission-denied` unless `user` may read every key attached to the lease */
 export function checkLeaseRead(auth: AuthView, user: string, { keys }: Lease): void {
   if (auth.isRoot(user)) return;
   for (const key of keys) auth.checkRead(user, binaryBytes(key));

@@ -6,9 +6,9 @@ import { authMetaChange, roleChange, userChange } from './auth-record.js';
 import type { AuthState } from './auth-state.js';
 
 /**
- * Changes users and roles by etcd's rules.
- * @returns what is to be stored
- * @throws StoreError, and then nothing has changed
+ * Applies a change to users or roles, following etcd's rules.
+ * @returns the backend changes to store
+ * @throws StoreError, in which case nothing has changed
  */
 export function changeAuth(state: AuthState, request: AuthRequest): BackendChange[] {
   switch (request.kind) {
@@ -58,7 +58,7 @@ function enable(state: AuthState): BackendChange[] {
   return [authMetaChange(state)];
 }
 
-/** The password was checked against an earlier state: was it this one? */
+/** The password was verified before the proposal, so the auth revision must still be the same. */
 function authenticate(state: AuthState, { user, authRevision }: Request<'authenticate'>): BackendChange[] {
   if (!state.enabled) throw authErrors.notEnabled();
   if (authRevision !== state.revision) throw authErrors.oldRevision();

@@ -1,6 +1,6 @@
 import { StoreError } from '../store-error.js';
 
-/** etcd's texts about users and roles (`api/v3rpc/rpctypes/error.go`). */
+/** etcd's auth error messages (`api/v3rpc/rpctypes/error.go`). */
 export const authErrors = {
   rootUserNotExist: () => new StoreError('failed-precondition', 'etcdserver: root user does not exist'),
   rootRoleNotExist: () => new StoreError('failed-precondition', 'etcdserver: root user does not have root role'),
@@ -15,7 +15,9 @@ export const authErrors = {
   permissionNotGranted: () => new StoreError('failed-precondition', 'etcdserver: permission is not granted to the role'),
   permissionDenied: () => new StoreError('permission-denied', 'etcdserver: permission denied'),
   authFailed: () => new StoreError('invalid', 'etcdserver: authentication failed, invalid user ID or password'),
-  /** The only one that etcd passes on under its inner name and without a status code. */
+  /**
+   * The only auth error that etcd returns with its internal message and without a gRPC status code.
+   */
   noPasswordUser: () => new StoreError('unclassified', 'auth: authentication failed, password was given for no password user'),
   notEnabled: () => new StoreError('failed-precondition', 'etcdserver: authentication is not enabled'),
   invalidToken: () => new StoreError('unauthenticated', 'etcdserver: invalid auth token'),

@@ -1,6 +1,6 @@
 import type { AuthObserver, AuthRequest } from '../auth-model.js';
 
-/** Whoever keeps the sessions that users have with this member. */
+/** Notifies the observers that manage this member's auth tokens. */
 export class AuthObservers {
   readonly #observers = new Set<AuthObserver>();
 
@@ -8,7 +8,7 @@ export class AuthObservers {
     this.#observers.add(observer);
   }
 
-  /** @param token that of `authenticate` */
+  /** @param token the token issued by an `authenticate` request */
   applied(request: AuthRequest, token: string | undefined): void {
     for (const observer of this.#observers) {
       if (request.kind === 'authenticate' && token !== undefined) observer.tokenAssigned(request.user, token);

@@ -7,7 +7,7 @@ import { ByteWriter } from '../codec/byte-writer.js';
 import { readMany } from '../codec/requests.js';
 import type { AuthState } from './auth-state.js';
 
-/** Backend keys of users and roles: this letter, one for the kind, and the name. */
+/** A backend key of a user or role is this prefix, one byte for the record kind, and the name. */
 export const authPrefix = 0x61; // a
 const metaKind = 0x6d; // m
 const roleKind = 0x72; // r
@@ -46,7 +46,10 @@ export function roleChange(name: string, role: Role | undefined): BackendChange 
   return { key, value: writer.finish() };
 }
 
-/** Takes an entry whose key starts with `authPrefix`. @throws CodecError */
+/**
+ * Loads a backend entry whose key starts with `authPrefix` into `state`.
+ * @throws CodecError
+ */
 export function restoreAuth(state: AuthState, key: Uint8Array, value: Uint8Array): void {
   const reader = new ByteReader(value);
   const name = binaryString(key.subarray(2));

@@ -8,24 +8,24 @@ interface Access {
   readonly write: KeyRanges;
 }
 
-/** What others than commands may see of it. */
+/** The read-only view of `AuthState`. */
 export type AuthView = Pick<AuthState, 'enabled' | 'revision' | 'isRoot' | 'checkRoot' | 'checkRead'> & {
   readonly users: ReadonlyMap<string, User>;
   readonly roles: ReadonlyMap<string, Role>;
 };
 
-/** The replicated users and roles, and the questions that they answer. Who changes them is `changeAuth`. */
+/** The replicated users and roles, and their permission checks. `changeAuth` modifies them. */
 export class AuthState {
   readonly users = new Map<string, User>();
   readonly roles = new Map<string, Role>();
-  /** While false, nobody is asked for anything. */
+  /** While false, every permission check passes. */
   enabled = false;
-  /** Grows with every change of users, roles and permissions; a new store is at 1, as in etcd. */
+  /** Incremented by every change to users, roles or permissions. Starts at 1, as in etcd. */
   revision = 1;
-  /** What users may do, worked out when first asked after a change. */
+  /** A cache of each user's permitted key ranges, filled on first use. */
   readonly #access = new Map<string, Access>();
 
-  /** Whatever has been worked out from users and roles is so no longer. */
+  /** Invalidates the permission cache. */
   changed(): void {
     this.#access.clear();
   }
@@ -34,7 +34,10 @@ export class AuthState {
     return this.users.get(user)?.roles.includes(rootName) === true;
   }
 
-  /** @throws StoreError when `user` may not manage the store: etcd's texts differ by what it is */
+  /**
+   * @throws StoreError unless `user` has the root role; as in etcd, an empty, an unknown and an
+   *   unprivileged user get different errors
+   */
   checkRoot(user: string): void {
     if (!this.enabled) return;
     if (user === '') throw authErrors.userEmpty();

@@ -51,7 +51,7 @@ class Machine {
   }
 }
 
-test('commands in a user’s name travel whole, whoever encoded them', () => {
+test('commands round-trip with and without a user, and encodeAuthorized matches encodeCommand', () => {
   const commands: readonly PlainCommand[] = [
     put('a'),
     { compact: { revision: 3 } },
@@ -80,7 +80,7 @@ test('commands in a user’s name travel whole, whoever encoded them', () => {
   assert.throws(() => decodeCommand(twice), /unknown command type 12/);
 });
 
-test('a nested transaction needs what all of it needs', () => {
+test('a nested transaction requires permission for every comparison and operation', () => {
   const machine = new Machine();
   const nested = (op: RequestOp): PlainCommand => ({
     txn: { compare: [], success: [put('a'), { txn: { compare: [], success: [], failure: [op] } }], failure: [] },
@@ -95,7 +95,7 @@ test('a nested transaction needs what all of it needs', () => {
   );
 });
 
-test('who keeps sessions hears of tokens, of changed users, and of their end', async () => {
+test('notifies auth observers of new tokens, changed users and resets', async () => {
   const machine = new Machine();
   const heard: string[] = [];
   const observer: AuthObserver = {
@@ -115,7 +115,7 @@ test('who keeps sessions hears of tokens, of changed users, and of their end', a
   assert.deepEqual(heard, ['alice: pre.8', 'alice changed', 'alice changed', 'reset', 'reset']);
 });
 
-test('a snapshot brings its users and roles', async () => {
+test('reloading from a snapshot restores its users and roles', async () => {
   const machine = new Machine();
   const other = new Machine();
   other.as('root', { auth: { kind: 'userDelete', user: 'alice' } });

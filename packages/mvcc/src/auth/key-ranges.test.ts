@@ -26,7 +26,7 @@ const cases: readonly { granted: readonly Range[]; covered: readonly Range[]; no
   },
   { granted: [['b', '\0']], covered: [['b'], ['z', '\0'], ['b', 'c']], not: [['a'], ['a', 'c'], everything] },
   { granted: [everything], covered: [['a'], ['\xff'], everything], not: [] },
-  // Side by side, overlapping, one within the other, out of order.
+  // Adjacent, overlapping, nested and unsorted ranges.
   {
     granted: [
       ['c', 'd'],
@@ -75,7 +75,7 @@ const cases: readonly { granted: readonly Range[]; covered: readonly Range[]; no
 ];
 
 for (const { granted, covered, not } of cases) {
-  test(`permissions on ${JSON.stringify(granted)}`, () => {
+  test(`computes the ranges covered by permissions on ${JSON.stringify(granted)}`, () => {
     const ranges = rangesOf(granted);
     for (const range of covered) assert.equal(ranges.covers(spanOf(range)), true, JSON.stringify(range));
     for (const range of not) assert.equal(ranges.covers(spanOf(range)), false, JSON.stringify(range));

@@ -3,11 +3,14 @@ import { type KeySpan, keySpan } from '../bytes.js';
 
 interface Stretch {
   readonly start: string;
-  /** Exclusive; undefined: no end. */
+  /** Exclusive. Undefined means unbounded. */
   end: string | undefined;
 }
 
-/** A set of keys, as stretches that neither meet nor overlap: two permissions side by side allow what crosses both. */
+/**
+ * A set of keys, stored as disjoint intervals. Adjacent permissions are merged, so together they
+ * allow a range that spans both.
+ */
 export class KeyRanges {
   readonly #stretches: Stretch[] = [];
 
@@ -28,7 +31,7 @@ export class KeyRanges {
     return around.end === undefined || (end !== undefined && end <= around.end);
   }
 
-  /** The last stretch that starts at or before `key`. */
+  /** Returns the last interval that starts at or before `key`. */
   #stretchAt(key: string): Stretch | undefined {
     let [low, high] = [0, this.#stretches.length];
     while (low < high) {
@@ -40,7 +43,7 @@ export class KeyRanges {
   }
 }
 
-/** The key right after `key` is `key` and a zero byte. */
+/** A single key is the interval from `key` to its successor, which is `key` plus a zero byte. */
 function stretchOf({ start, end, single }: KeySpan): Stretch {
   return { start, end: single ? `${start}\0` : end };
 }

@@ -2,7 +2,7 @@ import type { Alarm, AlarmType } from '../model.js';
 import { type ByteReader, CodecError } from './byte-reader.js';
 import type { ByteWriter } from './byte-writer.js';
 
-/** Their numbers in etcd's API too. */
+/** The same enum values as in etcd's API. */
 const types: Readonly<Record<AlarmType, number>> = { 'no-space': 1, corrupt: 2 };
 
 export function writeAlarm(w: ByteWriter, { memberId, type }: Alarm): ByteWriter {

@@ -5,7 +5,7 @@ import type { ByteWriter } from './byte-writer.js';
 
 const permissionTypes = ['read', 'write', 'readwrite'] as const;
 
-/** Numbers on the wire are positions here: append only. */
+/** The array indexes are the wire values, so only append to this list. */
 const kinds: readonly AuthRequest['kind'][] = [
   'enable',
   'disable',
@@ -65,12 +65,12 @@ export function writeAuthRequest(w: ByteWriter, request: AuthRequest): void {
   }
 }
 
-/** Users and roles are kept: a view would keep all of the message alive that brought them. */
+/** Copies the bytes. Users and roles are long-lived, and a view would retain the whole message. */
 function ownBytes(r: ByteReader): Uint8Array {
   return Uint8Array.from(r.bytes());
 }
 
-/** What is absent at the end of a request was not there. */
+/** Optional fields come last, and are absent if the input ends before them. */
 export function readAuthRequest(r: ByteReader): AuthRequest {
   const kind = kinds[r.u8()];
   switch (kind) {

@@ -1,6 +1,6 @@
 const two32 = 0x1_0000_0000;
 
-/** The bytes are not what the codec writes: a broken peer or a damaged disk. */
+/** The input is not a valid encoding, which points to a faulty peer or disk corruption. */
 export class CodecError extends Error {
   override readonly name = 'CodecError';
 }

@@ -2,17 +2,18 @@ const two32 = 0x1_0000_0000;
 
 const noBytes = new Uint8Array(0);
 
-/** A buffer that grew beyond this is given away with its contents instead of being kept for the next use. */
+/** A buffer that grew beyond this size is handed to the caller instead of being reused. */
 const keptBytesMax = 1024 * 1024;
 
 /**
- * Results are cut from a common buffer of this size, because a buffer of its own costs each of them more than its bytes do, and leaves a
- * hole in the process's memory. It stays alive as long as any of them, and goes back to the system as a whole.
+ * Small results are allocated from a shared slab of this size, because separate buffers have more
+ * overhead than content and fragment the heap. A slab lives as long as any of its results, and is
+ * returned to the operating system as a whole.
  */
 const slabBytes = 256 * 1024;
 const cutBytesMax = 32 * 1024;
 
-/** Appends big-endian fields to a buffer that grows. Reusable: `finish` copies out and starts over. */
+/** Appends big-endian fields to a growing buffer. `finish` resets the writer for reuse. */
 export class ByteWriter {
   readonly #capacity: number;
   #bytes: Uint8Array;
@@ -62,7 +63,7 @@ export class ByteWriter {
     return this;
   }
 
-  /** Length, then the bytes. */
+  /** Writes the bytes with a u32 length prefix. */
   bytes(value: Uint8Array): this {
     this.#reserve(4 + value.length);
     this.#write32(value.length);
@@ -71,7 +72,7 @@ export class ByteWriter {
     return this;
   }
 
-  /** The bytes alone. */
+  /** Writes the bytes without a length prefix. */
   raw(value: Uint8Array): this {
     this.#reserve(value.length);
     this.#bytes.set(value, this.#length);
@@ -79,7 +80,7 @@ export class ByteWriter {
     return this;
   }
 
-  /** Overwrites a field written before: for lengths known only afterwards. */
+  /** Overwrites an earlier u32, for a length that is known only afterwards. */
   patchU32(offset: number, value: number): void {
     const end = this.#length;
     this.#length = offset;
@@ -87,7 +88,10 @@ export class ByteWriter {
     this.#length = end;
   }
 
-  /** @returns what was written, in bytes that nobody else writes to; the writer is empty again */
+  /**
+   * Resets the writer.
+   * @returns the written bytes, which later writes do not modify
+   */
   finish(): Uint8Array {
     const length = this.#length;
     this.#length = 0;

@@ -6,7 +6,10 @@ import { ByteReader, CodecError } from './byte-reader.js';
 import { ByteWriter } from './byte-writer.js';
 import { readDeleteRange, readMany, readPut, readTxn, writeDeleteRange, writePut, writeTxn } from './requests.js';
 
-/** The first byte of a command: what goes into the Raft log starts with it, so numbers are never reused. */
+/**
+ * The first byte of an encoded command. Tags are persisted in the Raft log, so never reuse a
+ * number.
+ */
 const tags = {
   put: 1,
   deleteRange: 2,
@@ -30,7 +33,7 @@ export function encodeCommand(command: Command): Uint8Array {
   return scratch.finish();
 }
 
-/** The bytes of the command that `encoded` is, in a user's name, without decoding it. */
+/** Wraps an already encoded command in an `authorized` command, without decoding it. */
 export function encodeAuthorized({ user, authRevision }: AuthInfo, encoded: Uint8Array): Uint8Array {
   writeText(scratch.u8(tags.authorized), user);
   return scratch.u53(authRevision).raw(encoded).finish();

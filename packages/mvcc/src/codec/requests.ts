@@ -157,7 +157,10 @@ export function readTxn(r: ByteReader): TxnRequest {
   };
 }
 
-/** Counts come from outside: each item takes a byte at least, so a count beyond what is left is a lie. */
+/**
+ * Reads a count-prefixed list. The count is untrusted: each item takes at least one byte, so a
+ * count above the remaining bytes is rejected.
+ */
 export function readMany<T>(r: ByteReader, read: (r: ByteReader) => T): T[] {
   const count = r.u32();
   if (count > r.remaining) throw new CodecError(`${count} items announced, ${r.remaining} bytes left`);

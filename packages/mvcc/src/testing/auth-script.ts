@@ -1,6 +1,8 @@
 import { type AuthRequest, type AuthView, binaryBytes, binaryString, type Permission, prefixEnd } from '../index.js';
 
-/** The lines of a golden script that are about users and roles: `user add alice secret`, `role grant r read a*`, … */
+/**
+ * Parses a golden script's auth command, such as `user add alice secret` or `role grant r read a*`.
+ */
 export function parseAuth([noun = '', verb = '', name = '', ...words]: readonly string[]): AuthRequest {
   const [first = '', second = ''] = words;
   switch (`${noun} ${verb}`) {

@@ -13,8 +13,9 @@ type Snapshot = ReadonlyMap<string, KeyValue>;
 const text = (bytes: Uint8Array) => Buffer.from(bytes).toString('latin1');
 
 /**
- * The store as one would explain it: a whole copy of the map per revision. Slow and obviously right; the property
- * tests hold the real one against it. Leases, ignore flags and error cases are left to the golden scripts.
+ * A reference model of the store that keeps a full copy of the map per revision. It is slow but
+ * obviously correct, and the property tests compare the real store with it. The golden scripts
+ * cover leases, ignore flags and errors.
  */
 export class NaiveModel {
   /** Index = revision. Revisions 0 and 1 are empty. */
@@ -43,7 +44,8 @@ export class NaiveModel {
     };
     const filtered = [request.minModRevision, request.maxModRevision, request.minCreateRevision, request.maxCreateRevision];
     const cut = sortOrder === 'none' && request.limit && !filtered.some(Boolean);
-    if (cut) kept.splice(request.limit + 1); // etcd's way with a sort target that has no order
+    // etcd's behavior for a sort target without a sort order.
+    if (cut) kept.splice(request.limit + 1);
     kept.sort((a, b) => (sortOrder === 'descend' ? compare(b, a) : compare(a, b)));
     if (request.countOnly) return { kvs: [], more: false, count: inRange.length };
     const limit = request.limit || Number.POSITIVE_INFINITY;
@@ -51,7 +53,7 @@ export class NaiveModel {
     return { kvs, more: kept.length > limit, count: inRange.length };
   }
 
-  /** @returns what each operation came to, nested ones flattened */
+  /** @returns the result of each operation, with nested transactions flattened */
   txn(request: TxnRequest): unknown[] {
     const before = this.snapshots[this.revision]!;
     const working = new Map(before);
@@ -116,7 +118,7 @@ export function covers(
   return (rangeEnd.length === 1 && rangeEnd[0] === 0) || compareBytes(candidate, rangeEnd) < 0;
 }
 
-/** Comparable as JSON. */
+/** Converts a key-value to a form that can be compared as JSON. */
 export function plain(kv: KeyValue): unknown {
   return [text(kv.key), text(kv.value), kv.createRevision, kv.modRevision, kv.version];
 }

@@ -26,11 +26,11 @@ import { describeAuth, parseAuth } from './auth-script.js';
 interface ScriptWatch {
   readonly watcher: Watcher;
   readonly log: string[];
-  /** Responses it takes before it asks for a pause. */
+  /** The number of responses that the sink accepts before it pauses the watch. */
   room: number;
 }
 
-/** Runs the commands of a golden script against one store and says in words what came of each. */
+/** Runs the commands of a golden script against one store and formats each result as text. */
 export class ScriptRunner {
   readonly #deferred: (() => void)[] = [];
   readonly #backend = new MemoryBackend();
@@ -84,7 +84,9 @@ export class ScriptRunner {
     }
   }
 
-  /** `as alice put a 1`; `as alice@5 …` as if the user had been looked up at auth revision 5 */
+  /**
+   * Runs `as alice put a 1`. With `as alice@5 …`, the user was authenticated at auth revision 5.
+   */
   #applyAs([who = '', name = '', ...words]: string[]): string {
     const [user = '', authRevision = this.#store.auth.revision] = who.split('@');
     if (name === 'get') {
