@@ -1,10 +1,11 @@
 import type { Core } from './core.js';
 import type { NodeId } from './types.js';
 
-/** Everything up to `index` will be durable here when this leaves. */
+/** Acknowledges the entries up to `index`. The message is sent only after they are durable. */
 export function acknowledgeAppend(core: Core, to: NodeId, index: number): void {
   const { id: from, term } = core;
-  // A leader makes one for every proposal: written out, because spreading an object takes ten times as long.
+  // A leader creates one per proposal, so the fields are written out: an object spread is ten times
+  // slower.
   core.sendAfterPersist({
     type: 'append-response',
     from,
@@ -18,7 +19,10 @@ export function acknowledgeAppend(core: Core, to: NodeId, index: number): void {
   });
 }
 
-/** @param hint where the logs may still agree; index 0 when the refusal only tells the term */
+/**
+ * @param hint the last position at which the logs may match; index 0 if the rejection only reports
+ *   a newer term
+ */
 export function refuseAppend(core: Core, to: NodeId, index: number, hint: { index: number; term: number }): void {
   const { id: from, term } = core;
   const lost = core.fence !== undefined;

@@ -7,12 +7,13 @@ export interface ConfChangeStep {
 }
 
 /**
- * A change of membership. One step takes effect at once; several go through a joint configuration, which
- * ends by itself with an empty change (Raft thesis §4.3).
+ * A membership change. A single step takes effect directly. Several steps go through a joint
+ * configuration, which the leader leaves automatically by proposing an empty change (Raft thesis
+ * §4.3).
  */
 export interface ConfChange {
   readonly steps: readonly ConfChangeStep[];
-  /** The driver's own: addresses, names. */
+  /** Opaque data for the driver, such as addresses and names. */
   readonly context: Uint8Array;
 }
 
@@ -31,7 +32,7 @@ export function encodeConfChange(change: ConfChange): Uint8Array {
   return bytes;
 }
 
-/** @throws RangeError on bytes that `encodeConfChange` did not make */
+/** @throws RangeError if the bytes are not a valid encoding */
 export function decodeConfChange(bytes: Uint8Array): ConfChange {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const count = view.getUint16(0);
@@ -48,7 +49,7 @@ export function isJoint(conf: ConfState): boolean {
   return conf.votersOutgoing.length > 0;
 }
 
-/** The membership after `change`: pure, and the same on every member. */
+/** Returns the membership after `change`. It is pure, so every member computes the same result. */
 export function nextConfState(conf: ConfState, change: ConfChange): ConfState {
   if (change.steps.length === 0) return leaveJoint(conf);
   const joint = change.steps.length > 1 || isJoint(conf);
@@ -61,7 +62,8 @@ export function nextConfState(conf: ConfState, change: ConfChange): ConfState {
     learners.delete(node);
     learnersNext.delete(node);
     if (type === 'add-voter') voters.add(node);
-    // A member may not be voter and learner at once, so an outgoing voter waits to become a learner.
+    // A member cannot be both a voter and a learner, so an outgoing voter becomes a learner only
+    // when the joint configuration ends.
     if (type === 'add-learner') (outgoing.has(node) ? learnersNext : learners).add(node);
   }
   if (voters.size === 0) return conf; // a cluster without voters could never change again

@@ -7,34 +7,41 @@ import { type ConfState, type Entry, type HardState, type NodeId, noNode, type R
 
 export interface RaftOptions {
   readonly id: NodeId;
-  /** Ticks without a leader before a member campaigns; the real timeout is drawn from [electionTicks, 2 × electionTicks). */
+  /**
+   * Ticks without a leader before a member campaigns. The actual timeout is randomized in
+   * [electionTicks, 2 × electionTicks).
+   */
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
   readonly random: Random;
   readonly limits: RaftLimits;
-  /** What the disk holds. For a new member: everything zero, and the initial membership. */
+  /** The persisted state. For a new member it is all zeros, plus the initial membership. */
   readonly restored: RestoredState;
 }
 
 export interface RaftLimits {
-  /** Entries in one append; a single larger entry still goes out alone. */
+  /** Maximum size of the entries in one append. A single larger entry is sent on its own. */
   readonly appendBytesMax: number;
-  /** One proposal; larger ones are refused. */
+  /** Maximum size of one proposal. Larger ones are rejected. */
   readonly entryBytesMax: number;
   readonly inflightMessagesMax: number;
   readonly inflightBytesMax: number;
-  /** Proposals not yet committed; beyond it a leader refuses more. */
+  /** Maximum total size of uncommitted entries. Beyond it, the leader rejects proposals. */
   readonly uncommittedBytesMax: number;
-  /** Entries that one Ready hands out to apply. */
+  /** Maximum size of the committed entries in one Ready. */
   readonly committedBytesMax: number;
 }
 
 export interface RestoredState {
   readonly hardState: HardState;
-  /** Where the log on disk begins: the last entry compacted away, 0 and 0 when none was. */
+  /**
+   * The last compacted entry, after which the log starts. Index and term are 0 if there is none.
+   */
   readonly logStart: { readonly index: number; readonly term: number };
   readonly entries: readonly Entry[];
-  /** Last index that the state on disk contains, and the membership as of then. */
+  /**
+   * The last index applied to the persisted state machine. `conf` is the membership at that index.
+   */
   readonly applied: number;
   readonly conf: ConfState;
   /** Present when the disk lost entries. */
@@ -42,18 +49,19 @@ export interface RestoredState {
 }
 
 /**
- * This member may have acknowledged entries up to this place and has lost some of them to a damaged disk. Until its
- * log is again at least as up to date it neither votes nor campaigns: whoever it would help to elect might lack a
- * committed entry that rests on its word. A leader gives it back what it lost ("Protocol-Aware Recovery for
+ * Marks a member that lost entries to disk corruption and may have acknowledged entries up to this
+ * position. It neither votes nor campaigns until its log is at least that up to date again.
+ * Otherwise it could help elect a leader that lacks an entry whose commit relied on its
+ * acknowledgement. The leader resends the lost entries ("Protocol-Aware Recovery for
  * Consensus-Based Storage", FAST 2018).
  */
 export interface Fence {
   readonly term: number;
-  /** Infinity when it is not known how far. */
+  /** Infinity if the extent of the loss is unknown. */
   readonly index: number;
 }
 
-/** The whole mutable state of one member. The modules around it are its verbs. */
+/** All mutable state of one member. The other modules are functions that operate on it. */
 export class Core {
   readonly id: NodeId;
   readonly electionTicks: number;
@@ -63,7 +71,7 @@ export class Core {
 
   fence: Fence | undefined;
   term: number;
-  /** The term that the disk knows. */
+  /** The last term that was persisted. */
   durableTerm: number;
   vote: NodeId;
   leader: NodeId = noNode;
@@ -73,23 +81,31 @@ export class Core {
 
   electionElapsed = 0;
   heartbeatElapsed = 0;
-  /** Ticks after which this member campaigns; drawn anew with every term. */
+  /** The randomized number of ticks after which this member campaigns. Redrawn in every term. */
   electionTimeout = 0;
 
   transferee: NodeId = noNode;
-  /** A leader proposes no second membership change before this index is applied. */
+  /** The leader accepts no other membership change until this index is applied. */
   pendingConfIndex = 0;
   uncommittedBytes = 0;
 
-  /** Followers lack entries, or do not know the commit index; what to send is composed when a Ready is made, all in one. */
+  /**
+   * Whether followers may lack entries or the commit index. The messages are built in one batch
+   * with the next Ready.
+   */
   appendsDue = false;
 
   readonly reads = new ReadOnly();
   readonly readStates: ReadState[] = [];
 
-  /** Leave as soon as the driver likes, even while it writes to disk (Raft thesis §10.2.1). */
+  /**
+   * Messages that the driver may send immediately, even during a disk write (Raft thesis §10.2.1).
+   */
   readonly outbox: Message[] = [];
-  /** Leave when everything of their Ready is durable. Messages to this member itself are stepped in then. */
+  /**
+   * Messages that are sent after their Ready's write is durable. Those addressed to this member are
+   * then stepped locally.
+   */
   readonly outboxAfterPersist: Message[] = [];
 
   constructor(options: RaftOptions) {
@@ -115,22 +131,31 @@ export class Core {
     this.electionTimeout = randomInt(this.#random, this.electionTicks, 2 * this.electionTicks);
   }
 
-  /** Only voters campaign, and not while a snapshot is half installed, or before the disk has back what it lost. */
+  /**
+   * Whether this member may campaign: it is a voter, is not installing a snapshot and is not
+   * fenced.
+   */
   get promotable(): boolean {
     return this.tracker.isVoter(this.id) && this.log.pendingSnapshot === undefined && this.fence === undefined;
   }
 
-  /** The log grew: it may have reached the fence. */
+  /** Clears the fence if the log has reached it. Called after the log grows. */
   liftFence(): void {
     if (this.fence !== undefined && this.log.isAsUpToDateAs(this.fence)) this.fence = undefined;
   }
 
-  /** The leader was heard from so lately that an election would only disturb it (Raft thesis §4.2.3). */
+  /**
+   * Whether the leader was heard from within the election timeout. If so, vote requests are ignored
+   * as disruptive (Raft thesis §4.2.3).
+   */
   get inLease(): boolean {
     return this.leader !== noNode && this.electionElapsed < this.electionTicks;
   }
 
-  /** A leader may answer reads and move the commit index only once an entry of its own term is committed. */
+  /**
+   * A leader may serve reads and advance the commit index only with an entry of its own term
+   * committed.
+   */
   get committedInTerm(): boolean {
     return this.log.matches(this.log.committed, this.term);
   }
@@ -140,7 +165,7 @@ export class Core {
     this.outbox.push(message);
   }
 
-  /** For every statement that must not be forgotten by a crash: votes, acknowledgements, candidacies. */
+  /** For messages whose content must survive a crash: votes, acknowledgements and vote requests. */
   sendAfterPersist(message: Message): void {
     assert(message.to !== noNode, 'messages go to members');
     this.outboxAfterPersist.push(message);

@@ -4,8 +4,8 @@ import { test } from 'node:test';
 import { GoldenCluster } from './testing/golden-cluster.js';
 
 /**
- * The stories in testdata/*.txt: lines that begin with `>` are commands, what follows them is what happened.
- * `REWRITE=1` writes down what happens now; read the difference before you keep it.
+ * Runs the golden scripts in testdata/*.txt. Lines that start with `>` are commands, followed by
+ * their expected output. `REWRITE=1` regenerates the output; review the diff before committing it.
  */
 const folder = new URL('../testdata/', import.meta.url);
 
@@ -19,7 +19,7 @@ for (const file of readdirSync(folder).filter((name) => name.endsWith('.txt'))) 
   });
 }
 
-/** Runs the commands of a script, and puts what they say in the place of what was there. */
+/** Runs a script's commands and returns the script with their actual output. */
 function retell(script: string): string {
   const cluster = new GoldenCluster();
   const told: string[] = [];

@@ -3,7 +3,7 @@ interface Inflight {
   readonly bytes: number;
 }
 
-/** Appends sent to one follower and not yet acknowledged: the window of the pipeline. */
+/** The flow-control window for one follower: appends that were sent but not yet acknowledged. */
 export class Inflights {
   readonly #messagesMax: number;
   readonly #bytesMax: number;

@@ -47,7 +47,7 @@ export class RaftLog {
     return this.#pendingSnapshot;
   }
 
-  /** @returns undefined outside the log: compacted away, or not there yet */
+  /** @returns undefined if `index` is compacted or beyond the end of the log */
   term(index: number): number | undefined {
     if (index === this.#startIndex) return this.#startTerm;
     return this.#entries[index - this.#startIndex - 1]?.term;
@@ -57,7 +57,9 @@ export class RaftLog {
     return this.term(index) === term;
   }
 
-  /** Whether a log that ends at (index, term) has everything that this one may have committed (Raft §5.4.1). */
+  /**
+   * Whether a log that ends at (index, term) is at least as up to date as this one (Raft §5.4.1).
+   */
   isUpToDate(index: number, term: number): boolean {
     return term > this.lastTerm || (term === this.lastTerm && index >= this.lastIndex);
   }
@@ -66,7 +68,9 @@ export class RaftLog {
     return this.lastTerm > other.term || (this.lastTerm === other.term && this.lastIndex >= other.index);
   }
 
-  /** Entries from `from` on, as many as `bytesMax` takes but at least one if there is one. */
+  /**
+   * Returns the entries from `from` to `to`, limited to `bytesMax` but at least one if any exists.
+   */
   slice(from: number, bytesMax: number, to = this.lastIndex): Entry[] {
     assert(from >= this.firstIndex, 'compacted entries cannot be read');
     const first = from - this.firstIndex;
@@ -82,7 +86,7 @@ export class RaftLog {
     return this.#entries.slice(first, i);
   }
 
-  /** A leader only ever adds. */
+  /** Appends entries at the end. A leader never truncates its log. */
   append(entries: readonly Entry[]): void {
     for (const entry of entries) {
       assert(entry.index === this.lastIndex + 1, 'appends continue the log');
@@ -91,8 +95,10 @@ export class RaftLog {
   }
 
   /**
-   * A follower takes over what its leader sent after (prevIndex, prevTerm), dropping what conflicts.
-   * @returns the index up to which the logs now agree; undefined when they do not agree at prevIndex
+   * Appends the leader's entries after (prevIndex, prevTerm) on a follower, truncating any
+   * conflicting suffix.
+   * @returns the index up to which the logs now match, or undefined if they do not match at
+   *   prevIndex
    */
   takeOver(prevIndex: number, prevTerm: number, entries: readonly Entry[]): number | undefined {
     if (!this.matches(prevIndex, prevTerm)) return undefined;
@@ -109,7 +115,10 @@ export class RaftLog {
     this.append(entries);
   }
 
-  /** The largest index ≤ `index` whose term is ≤ `term`, or which is unknown here: where logs may agree at best. */
+  /**
+   * Finds the last position at which the logs may match: the largest index ≤ `index` whose term is
+   * ≤ `term` or unknown.
+   */
   findConflict(index: number, term: number): { index: number; term: number } {
     for (let i = index; i > 0; i--) {
       const ours = this.term(i);
@@ -130,22 +139,27 @@ export class RaftLog {
     return this.#stable < this.lastIndex;
   }
 
-  /** Entries that the disk does not have yet. */
+  /** Returns the entries that are not persisted yet. */
   unstable(): Entry[] {
     return this.#entries.slice(this.#stable - this.#startIndex);
   }
 
-  /** The disk has everything up to `last`; ignored when `last` was replaced in the meantime. */
+  /**
+   * Marks the entries up to `last` as persisted. Ignored if `last` was overwritten in the meantime.
+   */
   stableTo(last: Entry): void {
     if (last.index > this.#stable && this.matches(last.index, last.term)) this.#stable = last.index;
   }
 
-  /** Whether `nextCommitted` has any. */
+  /** Whether `nextCommitted` would return any entries. */
   get canApply(): boolean {
     return this.#pendingSnapshot === undefined && this.#applied < Math.min(this.#committed, this.#stable);
   }
 
-  /** Entries to apply next: committed, and durable here. None while a snapshot waits to be installed. */
+  /**
+   * Returns the next entries to apply, which are both committed and locally durable. Returns none
+   * while a snapshot is pending.
+   */
   nextCommitted(bytesMax: number): Entry[] {
     if (!this.canApply) return [];
     return this.slice(this.#applied + 1, bytesMax, Math.min(this.#committed, this.#stable));
@@ -159,7 +173,9 @@ export class RaftLog {
     this.#applied = index;
   }
 
-  /** Forgets entries up to `index`: they have been applied, and a snapshot stands for them. */
+  /**
+   * Discards the entries up to `index`. They must be applied, so that a snapshot can replace them.
+   */
   compact(index: number): { index: number; term: number } {
     if (index <= this.#startIndex) return { index: this.#startIndex, term: this.#startTerm };
     assert(index <= this.#applied && index <= this.#stable, 'only applied, durable entries are compacted');
@@ -170,7 +186,7 @@ export class RaftLog {
     return { index, term };
   }
 
-  /** The log becomes what the snapshot stands for. */
+  /** Discards the log and restarts it at the snapshot's position. */
   restore(snapshot: SnapshotMeta): void {
     assert(snapshot.index > this.#committed, 'a snapshot never goes back');
     this.#entries = [];

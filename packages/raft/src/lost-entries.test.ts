@@ -7,7 +7,7 @@ const limits = {
   ...{ uncommittedBytesMax: 500, committedBytesMax: 1_000 },
 };
 
-test('a member whose disk forgot what it acknowledged stops instead of waiting for ever', () => {
+test('throws LostEntriesError when a heartbeat shows that acknowledged entries are missing', () => {
   const restored = {
     hardState: { term: 1, vote: 0n, commit: 1 },
     entries: [],

@@ -6,26 +6,29 @@ import { becomeFollower } from './roles.js';
 import { abortTransfer } from './transfer.js';
 import { type ConfState, noNode } from './types.js';
 
-/** Puts a committed membership change into force. @returns the membership from now on */
+/**
+ * Applies a committed membership change.
+ * @returns the new membership
+ */
 export function applyConfChange(core: Core, change: ConfChange): ConfState {
   adoptConf(core, nextConfState(core.tracker.conf, change));
   return core.tracker.conf;
 }
 
-/** For changes and for snapshots. */
+/** Switches to the membership from a conf change or a snapshot. */
 export function adoptConf(core: Core, conf: ConfState): void {
   core.tracker.setConf(conf, core.log.lastIndex + 1);
   if (core.role !== 'leader') return;
   if (!core.tracker.isVoter(core.id)) {
-    becomeFollower(core, core.term, noNode); // removed or demoted: the rest elects anew
+    becomeFollower(core, core.term, noNode); // removed or demoted: the others elect a new leader
     return;
   }
-  maybeCommit(core); // a smaller quorum may already be there
-  core.appendsDue = true; // to whoever was added
+  maybeCommit(core); // a smaller quorum may already be reached
+  core.appendsDue = true; // to start replicating to new members
   if (!core.tracker.isVoter(core.transferee)) abortTransfer(core);
 }
 
-/** Once a joint configuration is in force, its leader proposes to leave it. Called when its entry has been applied. */
+/** On the leader, proposes leaving a joint configuration once its entry has been applied. */
 export function maybeLeaveJoint(core: Core): void {
   if (core.role !== 'leader' || !isJoint(core.tracker.conf) || core.pendingConfIndex > core.log.applied) return;
   propose(core, 'conf-change', encodeConfChange({ steps: [], context: new Uint8Array(0) }));

@@ -3,11 +3,14 @@ import type { Entry, NodeId, SnapshotMeta } from './types.js';
 interface Envelope {
   readonly from: NodeId;
   readonly to: NodeId;
-  /** The sender's term; 0 on messages that are no statement about terms (reads, transfer requests). */
+  /**
+   * The sender's term, or 0 for messages that are independent of terms (read and transfer
+   * requests).
+   */
   readonly term: number;
 }
 
-/** Replicates entries after (prevIndex, prevTerm); without entries it probes. */
+/** Replicates the entries after (prevIndex, prevTerm). Without entries, it is a probe. */
 export interface AppendMessage extends Envelope {
   readonly type: 'append';
   readonly prevIndex: number;
@@ -17,8 +20,9 @@ export interface AppendMessage extends Envelope {
 }
 
 /**
- * Accepted: everything up to `index` is durable. Rejected: `hint…` is where the logs may still agree; `lost` when what
- * this member accepted earlier is no longer to be counted on (see `Fence`).
+ * If accepted, all entries up to `index` are durable on the sender. If rejected, `hintIndex` and
+ * `hintTerm` give the last position at which the logs may match, and `lost` means that the sender's
+ * earlier acknowledgements no longer hold (see `Fence`).
  */
 export interface AppendResponse extends Envelope {
   readonly type: 'append-response';
@@ -30,8 +34,9 @@ export interface AppendResponse extends Envelope {
 }
 
 /**
- * News for a follower in step: entries up to `index`, whose term is `indexTerm`, are committed. It is not answered; where the
- * entry has not arrived it says nothing, and the next append or heartbeat says it again.
+ * Tells an up-to-date follower that the entries up to (index, indexTerm) are committed. It has no
+ * response. A follower that lacks the entry ignores it, and learns the commit index from a later
+ * append or heartbeat.
  */
 export interface CommitMessage extends Envelope {
   readonly type: 'commit';
@@ -39,13 +44,16 @@ export interface CommitMessage extends Envelope {
   readonly indexTerm: number;
 }
 
-/** A pre-vote (Raft thesis §9.6) asks whether an election in `term` could be won, and changes nobody's term. */
+/**
+ * A vote request. A pre-vote (Raft thesis §9.6) checks whether an election in `term` could be won,
+ * without changing any member's term.
+ */
 export interface VoteMessage extends Envelope {
   readonly type: 'vote';
   readonly preVote: boolean;
   readonly lastIndex: number;
   readonly lastTerm: number;
-  /** Asked for by the old leader itself: overrides the voters' loyalty to it. */
+  /** Whether this is a leadership transfer, which overrides the voters' leader lease. */
   readonly transfer: boolean;
 }
 
@@ -58,7 +66,7 @@ export interface VoteResponse extends Envelope {
 export interface HeartbeatMessage extends Envelope {
   readonly type: 'heartbeat';
   readonly commit: number;
-  /** The latest round of reads that the answer confirms; see `ReadOnly`. */
+  /** The latest ReadIndex round, which the response confirms. See `ReadOnly`. */
   readonly readRound: number;
 }
 
@@ -67,24 +75,27 @@ export interface HeartbeatResponse extends Envelope {
   readonly readRound: number;
 }
 
-/** The driver sends the state itself alongside, and steps this in at the receiver when all of it has arrived. */
+/**
+ * The driver transfers the snapshot data separately, and steps this message on the receiver once
+ * all of it has arrived.
+ */
 export interface SnapshotMessage extends Envelope {
   readonly type: 'snapshot';
   readonly snapshot: SnapshotMeta;
 }
 
-/** The leader's order to campaign at once. */
+/** Tells the target of a leadership transfer to campaign immediately. */
 interface TimeoutNowMessage extends Envelope {
   readonly type: 'timeout-now';
 }
 
-/** A follower passes on a request to move the leadership. */
+/** A leadership transfer request that a follower forwards to the leader. */
 export interface TransferMessage extends Envelope {
   readonly type: 'transfer-leader';
   readonly target: NodeId;
 }
 
-/** A follower passes on a proposal, good for this term only. */
+/** A proposal that a follower forwards to the leader. It is valid only in this term. */
 export interface ProposeMessage extends Envelope {
   readonly type: 'propose';
   readonly entryType: Entry['type'];

@@ -16,20 +16,25 @@ import { type ConfState, type HardState, type NodeId, noNode, type SnapshotMeta 
 
 interface Writing {
   readonly write: Write;
-  /** What this member says to itself once the write is durable: votes and acknowledgements that count towards a quorum. */
+  /**
+   * This member's own votes and acknowledgements, which count towards a quorum once the write is
+   * durable.
+   */
   readonly toSelf: readonly Message[];
 }
 
 /**
- * One member of a Raft group as a synchronous, deterministic state machine: ticks, messages and proposals go in,
- * `Ready` comes out. It has no clock, no sockets and no disk; pre-vote and check-quorum are always on.
- * Not reentrant. Until a Ready is advanced, and while its write is under way, every other method may be called.
+ * One member of a Raft group as a synchronous, deterministic state machine. Its inputs are ticks,
+ * messages and proposals, and its output is `Ready`. It has no clock, network or disk. PreVote and
+ * CheckQuorum are always on.
+ *
+ * It is not reentrant. All other methods may be called while a Ready or a write is outstanding.
  */
 export class RaftNode {
   readonly #core: Core;
   #current: Ready | undefined;
   #writing: Writing | undefined;
-  /** Said to itself, and resting on nothing that is not durable. */
+  /** Self-addressed messages that need no disk write. They are stepped in `advance`. */
   readonly #toSelf: Message[] = [];
   #writtenHardState: HardState;
   #lastSoftState: SoftState = { leader: noNode, role: 'follower' };
@@ -39,12 +44,12 @@ export class RaftNode {
     this.#writtenHardState = this.#hardState();
   }
 
-  /** One unit of time: elections and heartbeats are counted in it. */
+  /** Advances the logical clock by one tick, the unit of election and heartbeat timeouts. */
   tick(): void {
     const core = this.#core;
     core.electionElapsed++;
     if (core.role === 'leader') this.#tickLeader();
-    // A member that may not campaign lets the time run on all the same: its loyalty to a silent leader must end.
+    // The timer also runs on members that cannot campaign, so that their leader lease expires.
     else if (core.electionElapsed >= core.electionTimeout) campaign(core, 'pre-election');
   }
 
@@ -62,8 +67,9 @@ export class RaftNode {
   }
 
   /**
-   * Takes in a message from another member. Unknown senders and stale terms do no harm.
-   * @throws LostEntriesError when it shows that the disk forgot what this member acknowledged
+   * Processes a message from another member. Unknown senders and stale terms are harmless.
+   * @throws LostEntriesError if the message shows that this member lost entries that it
+   *   acknowledged
    */
   step(message: Message): void {
     assert(message.to === this.#core.id, 'a message is addressed to this member');
@@ -71,7 +77,7 @@ export class RaftNode {
     step(this.#core, message);
   }
 
-  /** Campaigns now, asking for pre-votes first. */
+  /** Campaigns immediately, starting with a pre-vote. */
   campaign(): void {
     campaign(this.#core, 'pre-election');
   }
@@ -85,14 +91,18 @@ export class RaftNode {
     return propose(this.#core, 'conf-change', encodeConfChange(change));
   }
 
-  /** To be called for every committed membership change, at its place in the log. @returns the membership now in force */
+  /**
+   * Call this for every committed membership change, in log order.
+   * @returns the new membership
+   */
   applyConfChange(change: ConfChange): ConfState {
     return applyConfChange(this.#core, change);
   }
 
   /**
-   * Asks for a ReadState with this context. It never comes when the request is lost or the leader changes: ask again.
-   * @returns false when there is no leader
+   * Requests a ReadState with this context. None arrives if the request is lost or the leader
+   * changes, so the caller must retry.
+   * @returns false if there is no leader
    */
   readIndex(context: number): boolean {
     return requestRead(this.#core, context);
@@ -103,8 +113,8 @@ export class RaftNode {
   }
 
   /**
-   * @param mayApply false while the state machine can take no more: there is nothing to apply in the Ready then
-   * @returns undefined when there is nothing to do, or the last Ready has not been advanced yet
+   * @param mayApply false while the state machine cannot accept entries; `committed` is then empty
+   * @returns undefined if there is no work, or the previous Ready has not been advanced yet
    */
   ready(mayApply = true): Ready | undefined {
     const core = this.#core;
@@ -125,7 +135,10 @@ export class RaftNode {
     return ready;
   }
 
-  /** The driver has sent, begun to write, and applied what `ready` asked for. */
+  /**
+   * Reports that the driver has sent the messages, started the write and applied the entries of
+   * `ready`.
+   */
   advance(ready: Ready): void {
     const core = this.#core;
     assert(this.#current === ready, 'Readys are advanced one by one');
@@ -136,7 +149,7 @@ export class RaftNode {
     maybeLeaveJoint(core);
   }
 
-  /** The disk has what `write` asked for. */
+  /** Reports that `write` is durable. */
   persisted(write: Write): void {
     const core = this.#core;
     assert(this.#writing?.write === write, 'writes complete one at a time');
@@ -151,8 +164,8 @@ export class RaftNode {
   }
 
   /**
-   * Takes what waits for the disk, if there is anything to write and nothing is being written. Statements that rest
-   * on what is durable already leave with the other messages.
+   * Starts a write if there is unpersisted state and no write is in progress. If nothing needs to
+   * be written, the messages that waited for persistence are released immediately.
    */
   #beginWrite(): Write | undefined {
     const core = this.#core;
@@ -178,18 +191,27 @@ export class RaftNode {
     return this.#voted() || log.hasUnstable || log.pendingSnapshot !== undefined;
   }
 
-  /** A commit index that moved is no reason to write: a restart learns it again from the leader. */
+  /**
+   * Whether the term or vote changed. A new commit index alone needs no write, because a restarted
+   * member learns it from the leader.
+   */
   #voted(): boolean {
     const { term, vote } = this.#core;
     return term !== this.#writtenHardState.term || vote !== this.#writtenHardState.vote;
   }
 
-  /** Forgets log entries up to `index`, which must have been applied. @returns where the log begins now */
+  /**
+   * Discards the log entries up to `index`, which must have been applied.
+   * @returns the new start of the log
+   */
   compact(index: number): { index: number; term: number } {
     return this.#core.log.compact(index);
   }
 
-  /** The snapshot that was stepped in and is not installed yet; undefined when there is none, or it brought nothing new. */
+  /**
+   * The snapshot that was received but is not installed yet. Undefined if there is none, or if the
+   * log already covered it.
+   */
   get pendingSnapshot(): SnapshotMeta | undefined {
     return this.#core.log.pendingSnapshot;
   }
@@ -206,12 +228,14 @@ export class RaftNode {
     reportSnapshot(this.#core, to, succeeded);
   }
 
-  /** A hint that `id`, if it leads, is gone; see `leaderLost`. */
+  /** Hints that member `id` is down, in case it is the leader. See `leaderLost`. */
   reportLeaderLost(id: NodeId): void {
     leaderLost(this.#core, id);
   }
 
-  /** Campaigns within the next ticks, members taking turns by id; for when nobody can be leading yet. */
+  /**
+   * Campaigns within a few ticks, staggered by member ID. For when there cannot be a leader yet.
+   */
   campaignSoon(): void {
     if (this.#core.leader === noNode && this.#core.role === 'follower') campaignSoon(this.#core);
   }
@@ -220,12 +244,12 @@ export class RaftNode {
     return this.#core.term;
   }
 
-  /** True while this member makes up for what its disk lost; see `RestoredState.fence`. */
+  /** Whether this member is still recovering entries that its disk lost. See `Fence`. */
   get fenced(): boolean {
     return this.#core.fence !== undefined;
   }
 
-  /** All there is to know; makes a copy of it, so not for every request. */
+  /** Returns a copy of the full status. Too expensive to call on every request. */
   status(): RaftStatus {
     return statusOf(this.#core);
   }

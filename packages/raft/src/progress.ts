@@ -1,9 +1,12 @@
 import { Inflights } from './inflights.js';
 
 /**
- * probe: where the logs agree is not known; one append at a time, the next after an answer or a heartbeat.
- * replicate: in step; appends are pipelined as far as the window allows.
- * snapshot: a state is on its way; nothing else is sent until it has arrived or failed.
+ * The leader's replication state for a follower.
+ *
+ * - `probe`: the match index is unknown. One append is sent at a time, and the next only after an
+ *   append or heartbeat response.
+ * - `replicate`: the follower is in sync, and appends are pipelined up to the in-flight limit.
+ * - `snapshot`: a snapshot is being sent, and appends are paused until it succeeds or fails.
  */
 export type ProgressState = 'probe' | 'replicate' | 'snapshot';
 
@@ -14,18 +17,18 @@ export interface FlowLimits {
 
 /** What a leader knows about one follower's log. Invariant: match < next. */
 export class Progress {
-  /** Highest index known to be durable there. */
+  /** The highest index known to be durable on the follower. */
   match = 0;
   /** First index to send next. */
   next: number;
   state: ProgressState = 'probe';
-  /** The commit index last told. */
+  /** The commit index last sent to the follower. */
   sentCommit = 0;
-  /** In `probe`: an append is out and unanswered. */
+  /** In `probe`: whether an append is awaiting its response. */
   probeSent = false;
-  /** In `snapshot`: the index it brings. */
+  /** In `snapshot`: the index of the snapshot. */
   pendingSnapshot = 0;
-  /** Heard from since the leader last checked its quorum. */
+  /** Whether the follower has responded since the last quorum check. */
   recentActive = false;
   readonly inflights: Inflights;
 
@@ -34,14 +37,15 @@ export class Progress {
     this.inflights = new Inflights(limits.inflightMessagesMax, limits.inflightBytesMax);
   }
 
-  /** True while nothing with entries may be sent. */
+  /** Whether sending entries is paused. */
   get paused(): boolean {
     if (this.state === 'probe') return this.probeSent;
     return this.state === 'snapshot' || this.inflights.full;
   }
 
   becomeProbe(): void {
-    // A snapshot that arrived moves the follower up to its index even when the acknowledgement is still under way.
+    // After a successful snapshot, probe from its index even if the acknowledgement is still in
+    // flight.
     const arrived = this.state === 'snapshot' ? this.pendingSnapshot : 0;
     this.#enter('probe');
     this.next = Math.max(this.match, arrived) + 1;
@@ -67,7 +71,7 @@ export class Progress {
     }
   }
 
-  /** @returns true when the acknowledgement brought news */
+  /** @returns whether the acknowledgement advanced `match` */
   acknowledged(index: number): boolean {
     const news = index > this.match;
     if (news) {
@@ -79,8 +83,9 @@ export class Progress {
   }
 
   /**
-   * The follower refused an append after `rejected`; it may agree at `hint`.
-   * @returns false for a stale refusal, which says nothing about now
+   * Handles the rejection of an append whose previous index was `rejected`. The logs may match at
+   * `hint`.
+   * @returns false if the rejection is stale and was ignored
    */
   rejected(rejected: number, hint: number): boolean {
     if (this.state === 'replicate') {
@@ -94,7 +99,7 @@ export class Progress {
     return true;
   }
 
-  /** The follower's disk lost entries that it had acknowledged: its word counts from here on only. */
+  /** Discards the follower's earlier acknowledgements, because its disk lost entries. */
   forget(rejected: number): void {
     this.match = 0;
     if (this.state === 'snapshot') return;

@@ -5,8 +5,9 @@ import type { ProposeMessage } from './message.js';
 import { type Entry, noNode } from './types.js';
 
 /**
- * appended: in the leader's log, on its way. forwarded: sent to the leader; it may be dropped on the way.
- * Everything else: not proposed at all, safe to repeat.
+ * - `appended`: in the leader's log, but not yet committed.
+ * - `forwarded`: sent to the leader, and may still be dropped.
+ * - Any other result: not proposed, so it is safe to retry.
  */
 export type ProposeResult =
   | 'appended'
@@ -26,8 +27,9 @@ export function propose(core: Core, entryType: Entry['type'], data: Uint8Array):
 }
 
 /**
- * A proposal that a follower passed on. It carries the follower's term and enters the log only in that term: when
- * an entry of a later term has been applied without it, the follower knows that it never will be.
+ * Handles a proposal forwarded by a follower. It carries the follower's term and is appended only
+ * in that term. A follower that applies an entry of a later term first therefore knows that the
+ * proposal was dropped.
  */
 export function handlePropose(core: Core, message: ProposeMessage): void {
   if (core.role === 'leader') proposeAsLeader(core, message.entryType, message.data);
@@ -36,7 +38,8 @@ export function handlePropose(core: Core, message: ProposeMessage): void {
 function proposeAsLeader(core: Core, type: Entry['type'], data: Uint8Array): ProposeResult {
   if (!core.tracker.progress.has(core.id)) return 'no-leader'; // removed, and about to step down
   if (core.transferee !== noNode) return 'transferring';
-  // Something must always be let through, or one big entry could never be committed.
+  // Always accept a proposal when nothing is uncommitted, or a large entry could never be
+  // committed.
   if (core.uncommittedBytes > 0 && core.uncommittedBytes + data.length > core.limits.uncommittedBytesMax) return 'overloaded';
   if (type === 'conf-change' && !mayChangeConf(core, data)) return 'conf-change-pending';
   const entry = appendOwn(core, type, data);

@@ -24,7 +24,7 @@ test('the committed index is the highest that a majority of each voter set has',
   );
 });
 
-test('an election is won by both majorities, and lost when one of them cannot be had any more', () => {
+test('an election is won with a majority of both voter sets, and lost once either majority is impossible', () => {
   const vote = fc.constantFrom(true, false, undefined);
   fc.assert(
     fc.property(ids, ids, fc.array(vote, { minLength: 8, maxLength: 8 }), (incoming, outgoing, votes) => {
@@ -41,7 +41,7 @@ test('an election is won by both majorities, and lost when one of them cannot be
   );
 });
 
-test('membership changes survive their encoding, and no member is ever voter and learner at once', () => {
+test('membership changes round-trip through the codec, and no member is both a voter and a learner', () => {
   const step = fc.record(
     {
       type: fc.constantFrom('add-voter' as const, 'add-learner' as const, 'remove' as const),

@@ -2,18 +2,18 @@ import type { NodeId } from './types.js';
 
 export type VoteResult = 'won' | 'lost' | 'pending';
 
-/** Voters in force: one set, or, during a joint change, two that must both agree. */
+/** The current voters. In a joint configuration, a quorum needs a majority of both sets. */
 export interface Voters {
   readonly incoming: ReadonlySet<NodeId>;
   readonly outgoing: ReadonlySet<NodeId>;
 }
 
-/** The highest index that a quorum has reached, by `matchOf`. No voters at all agree to anything. */
+/** Returns the highest index that a quorum has reached. An empty voter set imposes no limit. */
 export function committedIndex(voters: Voters, matchOf: (id: NodeId) => number): number {
   return Math.min(majorityIndex(voters.incoming, matchOf), majorityIndex(voters.outgoing, matchOf));
 }
 
-/** @param voteOf true: granted, false: refused, undefined: not answered */
+/** @param voteOf returns true if granted, false if rejected, or undefined without a response */
 export function voteResult(voters: Voters, voteOf: (id: NodeId) => boolean | undefined): VoteResult {
   const incoming = majorityVote(voters.incoming, voteOf);
   const outgoing = majorityVote(voters.outgoing, voteOf);

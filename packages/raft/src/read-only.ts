@@ -1,7 +1,7 @@
 import type { NodeId } from './types.js';
 
 export interface PendingRead {
-  /** Who asked. */
+  /** The member that requested the read. */
   readonly from: NodeId;
   readonly context: number;
 }
@@ -12,13 +12,14 @@ interface ConfirmingRead extends PendingRead {
 }
 
 /**
- * A leader's reads under way (ReadIndex, Raft thesis §6.4). Each read opens a round; heartbeats carry the latest
- * round, and an answer to round n says that the sender still followed this leader after every read of rounds ≤ n.
+ * The leader's pending ReadIndex requests (Raft thesis §6.4). Each request starts a round, and
+ * heartbeats carry the latest round. A response to round n confirms that the sender still followed
+ * this leader after all requests of rounds ≤ n had arrived.
  */
 export class ReadOnly {
   #round = 0;
   #confirming: ConfirmingRead[] = [];
-  /** Asked before this leader had committed anything in its term. */
+  /** Requests that arrived before this leader committed an entry in its term. */
   #waiting: PendingRead[] = [];
   readonly #confirmed = new Map<NodeId, number>();
 
@@ -45,7 +46,7 @@ export class ReadOnly {
     this.#confirmed.set(from, Math.max(round, this.#confirmed.get(from) ?? 0));
   }
 
-  /** Takes out every read that a quorum, by `isQuorum`, has confirmed; oldest first. */
+  /** Removes and returns the reads that a quorum has confirmed, oldest first. */
   takeConfirmed(isQuorum: (confirmed: (id: NodeId) => boolean) => boolean): ConfirmingRead[] {
     let count = 0;
     for (const read of this.#confirming) {
@@ -57,7 +58,10 @@ export class ReadOnly {
     return confirmed;
   }
 
-  /** Leadership changed: whoever asked must ask again. Rounds go on, so that a late answer confirms nothing new. */
+  /**
+   * Drops all pending reads after a leadership change, so requesters must retry. The round number
+   * is kept, so that a late response cannot confirm a new read.
+   */
   reset(): void {
     this.#confirming = [];
     this.#waiting = [];

@@ -4,7 +4,7 @@ import type { PendingRead } from './read-only.js';
 import { broadcastHeartbeat } from './sending.js';
 import { noNode } from './types.js';
 
-/** @returns false when there is no leader to ask */
+/** @returns false if no leader is known */
 export function requestRead(core: Core, context: number): boolean {
   if (core.role === 'leader') {
     beginRead(core, { from: core.id, context });
@@ -15,7 +15,7 @@ export function requestRead(core: Core, context: number): boolean {
   return true;
 }
 
-/** Read requests of followers; one that reaches a member which does not lead is dropped, and asked again. */
+/** Handles a follower's read request. A non-leader drops it, and the follower retries. */
 export function handleReadIndex(core: Core, message: ReadIndexMessage): void {
   if (core.role === 'leader') beginRead(core, { from: message.from, context: message.context });
 }
@@ -24,12 +24,12 @@ export function handleReadIndexResponse(core: Core, message: ReadIndexResponse):
   core.readStates.push({ context: message.context, index: message.index });
 }
 
-/** The leader has committed an entry of its term: reads that came before can start. */
+/** Starts the reads that waited for the leader to commit an entry in its term. */
 export function startWaitingReads(core: Core): void {
   for (const read of core.reads.takeWaiting()) beginRead(core, read);
 }
 
-/** A follower, or this leader itself, confirmed the leadership. */
+/** Responds to the reads for which a quorum has confirmed the leadership. */
 export function releaseConfirmedReads(core: Core): void {
   const confirmed = core.reads.takeConfirmed((isConfirmed) => core.tracker.hasQuorum((id) => id === core.id || isConfirmed(id)));
   for (const read of confirmed) answer(core, read, read.index);

@@ -1,19 +1,20 @@
 import type { Message } from './message.js';
 import type { Entry, HardState, NodeId, ReadState, Role, SnapshotMeta } from './types.js';
 
-/** What everybody may know and nobody needs to store. */
+/** Volatile state that does not need to be persisted. */
 export interface SoftState {
   readonly leader: NodeId;
   readonly role: Role;
 }
 
 /**
- * Work for the driver: send `messages`; begin `write`; apply `committed` in order (`applyConfChange` for membership
- * changes) and answer `readStates` whose index is applied; then call `advance`. There is no further Ready before.
+ * A batch of work for the driver: send `messages`, start `write`, apply `committed` in order (with
+ * `applyConfChange` for membership changes) and serve the `readStates` whose index is applied. Then
+ * call `advance`; there is no new Ready until then.
  *
- * The write goes on by itself: Readys without one may come, and must be worked on, while the disk is busy, so that a slow
- * disk delays what depends on it and nothing else (Raft thesis §10.2.1). What is committed but not durable here is not
- * handed out.
+ * The write is asynchronous. Readys without a write may follow while the disk is busy and must be
+ * processed, so that a slow disk delays only what depends on it (Raft thesis §10.2.1). `committed`
+ * contains only entries that are durable on this member.
  */
 export interface Ready {
   /** Present when it changed. */
@@ -25,12 +26,13 @@ export interface Ready {
 }
 
 /**
- * To be made durable in one atomic, synced write: `snapshot` in place of the log, `entries` in place of what the log
- * has from the first index on, and `hardState`. Then `messages` may leave, and `persisted` is to be called. One at a time.
+ * State to persist in one atomic, synced write: `snapshot` replaces the log, `entries` replace the
+ * log from their first index on, and `hardState` is stored. Afterwards, send `messages` and call
+ * `persisted`. Only one write is outstanding at a time.
  */
 export interface Write {
   readonly hardState: HardState;
-  /** Term or vote changed: what two disks may know better than one. */
+  /** Whether the term or vote changed, so that the driver can store a redundant copy. */
   readonly voted: boolean;
   readonly snapshot: SnapshotMeta | undefined;
   readonly entries: readonly Entry[];

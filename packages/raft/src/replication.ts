@@ -13,7 +13,7 @@ export function handleAppend(core: Core, message: AppendMessage): void {
   leaderAlive(core, message.from);
   const { log } = core;
   if (message.prevIndex < log.committed) {
-    acknowledgeAppend(core, message.from, log.committed); // what is committed is agreed on
+    acknowledgeAppend(core, message.from, log.committed); // committed entries always match
     return;
   }
   const agreed = log.takeOver(message.prevIndex, message.prevTerm, message.entries);
@@ -26,13 +26,16 @@ export function handleAppend(core: Core, message: AppendMessage): void {
   acknowledgeAppend(core, message.from, agreed);
 }
 
-/** An entry with the same index and term stands for the same log up to it (Raft §5.3). */
+/** If the entry's index and term match, the whole log up to it matches (Raft §5.3). */
 export function handleCommit(core: Core, { from, index, indexTerm }: CommitMessage): void {
   leaderAlive(core, from);
   if (core.log.matches(index, indexTerm)) core.log.commitTo(index);
 }
 
-/** The hint is the highest place where the logs may agree, so that the leader skips whole terms at a time. */
+/**
+ * Rejects an append, with the last position at which the logs may match as a hint. This lets the
+ * leader skip whole terms.
+ */
 function refuse(core: Core, { from, prevIndex, prevTerm }: Pick<AppendMessage, 'from' | 'prevIndex' | 'prevTerm'>): void {
   const { log } = core;
   refuseAppend(core, from, prevIndex, log.findConflict(Math.min(prevIndex, log.lastIndex), prevTerm));
@@ -47,7 +50,7 @@ export function handleAppendResponse(core: Core, message: AppendResponse): void 
 }
 
 function handleRefusal(core: Core, message: AppendResponse, progress: Progress): void {
-  // Every entry of ours with a higher term than the hint's conflicts as well.
+  // The leader's entries with a higher term than the hint's also conflict.
   if (message.lost) progress.forget(message.index);
   const next = message.hintTerm > 0 ? core.log.findConflict(message.hintIndex, message.hintTerm).index : message.hintIndex;
   if (!progress.rejected(message.index, next)) return;
@@ -67,16 +70,17 @@ function handleAcknowledgement(core: Core, message: AppendResponse, progress: Pr
   if (message.from !== core.id) completeTransfer(core, message.from, progress);
 }
 
-/** @throws LostEntriesError when the leader knows of entries here that are not */
+/** @throws LostEntriesError if the leader's commit index is beyond this member's log */
 export function handleHeartbeat(core: Core, message: HeartbeatMessage): void {
   leaderAlive(core, message.from);
   const { id, term, log } = core;
-  // A leader names only what this member acknowledged, and that was durable by then.
+  // A heartbeat's commit index never exceeds what this member has acknowledged as durable.
   if (message.commit <= log.lastIndex) log.commitTo(message.commit);
   else if (core.fence === undefined) throw new LostEntriesError(log.lastIndex, message.commit);
   else refuse(core, { from: message.from, prevIndex: message.commit, prevTerm: term });
   const response = { type: 'heartbeat-response', from: id, to: message.from, term, readRound: message.readRound } as const;
-  // It rests on the term alone: while the disk is busy with entries, leader and follower stay in touch.
+  // The response depends only on the term being durable, so heartbeats continue while the disk is
+  // busy with entries.
   if (term === core.durableTerm) core.send(response);
   else core.sendAfterPersist(response);
 }
@@ -88,7 +92,8 @@ export function handleHeartbeatResponse(core: Core, message: HeartbeatResponse):
   progress.probeSent = false;
   if (progress.state === 'probe') sendAppend(core, message.from, true);
   else if (progress.match < core.log.lastIndex) probeWindow(core, message.from);
-  // The order to campaign may have been lost, or have come before the target knew that it is a voter.
+  // The timeout-now message may have been lost, or may have arrived before the target knew that it
+  // is a voter.
   completeTransfer(core, message.from, progress);
   core.reads.confirm(message.from, message.readRound);
   releaseConfirmedReads(core);

@@ -9,7 +9,7 @@ export function becomeFollower(core: Core, term: number, leader: NodeId): void {
   core.leader = leader;
 }
 
-/** Asks around before it campaigns: neither its term nor its vote changes (Raft thesis §9.6). */
+/** Enters the pre-vote phase, which changes neither the term nor the vote (Raft thesis §9.6). */
 export function becomePreCandidate(core: Core): void {
   assert(core.role !== 'leader', 'a leader does not campaign');
   core.role = 'pre-candidate';
@@ -38,7 +38,7 @@ export function becomeLeader(core: Core): void {
   }
   // Entries of earlier terms may hold a membership change that is not applied yet.
   core.pendingConfIndex = core.log.lastIndex;
-  // Committing an entry of its own commits, with it, all that earlier leaders left (Raft §5.4.2).
+  // Committing an empty entry in the new term also commits all earlier entries (Raft §5.4.2).
   appendOwn(core, 'normal', new Uint8Array(0));
 }
 

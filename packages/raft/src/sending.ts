@@ -4,9 +4,10 @@ import type { Progress } from './progress.js';
 import { entryBytes, type NodeId } from './types.js';
 
 /**
- * Sends `to` what it lacks, as far as flow control allows.
- * @param evenIfEmpty also when there is no entry to send: as a probe
- * @returns true when something was sent
+ * Sends one append with the entries that `to` lacks, or a snapshot if they are compacted, unless
+ * flow control has paused the follower.
+ * @param evenIfEmpty send a probe even if there are no entries
+ * @returns whether a message was sent
  */
 export function sendAppend(core: Core, to: NodeId, evenIfEmpty: boolean): boolean {
   const progress = core.tracker.progress.get(to);
@@ -26,7 +27,7 @@ export function sendAppend(core: Core, to: NodeId, evenIfEmpty: boolean): boolea
   return true;
 }
 
-/** Sends every follower what it lacks: entries up to its window, and the news of a higher commit index. */
+/** Sends each follower its missing entries, up to the in-flight limit, and the new commit index. */
 export function sendDueAppends(core: Core): void {
   if (!core.appendsDue) return;
   core.appendsDue = false;
@@ -38,7 +39,10 @@ export function sendDueAppends(core: Core): void {
   }
 }
 
-/** To a follower that has been sent everything committed; another one learns it with what it lacks. */
+/**
+ * Sends the commit index to a follower that has been sent all committed entries. Other followers
+ * learn it from their next append.
+ */
 function tellCommit(core: Core, to: NodeId, progress: Progress): void {
   const index = core.log.committed;
   if (progress.state !== 'replicate' || progress.sentCommit >= index || progress.next <= index) return;
@@ -48,8 +52,8 @@ function tellCommit(core: Core, to: NodeId, progress: Progress): void {
 }
 
 /**
- * Asks a follower that should have everything sent so far whether it has: its answer frees the window, or shows
- * that appends were lost on the way, which nothing else would.
+ * Sends an empty append after the last entry that was sent. The response frees the in-flight
+ * window, or reveals that appends were lost, which would otherwise go undetected.
  */
 export function probeWindow(core: Core, to: NodeId): void {
   const progress = core.tracker.progress.get(to);
@@ -57,7 +61,7 @@ export function probeWindow(core: Core, to: NodeId): void {
   const prevIndex = progress.next - 1;
   const prevTerm = core.log.term(prevIndex);
   if (prevTerm === undefined) {
-    // The log was compacted beyond what was lost: start over from what the follower is known to have.
+    // The unacknowledged entries were compacted, so probe again from the follower's match index.
     progress.becomeProbe();
     sendAppend(core, to, true);
     return;
@@ -71,13 +75,13 @@ export function broadcastHeartbeat(core: Core): void {
 
 function sendHeartbeat(core: Core, to: NodeId): void {
   const progress = defined(core.tracker.progress.get(to), 'the member is tracked');
-  // Never beyond what the follower is known to have: its log behind that may still conflict.
+  // Cap the commit index at the match index, because the follower's later entries may conflict.
   const commit = Math.min(progress.match, core.log.committed);
   core.send({ type: 'heartbeat', from: core.id, to, term: core.term, commit, readRound: core.reads.round });
 }
 
 function sendSnapshot(core: Core, to: NodeId, progress: Progress): boolean {
-  // To a member that does not answer a state would be sent in vain.
+  // Do not waste a snapshot on an unresponsive member.
   if (!progress.recentActive) return false;
   const index = core.log.applied;
   const term = defined(core.log.term(index), 'the applied entry has a term');

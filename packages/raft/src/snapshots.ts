@@ -6,13 +6,13 @@ import type { SnapshotMessage } from './message.js';
 import { sendAppend } from './sending.js';
 import type { NodeId } from './types.js';
 
-/** The whole state arrived at this follower. It acknowledges when the driver has installed it. */
+/** Handles a fully received snapshot. The acknowledgement is sent after the driver installs it. */
 export function handleSnapshot(core: Core, message: SnapshotMessage): void {
   leaderAlive(core, message.from);
   const { snapshot } = message;
   const { log } = core;
   if (snapshot.index > log.committed) {
-    // Entries that agree with the snapshot make it needless: what it stands for is here already.
+    // If the log already has the snapshot's last entry, only the commit index needs to advance.
     if (log.matches(snapshot.index, snapshot.term)) log.commitTo(snapshot.index);
     else {
       log.restore(snapshot);
@@ -23,13 +23,17 @@ export function handleSnapshot(core: Core, message: SnapshotMessage): void {
   acknowledgeAppend(core, message.from, log.committed);
 }
 
-/** The driver at the leader reports how sending a state ended. On success the follower's acknowledgement follows. */
+/**
+ * Called on the leader with the result of a snapshot transfer. After a success, the follower's
+ * acknowledgement follows.
+ */
 export function reportSnapshot(core: Core, to: NodeId, succeeded: boolean): void {
   const progress = core.tracker.progress.get(to);
   if (core.role !== 'leader' || progress?.state !== 'snapshot') return;
   if (!succeeded) progress.pendingSnapshot = 0;
   progress.becomeProbe();
-  // The next heartbeat's answer resumes: an append right now could overtake the installation, or find nobody again.
+  // Pause until the next heartbeat response. An immediate append could arrive before the snapshot
+  // is installed, or fail again.
   progress.probeSent = true;
 }
 
@@ -39,7 +43,7 @@ export function reportUnreachable(core: Core, id: NodeId): void {
   if (core.role === 'leader' && progress?.state === 'replicate') progress.becomeProbe();
 }
 
-/** A connection to `id` stands again: no need to wait for the next heartbeat. */
+/** The connection to `id` is restored, so send an append without waiting for the next heartbeat. */
 export function reportReachable(core: Core, id: NodeId): void {
   if (core.role === 'leader') sendAppend(core, id, true);
 }

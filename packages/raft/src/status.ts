@@ -14,7 +14,7 @@ export interface RaftStatus {
   readonly lastIndex: number;
   readonly conf: ConfState;
   readonly transferee: NodeId;
-  /** What a leader knows of each member, itself included; empty elsewhere. */
+  /** The progress of every member, including the leader itself. Empty on a non-leader. */
   readonly progress: ReadonlyMap<NodeId, MemberProgress>;
 }
 

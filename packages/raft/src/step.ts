@@ -29,22 +29,27 @@ const handlers: Handlers = {
   'read-index-response': handleReadIndexResponse,
 };
 
-/** Takes in one message: first what its term says about ours, then what it says. */
+/** Processes one message: first compares its term with the local term, then dispatches it. */
 export function step(core: Core, message: Message): void {
   const { term } = message;
   if (term > core.term) {
-    if (message.type === 'vote' && core.inLease && !message.transfer) return; // loyal to a leader that is alive
+    // The leader lease is still valid.
+    if (message.type === 'vote' && core.inLease && !message.transfer) return;
     if (!leavesTermAlone(message)) becomeFollower(core, term, isFromLeader(message) ? message.from : noNode);
   } else if (term !== 0 && term < core.term) {
     answerStale(core, message);
     return;
   }
   if (isFromLeader(message)) follow(core, message.from);
-  const handle = handlers[message.type] as (core: Core, message: Message) => void; // the table's type pairs them
+  // `Handlers` pairs each handler with its message type.
+  const handle = handlers[message.type] as (core: Core, message: Message) => void;
   handle(core, message);
 }
 
-/** Pre-votes speak about a term that may never begin. A refused one tells the voter's real term. */
+/**
+ * Pre-vote requests and grants carry a future term, so they do not advance the local term. A
+ * rejected pre-vote carries the voter's actual term.
+ */
 function leavesTermAlone(message: Message): boolean {
   return (message.type === 'vote' && message.preVote) || (message.type === 'vote-response' && message.preVote && !message.reject);
 }
@@ -53,7 +58,10 @@ function isFromLeader({ type }: Message): boolean {
   return type === 'append' || type === 'commit' || type === 'heartbeat' || type === 'snapshot';
 }
 
-/** Somebody is behind. A stale leader, or a candidate that could never win, must learn the term to come back. */
+/**
+ * Responds to a message from an older term. A stale leader or pre-candidate must learn the current
+ * term to rejoin.
+ */
 function answerStale(core: Core, message: Message): void {
   if (isFromLeader(message)) refuseAppend(core, message.from, 0, { index: 0, term: 0 });
   else if (message.type === 'vote') refuseStaleVote(core, message);
@@ -63,7 +71,7 @@ function refuseStaleVote(core: Core, { from, preVote }: VoteMessage): void {
   if (preVote) core.sendAfterPersist({ type: 'vote-response', from: core.id, to: from, term: core.term, preVote, reject: true });
 }
 
-/** A message of this term's leader ends any campaign. */
+/** A message from the current term's leader ends any campaign. */
 function follow(core: Core, leader: NodeId): void {
   assert(core.role !== 'leader', 'a term has one leader');
   if (core.role !== 'follower') becomeFollower(core, core.term, leader);

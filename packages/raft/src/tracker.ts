@@ -2,7 +2,7 @@ import { type FlowLimits, Progress } from './progress.js';
 import { committedIndex, type VoteResult, type Voters, voteResult } from './quorum.js';
 import type { ConfState, NodeId } from './types.js';
 
-/** The membership, each member's progress, and the votes of the election under way. */
+/** Tracks the membership, each member's progress, and the votes of the current election. */
 export class Tracker {
   readonly #limits: FlowLimits;
   #conf: ConfState;
@@ -30,12 +30,12 @@ export class Tracker {
     for (const id of members) {
       if (this.progress.has(id)) continue;
       const progress = new Progress(next, this.#limits);
-      progress.recentActive = true; // a member just added must not cost the leader its quorum at once
+      progress.recentActive = true; // so that a new member does not fail the next quorum check
       this.progress.set(id, progress);
     }
   }
 
-  /** Forgets what an earlier term knew. */
+  /** Discards the progress and votes of the previous term. */
   reset(next: number): void {
     this.progress.clear();
     this.setConf(this.#conf, next);
@@ -63,13 +63,13 @@ export class Tracker {
     this.#votes.clear();
   }
 
-  /** The first answer counts. */
+  /** Records a vote. Only a member's first response counts. */
   recordVote(id: NodeId, granted: boolean): VoteResult {
     if (!this.#votes.has(id)) this.#votes.set(id, granted);
     return voteResult(this.#voters, (voter) => this.#votes.get(voter));
   }
 
-  /** Whether a quorum said yes, by `saidYes`. */
+  /** Whether the voters for which `saidYes` is true form a quorum. */
   hasQuorum(saidYes: (id: NodeId) => boolean): boolean {
     return voteResult(this.#voters, (id) => saidYes(id)) === 'won';
   }

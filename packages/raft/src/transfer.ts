@@ -24,7 +24,7 @@ export function handleTransfer(core: Core, message: TransferMessage): void {
   if (core.role === 'leader') transferLeadership(core, message.target);
 }
 
-/** The target answered: if it has everything now, it is its turn. */
+/** Sends timeout-now if `from` is the transfer target and its log has caught up. */
 export function completeTransfer(core: Core, from: NodeId, progress: Progress): void {
   if (core.transferee === from && progress.match === core.log.lastIndex) sendTimeoutNow(core, from);
 }

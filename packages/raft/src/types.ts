@@ -1,19 +1,19 @@
 /** A member's 64-bit id, never zero. */
 export type NodeId = bigint;
 
-/** Stands for "no member" where an id is expected: no leader known, no vote cast. */
+/** The ID that means "none": no known leader, or no vote cast. */
 export const noNode: NodeId = 0n;
 
 /** One slot of the replicated log. `index` starts at 1 and has no gaps; `term` never decreases along the log. */
 export interface Entry {
   readonly index: number;
   readonly term: number;
-  /** A conf change holds an encoded `ConfChange`; an empty normal entry is a new leader's first, and means nothing. */
+  /** A conf change holds an encoded `ConfChange`. An empty normal entry is a new leader's no-op. */
   readonly type: 'normal' | 'conf-change';
   readonly data: Uint8Array;
 }
 
-/** What must be on disk before any message that depends on it leaves. */
+/** State that must be persisted before any message that depends on it is sent. */
 export interface HardState {
   readonly term: number;
   /** Whom this member voted for in `term`. */
@@ -21,7 +21,9 @@ export interface HardState {
   readonly commit: number;
 }
 
-/** The membership in force. During a joint change (Raft thesis §4.3) both voter sets must agree. */
+/**
+ * The current membership. In a joint configuration (Raft thesis §4.3), both voter sets must agree.
+ */
 export interface ConfState {
   readonly voters: readonly NodeId[];
   /** The old voters during a joint change, else empty. */
@@ -31,7 +33,9 @@ export interface ConfState {
   readonly learnersNext: readonly NodeId[];
 }
 
-/** Describes a state that replaces every log entry up to `index`. The bytes are the driver's business. */
+/**
+ * Describes a snapshot that replaces all log entries up to `index`. The driver handles its data.
+ */
 export interface SnapshotMeta {
   readonly index: number;
   readonly term: number;
@@ -40,20 +44,21 @@ export interface SnapshotMeta {
 
 export type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
 
-/** A read that was asked for with `readIndex(context)` is linearizable once `index` has been applied. */
+/** A read requested with `readIndex(context)` is linearizable once `index` has been applied. */
 export interface ReadState {
   readonly context: number;
   readonly index: number;
 }
 
-/** Bytes that an entry takes in a message or a queue, near enough for limits. */
+/** The approximate size of an entry in a message or queue, for enforcing limits. */
 export function entryBytes(entry: { readonly data: Uint8Array }): number {
   return entry.data.length + 24;
 }
 
 /**
- * This member acknowledged entries that it no longer has: its disk was rolled back or damaged. It must not go on under
- * its name, since a majority may rest on what it forgot.
+ * This member no longer has entries that it acknowledged, because its disk was rolled back or
+ * corrupted. It must not continue with the same ID, since a quorum may have relied on those
+ * entries.
  */
 export class LostEntriesError extends Error {
   override readonly name = 'LostEntriesError';

@@ -4,7 +4,7 @@ import { type DescribedMessage, GoldenNetwork } from './golden-network.js';
 
 type Verb = (cluster: GoldenCluster, args: string[]) => void;
 
-/** Part of the golden tests: understands the commands of a script, and collects what happens. */
+/** Runs the commands of a golden script against a cluster and collects the output. */
 export class GoldenCluster {
   readonly members = new Map<NodeId, GoldenMember>();
   readonly network = new GoldenNetwork();
@@ -32,7 +32,7 @@ export class GoldenCluster {
     }
   }
 
-  /** One round: everything that was under way arrives. */
+  /** Delivers one round of in-flight messages. */
   deliver(accept: (message: DescribedMessage) => boolean = () => true): boolean {
     const arriving = this.network.take(accept);
     for (const { message, state } of arriving) {
@@ -43,7 +43,7 @@ export class GoldenCluster {
     return arriving.length > 0;
   }
 
-  /** Until nothing is under way. */
+  /** Runs until no messages are in flight. */
   settle(): void {
     this.work();
     for (let round = 0; this.deliver(); round++) {
@@ -63,7 +63,7 @@ const verbs: Readonly<Record<string, Verb>> = {
     const conf = { voters: list(voters), votersOutgoing: [], learners: list(learners), learnersNext: [] };
     for (const id of [...conf.voters, ...conf.learners]) cluster.members.set(id, new GoldenMember(id, conf));
   },
-  /** join 4: a member that knows nobody yet */
+  /** join 4: adds a member with an empty membership */
   join(cluster, [id]) {
     const conf = { voters: [], votersOutgoing: [], learners: [], learnersNext: [] };
     cluster.members.set(BigInt(id ?? 0), new GoldenMember(BigInt(id ?? 0), conf));
@@ -80,7 +80,7 @@ const verbs: Readonly<Record<string, Verb>> = {
   tick(cluster, [id, times]) {
     for (let i = 0; i < Number(times ?? 1); i++) cluster.member(id).raft.tick();
   },
-  /** tick-all [times]: everybody’s time passes, and everything settles after each tick */
+  /** tick-all [times]: ticks every running member, and settles after each tick */
   'tick-all'(cluster, [times]) {
     for (let i = 0; i < Number(times ?? 1); i++) {
       for (const member of cluster.members.values()) if (member.up) member.raft.tick();
@@ -95,7 +95,8 @@ const verbs: Readonly<Record<string, Verb>> = {
   change(cluster, [id, ...words]) {
     const steps: ConfChangeStep[] = [];
     for (let i = 0; i < words.length; i += 2) {
-      steps.push({ type: words[i] as ConfChangeStep['type'], node: BigInt(words[i + 1] ?? 0) }); // the script’s author knows them
+      // Scripts use valid step types.
+      steps.push({ type: words[i] as ConfChangeStep['type'], node: BigInt(words[i + 1] ?? 0) });
     }
     cluster.tell(cluster.member(id).raft.proposeConfChange({ steps, context: new Uint8Array(0) }));
   },
@@ -112,11 +113,11 @@ const verbs: Readonly<Record<string, Verb>> = {
   damage: (cluster, [id, index]) => cluster.member(id).damage(Number(index)),
   isolate: (cluster, [id]) => cluster.network.isolate(BigInt(id ?? 0)),
   heal: (cluster) => cluster.network.heal(),
-  /** Everything under way is lost. */
+  /** Drops all in-flight messages. */
   lose(cluster) {
     cluster.tell(`lost ${cluster.network.take(() => true).length}`);
   },
-  /** quiet append,heartbeat…: no longer told */
+  /** quiet append,heartbeat…: omits these message types from the output */
   quiet: (cluster, [types]) => cluster.network.hush((types ?? '').split(',')),
   status(cluster, [id]) {
     const { raft } = cluster.member(id);

@@ -12,7 +12,7 @@ import {
   type Write,
 } from '../index.js';
 
-/** Part of the golden tests (golden.test.ts): one member with a disk, that tells in words what it does. */
+/** One member with a simulated disk for the golden tests. It logs its actions as text. */
 export class GoldenMember {
   readonly id: NodeId;
   readonly #disk: {
@@ -30,7 +30,8 @@ export class GoldenMember {
 
   constructor(id: NodeId, conf: ConfState) {
     this.id = id;
-    // Founders begin as if they had agreed on the membership in entry 1; who joins later knows nothing.
+    // Initial members start as if the membership had been committed in entry 1. Members that join
+    // later start empty.
     const begin = conf.voters.length > 0 ? 1 : 0;
     const hardState = { term: begin, vote: 0n, commit: begin };
     this.#disk = { hardState, entries: [], logStart: { index: begin, term: begin }, applied: begin, conf, state: [] };
@@ -64,7 +65,7 @@ export class GoldenMember {
       ...{ appendBytesMax: 100, entryBytesMax: 200, inflightMessagesMax: 3, inflightBytesMax: 10_000 },
       ...{ uncommittedBytesMax: 500, committedBytesMax: 1_000 },
     };
-    // No luck in a story: each has a timeout of its own, 5, 6 and 8 ticks for the first three.
+    // Deterministic election timeouts: 5, 6 and 8 ticks for the first three members.
     const random = { next: () => (Number(this.id - 1n) * 0.3) % 1 };
     const restored = { hardState, entries, logStart, applied, conf, ...(fence === undefined ? {} : { fence }) };
     this.#raft = new RaftNode({ id: this.id, electionTicks: 5, heartbeatTicks: 1, random, restored, limits });
@@ -75,7 +76,9 @@ export class GoldenMember {
     this.#raft = undefined;
   }
 
-  /** The disk loses the log and the state from `index` on, and knows how far it had acknowledged. */
+  /**
+   * Simulates losing the log and the state from `index` on, and sets a fence at the old last entry.
+   */
   damage(index: number): void {
     const disk = this.#disk;
     const last = disk.entries.at(-1) ?? disk.logStart;
@@ -98,7 +101,10 @@ export class GoldenMember {
     this.#raft.step(message);
   }
 
-  /** Does what every Ready asks for. @returns the messages to send */
+  /**
+   * Processes all pending Readys.
+   * @returns the messages to send
+   */
   work(tell: (line: string) => void): Message[] {
     const messages: Message[] = [];
     if (this.#raft === undefined) return messages;

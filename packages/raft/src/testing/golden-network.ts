@@ -3,11 +3,11 @@ import { describeMessage } from './golden-member.js';
 
 export interface DescribedMessage {
   readonly message: Message;
-  /** With a snapshot: what the sender had applied. */
+  /** The sender's applied state, used for snapshot messages. */
   readonly state: readonly string[];
 }
 
-/** Part of the golden tests: messages wait here until the script delivers or loses them. */
+/** The network of the golden tests. It holds messages until the script delivers or drops them. */
 export class GoldenNetwork {
   #underWay: DescribedMessage[] = [];
   readonly #isolated = new Set<NodeId>();
