@@ -14,18 +14,18 @@ interface KeyRange {
 
 type Contents = Map<string, Uint8Array>;
 
-/** Few, so that there are several. */
+/** Small, so that reads span several pages. */
 const pageEntries = 7;
 
 /**
- * An ordered key-value database, shaped as the store's `Database`: a batch is there whole or not at all. A crash takes
- * what was not synced, or all but some of its first batches.
+ * A simulated ordered key-value database with the interface of the store's `Database`. Batches are
+ * atomic. A crash keeps a random prefix of the unsynced batches.
  */
 export class SimDatabase {
   readonly #disk: Disk;
   #contents: Contents = new Map();
   #synced: Contents = new Map();
-  /** Batches in the order of their calls, of which the first so many are durable. */
+  /** Batches in call order. The first `#durable` of them are synced. */
   #batches: (readonly DatabaseChange[])[] = [];
   #durable = 0;
   readonly #snapshots = new WeakMap<object, Contents>();
@@ -63,7 +63,7 @@ export class SimDatabase {
     );
   }
 
-  /** Not synced. */
+  /** Deletes a range without syncing. */
   async clear(range: KeyRange): Promise<void> {
     const changes = selected(this.#contents, range).map(([key]) => ({ type: 'del' as const, key: binaryBytes(key) }));
     if (changes.length > 0) await this.#disk.change(() => this.#begin(changes));
@@ -87,7 +87,7 @@ export class SimDatabase {
 
   async close(): Promise<void> {}
 
-  /** The power goes. */
+  /** Simulates a power loss. */
   crash(): void {
     this.#sync(this.#durable + survivors(this.#disk.random, this.#batches.length - this.#durable));
     this.#batches = [];
@@ -95,7 +95,10 @@ export class SimDatabase {
     this.#contents = new Map(this.#synced);
   }
 
-  /** One bit of a synced value is no longer what was written. @returns of which, for the log of events; undefined: there is none */
+  /**
+   * Corrupts one bit of a synced value.
+   * @returns its location for the event log, or undefined if there is no synced value
+   */
   flipBit(): string | undefined {
     const { random } = this.#disk;
     const candidates = [...this.#synced].filter(([key, value]) => value.length > 0 && this.#contents.get(key) === value);
@@ -117,7 +120,7 @@ export class SimDatabase {
     return this.#batches.push(copied);
   }
 
-  /** A batch counts for the batches before it. */
+  /** Syncing a batch also syncs all earlier batches. */
   #sync(count: number): void {
     for (; this.#durable < count; this.#durable++) {
       applyChanges(this.#synced, this.#batches[this.#durable] ?? []);

@@ -20,7 +20,7 @@ function machine(seed: number) {
   return { queue, host, disk, files, database, run };
 }
 
-test('a crash keeps what was synced, and of the rest some beginning, perhaps with holes', async () => {
+test('a crash keeps the synced data and a random prefix of the unsynced data', async () => {
   const kept = new Set<string>();
   for (let seed = 1; seed <= 40; seed++) {
     const { files, run } = machine(seed);
@@ -37,7 +37,7 @@ test('a crash keeps what was synced, and of the rest some beginning, perhaps wit
   assert.ok(kept.size > 3, 'now more, now less is left');
 });
 
-test('a name that the folder was not synced with may be gone', async () => {
+test('a crash may lose a new file whose directory was not synced', async () => {
   const names = new Set<number>();
   for (let seed = 1; seed <= 20; seed++) {
     const { files, run } = machine(seed);
@@ -48,7 +48,7 @@ test('a name that the folder was not synced with may be gone', async () => {
   assert.deepEqual([...names].sort(), [0, 1]);
 });
 
-test('a batch of the database is there whole or not at all', async () => {
+test('a database batch is atomic across a crash', async () => {
   const outcomes = new Set<string>();
   for (let seed = 1; seed <= 20; seed++) {
     const { database, queue, run } = machine(seed);
@@ -63,7 +63,7 @@ test('a batch of the database is there whole or not at all', async () => {
   assert.deepEqual([...outcomes].sort(), ['1 undefined', '2 2']);
 });
 
-test('a full disk takes nothing, and says why', async () => {
+test('a full disk rejects writes with ENOSPC', async () => {
   const { disk, files, database, run } = machine(1);
   const file = await run(files.create('log'));
   disk.freeBytes = 0;
@@ -72,7 +72,7 @@ test('a full disk takes nothing, and says why', async () => {
   for (const attempt of attempts) await assert.rejects(attempt, { code: 'ENOSPC' });
 });
 
-test('the power goes at the chosen step, and the call never returns', async () => {
+test('crashAt crashes at the chosen operation, whose call never returns', async () => {
   for (const phase of ['before', 'during', 'after'] as const) {
     const { disk, host, files, run, queue } = machine(1);
     const file = await run(files.create('log'));
@@ -95,7 +95,7 @@ test('the power goes at the chosen step, and the call never returns', async () =
   }
 });
 
-test('a flipped bit is one bit of what was synced', async () => {
+test('flipBit changes exactly one bit, and only in synced data', async () => {
   const { files, run } = machine(7);
   const file = await run(files.create('log'));
   await run(file.append(bytes('aaaa')));

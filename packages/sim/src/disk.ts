@@ -2,25 +2,28 @@ import { type Random, randomInt } from '@flotilla/base';
 import type { EventQueue } from './event-queue.js';
 import type { Host } from './host.js';
 
-/** Where in an operation the machine loses its power. */
+/** The point of an operation at which the machine loses power. */
 export type CrashPhase = 'before' | 'during' | 'after';
 
 export interface DiskFaults {
-  /** What each operation takes. */
+  /** The latency range of each operation. */
   readonly minMs: number;
   readonly maxMs: number;
 }
 
 export const healthyDisk: DiskFaults = { minMs: 0.1, maxMs: 3 };
 
-/** The time and the moods of one machine's disk, which its files and its database share. */
+/** The latency and faults of one machine's disk, shared by its files and its database. */
 export class Disk {
   readonly #queue: EventQueue;
   readonly #random: Random;
   readonly #host: Host;
   #fuse: { operations: number; readonly phase: CrashPhase; readonly crash: () => void } | undefined;
   faults: DiskFaults = healthyDisk;
-  /** What can still be written, in bytes; without any, not even a name or a mark. What is removed is free again. */
+  /**
+   * The remaining space in bytes. At 0, even metadata changes fail. Removing a file frees its
+   * space.
+   */
   freeBytes = Number.POSITIVE_INFINITY;
 
   constructor(queue: EventQueue, random: Random, host: Host) {
@@ -33,12 +36,12 @@ export class Disk {
     return this.#random;
   }
 
-  /** The power goes at the given point of the n-th operation from now that changes something. */
+  /** Schedules a power loss at the given phase of the n-th write operation from now. */
   crashAt(operations: number, phase: CrashPhase, crash: () => void): void {
     this.#fuse = { operations, phase, crash };
   }
 
-  /** Healthy from now on, and no crash of `crashAt` is to come. */
+  /** Clears all faults, including a pending `crashAt`. */
   mend(): void {
     this.faults = healthyDisk;
     this.freeBytes = Number.POSITIVE_INFINITY;
@@ -46,9 +49,10 @@ export class Disk {
   }
 
   /**
-   * One operation that changes something.
-   * @param begin what a crash from now on may keep or lose; @param complete what is so once the call has returned
-   * @param bytes that it takes
+   * Runs one write operation.
+   * @param begin applies the effects that a crash may keep or lose
+   * @param complete applies the effects that are guaranteed once the call returns
+   * @param bytes the space that the operation uses
    * @throws Error `ENOSPC`, without calling `begin`
    */
   async change(begin: () => void, complete: () => void = () => {}, bytes = 0): Promise<void> {
@@ -69,12 +73,12 @@ export class Disk {
     await new Promise<never>(() => {}); // the process is gone
   }
 
-  /** Whether a change that takes so many bytes would come through. */
+  /** Whether there is enough free space for a write of this size. */
   fits(bytes: number): boolean {
     return this.freeBytes > 0 && bytes <= this.freeBytes;
   }
 
-  /** Takes as long as an operation does; never returns into a process that has died meanwhile. */
+  /** Waits for the latency of one operation. Never resolves if the process is killed meanwhile. */
   pass(): Promise<void> {
     return new Promise((resolve) => this.#queue.after(this.#durationMs(), this.#host.guard(resolve)));
   }
@@ -92,7 +96,7 @@ export class Disk {
   }
 }
 
-/** How much of what was not synced a crash keeps: all, nothing or something between. */
+/** Returns how many of the `unsynced` items survive a crash, from none to all. */
 export function survivors(random: Random, unsynced: number): number {
   return randomInt(random, 0, unsynced + 1);
 }

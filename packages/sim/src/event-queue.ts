@@ -1,6 +1,6 @@
 import type { Cancel } from '@flotilla/base';
 
-/** Virtual time: events run one by one, in order of their instant; at the same instant in the order they were set. */
+/** Virtual time. Events run one at a time, ordered by due time and then by insertion. */
 export class EventQueue {
   #nowMs = 0;
   #order = 0;
@@ -18,18 +18,18 @@ export class EventQueue {
     };
   }
 
-  /** Runs every event that is due up to `untilMs`, and whatever they set in turn. */
+  /** Runs every event that is due by `untilMs`, including those scheduled meanwhile. */
   runUntil(untilMs: number): void {
     for (let next = this.#take(untilMs); next !== undefined; next = this.#take(untilMs)) next.run();
     this.#nowMs = untilMs;
   }
 
   /**
-   * The same for code that awaits: whatever an event sets going runs to its next wait for virtual time before the next
-   * event. Such code may await nothing but this queue.
+   * Like `runUntil`, for async code: after each event, all promise chains run until they wait for
+   * virtual time again. That code must not await anything other than this queue.
    */
   async runSettled(untilMs: number): Promise<void> {
-    await settled(); // what the caller has just set going
+    await settled(); // lets work that the caller just started run first
     for (let next = this.#take(untilMs); next !== undefined; next = this.#take(untilMs)) {
       next.run();
       await settled();
@@ -88,7 +88,7 @@ function before(a: Event | undefined, b: Event | undefined): boolean {
   return b === undefined || a.atMs < b.atMs || (a.atMs === b.atMs && a.order < b.order);
 }
 
-/** A turn of the real event loop: every microtask has run, however long the chain. */
+/** Waits for one turn of the real event loop, so that all pending microtasks have run. */
 function settled(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }

@@ -3,12 +3,12 @@ import { type Disk, survivors } from './disk.js';
 
 const sectorBytes = 512;
 
-/** What lies under one name: its bytes, and how many of them a crash cannot take. */
+/** The contents of one file, and how much of it is synced. */
 class StoredFile {
   bytes: Uint8Array = new Uint8Array(256);
   size = 0;
   syncedSize = 0;
-  /** What was synced before a cut that is not. */
+  /** The synced contents before a truncation that is not synced yet. */
   beforeCut: Uint8Array | undefined;
 
   append(bytes: Uint8Array): void {
@@ -29,13 +29,16 @@ class StoredFile {
     this.size = Math.min(this.size, size);
   }
 
-  /** @param size how long it was when the sync was asked for */
+  /** @param size the file's size when the sync was requested */
   synced(size: number): void {
     this.beforeCut = undefined;
     this.syncedSize = Math.max(this.syncedSize, Math.min(size, this.size));
   }
 
-  /** Some of what was appended and not synced is there, torn at any byte, with sectors that were never written in between. */
+  /**
+   * Keeps a random prefix of the unsynced data, torn at any byte and possibly with zeroed sectors.
+   * An unsynced truncation may be undone instead.
+   */
   crash(random: Random): void {
     if (this.beforeCut !== undefined && random.next() < 0.5) {
       this.bytes = this.beforeCut;
@@ -53,7 +56,10 @@ class StoredFile {
   }
 }
 
-/** A folder of files that only grow, on a disk that forgets what was not synced. Shaped as the store's `Files`. */
+/**
+ * A simulated directory of append-only files with the interface of the store's `Files`. A crash may
+ * lose unsynced changes.
+ */
 export class SimFiles {
   readonly #disk: Disk;
   #names = new Map<string, StoredFile>();
@@ -74,7 +80,7 @@ export class SimFiles {
     return bytes.slice(0, size);
   }
 
-  /** In place of whatever has the name. */
+  /** Creates a file, replacing any existing file with that name. */
   async create(name: string): Promise<SimAppendFile> {
     const file = new StoredFile();
     await this.#disk.change(() => this.#names.set(name, file));
@@ -109,7 +115,7 @@ export class SimFiles {
     );
   }
 
-  /** The power goes. */
+  /** Simulates a power loss. */
   crash(): void {
     const { random } = this.#disk;
     const after = new Map<string, StoredFile>();
@@ -123,7 +129,10 @@ export class SimFiles {
     this.#syncedNames = new Map(after);
   }
 
-  /** One synced bit somewhere is no longer what was written. @returns where, for the log of events; undefined: nothing is synced */
+  /**
+   * Corrupts one bit of synced data.
+   * @returns its location for the event log, or undefined if nothing is synced
+   */
   flipBit(): string | undefined {
     const { random } = this.#disk;
     const candidates = [...this.#syncedNames].filter(([, { syncedSize }]) => syncedSize > 0);
@@ -141,7 +150,9 @@ export class SimFiles {
   }
 }
 
-/** One file of `SimFiles`, open for appending. Shaped as the store's `AppendFile`. */
+/**
+ * A file of `SimFiles` that is open for appending, with the interface of the store's `AppendFile`.
+ */
 export class SimAppendFile {
   readonly #disk: Disk;
   readonly #file: StoredFile;
@@ -158,7 +169,7 @@ export class SimAppendFile {
 
   append(bytes: Uint8Array): Promise<void> {
     return this.#alone(async () => {
-      // A full disk takes what still fits.
+      // A write to a full disk may be partial.
       if (!this.#disk.fits(bytes.length)) this.#file.append(bytes.subarray(0, randomInt(this.#disk.random, 0, bytes.length + 1)));
       await this.#disk.change(
         () => this.#file.append(bytes),

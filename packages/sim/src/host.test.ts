@@ -11,7 +11,7 @@ function running() {
   return { queue, host, fired, after };
 }
 
-test('timers follow the member’s own clock, however its rate changes', () => {
+test('timers follow the host’s clock when its rate changes', () => {
   const { queue, host, fired, after } = running();
   host.drift(2);
   after(100);
@@ -22,7 +22,7 @@ test('timers follow the member’s own clock, however its rate changes', () => {
   assert.equal(host.clock.monotonicMs(), 50 + 975 / 2);
 });
 
-test('the wall clock jumps, the monotonic one does not, and timers do not care', () => {
+test('a wall clock jump does not affect timers', () => {
   const { queue, host, fired, after } = running();
   after(100);
   const before = host.clock.wallMs();
@@ -32,7 +32,7 @@ test('the wall clock jumps, the monotonic one does not, and timers do not care',
   assert.equal(host.clock.wallMs(), before - 3_600_000 + 200);
 });
 
-test('a paused process gets everything later, in order; a killed one nothing', () => {
+test('a paused process runs its timers in order after resuming, and a killed one never runs them', () => {
   const { queue, host, fired, after } = running();
   after(10);
   after(20);

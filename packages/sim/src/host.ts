@@ -2,8 +2,9 @@ import type { Cancel, Clock } from '@flotilla/base';
 import type { EventQueue } from './event-queue.js';
 
 /**
- * One machine: clocks of its own, and a process that can be killed and paused. Whatever reaches the process (timers,
- * messages, finished disk writes) goes through `guard`, so that the dead hear nothing and the paused hear it later.
+ * A simulated machine with its own clocks and a process that can be killed or paused. Every
+ * callback into the process (timers, messages, disk completions) goes through `guard`, which drops
+ * it after a kill and delays it during a pause.
  */
 export class Host {
   readonly #queue: EventQueue;
@@ -34,7 +35,7 @@ export class Host {
     return this.#paused;
   }
 
-  /** Differs from life to life. */
+  /** The incarnation number, which changes on every start and kill. */
   get life(): number {
     return this.#life;
   }
@@ -44,7 +45,7 @@ export class Host {
     this.#running = true;
   }
 
-  /** As `kill -9` does: nothing more happens in this process. */
+  /** Like `kill -9`: no more callbacks run in this process. */
   kill(): void {
     this.#life++;
     this.#running = false;
@@ -52,7 +53,7 @@ export class Host {
     this.#held.length = 0;
   }
 
-  /** As SIGSTOP does. */
+  /** Like SIGSTOP. */
   pause(): void {
     this.#paused = this.#running;
   }
@@ -63,12 +64,15 @@ export class Host {
     for (const run of this.#held.splice(0)) this.#queue.after(0, this.#inLife(life, run));
   }
 
-  /** @returns a call that does nothing once this life is over, and waits out a pause */
+  /**
+   * @returns a wrapper of `fn` that does nothing after this incarnation ends, and is deferred
+   *   during a pause
+   */
   guard(fn: () => void): () => void {
     return this.#inLife(this.#life, fn);
   }
 
-  /** From now on the monotonic clock runs so many times as fast as true time. */
+  /** Sets the clock's rate relative to simulation time. */
   drift(rate: number): void {
     this.#baseMs = this.#monotonicMs();
     this.#sinceMs = this.#queue.nowMs;
@@ -98,7 +102,7 @@ export class Host {
     let cancelled = false;
     const fire = () => {
       if (cancelled) return;
-      // The rate may have changed meanwhile; below a microsecond it is rounding.
+      // Rearm if the clock rate has changed meanwhile. Allow 1 µs for rounding.
       if (dueMs - this.#monotonicMs() > 0.001) arm();
       else fn();
     };

@@ -5,10 +5,12 @@ import type { Network } from './network.js';
 
 type Wires = Pick<Network<unknown>, 'partition' | 'cut' | 'faults'>;
 
-/** Breaks something, or mends it, perhaps over a while; does nothing where there is nothing to break. */
+/** Injects or heals a fault, possibly over a period of time. Does nothing if it does not apply. */
 export type Fault = () => void;
 
-/** Breaks one thing after the other at random instants, until it is stopped. Mending at the end is the caller's. */
+/**
+ * Injects random faults at random times until it is stopped. The caller heals the remaining faults.
+ */
 export class Nemesis {
   #stopped = false;
 
@@ -42,7 +44,10 @@ export function isolate(network: Wires, id: NodeId, ids: readonly NodeId[]): voi
   network.partition([[id], ids.filter((other) => other !== id)]);
 }
 
-/** One member no longer hears another, or nobody hears it, or it hears nobody. */
+/**
+ * Creates an asymmetric partition: cuts one outbound link of a member, all its inbound links, or
+ * all its outbound links.
+ */
 export function cutOneWay(network: Wires, random: Random, ids: readonly NodeId[]): void {
   const victim = pick(random, ids);
   const others = ids.filter((id) => id !== victim);

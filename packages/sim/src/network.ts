@@ -3,10 +3,10 @@ import type { NodeId } from '@flotilla/raft';
 import type { EventQueue } from './event-queue.js';
 
 export interface NetworkFaults {
-  /** Chance of a message to vanish, and to arrive twice. */
+  /** The probabilities that a message is dropped or duplicated. */
   readonly dropRate: number;
   readonly duplicateRate: number;
-  /** Each message takes a time of its own in this range, so they overtake one another. */
+  /** Each message gets a random delay in this range, so messages can be reordered. */
   readonly minDelayMs: number;
   readonly maxDelayMs: number;
 }
@@ -18,9 +18,12 @@ export class Network<Packet> {
   readonly #queue: EventQueue;
   readonly #random: Random;
   readonly #deliver: (to: NodeId, packet: Packet) => void;
-  /** Members of different groups do not hear each other; a member in no group hears nobody. */
+  /**
+   * The partition. Only members of the same group can communicate; a member in no group is
+   * isolated.
+   */
   #groups: readonly (readonly NodeId[])[] | undefined;
-  /** Who does not hear whom, as `from>to`, though the way back is open. */
+  /** Links that are cut in one direction, as `from>to`. */
   readonly #cuts = new Set<string>();
   faults: NetworkFaults = calmNetwork;
 
@@ -46,8 +49,8 @@ export class Network<Packet> {
   }
 
   /**
-   * @param once never delivered twice, as TCP promises; for what is not idempotent
-   * @returns false when the packet is lost: for senders whose transport would notice
+   * @param once never duplicate the packet, as with TCP; for messages that are not idempotent
+   * @returns false if the packet is lost, for senders whose transport would detect that
    */
   send(from: NodeId, to: NodeId, packet: Packet, once: boolean): boolean {
     const { dropRate, duplicateRate } = this.faults;
@@ -57,7 +60,7 @@ export class Network<Packet> {
     return true;
   }
 
-  /** Whether a packet sent now would get through, but for chance. */
+  /** Whether the link from `from` to `to` is up. Packets may still be dropped at random. */
   reaches(from: NodeId, to: NodeId): boolean {
     if (this.#cuts.size > 0 && this.#cuts.has(`${from}>${to}`)) return false;
     return this.#groups === undefined || this.#groups.some((group) => group.includes(from) && group.includes(to));

@@ -4,15 +4,15 @@ import type { Network } from './network.js';
 
 type Frame = string | Uint8Array;
 
-/** Where one end of a stream runs. */
+/** The member and host of one end of a stream. */
 export interface StreamEnd {
   readonly id: bigint;
   readonly host: Host;
 }
 
 /**
- * One end of a connection like TCP's: frames arrive in order, one is on its way at a time, and a cut network or a dead
- * process ends it for both. Shaped as the store's `SnapshotStream`.
+ * One end of a TCP-like connection, with the interface of the store's `SnapshotStream`. Frames
+ * arrive in order, one at a time. A partition or a killed process closes both ends.
  */
 export class SimStream {
   readonly #queue: EventQueue;
@@ -57,7 +57,8 @@ export class SimStream {
     while (this.#arrived.length === 0 && this.#alive()) {
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
-        this.#queue.after(1_000, this.#self.host.guard(resolve)); // looks whether the other side is still there
+        // Polls whether the peer is still alive.
+        this.#queue.after(1_000, this.#self.host.guard(resolve));
       });
     }
     return this.#arrived.shift();

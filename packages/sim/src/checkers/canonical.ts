@@ -1,6 +1,9 @@
 import { binaryString } from '@flotilla/mvcc';
 
-/** A value as text that is equal for equal values: bytes as strings, bigints as digits, absent and undefined alike. */
+/**
+ * Serializes a value so that equal values give equal strings. Bytes and bigints become strings, and
+ * undefined fields are omitted.
+ */
 export function canonical(value: unknown): string {
   return JSON.stringify(plain(value)) ?? 'undefined';
 }

@@ -21,7 +21,7 @@ import {
 
 type Contents = ReadonlyMap<string, KeyValue>;
 
-/** What a command comes to: an answer, the code of an error, or undefined for what this model does not know. */
+/** A command's result: a response, an error code, or undefined if the model does not support it. */
 export type ModelAnswer = { readonly response: CommandResponse } | { readonly error: string } | undefined;
 
 interface ModelLease {
@@ -32,9 +32,9 @@ interface ModelLease {
 const leaseTtlSecondsMin = 2;
 
 /**
- * The store as one would explain it: a whole copy of the map per revision, no compaction, no index. Slow and obviously
- * right. Written apart from the store, so that the two do not share a mistake. Knows what the workload does: no sorting,
- * no filters, no nested transactions.
+ * A reference model of the store: a full copy of the map per revision, without an index or history
+ * removal. It is slow but obviously correct, and independent of the store so that the two do not
+ * share bugs. It supports only what the workload uses: no sorting, filters or nested transactions.
  */
 export class KvModel {
   /** Index: revision. Revisions 0 and 1 are empty. */
@@ -51,17 +51,20 @@ export class KvModel {
     return this.#leases;
   }
 
-  /** What changed at a revision, in the order of the keys' changes. */
+  /** Returns the events of a revision, in the order of its changes. */
   eventsAt(revision: number): readonly WatchEvent[] {
     return this.#events[revision] ?? [];
   }
 
-  /** @returns the answer; the code `compacted` is the caller's to judge, since it depends on more than the revision */
+  /**
+   * @returns the response; the caller must check `compacted` errors, which depend on more than the
+   *   revision
+   */
   range(request: RangeRequest, at: number): RangeResponse {
     return rangeOf(this.#state(request.revision || at), request, at);
   }
 
-  /** A transaction that changes nothing, as of a revision. */
+  /** Runs a read-only transaction at revision `at`. */
   read(request: TxnRequest, at: number): TxnResponse {
     return new Step(this.#state(at), at, new Set()).txn(request);
   }
@@ -135,7 +138,7 @@ export class KvModel {
   }
 }
 
-/** The state machine said no; it changed nothing. */
+/** The state machine rejected the command without changing anything. */
 class Refusal extends Error {
   readonly code: string;
 
@@ -145,7 +148,7 @@ class Refusal extends Error {
   }
 }
 
-/** One command on a copy of the state. */
+/** Executes one command on a copy of the state. */
 class Step {
   readonly contents: Map<string, KeyValue>;
   readonly events: WatchEvent[] = [];
@@ -227,7 +230,7 @@ function holds({ key, rangeEnd, result, target }: Compare, contents: Contents): 
   });
 }
 
-/** @returns undefined: a key that does not exist has no value to compare */
+/** @returns undefined for a value comparison on a missing key */
 function orderOf(kv: Partial<KeyValue>, target: Compare['target']): number | undefined {
   if ('value' in target) return kv.value === undefined ? undefined : compareBytes(kv.value, target.value);
   if ('lease' in target) return Number((kv.lease ?? 0n) - target.lease);
@@ -236,7 +239,10 @@ function orderOf(kv: Partial<KeyValue>, target: Compare['target']): number | und
   return (kv.modRevision ?? 0) - target.modRevision;
 }
 
-/** etcd's convention: no end is one key, a zero byte is everything from the key on. */
+/**
+ * Follows etcd's range convention: an empty `rangeEnd` means one key, and a zero byte means all
+ * keys from `key` on.
+ */
 export function covers(
   { key, rangeEnd }: { readonly key: Uint8Array; readonly rangeEnd?: Uint8Array },
   candidate: Uint8Array,

@@ -76,8 +76,8 @@ const bad: readonly (readonly [string, RegExp, readonly CommittedCommand[], read
 ];
 
 for (const [name, commands, operations] of good) {
-  test(`good: ${name}`, () => checkKv(new CommittedHistory(commands), operations));
+  test(`checkKv accepts: ${name}`, () => checkKv(new CommittedHistory(commands), operations));
 }
 for (const [name, promise, commands, operations] of bad) {
-  test(`bad: ${name}`, () => assert.throws(() => checkKv(new CommittedHistory(commands), operations), promise));
+  test(`checkKv rejects: ${name}`, () => assert.throws(() => checkKv(new CommittedHistory(commands), operations), promise));
 }

@@ -11,25 +11,25 @@ import { canonical } from './canonical.js';
 import { KvModel, type ModelAnswer } from './kv-model.js';
 import { lazyAssert } from './lazy-assert.js';
 
-/** What a client asked for, and what became of it. */
+/** A client's request and its outcome. */
 export interface KvOperation {
   readonly client: string;
   readonly request: { readonly command: Uint8Array } | { readonly range: RangeRequest } | { readonly read: TxnRequest };
   readonly calledMs: number;
-  /** When the answer came; Infinity for an unknown outcome. */
+  /** When the response arrived, or Infinity for an unknown outcome. */
   readonly returnedMs: number;
   readonly outcome: KvOutcome;
 }
 
 export type KvOutcome =
   | { readonly response: CommandResponse | { readonly range: RangeResponse } | { readonly read: TxnResponse } }
-  /** The state machine's own no, at its place in the order. */
+  /** An error returned by the state machine, which has a position in the history. */
   | { readonly error: string; readonly compactRevision?: number }
-  /** The cluster says that it was not executed. */
+  /** The cluster reported that the request was not executed. */
   | 'refused'
   | 'unknown';
 
-/** A committed command; the list of them is the one history that every answer must fit. */
+/** A committed command. Every response must be consistent with the sequence of these commands. */
 export interface CommittedCommand {
   readonly index: number;
   readonly command: Uint8Array;
@@ -45,7 +45,10 @@ interface Position {
 /** The committed history, replayed through the model. */
 export class CommittedHistory {
   readonly model = new KvModel();
-  /** By the bytes of the command. The workload makes them unique, except for lease renewals and compactions. */
+  /**
+   * Keyed by the encoded command. The workload's commands are unique, except for lease renewals and
+   * compactions.
+   */
   readonly #positions = new Map<string, Position[]>();
 
   /** @param commands in log order */
@@ -64,23 +67,27 @@ export class CommittedHistory {
   }
 }
 
-/** Whether a command may be in the log twice though it was asked for once: renewals and compactions look alike. */
+/**
+ * Whether the workload issues this command only once. Separate renewals or compactions can have
+ * identical bytes.
+ */
 function isUnique(command: Uint8Array): boolean {
   const decoded = decodeCommand(command);
   return 'put' in decoded || 'deleteRange' in decoded || 'txn' in decoded || 'leaseGrant' in decoded;
 }
 
 /**
- * Strict serializability: every answer is what the model gives at one place of the committed history, and these places
- * are in the order of real time. Durability: what was acknowledged is in it, what was refused is not, nothing is twice.
- * @throws AssertionError that names the promise
+ * Checks strict serializability: every response matches the model at some position of the committed
+ * history, and those positions respect real-time order. Also checks durability: acknowledged
+ * commands are in the history, rejected ones are not, and none appears twice.
+ * @throws AssertionError that names the violated property
  */
 export function checkKv(history: CommittedHistory, operations: readonly KvOperation[]): void {
   const effects = operations.map((operation) => effectOf(history, operation)).filter((effect) => effect !== undefined);
   checkRealTime(effects);
 }
 
-/** An answered operation at its place. */
+/** A completed operation and the revision at which it took effect. */
 interface Effect {
   readonly operation: KvOperation;
   readonly revision: number;
@@ -127,7 +134,7 @@ function commandEffect(history: CommittedHistory, operation: KvOperation, comman
     position !== undefined,
     () => `serializability: ${describe(operation)} was answered ${given} instead of ${expected()}`,
   );
-  if (positions.length > 1) return undefined; // which of them it was, nobody can tell
+  if (positions.length > 1) return undefined; // identical commands: the position is ambiguous
   return { operation, revision: position.revision, wrote: position.revision > position.revisionBefore };
 }
 
@@ -143,7 +150,7 @@ function expectSame(operation: KvOperation, given: unknown, expected: () => unkn
   );
 }
 
-/** The workload reads only revisions that exist or are compacted by the time of the answer. */
+/** The workload reads only revisions that exist or are compacted by the time of the response. */
 function checkReadError(history: CommittedHistory, operation: KvOperation, outcome: { error: string }): void {
   const { request } = operation;
   const wanted = 'range' in request ? (request.range.revision ?? 0) : 0;
@@ -153,7 +160,7 @@ function checkReadError(history: CommittedHistory, operation: KvOperation, outco
   lazyAssert(compacted || behind, () => `serializability: ${describe(operation)} was answered with ${outcome.error}`);
 }
 
-/** If A was answered before B was called, B's revision is not older than A's, and newer when B wrote. */
+/** If A returned before B was called, B's revision must be at least A's, and greater if B wrote. */
 function checkRealTime(effects: readonly Effect[]): void {
   const byCall = [...effects].sort((a, b) => a.operation.calledMs - b.operation.calledMs);
   const byReturn = [...effects].sort((a, b) => a.operation.returnedMs - b.operation.returnedMs);

@@ -27,7 +27,7 @@ const cases: readonly (readonly [string, RegExp | undefined, readonly TimedComma
   ['not yet', undefined, log([0, grant]), 12_000],
 ];
 for (const [name, promise, commands, endMs] of cases) {
-  test(`a lease expires: ${name}`, () => {
+  test(`checks a lease expiry: ${name}`, () => {
     const check = () => checkLeases(commands, 0, endMs, limits);
     if (promise === undefined) check();
     else assert.throws(check, promise);

@@ -2,16 +2,16 @@ import { assert } from '@flotilla/base';
 import { decodeCommand } from '@flotilla/mvcc';
 import type { CommittedCommand } from './kv.js';
 
-/** A committed command, and the true time when some member applied it first. */
+/** A committed command, and the simulation time at which any member first applied it. */
 export interface TimedCommand extends CommittedCommand {
   readonly atMs: number;
 }
 
 export interface LeaseLimits {
-  /** How many times as fast as true time the fastest clock may run, and the slowest. */
+  /** The rates of the fastest and the slowest clock, relative to simulation time. */
   readonly clockRateMax: number;
   readonly clockRateMin: number;
-  /** What an expiry takes at most once it is due, in a cluster that works. */
+  /** The maximum delay of an expiry after it is due, in a healthy cluster. */
   readonly graceMs: number;
 }
 
@@ -23,11 +23,11 @@ interface Span {
 }
 
 /**
- * A lease never expires early: from the moment when some member has applied its last renewal (an acknowledged renewal
- * has been applied) its whole time to live passes by the fastest clock of the cluster. And it does expire in the end.
- *
+ * Checks that no lease expires early: its full TTL, measured on the cluster's fastest clock, must
+ * pass after any member first applied its last renewal. (An acknowledged renewal has been applied.)
+ * Also checks that every lease eventually expires.
  * @param commands in log order
- * @param calmSinceMs since when nothing has been wrong and the same member has led
+ * @param calmSinceMs the time since which there have been no faults and no leader changes
  * @throws AssertionError
  */
 export function checkLeases(commands: readonly TimedCommand[], calmSinceMs: number, endMs: number, limits: LeaseLimits): void {
@@ -49,7 +49,7 @@ export function checkLeases(commands: readonly TimedCommand[], calmSinceMs: numb
       if (lease?.renewals !== renewals) continue;
       const livedMs = atMs - lease.sinceMs;
       const dueMs = lease.ttlMs / limits.clockRateMax;
-      // Below a millisecond it is rounding.
+      // Allow 1 ms for rounding.
       assert(livedMs > dueMs - 1, `lease: ${id} expired after ${livedMs} ms of at least ${dueMs} (entry ${index})`);
       leases.delete(id);
     }

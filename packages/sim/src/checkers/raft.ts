@@ -1,16 +1,16 @@
 import { assert } from '@flotilla/base';
 import type { Entry, NodeId } from '@flotilla/raft';
 
-/** A member's log, as its disk has it. */
+/** A member's persisted log. */
 export interface LogView {
   readonly logStart: { readonly index: number; readonly term: number };
   readonly entries: readonly Entry[];
 }
 
-/** Sees everything that happens in a simulation, and throws when Raft's promises are broken (Raft, figure 3). */
+/** Observes a simulation and throws when a Raft safety property is violated (Raft, figure 3). */
 export class RaftChecker {
   readonly #leaders = new Map<number, NodeId>();
-  /** By index and term: what the entry says, and the term of the one before. */
+  /** Keyed by index and term: the entry's content and the term of the preceding entry. */
   readonly #entries = new Map<string, string>();
   readonly #committed = new Map<number, Entry>();
   #lastCommitted = 0;
@@ -36,7 +36,7 @@ export class RaftChecker {
     }
   }
 
-  /** Log matching: an index and a term name one entry, and one history before it. */
+  /** Log matching: an index and a term identify one entry and all entries before it. */
   persisted(entries: readonly Entry[], termBefore: number): void {
     let previous = termBefore;
     for (const entry of entries) {

@@ -1,24 +1,28 @@
 import { assert } from '@flotilla/base';
 
-/** One operation of a client on a key, with the virtual instants between which it took effect, if it did. */
+/**
+ * A client's operation on one key. If it took effect, it did so between its call and return times.
+ */
 export interface Operation {
   readonly client: number;
   readonly key: string;
   readonly kind: 'read' | 'write';
-  /** What was written, or what a read saw; undefined: the key was not there. */
+  /** The value written or read. Undefined if the key did not exist. */
   readonly value: string | undefined;
   readonly calledMs: number;
-  /** Infinity: no answer; a write may have happened at any later time, or never. */
+  /**
+   * Infinity if there was no response. Such a write may take effect at any later time, or never.
+   */
   readonly returnedMs: number;
 }
 
 /**
- * Whether a history of one register could have come from a single copy (Wing and Gong's search, with memory).
- * Every write must write a value of its own.
+ * Whether the history of one register is linearizable (Wing and Gong's search, with memoization).
+ * Every write must use a unique value.
  */
 export function isLinearizable(history: readonly Operation[]): boolean {
   const seen = new Set(history.filter((op) => op.kind === 'read').map((op) => op.value));
-  // A write without an answer that nobody saw may just as well not have happened.
+  // A write that has no response and was never read can be treated as not having happened.
   const relevant = history.filter((op) =>
     op.kind === 'read'
       ? op.returnedMs !== Number.POSITIVE_INFINITY
@@ -50,7 +54,10 @@ function search(operations: readonly Operation[]): boolean {
   return explore(0, undefined);
 }
 
-/** Operations that may come next: those called before any other one that is left returned. */
+/**
+ * Returns the operations that can be linearized next: those called before any remaining one
+ * returned.
+ */
 function candidates(operations: readonly Operation[], done: readonly boolean[], from: number): number[] {
   let earliestReturnMs = Number.POSITIVE_INFINITY;
   const open: number[] = [];
@@ -72,8 +79,8 @@ function doneAhead(done: readonly boolean[], from: number): string {
 }
 
 /**
- * Whether clients could tell the cluster from a single machine.
- * @throws AssertionError with the history that shows it
+ * Checks that the history of every key is linearizable.
+ * @throws AssertionError with the offending history
  */
 export function checkLinearizable(operations: readonly Operation[]): void {
   for (const key of new Set(operations.map((op) => op.key))) {

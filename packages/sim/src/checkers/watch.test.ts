@@ -6,7 +6,7 @@ import { checkWatch, checkWatchComplete, type WatchResponseRecord, type WatchSes
 
 const bytes = (text: string) => new Uint8Array(Buffer.from(text));
 
-/** Revision 2: a; revision 3: b and c together; revision 4: d, out of the watch's range; revision 5: a is gone. */
+/** Revision 2 puts a, 3 puts b and c, 4 puts d (outside the watched range), and 5 deletes a. */
 function happened(): KvModel {
   const model = new KvModel();
   const put = (key: string) => ({ put: { key: bytes(key), value: bytes(key) } });
@@ -51,7 +51,7 @@ const good: readonly (readonly [string, ReturnType<typeof record>])[] = [
   ['a start in the middle', record(session(3, second, fourth))],
 ];
 for (const [name, seen] of good) {
-  test(`good: ${name}`, () => {
+  test(`the watch checks accept: ${name}`, () => {
     checkWatch(model, seen);
     checkWatchComplete(model, seen);
   });
@@ -71,9 +71,9 @@ const bad: readonly (readonly [string, RegExp, ReturnType<typeof record>])[] = [
   ['progress too early', /bookmarkable/, record(session(2, first, mark(3), second))],
 ];
 for (const [name, guarantee, seen] of bad) {
-  test(`bad: ${name}`, () => assert.throws(() => checkWatch(model, seen), guarantee));
+  test(`checkWatch rejects: ${name}`, () => assert.throws(() => checkWatch(model, seen), guarantee));
 }
 
-test('bad: the last event never comes', () => {
+test('checkWatchComplete rejects a watch that never receives the last event', () => {
   assert.throws(() => checkWatchComplete(model, record(session(2, first, second))), /reliable/);
 });

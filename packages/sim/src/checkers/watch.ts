@@ -3,7 +3,7 @@ import { canonical } from './canonical.js';
 import { covers, type KvModel } from './kv-model.js';
 import { lazyAssert } from './lazy-assert.js';
 
-/** What one watcher saw, from first to last, over all the members that it was connected with. */
+/** Everything that one watcher received, across all the members that it connected to. */
 export interface WatchRecord {
   readonly client: string;
   readonly key: Uint8Array;
@@ -12,7 +12,7 @@ export interface WatchRecord {
   readonly sessions: readonly WatchSessionRecord[];
 }
 
-/** One watch on one member. A session after the first goes on where the one before ended. */
+/** One watch on one member. Each later session resumes where the previous one ended. */
 export interface WatchSessionRecord {
   readonly member: string;
   /** The first revision that it is to deliver. */
@@ -20,7 +20,7 @@ export interface WatchSessionRecord {
   readonly responses: readonly WatchResponseRecord[];
 }
 
-/** No events: a progress mark, everything up to `revision` has been delivered. */
+/** A response without events is a progress notification for `revision`. */
 export interface WatchResponseRecord {
   readonly revision: number;
   readonly events: readonly WatchEvent[];
@@ -28,7 +28,9 @@ export interface WatchResponseRecord {
 
 type Check = (model: KvModel, record: WatchRecord) => void;
 
-/** etcd's guarantees for watches (its API guarantees page), one check each, the most telling first. */
+/**
+ * One check for each of etcd's watch guarantees (see its API guarantees page), most specific first.
+ */
 const checks: readonly Check[] = [truthful, unique, atomic, ordered, resumable, bookmarkable, reliable];
 
 /** @throws AssertionError that names the guarantee */
@@ -36,18 +38,18 @@ export function checkWatch(model: KvModel, record: WatchRecord): void {
   for (const check of checks) check(model, record);
 }
 
-/** At the end, when nothing has been wrong for long: the watcher has seen everything. */
+/** Checks that the watcher has received every event. Call it after the cluster has recovered. */
 export function checkWatchComplete(model: KvModel, record: WatchRecord): void {
   const last = record.sessions.at(-1);
   if (last !== undefined) everythingUpTo(model, record, last, model.revision, 'reliable (in the end)');
 }
 
-/** What is delivered has happened, and just so. */
+/** Every delivered event matches the committed history. */
 function truthful(model: KvModel, record: WatchRecord): void {
   for (const event of eventsOf(record.sessions)) {
     const { modRevision } = event.kv;
     const happened = model.eventsAt(modRevision).find(({ kv }) => compareBytes(kv.key, event.kv.key) === 0);
-    // What came before a compacted revision may be gone, and then it is not told.
+    // `prevKv` may be absent if the previous revision was compacted.
     const withPrevious = record.prevKv && (event.prevKv !== undefined || modRevision > model.compactRevision);
     const same = happened !== undefined && sameEvent(event, happened, withPrevious);
     lazyAssert(
@@ -58,7 +60,7 @@ function truthful(model: KvModel, record: WatchRecord): void {
 }
 
 function sameEvent(a: WatchEvent, b: WatchEvent, withPrevious: boolean): boolean {
-  // Of a delete only the key and the revision mean anything.
+  // For a delete, only the key and the revision are meaningful.
   if (a.type !== b.type || (a.type === 'put' && !sameKeyValue(a.kv, b.kv))) return false;
   if (!withPrevious) return true;
   if (a.prevKv === undefined || b.prevKv === undefined) return a.prevKv === b.prevKv;
@@ -107,7 +109,7 @@ function ordered(model: KvModel, record: WatchRecord): void {
   }
 }
 
-/** A progress mark says truly that everything up to its revision has been delivered. */
+/** A progress notification comes after all events up to its revision. */
 function bookmarkable(model: KvModel, record: WatchRecord): void {
   for (const session of record.sessions) {
     for (const [i, { revision, events }] of session.responses.entries()) {
@@ -123,7 +125,7 @@ function bookmarkable(model: KvModel, record: WatchRecord): void {
   }
 }
 
-/** A watch that goes on elsewhere begins with the very next event. */
+/** A resumed watch starts with the very next event. */
 function resumable(model: KvModel, record: WatchRecord): void {
   for (const session of record.sessions.slice(1)) {
     const [first] = eventsOf([session]);
@@ -136,7 +138,7 @@ function resumable(model: KvModel, record: WatchRecord): void {
   }
 }
 
-/** No gaps: what came last implies everything before. */
+/** No gaps: every event before the last delivered one was also delivered. */
 function reliable(model: KvModel, record: WatchRecord): void {
   for (const session of record.sessions) {
     const last = session.responses.findLast(({ events }) => events.length > 0);

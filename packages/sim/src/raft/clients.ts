@@ -7,18 +7,18 @@ export interface ClientOptions {
   readonly queue: EventQueue;
   readonly random: Random;
   readonly members: readonly SimMember[];
-  /** What clients saw is written down here. */
+  /** The history to which clients append their operations. */
   readonly operations: Operation[];
-  /** A broken promise: tells the client that a write is done when only the leader has it. */
+  /** An injected bug: acknowledges a write when only the leader has it. */
   readonly acknowledgeEarly: boolean;
-  /** A broken promise: reads whatever the member happens to have. */
+  /** An injected bug: reads the member's local state without ReadIndex. */
   readonly readStale: boolean;
 }
 
 const keys = ['a', 'b', 'c'];
 const patienceMs = 400;
 
-/** Reads and writes some keys, one operation after the other, each at any member; writes down what it saw. */
+/** Reads and writes a few keys sequentially through random members, and records the history. */
 export class Client {
   readonly #options: ClientOptions;
   readonly #number: number;
@@ -61,7 +61,10 @@ export class Client {
     else member.read(() => settle(true));
   }
 
-  /** @returns true: it happened, false: perhaps, undefined: it certainly did not */
+  /**
+   * @returns a function that completes the operation: with true if it succeeded, false if its
+   *   outcome is unknown, or undefined if it was not executed
+   */
   #once(key: string, kind: 'read' | 'write', value: () => string | undefined): (happened: boolean | undefined) => void {
     const { queue, operations } = this.#options;
     const calledMs = queue.nowMs;

@@ -2,7 +2,7 @@ import { assert, type Random, randomInt } from '@flotilla/base';
 import type { ConfState, Entry, HardState, RestoredState } from '@flotilla/raft';
 import type { EventQueue } from '../event-queue.js';
 
-/** The applied state: what each key holds, as of a log position. */
+/** The state machine's keys and values at a log position. */
 export interface AppliedState {
   readonly index: number;
   readonly term: number;
@@ -15,11 +15,11 @@ export interface Batch {
   readonly entries: readonly Entry[];
   readonly hardState: HardState;
   readonly applied: AppliedState;
-  /** The log begins behind this entry. */
+  /** The log starts after this entry. */
   readonly logStart: { readonly index: number; readonly term: number };
 }
 
-/** What the disk answers after a restart. */
+/** The state that is read from disk on restart. */
 export interface DiskContents extends RestoredState {
   readonly appliedState: AppliedState;
 }
@@ -27,15 +27,17 @@ export interface DiskContents extends RestoredState {
 export interface DiskFaults {
   readonly minSyncMs: number;
   readonly maxSyncMs: number;
-  /** A lie: says that a batch is on disk while it still sits in a cache that a crash empties. */
+  /** An injected bug: reports a batch as synced while it is still in a volatile cache. */
   readonly skipSync: boolean;
-  /** Forgets whom the member voted for. */
+  /** An injected bug: loses the member's vote on restart. */
   readonly forgetVote: boolean;
-  /** Forgets the member's term, and the vote in it, beyond what its entries tell. */
+  /** An injected bug: loses the vote on restart, and resets the term to that of the last entry. */
   readonly forgetTerm: boolean;
 }
 
-/** A disk that takes time, and that keeps through a crash what was synced, and nothing that was not, or only some of it. */
+/**
+ * A simulated disk with latency. A crash keeps all synced batches and possibly some unsynced ones.
+ */
 export class Disk {
   readonly #queue: EventQueue;
   readonly #random: Random;
@@ -65,7 +67,7 @@ export class Disk {
     if (this.#faults.skipSync) this.#writeBackLater(count, life);
   }
 
-  /** What was not synced is lost, or was just about to be written: some prefix of it survives. */
+  /** Simulates a crash, which keeps a random prefix of the unsynced batches. */
   crash(): void {
     this.#life++;
     this.#durable += randomInt(this.#random, 0, this.#batches.length - this.#durable + 1);

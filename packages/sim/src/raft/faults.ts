@@ -10,11 +10,11 @@ export interface RaftFaultOptions {
   readonly random: Random;
   readonly members: readonly SimMember[];
   readonly network: Network<Packet>;
-  /** Also changes who votes and who learns. */
+  /** Whether the faults include membership changes. */
   readonly changesMembers: boolean;
 }
 
-/** What can go wrong in a cluster of Raft cores; what is here twice goes wrong twice as often. */
+/** Returns the faults for a Raft cluster. A fault that is listed twice is twice as likely. */
 export function raftFaults(options: RaftFaultOptions): readonly Fault[] {
   const { random, network, members } = options;
   const ids = members.map(({ id }) => id);
@@ -65,7 +65,10 @@ function moveLeader({ random, members }: RaftFaultOptions): void {
   members.find((member) => member.up && member.leading)?.transferLeadership(pick(random, members).id);
 }
 
-/** The leader dies, the others campaign at the same moment, and the old leader comes back to vote, twice. */
+/**
+ * Reboots the leader twice while the other members campaign simultaneously, so that it may be asked
+ * to vote twice in one term.
+ */
 function electionStorm({ queue, random, members, network }: RaftFaultOptions): void {
   const leader = members.find((member) => member.up && member.leading);
   if (leader === undefined) return;
@@ -86,7 +89,10 @@ function electionStorm({ queue, random, members, network }: RaftFaultOptions): v
   queue.after(randomInt(random, 20, 90), reboot);
 }
 
-/** Asks the leader for another set of voters and learners: any number of steps, so mostly through a joint configuration. */
+/**
+ * Proposes a random membership change. It often has several steps and so needs a joint
+ * configuration.
+ */
 function changeMembers({ random, members, changesMembers }: RaftFaultOptions): void {
   const leader = members.find((member) => member.up && member.leading);
   if (!changesMembers || leader === undefined) return;
@@ -96,7 +102,7 @@ function changeMembers({ random, members, changesMembers }: RaftFaultOptions): v
   if (steps.length > 0) leader.changeMembers(steps);
 }
 
-/** Members may believe at any time that they lost their leader: that must never do more than cost an election. */
+/** Falsely reports the leader as lost, which must cause no more than an election. */
 function falseAlarm({ random, members }: RaftFaultOptions): void {
   const suspect = pick(random, members).id;
   for (const member of members) if (random.next() < 0.7) member.reportLeaderLost(suspect);

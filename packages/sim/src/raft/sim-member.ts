@@ -14,7 +14,7 @@ import type { RaftChecker } from '../checkers/raft.js';
 import type { EventQueue } from '../event-queue.js';
 import type { AppliedState, Disk } from './disk.js';
 
-/** What travels: a message, and with a snapshot message the state itself. */
+/** A Raft message, plus the state machine's contents if it is a snapshot message. */
 export interface Packet {
   readonly message: Message;
   readonly state?: AppliedState;
@@ -30,11 +30,11 @@ export interface SimMemberOptions {
 }
 
 const tickMs = 10;
-/** Small, so that compaction and snapshots happen all the time. */
+/** Small, so that compactions and snapshots are frequent. */
 const compactAfterEntries = 30;
 const keepEntries = 10;
 
-/** One member in the simulation: a Raft node driven by the rules of `Ready`, on a disk that can fail. */
+/** One simulated member: a driver for `RaftNode` on a disk that can fail. */
 export class SimMember {
   readonly id: NodeId;
   readonly #options: SimMemberOptions;
@@ -44,7 +44,7 @@ export class SimMember {
   #staged: AppliedState | undefined;
   #logStart = { index: 0, term: 0 };
   #leadsIn = 0;
-  /** Calls that wait for an entry with this text to be applied here, or for a read index. */
+  /** Callbacks that wait for an entry with this text to be applied locally, or for a read index. */
   readonly #waiting = new Map<string, () => void>();
   readonly #reads = new Map<number, () => void>();
   #confirmedReads: { index: number; done: () => void }[] = [];
@@ -68,7 +68,7 @@ export class SimMember {
     return this.#applied;
   }
 
-  /** Starts, or restarts after a crash, on what the disk has. */
+  /** Starts the member, or restarts it after a crash, from its persisted state. */
   start(): void {
     const { id, random, disk } = this.#options;
     const restored = disk.read();
@@ -78,7 +78,7 @@ export class SimMember {
     this.#tickLater(++this.#life);
   }
 
-  /** kill -9 and a power cut at once. */
+  /** Simulates a power loss, which kills the process and may lose unsynced writes. */
   crash(): void {
     this.#life++;
     this.#raft = undefined;
@@ -241,7 +241,7 @@ export class SimMember {
     const { index, term, conf } = this.#applied;
     const life = this.#life;
     const sent = this.#options.send(to, { message: { ...message, snapshot: { index, term, conf } }, state: this.#applied });
-    // A sender learns only later how it went.
+    // The sender learns the result of the transfer after a delay.
     this.#options.queue.after(50, () => {
       if (life !== this.#life) return;
       this.#raft?.reportSnapshot(to, sent);

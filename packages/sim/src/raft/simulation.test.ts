@@ -11,7 +11,7 @@ for (const [members, seeds] of [
   [3, firstSeeds(60)],
   [5, firstSeeds(30)],
 ] as const) {
-  test(`${members} members keep Raft’s promises through crashes, partitions and a bad network`, requires(longRun), () => {
+  test(`${members} members stay safe through crashes, partitions and an unreliable network`, requires(longRun), () => {
     let committed = 0;
     for (const seed of seeds) {
       try {
@@ -24,7 +24,7 @@ for (const [members, seeds] of [
   });
 }
 
-test('the promises hold while voters and learners come and go', () => {
+test('the cluster stays safe while voters and learners are added and removed', () => {
   for (const seed of firstSeeds(80)) {
     try {
       simulate({ seed, members: 5, spares: 2, durationMs: 6_000 });
@@ -34,7 +34,7 @@ test('the promises hold while voters and learners come and go', () => {
   }
 });
 
-test('a seed is a history', () => {
+test('the same seed produces the same result', () => {
   const run = () => simulate({ seed: 42, members: 3, durationMs: 3_000 });
   assert.deepEqual(run(), run());
 });
@@ -45,7 +45,7 @@ const mutations: readonly { mutation: Mutation; firstSeed: number; expected: Reg
     firstSeed: 1,
     expected: /completeness|safety|linearizability|log matching|committed|LostEntriesError/,
   },
-  // A second vote in a term needs rare timing: the seeds begin shortly before one that shows it.
+  // A double vote needs rare timing, so the seeds start shortly before one that triggers it.
   { mutation: 'forget-vote', firstSeed: 19, expected: /election safety|completeness|safety/ },
   { mutation: 'forget-term', firstSeed: 19, expected: /election safety|completeness|safety/ },
   { mutation: 'acknowledge-early', firstSeed: 1, expected: /linearizability/ },
@@ -53,7 +53,7 @@ const mutations: readonly { mutation: Mutation; firstSeed: number; expected: Reg
 ];
 
 for (const { mutation, firstSeed, expected } of mutations) {
-  test(`the checkers notice a cluster that does “${mutation}”`, requires(longRun), () => {
+  test(`the checkers detect the injected bug “${mutation}”`, requires(longRun), () => {
     for (let seed = firstSeed; seed < firstSeed + 300; seed++) {
       try {
         simulate({ seed, members: 3, durationMs: 6_000, mutation });

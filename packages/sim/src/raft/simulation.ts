@@ -10,15 +10,18 @@ import { type AppliedState, Disk } from './disk.js';
 import { raftFaults } from './faults.js';
 import { type Packet, SimMember } from './sim-member.js';
 
-/** Bugs to plant, so that the checkers can show that they would notice. */
+/** Bugs that can be injected to verify that the checkers detect them. */
 export type Mutation = 'skip-sync' | 'forget-vote' | 'forget-term' | 'acknowledge-early' | 'read-stale';
 
 export interface SimulationOptions {
   readonly seed: number;
   readonly members: number;
-  /** So many of them are no members at first: then the membership changes at random as well, one or several at a time. */
+  /**
+   * The number of members that start outside the cluster. If nonzero, the faults include random
+   * membership changes of one or more steps.
+   */
   readonly spares?: number;
-  /** Virtual time under faults; a calm time to recover comes on top. */
+  /** The virtual time during which faults are injected. A fault-free recovery period follows. */
   readonly durationMs: number;
   readonly mutation?: Mutation;
 }
@@ -33,8 +36,8 @@ const clientCount = 4;
 const recoveryMs = 4_000;
 
 /**
- * Runs a cluster of Raft members through faults. The same options always give the same history.
- * @throws AssertionError that names the promise that was broken
+ * Runs a Raft cluster under random faults. The same options always produce the same history.
+ * @throws AssertionError that names the violated property
  */
 export function simulate(options: SimulationOptions): SimulationResult {
   const random = seededRandom(options.seed);
@@ -76,7 +79,8 @@ function createMembers(
 ): SimMember[] {
   const ids = Array.from({ length: count }, (_, i): NodeId => BigInt(i + 1));
   const conf = { voters: ids.slice(0, count - spares), votersOutgoing: [], learners: [], learnersNext: [] };
-  // Founders begin as if they had agreed on the membership in entry 1; who joins later knows nothing.
+  // Initial members start as if the membership had been committed in entry 1. Members that join
+  // later start empty.
   const founder: AppliedState = { index: 1, term: 1, conf, values: new Map() };
   const stranger: AppliedState = { index: 0, term: 0, conf: { ...conf, voters: [] }, values: new Map() };
   return ids.map((id) => {
@@ -85,13 +89,13 @@ function createMembers(
     const forgets = { forgetVote: mutation === 'forget-vote', forgetTerm: mutation === 'forget-term' };
     const faults = { minSyncMs: 0, maxSyncMs: 5, skipSync, ...forgets };
     const disk = new Disk(queue, own, faults, conf.voters.includes(id) ? founder : stranger);
-    // A forwarded proposal that arrived twice would be two proposals.
+    // Forwarded proposals are not idempotent, so the network must not duplicate them.
     const send = (to: NodeId, packet: Packet) => network.send(id, to, packet, packet.message.type === 'propose');
     return new SimMember({ id, queue, random: own, disk, checkers, send });
   });
 }
 
-/** Once everything is mended, the cluster works again and its members agree. */
+/** Checks that after all faults are healed there is one leader and the members have converged. */
 function checkRecovered(members: readonly SimMember[]): void {
   assert(members.filter((member) => member.leading).length === 1, 'recovery: one member leads');
   const first = members.find((member) => member.leading);
