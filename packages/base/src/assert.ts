@@ -1,9 +1,12 @@
-/** A broken invariant: a bug of ours, never a user's fault. Processes let it end them. */
+/**
+ * A violated invariant: a bug in Flotilla, never a user error. It is meant to terminate the
+ * process.
+ */
 export class AssertionError extends Error {
   override readonly name = 'AssertionError';
 }
 
-/** Stays on in production. `message` says which invariant holds here. */
+/** Also enabled in production. `message` states the invariant. */
 export function assert(condition: unknown, message: string): asserts condition {
   if (!condition) throw new AssertionError(message);
 }
@@ -13,7 +16,7 @@ export function unreachable(value: never): never {
   throw new AssertionError(`unreachable: ${JSON.stringify(value)}`);
 }
 
-/** The value, where an invariant says that it is there. */
+/** Returns `value`, asserting that it is neither undefined nor null. */
 export function defined<T>(value: T | undefined | null, message: string): T {
   if (value === undefined || value === null) throw new AssertionError(message);
   return value;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { BoundedQueue, backoffMs, ManualClock, pick, randomSuffix, seededRandom, sleep } from './index.js';
 
-test('a bounded queue keeps order across growth and wrap-around, and refuses overflow', () => {
+test('a bounded queue keeps its order across growth and wrap-around, and rejects overflow', () => {
   const queue = new BoundedQueue<number>(40);
   for (let i = 0; i < 10; i++) queue.push(i);
   for (let i = 0; i < 5; i++) assert.equal(queue.shift(), i);
@@ -31,7 +31,7 @@ test('backoff doubles, stays within its limits and has jitter', () => {
   }
 });
 
-test('a seed is a history', () => {
+test('the same seed produces the same random sequence', () => {
   const draw = (seed: number) => {
     const random = seededRandom(seed);
     return Array.from({ length: 8 }, () => pick(random, ['a', 'b', 'c', 'd']));
@@ -41,7 +41,7 @@ test('a seed is a history', () => {
   assert.match(randomSuffix(seededRandom(1), 5), /^[bcdfghjklmnpqrstvwxz2456789]{5}$/);
 });
 
-test('a manual clock runs timers at their instants, in order, and forgets cancelled ones', async () => {
+test('a manual clock runs timers in order at their due times, and skips cancelled ones', async () => {
   const clock = new ManualClock();
   const seen: string[] = [];
   clock.after(20, () => seen.push(`b@${clock.monotonicMs()}`));

@@ -1,6 +1,6 @@
 /**
- * A first-in first-out queue with a fixed capacity. `push` never blocks and never drops silently:
- * it answers false when the queue is full, and the caller decides what overflow means.
+ * A FIFO queue with a fixed capacity. `push` never blocks or drops silently: it returns false when
+ * the queue is full, and the caller handles the overflow.
  */
 export class BoundedQueue<T> {
   readonly capacity: number;
@@ -18,7 +18,7 @@ export class BoundedQueue<T> {
     return this.#size;
   }
 
-  /** @returns false when the queue is full; the item is then not in it */
+  /** @returns false, without adding the item, if the queue is full */
   push(item: T): boolean {
     if (this.#size === this.capacity) return false;
     if (this.#size === this.#slots.length) this.#grow();
@@ -36,10 +36,10 @@ export class BoundedQueue<T> {
     return item;
   }
 
-  /** Takes everything out, oldest first. */
+  /** Removes and returns all items, oldest first. */
   drain(): T[] {
     const items: T[] = [];
-    while (this.#size > 0) items.push(this.shift() as T); // the size says that the slot is filled
+    while (this.#size > 0) items.push(this.shift() as T); // the slot is filled, because size > 0
     return items;
   }
 

@@ -1,9 +1,10 @@
-/** Withdraws a scheduled call; calling it again, or after the call ran, does nothing. */
+/** Cancels a scheduled call. Does nothing if the call has already run or been cancelled. */
 export type Cancel = () => void;
 
 /**
- * The only source of time. Cores take it as an argument, so that a simulation can replay one history exactly.
- * The real one is `systemClock` of `@flotilla/process`; tests use `ManualClock` of this package.
+ * The only source of time. Core logic takes it as an argument, so that simulations are
+ * deterministic. Production uses `systemClock` from `@flotilla/process`, and tests use this
+ * package's `ManualClock`.
  */
 export interface Clock {
   /** Milliseconds since an arbitrary start; never goes backwards. For durations and timeouts. */
@@ -14,7 +15,10 @@ export interface Clock {
   after(delayMs: number, fn: () => void): Cancel;
 }
 
-/** The longest that a timer of JavaScript waits, about 25 days: it takes a longer delay for none. A `Clock` has no such limit. */
+/**
+ * The maximum delay of a JavaScript timer, about 25 days. With a longer delay it fires immediately.
+ * A `Clock` has no such limit.
+ */
 export const timerMsMax = 2 ** 31 - 1;
 
 /**

@@ -1,4 +1,7 @@
-/** What libraries log to. pino's loggers have this shape; `fields` become the record's own members. */
+/**
+ * The logging interface for libraries, compatible with pino. `fields` become top-level fields of
+ * the log record.
+ */
 export interface Logger {
   trace(fields: object, message?: string): void;
   debug(fields: object, message?: string): void;

@@ -6,7 +6,7 @@ interface Timer {
   readonly fn: () => void;
 }
 
-/** A clock that moves only when told to; timers due at the same instant run in the order they were set. */
+/** A clock that only `advance` moves. Timers with the same due time run in creation order. */
 export class ManualClock implements Clock {
   #nowMs = 0;
   #wallOffsetMs: number;
@@ -51,7 +51,7 @@ export class ManualClock implements Clock {
     this.#wallOffsetMs += byMs;
   }
 
-  /** Number of timers set and not yet run: a test's way to see that everything was cleaned up. */
+  /** The number of pending timers, so that tests can check for leaks. */
   get pending(): number {
     return this.#timers.size;
   }

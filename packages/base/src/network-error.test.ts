@@ -4,7 +4,7 @@ import { clockHint, networkErrorText } from './network-error.js';
 
 const failed = (code: string, more: object = {}) => Object.assign(new Error(`node says ${code}`), { code, ...more });
 
-test('failed connections are told as Go tells them', () => {
+test('formats connection errors as Go does', () => {
   const cases: [unknown, string | undefined, string][] = [
     [failed('ECONNREFUSED', { address: '10.0.0.1', port: 80 }), undefined, 'dial tcp 10.0.0.1:80: connect: connection refused'],
     [failed('ECONNREFUSED', { address: '::1', port: 80 }), undefined, 'dial tcp [::1]:80: connect: connection refused'],
@@ -22,7 +22,7 @@ test('failed connections are told as Go tells them', () => {
   for (const [error, host, text] of cases) assert.equal(networkErrorText(error, host), text);
 });
 
-test('a certificate refused for its time makes one look at the clock', () => {
+test('clockHint suggests checking the clock only for an expired or not yet valid certificate', () => {
   assert.match(clockHint(failed('CERT_NOT_YET_VALID')), /clock/);
   assert.match(clockHint(failed('CERT_HAS_EXPIRED')), /clock/);
   for (const other of [failed('ECONNREFUSED'), 'text', undefined]) assert.equal(clockHint(other), '');

@@ -1,6 +1,6 @@
 import { errorMessage } from './error-message.js';
 
-/** What Node.js, and undici, add to errors of connections. */
+/** The fields that Node.js and undici add to connection errors. */
 interface ConnectionProblem {
   readonly code?: unknown;
   readonly address?: string;
@@ -9,11 +9,12 @@ interface ConnectionProblem {
 }
 
 /**
- * A failed connection in the words of Go's net and crypto packages, which are what people look up.
- * @param host where the connection was to go, with its port unless that is 443; absent: the error knows
+ * Formats a connection error like Go's net and crypto packages, whose messages users search for.
+ * @param host the destination, with its port unless that is 443; if absent, it is taken from the
+ *   error
  */
 export function networkErrorText(error: unknown, host?: string): string {
-  // Node.js tries each address of a name, and tells of all.
+  // Node.js tries every address of a host name and aggregates the errors.
   const first = error instanceof AggregateError ? (error.errors.find((one) => one instanceof Error) ?? error) : error;
   if (!(first instanceof Error)) return String(first);
   const { code, address, port, hostname } = first as Error & ConnectionProblem;
@@ -56,7 +57,10 @@ export function networkErrorText(error: unknown, host?: string): string {
   }
 }
 
-/** To be put behind the message of an error: asks about the clock where a certificate was refused for its time, and is empty for others. */
+/**
+ * Returns a suffix for an error message that suggests checking the clock if a certificate is
+ * expired or not yet valid. Returns an empty string for other errors.
+ */
 export function clockHint(error: unknown): string {
   const { code } = (error ?? {}) as ConnectionProblem;
   return code === 'CERT_HAS_EXPIRED' || code === 'CERT_NOT_YET_VALID' ? '; is the clock of this machine right?' : '';

@@ -1,4 +1,4 @@
-/** The only source of chance in a core. */
+/** The only source of randomness for deterministic core logic. */
 export interface Random {
   /** A float in [0, 1). */
   next(): number;
@@ -9,7 +9,7 @@ export function randomInt(random: Random, from: number, to: number): number {
   return from + Math.floor(random.next() * (to - from));
 }
 
-/** One element of a list that is not empty. */
+/** Returns a random element of a non-empty list. */
 export function pick<T>(random: Random, items: readonly T[]): T {
   const item = items[randomInt(random, 0, items.length)];
   if (item === undefined) throw new RangeError('pick: the list is empty');

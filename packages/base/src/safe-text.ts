@@ -37,7 +37,10 @@ export function joinSafe(parts: Iterable<SafeText>, separator: ' ' | ', ' | '\n'
   return [...parts].join(separator) as SafeText; // all parts are safe
 }
 
-/** A count, an index or a duration. Use `parsePort` for ports. @throws RangeError if it is not a natural number */
+/**
+ * A count, an index or a duration. Use `parsePort` for ports.
+ * @throws RangeError if it is not a non-negative integer
+ */
 export function safeInteger(value: number): SafeText {
   if (!Number.isSafeInteger(value) || value < 0) throw new RangeError(`${value} is not a non-negative integer`);
   return String(value) as SafeText; // digits only
@@ -59,7 +62,10 @@ export function parsePort(value: number | undefined): Port | undefined {
   return isValid ? (value as Port) : undefined; // checked above
 }
 
-/** `parsePort` for a number that is known to be valid. @throws RangeError */
+/**
+ * `parsePort` for a number that is known to be valid.
+ * @throws RangeError
+ */
 export function portOf(value: number): Port {
   const port = parsePort(value);
   if (port === undefined) throw new RangeError(`port ${value} is not between 1 and 65535`);

@@ -1,8 +1,8 @@
 import type { Address } from './address.js';
 
 /**
- * The one text of an address: dotted decimal, or what RFC 5952 says of IPv6, where the longest run of zeros, the first of
- * several, is left out when there are two at least.
+ * Formats an address canonically: dotted decimal for IPv4, and RFC 5952 for IPv6, where `::`
+ * replaces the first longest run of two or more zero groups.
  */
 export function addressText({ family, value }: Address): string {
   if (family === 4) return partsOf(value, 4, 8n).join('.');
@@ -17,7 +17,7 @@ export function addressText({ family, value }: Address): string {
   return length < 2 ? text(groups) : `${text(groups.slice(0, start))}::${text(groups.slice(start + length))}`;
 }
 
-/** The number in so many parts of so many bits. */
+/** Splits `value` into `count` parts of `bits` bits each, most significant first. */
 function partsOf(value: bigint, count: number, bits: bigint): number[] {
   return Array.from({ length: count }, (_, index) => Number((value >> (BigInt(count - 1 - index) * bits)) & ((1n << bits) - 1n)));
 }

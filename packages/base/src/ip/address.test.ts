@@ -29,13 +29,13 @@ const samples = [
 ];
 
 for (const text of samples) {
-  test(`address ${JSON.stringify(text)}`, () => {
+  test(`validates ${JSON.stringify(text)} as Node.js does, but without zone IDs`, () => {
     assert.equal(isIpv4(text), isIPv4(text));
     assert.equal(isIpv6(text), isIPv6(text.replace(/%.*/, 'x')));
   });
 }
 
-test('addresses are those of Node.js', () => {
+test('isIpv4 and isIpv6 agree with Node.js on generated input', () => {
   const pieces = fc.string({ unit: fc.constantFrom(':', '::', '.', '0', '1', '255', 'ab', 'ffff'), maxLength: 16 });
   fc.assert(
     fc.property(fc.oneof(fc.ipV4(), fc.ipV6(), pieces), (text) => {

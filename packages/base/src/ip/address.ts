@@ -17,13 +17,13 @@ export function isIpv6(text: string): boolean {
   return fits && groups.every((group) => /^[0-9a-fA-F]{1,4}$/.test(group));
 }
 
-/** An address as a number; an IPv4 address that is written as an IPv6 one (`::ffff:10.0.0.1`) is an IPv4 address. */
+/** An IP address as a number. An IPv4-mapped IPv6 address (`::ffff:10.0.0.1`) counts as IPv4. */
 export interface Address {
   readonly family: 4 | 6;
   readonly value: bigint;
 }
 
-/** Reads an address as the older fields of Kubernetes take it: numbers may have leading zeros, which mean nothing. */
+/** Parses an address as Kubernetes' legacy IP fields do: leading zeros are allowed and ignored. */
 export function parseAddress(text: string): Address | undefined {
   const plain = withoutLeadingZeros(text);
   if (isIpv4(plain)) return { family: 4, value: addressNumber(plain) };
@@ -32,7 +32,9 @@ export function parseAddress(text: string): Address | undefined {
   return value >> 32n === 0xffffn ? { family: 4, value: value & 0xffff_ffffn } : { family: 6, value };
 }
 
-/** Whether an address is written without leading zeros, and none of IPv4 as one of IPv6. */
+/**
+ * Whether the text is a valid address without leading zeros in IPv4 octets, and is not IPv4-mapped.
+ */
 export function isStandardAddress(text: string): boolean {
   return isIpv4(text) || (isIpv6(text) && parseAddress(text)?.family === 6);
 }

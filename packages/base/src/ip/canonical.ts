@@ -28,14 +28,20 @@ export function parseSubnet(text: string): Subnet | undefined {
   return cidr === undefined ? undefined : (cidrText(networkOf(cidr)) as Subnet); // printed from numbers
 }
 
-/** `parseIp` for text that is known to be valid. @throws RangeError */
+/**
+ * `parseIp` for text that is known to be valid.
+ * @throws RangeError
+ */
 export function ipOf(text: string): Ip {
   const ip = parseIp(text);
   if (ip === undefined) throw new RangeError(`${JSON.stringify(text)} is not an IP address`);
   return ip;
 }
 
-/** `parseSubnet` for text that is known to be valid. @throws RangeError */
+/**
+ * `parseSubnet` for text that is known to be valid.
+ * @throws RangeError
+ */
 export function subnetOf(text: string): Subnet {
   const subnet = parseSubnet(text);
   if (subnet === undefined) throw new RangeError(`${JSON.stringify(text)} is not a CIDR`);

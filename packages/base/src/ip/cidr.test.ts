@@ -4,7 +4,7 @@ import { parseAddress } from './address.js';
 import { addressText } from './address-text.js';
 import { cidrContains, cidrText, networkOf, parseCidr } from './cidr.js';
 
-test('a range is read in both families, and holds addresses of its own', () => {
+test('parses IPv4 and IPv6 CIDRs and tests whether they contain an address', () => {
   const cases = [
     ['10.1.2.3/8', '10.0.0.0/8', '10.255.0.1', '11.0.0.0'],
     ['2001:DB8::1/32', '2001:db8::/32', '2001:db8:ffff::', '2001:db9::'],
@@ -20,7 +20,7 @@ test('a range is read in both families, and holds addresses of its own', () => {
     assert.equal(parseCidr(text), undefined);
 });
 
-test('an address has one text', () => {
+test('formats addresses in canonical form', () => {
   const cases = { '1:0:0:2:0:0:0:3': '1:0:0:2::3', '0:0::': '::', '1:0:2:3:4:5:6:7': '1:0:2:3:4:5:6:7', '010.0.0.1': '10.0.0.1' };
   for (const [text, canonical] of Object.entries(cases)) assert.equal(addressText(parseAddress(text)!), canonical);
 });

@@ -6,7 +6,7 @@ export interface Cidr extends Address {
   readonly prefix: number;
 }
 
-/** Reads a range as leniently as `parseAddress`. */
+/** Parses a CIDR as leniently as `parseAddress`. */
 export function parseCidr(text: string): Cidr | undefined {
   const [address = '', prefix = '', ...more] = text.split('/');
   const parsed = parseAddress(address);
@@ -16,12 +16,12 @@ export function parseCidr(text: string): Cidr | undefined {
   return length < 0 || length > bitsOf(parsed) ? undefined : { ...parsed, prefix: length };
 }
 
-/** Whether an address lies in a range. Those of the other family never do. */
+/** Whether the CIDR contains the address. Always false for an address of the other IP family. */
 export function cidrContains(range: Cidr, address: Address): boolean {
   return range.family === address.family && networkOf(range).value === networkOf({ ...address, prefix: range.prefix }).value;
 }
 
-/** The range without the bits behind its prefix: `10.1.2.3/8` is `10.0.0.0/8`. */
+/** Clears the host bits: `10.1.2.3/8` becomes `10.0.0.0/8`. */
 export function networkOf({ family, value, prefix }: Cidr): Cidr {
   const rest = BigInt(bitsOf({ family, value }) - prefix);
   return { family, value: (value >> rest) << rest, prefix };

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { expandIpv4Pool } from './ipv4-pool.js';
 
-test('a pool has addresses, ranges and CIDRs, each address once', () => {
+test('expands addresses, ranges and CIDRs without duplicates, and rejects invalid entries', () => {
   assert.deepEqual(expandIpv4Pool(['10.0.0.9', '10.0.0.255-10.0.1.0', '10.0.0.8/31']), [
     '10.0.0.9',
     '10.0.0.255',

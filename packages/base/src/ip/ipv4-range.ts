@@ -1,31 +1,31 @@
 import { isIpv4 } from './address.js';
 
 /**
- * `10.96.0.0/16`, its bounds as numbers: for those who give out addresses, look up many of them, or compare networks. Where
- * both families may come, see `Cidr`.
+ * An IPv4 CIDR such as `10.96.0.0/16` with numeric bounds, for address allocation, fast lookups and
+ * overlap checks. Use `Cidr` where both IP families can occur.
  */
 export interface Ipv4Range {
-  /** As it was given, but with all bits of the host zero. */
+  /** The CIDR with its host bits cleared. */
   readonly text: string;
   readonly first: number;
   readonly size: number;
 }
 
-/** @returns undefined when the text is no IPv4 CIDR */
+/** @returns undefined if the text is not an IPv4 CIDR */
 export function parseIpv4Range(text: string): Ipv4Range | undefined {
   const [address = '', bits = '', ...rest] = text.split('/');
   if (!isIpv4(address) || !/^\d{1,2}$/.test(bits) || Number(bits) > 32 || rest.length > 0) return undefined;
   return ipv4RangeAround(ipv4Number(address), Number(bits));
 }
 
-/** @throws RangeError when the text is no IPv4 CIDR */
+/** @throws RangeError if the text is not an IPv4 CIDR */
 export function ipv4Range(text: string): Ipv4Range {
   const range = parseIpv4Range(text);
   if (range === undefined) throw new RangeError(`invalid CIDR address: ${text}`);
   return range;
 }
 
-/** The range of this length that an address lies in. */
+/** Returns the range with this prefix length that contains `address`. */
 export function ipv4RangeAround(address: number, prefix: number): Ipv4Range {
   const size = 2 ** (32 - prefix);
   const first = Math.floor(address / size) * size;
@@ -46,7 +46,10 @@ export function inRange(range: Ipv4Range, address: string): boolean {
   return offset >= 0 && offset < range.size;
 }
 
-/** The address `offset` places after the first one. @throws RangeError when it lies behind the last */
+/**
+ * Returns the address at `offset` from the start of the range.
+ * @throws RangeError if the offset is outside the range
+ */
 export function addressAt(range: Ipv4Range, offset: number): string {
   if (offset < 0 || offset >= range.size)
     throw new RangeError(
@@ -55,7 +58,10 @@ export function addressAt(range: Ipv4Range, offset: number): string {
   return ipv4Text(range.first + offset);
 }
 
-/** `1.0.0.0` is 16777216. @param address one that `isIpv4` accepts */
+/**
+ * Converts an address to a number: `1.0.0.0` is 16777216.
+ * @param address one that `isIpv4` accepts
+ */
 export function ipv4Number(address: string): number {
   return address.split('.').reduce((number, part) => number * 256 + Number(part), 0);
 }
