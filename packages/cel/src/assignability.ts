@@ -1,11 +1,11 @@
 import { type CelType, celTypes, isDyn, listOf, mapOf, opaqueType, typeOf, typeText } from './types.js';
 
-/** What the type parameters met so far stand for. */
+/** The bindings of type parameters during type checking. */
 export class Substitution {
   #bound = new Map<string, CelType>();
   #fresh = 0;
 
-  /** A copy of the types whose parameters are nobody else's. */
+  /** Returns copies of the types with fresh type parameters. */
   instantiate(types: readonly CelType[]): readonly CelType[] {
     const suffix = `#${this.#fresh++}`;
     return types.map((type) => renamed(type, suffix));
@@ -15,7 +15,10 @@ export class Substitution {
     return { kind: 'param', name: `_#${this.#fresh++}` };
   }
 
-  /** Whether the types can stand for each other, one by one; parameters are bound when, and only when, they can. */
+  /**
+   * Unifies the types pairwise and returns whether they are assignable. On failure, no new bindings
+   * are kept.
+   */
   assign(left: readonly CelType[], right: readonly CelType[]): boolean {
     const before = new Map(this.#bound);
     if (left.length === right.length && left.every((type, i) => this.#assignable(type, right[i] ?? celTypes.error))) return true;
@@ -23,7 +26,10 @@ export class Substitution {
     return false;
   }
 
-  /** The type with every bound parameter replaced. @param unbound what stands for the others; default: themselves */
+  /**
+   * Replaces every bound parameter in `type`.
+   * @param unbound the replacement for unbound parameters, which are otherwise kept
+   */
   resolve(type: CelType, unbound?: CelType): CelType {
     if (type.kind === 'param') {
       const bound = this.#bound.get(type.name);
@@ -32,7 +38,7 @@ export class Substitution {
     return mapParameters(type, (inner) => this.resolve(inner, unbound));
   }
 
-  /** The more general of two types that can stand for each other. */
+  /** Returns the more general of two types, or undefined if they are not assignable. */
   join(a: CelType, b: CelType): CelType | undefined {
     return this.assign([a], [b]) ? mostGeneral(a, b) : undefined;
   }
@@ -54,7 +60,7 @@ export class Substitution {
     return own.length === other.length && own.every((type, i) => this.#assignable(type, other[i] ?? celTypes.error));
   }
 
-  /** Whether the parameter can be of this type; it keeps the more general one of what it has been. */
+  /** Tries to bind the parameter to `type`. If it is already bound, keeps the more general type. */
   #bind(name: string, type: CelType): boolean {
     if (type.kind === 'param' && type.name === name) return true;
     const bound = this.#bound.get(name);
@@ -81,7 +87,7 @@ function mostGeneral(a: CelType, b: CelType): CelType {
   return coversAll(a, b) ? a : b;
 }
 
-/** Whether `a` is `b`, or says less. */
+/** Whether `a` is equal to or more general than `b`. */
 function coversAll(a: CelType, b: CelType): boolean {
   if (isAny(a)) return true;
   if (isAny(b) || a.kind !== b.kind) return false;

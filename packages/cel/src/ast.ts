@@ -1,6 +1,6 @@
 import type { Overload } from './overload.js';
 
-/** One piece of an expression. `offset`: where messages about it point to, in UTF-16 units of the source. */
+/** An AST node. `offset` is its position in the source for error messages, in UTF-16 code units. */
 export type Expression = Literal | Identifier | Select | Call | ListLiteral | MapLiteral | Comprehension | OptionalBinding;
 
 interface Located {
@@ -22,7 +22,7 @@ export interface Literal extends Located {
 
 export interface Identifier extends Located {
   readonly kind: 'identifier';
-  /** With a leading dot when the name must not be a local one. */
+  /** A leading dot makes the name skip local variables. */
   readonly name: string;
 }
 
@@ -40,7 +40,7 @@ export interface Call extends Located {
   readonly name: string;
   readonly target: Expression | undefined;
   readonly args: readonly Expression[];
-  /** Found by the checker: what the function may mean here. */
+  /** The candidate overloads, set by the type checker. */
   readonly overloads?: readonly Overload[];
 }
 
@@ -54,16 +54,16 @@ export interface MapLiteral extends Located {
   readonly entries: readonly { readonly key: Expression; readonly value: Expression; readonly optional: boolean }[];
 }
 
-/** `range.macro(first, second, …)`. Of macros with one variable `second` is absent. */
+/** `range.macro(first, second, …)`. `second` is undefined for one-variable macros. */
 export interface Comprehension extends Located {
   readonly kind: 'comprehension';
   readonly macro: ComprehensionMacro;
   readonly range: Expression;
   readonly first: string;
   readonly second: string | undefined;
-  /** Which elements count; of `all`, `exists` and `existsOne` the question itself. */
+  /** The predicate of `all`, `exists` and `existsOne`, or the filter of the other macros. */
   readonly condition: Expression | undefined;
-  /** What an element becomes, of the macros that transform. */
+  /** The transform expression, for macros that transform elements. */
   readonly result: Expression | undefined;
 }
 

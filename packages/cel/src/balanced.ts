@@ -1,8 +1,9 @@
 import type { Expression } from './ast.js';
 
 /**
- * A chain of `&&` or of `||` as a tree that is as low as can be: grouping does not matter to them, and what walks the tree recurses.
- * @param offsets of the operators, one fewer than terms, of which there is at least one
+ * Builds a balanced tree from a chain of `&&` or `||`. Both are associative, and a shallow tree
+ * limits the recursion depth of later passes.
+ * @param offsets the operators' offsets, one fewer than `terms`, which must not be empty
  */
 export function balanced(name: string, terms: readonly Expression[], offsets: readonly number[]): Expression {
   const [only] = terms;

@@ -15,11 +15,14 @@ import type { Issue } from './source.js';
 import { isOptional, TypeRules } from './type-rules.js';
 import { type CelType, celTypes, isDyn, listOf, mapOf, optionalOf, typeOf, typeText } from './types.js';
 
-/** An expression whose names are resolved: what is left of identifiers are variables, what was qualified is one name. */
+/**
+ * A type-checked expression with resolved names: every remaining identifier is a variable, and each
+ * qualified name is a single node.
+ */
 export interface CheckedExpression {
   readonly expression: Expression;
   readonly type: CelType;
-  /** The type of a part of it. */
+  /** Returns the type of a subexpression. */
   typeOf(part: Expression): CelType;
 }
 
@@ -28,7 +31,7 @@ interface Checked {
   readonly type: CelType;
 }
 
-/** @returns what is wrong, or the expression with its type */
+/** @returns the type errors, or the checked expression */
 export function check(
   expression: Expression,
   variables: ReadonlyMap<string, CelType>,
@@ -41,9 +44,9 @@ export function check(
   return { checked: { expression: resolved, type: partType(resolved), typeOf: partType } };
 }
 
-/** cel-go's type checker: every complaint in its words, at its place, and as many as there are. */
+/** The type checker. It reports all errors, with the same messages and positions as cel-go. */
 class Checker {
-  /** Of every part that has been checked; what they mention may yet be bound. */
+  /** The type of each checked subexpression. Its type parameters may still be bound later. */
   readonly types = new Map<Expression, CelType>();
   readonly #rules: TypeRules;
 
@@ -93,7 +96,7 @@ class Checker {
     return { expression: { kind: 'literal', offset, value: { typeName: name } }, type: typeOf(named) };
   }
 
-  /** `a.b` may be one name. */
+  /** Resolves `a.b` as a single qualified name, if one is declared. */
   #qualified(expression: Select, scope: Scope): Checked | undefined {
     const name = qualifiedName(expression)?.replace(/^\./, '');
     if (name === undefined || scope.local(name.split('.', 1)[0] ?? '') !== undefined) return undefined;
@@ -229,7 +232,10 @@ class Checker {
     return { element: celTypes.dyn, key: celTypes.dyn, value: celTypes.dyn };
   }
 
-  /** Macros are made of operators, and it is those that complain. */
+  /**
+   * Checks a macro's condition. cel-go expands macros into operators, so errors name those
+   * operators.
+   */
   #condition(macro: Comprehension['macro'], { type, expression }: Checked, result: CelType, offset: number): void {
     if (macro === 'all' || macro === 'exists') this.#rules.logic([type], [expression.offset]);
     else if (macro === 'existsOne') this.#rules.resultType('_?_:_', [type, celTypes.int, celTypes.int], offset);

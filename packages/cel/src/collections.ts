@@ -11,7 +11,7 @@ import {
   type Value,
 } from './values.js';
 
-/** A list that an expression has made. */
+/** A list created by an expression. */
 export class ValueList implements CelList {
   readonly celKind = 'list';
   readonly type: ListType;
@@ -35,7 +35,7 @@ export class ValueList implements CelList {
   }
 }
 
-/** A map that an expression has made. Numbers are one key, whatever their type. */
+/** A map created by an expression. Numerically equal keys are the same key, regardless of type. */
 export class ValueMap implements CelMap {
   readonly celKind = 'map';
   readonly #entries = new Map<string, { readonly key: MapKey; readonly value: Value }>();
@@ -44,14 +44,14 @@ export class ValueMap implements CelMap {
     return this.#entries.size;
   }
 
-  /** @throws CelError for a value that is no key */
+  /** @throws CelError for an unsupported key type */
   set(key: Value, value: Value): void {
     const identity = keyIdentity(key);
     if (identity === undefined || !isMapKey(key)) throw new CelError('unsupported key type');
     this.#entries.set(identity, { key, value });
   }
 
-  /** @throws CelError for a value that is no key, or a key that is there already */
+  /** @throws CelError for an unsupported key type or a duplicate key */
   add(key: Value, value: Value): void {
     if (this.get(key) !== undefined) throw new CelError(`insert failed: key ${keyText(key)} already exists`);
     this.set(key, value);
@@ -102,7 +102,10 @@ export function keyText(key: Value): string {
   return key instanceof CelUint ? String(key.value) : String(key);
 }
 
-/** `a + b`. Of lists with an identity, elements of `b` replace those of `a` that they are the same as. */
+/**
+ * `a + b`. For list types `set` and `map`, the lists are merged: a set skips duplicates, and in a
+ * map list an element of `b` replaces the element of `a` with the same keys.
+ */
 export function concatenate(a: CelList, b: CelList): CelList {
   const type = a.type as ListType; // lists have list types
   const { identity } = type;

@@ -4,19 +4,21 @@ import { callCost, listCost, mapCost, selectCost } from './cost.js';
 import { bind, type Frame, type Step, truth } from './frame.js';
 import { CelError, type CelList, isList, isMap, noSuchOverload, type Value } from './values.js';
 
-/** What each element costs, beside the macro's arguments: cel-go's loop condition, and its step towards the result. */
+/**
+ * The per-element cost in addition to the macro's arguments: cel-go's loop condition and loop step.
+ */
 const allLoopCost = 2 * selectCost + callCost;
 const existsLoopCost = 2 * selectCost + 2 * callCost;
 const appendCost = selectCost + callCost + listCost;
 const insertCost = selectCost + callCost + mapCost;
 
-/** One element of what is gone through: position and value of a list, key and value of a map. */
+/** One element of the range: a list's index and value, or a map's key and value. */
 interface Element {
   readonly key: Value;
   readonly value: Value;
 }
 
-/** @param plan how the parts of the expression are planned */
+/** @param plan plans a subexpression */
 export function planComprehension(expression: Comprehension, plan: (part: Expression) => Step): Step {
   const range = plan(expression.range);
   const condition = expression.condition === undefined ? undefined : plan(expression.condition);
@@ -68,7 +70,10 @@ const macros: Readonly<Record<Comprehension['macro'], (loop: Loop) => Value>> = 
   transformMapEntry,
 };
 
-/** Ends at the element that decides; errors of others count only when none does. */
+/**
+ * Evaluates `all` or `exists`. Short-circuits at the first decisive element, and throws another
+ * element's error only if no element is decisive.
+ */
 function quantified({ frame, container, bound, condition }: Loop, decisive: boolean, cost: number): boolean {
   let error: CelError | undefined;
   for (const element of elementsOf(container)) {

@@ -22,14 +22,18 @@ function checkPattern(pattern: Value): void {
   if (typeof pattern === 'string') regexOf(pattern);
 }
 
-/** The value of an expression without variables. @throws CelError */
+/**
+ * Evaluates an expression that has no variables.
+ * @throws CelError
+ */
 export function constantValue(expression: Expression): Value {
   return plan(expression)({ activation: () => undefined, meter: new CostMeter(), locals: undefined });
 }
 
 /**
- * Kubernetes converts constants, and reads constant patterns, before anything is evaluated: what fails then fails always.
- * @returns whether the expression is such a constant itself
+ * Evaluates constant conversions and compiles constant regex patterns at compile time, as
+ * Kubernetes does. An error here would occur in every evaluation.
+ * @returns whether the expression itself is constant
  * @throws CelError
  */
 export function checkConstants(expression: Expression): boolean {

@@ -1,4 +1,7 @@
-/** Kubernetes' numbers: what one evaluation may cost, and all those of one object or of one webhook's match conditions together. */
+/**
+ * Kubernetes' cost limits: for one evaluation, for all evaluations on one object, and for all match
+ * conditions of one webhook.
+ */
 export const perCallCostMax = 1_000_000;
 export const runtimeCostBudget = 10_000_000;
 export const matchConditionsCostBudget = 2_500_000;
@@ -9,11 +12,11 @@ export const callCost = 1;
 export const listCost = 10;
 export const mapCost = 30;
 export const structCost = 40;
-/** Of a character that is looked at, and of a pattern's character for each of these. */
+/** The cost factors per character of a traversed string and per character of a regex pattern. */
 export const traversalFactor = 0.1;
 export const matchFactor = 0.25;
 
-/** An evaluation that has cost more than it may. Nothing in the expression can catch it. */
+/** An evaluation exceeded its cost limit. Unlike `CelError`, no operator can suppress it. */
 export class CelCostError extends Error {
   override readonly name = 'CelCostError';
 
@@ -22,7 +25,7 @@ export class CelCostError extends Error {
   }
 }
 
-/** Counts the steps of one evaluation. */
+/** Tracks the runtime cost of one evaluation. */
 export class CostMeter {
   #spent = 0;
   readonly #limit: number;
@@ -42,7 +45,7 @@ export class CostMeter {
   }
 }
 
-/** What is left for several evaluations together. */
+/** A cost budget shared by several evaluations. */
 export class CostBudget {
   #left: number;
 
@@ -59,12 +62,12 @@ export class CostBudget {
   }
 }
 
-/** Of looking once at every character. */
+/** The cost of traversing a string once. */
 export function traversalCost(characters: number): number {
   return Math.ceil(characters * traversalFactor);
 }
 
-/** Of matching a text against a pattern: a linear engine, of a size that grows with the pattern. */
+/** The cost of a regex match, which is proportional to both the text and the pattern length. */
 export function matchCost(textLength: number, patternLength: number): number {
   return Math.ceil((1 + textLength) * traversalFactor) * Math.ceil(patternLength * matchFactor);
 }

@@ -1,6 +1,8 @@
 import type { Expression } from './ast.js';
 
-/** Whether an expression has more than `max` levels; told without recursion, so that no expression is too deep to ask. */
+/**
+ * Whether an expression is more than `max` levels deep. Iterative, so it cannot overflow the stack.
+ */
 export function deeperThan(expression: Expression, max: number): boolean {
   let level: readonly Expression[] = [expression];
   for (let depth = 0; level.length > 0; depth++) {

@@ -15,7 +15,10 @@ import {
   type Value,
 } from './values.js';
 
-/** CEL's `==`: numbers by value whatever their type; values of different types are different, and that is no error. */
+/**
+ * CEL's `==`. Numbers compare by value across numeric types. Other values of different types are
+ * unequal, without an error.
+ */
 export function equalValues(a: Value, b: Value): boolean {
   if (a === b) return true;
   const numeric = compareNumbers(a, b);
@@ -62,7 +65,7 @@ function equalMaps(a: CelMap, b: CelMap): boolean {
   return true;
 }
 
-/** Negative, zero or positive; NaN when a number is none; undefined when one of them is no number. */
+/** Returns -1, 0 or 1; NaN if either operand is NaN; or undefined if either is not a number. */
 function compareNumbers(a: Value, b: Value): number | undefined {
   const left = numberOf(a);
   const right = numberOf(b);
@@ -77,7 +80,10 @@ function numberOf(value: Value): bigint | number | undefined {
   return value instanceof CelUint ? value.value : undefined;
 }
 
-/** The order of `<`. @returns undefined for values that have none with each other */
+/**
+ * Compares two values in the order of `<`.
+ * @returns undefined if they are not comparable
+ */
 export function compareValues(a: Value, b: Value): number | undefined {
   if (typeof a === 'string' && typeof b === 'string') return Buffer.compare(Buffer.from(a), Buffer.from(b));
   if (typeof a === 'boolean' && typeof b === 'boolean') return Number(a) - Number(b);

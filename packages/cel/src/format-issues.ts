@@ -4,7 +4,7 @@ import { type Clause, clauseProblem, FormatError, formatClauses } from './librar
 import type { Issue } from './source.js';
 import { type CelType, isDyn, runtimeName } from './types.js';
 
-/** What a format that is written down cannot do with arguments that are written down. */
+/** Checks a `format` call at compile time if its format string and argument list are literals. */
 export function formatIssues({ offset, target, args }: Call, { typeOf }: CheckedExpression): readonly Issue[] {
   const [list] = args;
   if (target?.kind !== 'literal' || typeof target.value !== 'string' || list?.kind !== 'list') return [];
@@ -50,7 +50,7 @@ const fitting: Readonly<Record<Clause['verb'], ReadonlySet<string>>> = {
   o: new Set(['int', 'uint']),
 };
 
-/** The argument, or the part of one, that the clause cannot show. */
+/** Returns the argument, or its nested element, that the clause cannot format. */
 function misfit(clause: Clause, item: Expression, typeOf: (part: Expression) => CelType): Expression | undefined {
   const type = typeOf(item);
   if (!isDyn(type) && !fitting[clause.verb].has(runtimeName(type))) return item;

@@ -1,10 +1,10 @@
 import type { CostMeter } from './cost.js';
 import { CelError, noSuchOverload, type Value } from './values.js';
 
-/** Where a variable's value comes from; undefined: it has none. */
+/** Resolves a variable by name. Returns undefined if it is not bound. */
 export type Activation = (name: string) => Value | undefined;
 
-/** What one evaluation has at hand. Names that macros bind are a chain, innermost first. */
+/** The context of one evaluation. Variables bound by macros form a linked list, innermost first. */
 export interface Frame {
   readonly activation: Activation;
   readonly meter: CostMeter;
@@ -17,14 +17,20 @@ interface Local {
   readonly outer: Local | undefined;
 }
 
-/** An expression ready to be evaluated. @throws CelError, CelCostError */
+/**
+ * An expression that is ready to be evaluated.
+ * @throws CelError, CelCostError
+ */
 export type Step = (frame: Frame) => Value;
 
 export function bind(frame: Frame, name: string, value: Value): Frame {
   return { activation: frame.activation, meter: frame.meter, locals: { name, value, outer: frame.locals } };
 }
 
-/** A step's answer to a yes-or-no question. Only errors of the expression are held back: running out of budget is none. */
+/**
+ * Evaluates a step as a boolean. Returns a `CelError` instead of throwing it, but lets a
+ * `CelCostError` propagate.
+ */
 export function truth(step: Step, frame: Frame): boolean | CelError {
   try {
     const value = step(frame);

@@ -8,7 +8,9 @@ import { accepts, type Overload } from './overload.js';
 import { runtimeName } from './types.js';
 import { CelError, CelOptional, CelTypeValue, CelUint, noSuchOverload, type Value, valueType } from './values.js';
 
-/** Turns a checked expression into functions: what can be decided before the evaluation is. */
+/**
+ * Compiles a checked expression into closures, doing as much work as possible before evaluation.
+ */
 export function plan(expression: Expression): Step {
   switch (expression.kind) {
     case 'literal': {
@@ -82,7 +84,7 @@ function planCall(expression: Call): Step {
   };
 }
 
-/** Functions that are one thing to cel-go, whatever their arguments: it does not say which of them do not fit. */
+/** Functions for which cel-go's "no such overload" error omits the name and argument types. */
 const operator = /^([_!@-].*|size|type|dyn|matches)$/;
 
 function chosen(name: string, candidates: readonly Overload[], values: readonly Value[]): Overload {
@@ -92,7 +94,10 @@ function chosen(name: string, candidates: readonly Overload[], values: readonly 
   throw new CelError(`no such overload: ${name}(${values.map((value) => runtimeName(valueType(value))).join(', ')})`);
 }
 
-/** An error counts only when the other side does not decide. @param decisive `false` of `&&`, `true` of `||` */
+/**
+ * Plans `&&` or `||`. An error on one side is ignored if the other side is decisive.
+ * @param decisive `false` for `&&`, and `true` for `||`
+ */
 function planLogic(first: Step, second: Step, decisive: boolean): Step {
   return (frame) => {
     const left = truth(first, frame);

@@ -6,9 +6,9 @@ import { CelError, type CelList, type CelMap, type CelObject, CelUint, type Valu
 const anyList = listOf(celTypes.dyn);
 
 /**
- * The value that a piece of JSON is, read as `type`. Read as `dyn`, a number without a fraction is an int, as in an object that
- * Kubernetes has decoded without its schema.
- * @throws CelError for text that is no time, duration or base64
+ * Converts JSON to a CEL value of `type`. With `dyn`, a number without a fraction is an int, as in
+ * Kubernetes' unstructured objects.
+ * @throws CelError for an invalid timestamp or duration
  */
 export function adapt(json: unknown, type: CelType): Value {
   if (json === undefined || json === null) return null;
@@ -27,7 +27,7 @@ function adaptText(text: string, type: CelType): Value {
   if (type.kind !== 'primitive') return text;
   switch (type.name) {
     case 'timestamp':
-      // A date alone is its first moment.
+      // A date without a time means midnight UTC.
       return parseTimestamp(/^\d{4}-\d{2}-\d{2}$/.test(text) ? `${text}T00:00:00Z` : text);
     case 'duration':
       return parseDuration(text);
@@ -69,7 +69,7 @@ class JsonList implements CelList {
   }
 }
 
-/** A JSON object whose members are the entries of a map. */
+/** A JSON object viewed as a CEL map. */
 class JsonMap implements CelMap {
   readonly celKind = 'map';
   readonly #members: Readonly<Record<string, unknown>>;

@@ -2,7 +2,7 @@ import { CelSyntaxError } from './syntax-error.js';
 
 export interface Token {
   readonly type: 'identifier' | 'int' | 'uint' | 'double' | 'string' | 'bytes' | 'operator' | 'end';
-  /** As written. */
+  /** The token's source text. */
   readonly text: string;
   readonly offset: number;
 }
@@ -35,7 +35,7 @@ function stringPattern(prefix: string): RegExp {
   return new RegExp(`${rawPrefix}(?:${rawForms.join('|')})|${plain}(?:${withEscapes.join('|')})`, 'y');
 }
 
-/** @throws CelSyntaxError at the first character that begins no token */
+/** @throws CelSyntaxError at the first character that does not start a token */
 export function tokenize(source: string): readonly Token[] {
   const tokens: Token[] = [];
   let offset = 0;

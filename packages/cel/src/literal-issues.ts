@@ -9,12 +9,15 @@ import { isOptional } from './type-rules.js';
 import { type CelType, celTypes, typeText } from './types.js';
 import { CelError } from './values.js';
 
-/** What is wrong with the literals of an expression whose types are right, and would make every evaluation fail. */
+/**
+ * Validates the literals of a type-checked expression: mixed-type lists and maps, and invalid
+ * format strings, durations, timestamps and regexes.
+ */
 export function literalIssues(checked: CheckedExpression): readonly Issue[] {
   return issuesIn(checked.expression, checked, false).sort((a, b) => a.offset - b.offset);
 }
 
-/** @param mixed within the arguments of `format`, which may be of many types */
+/** @param mixed whether this is inside the arguments of `format`, where mixed types are allowed */
 function issuesIn(expression: Expression, checked: CheckedExpression, mixed: boolean): Issue[] {
   const below = mixed || (expression.kind === 'call' && expression.name === 'format');
   const own = issuesOf(expression, checked, mixed);
@@ -70,7 +73,10 @@ function mismatch({ offset }: Expression, expected: CelType, actual: CelType): I
   return { offset, message: `expected type '${typeText(expected)}' but found '${typeText(actual)}'` };
 }
 
-/** Of `matches(text, pattern)` Kubernetes reads the text as a pattern, and so do we. */
+/**
+ * Validates a literal first argument. For the global `matches(text, pattern)`, this checks the text
+ * as a pattern, as Kubernetes does.
+ */
 function argumentIssues(call: Call): Issue[] {
   const [argument] = call.args;
   if (argument?.kind !== 'literal') return [];

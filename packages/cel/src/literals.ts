@@ -6,7 +6,7 @@ const int64Min = -(2n ** 63n);
 const int64Max = 2n ** 63n - 1n;
 const uint64Max = 2n ** 64n - 1n;
 
-/** @param sign `-` in front of a number belongs to it, or the smallest int could not be written */
+/** @param sign a leading `-` is part of the literal, or the minimum int could not be written */
 export function numberLiteral({ type, text, offset }: Token, sign: '' | '-'): Literal {
   if (type === 'double') {
     const value = Number(sign + text);

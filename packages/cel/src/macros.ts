@@ -1,7 +1,10 @@
 import type { ComprehensionMacro, Expression } from './ast.js';
 import { CelSyntaxError } from './syntax-error.js';
 
-/** `has(a.b)`. @returns undefined for what is no macro */
+/**
+ * Expands `has(a.b)`.
+ * @returns undefined if the call is not a macro
+ */
 export function expandGlobalMacro(name: string, args: readonly Expression[], offset: number): Expression | undefined {
   const [argument] = args;
   if (name !== 'has' || args.length !== 1 || argument === undefined) return undefined;
@@ -10,7 +13,10 @@ export function expandGlobalMacro(name: string, args: readonly Expression[], off
   return { ...argument, offset, mode: 'test' };
 }
 
-/** How a macro's arguments are to be read, by its name in the source and their number. */
+/**
+ * The comprehension macros, keyed by name and argument count. `rest` lists the arguments after the
+ * variables: `c` is a condition and `r` a result.
+ */
 const comprehensions: Readonly<
   Record<string, { readonly macro: ComprehensionMacro; readonly variables: 1 | 2; readonly rest: 'c' | 'r' | 'cr' }>
 > = {
@@ -32,7 +38,10 @@ const comprehensions: Readonly<
   'transformMapEntry/4': { macro: 'transformMapEntry', variables: 2, rest: 'cr' },
 };
 
-/** `list.all(x, …)` and its kin. @returns undefined for what is no macro */
+/**
+ * Expands a receiver-style macro such as `list.all(x, …)`.
+ * @returns undefined if the call is not a macro
+ */
 export function expandMemberMacro(
   operand: Expression,
   name: string,

@@ -1,7 +1,7 @@
 import { type CelType, parseTypeText, splitTypes } from './types.js';
 import { fits, type Value } from './values.js';
 
-/** One meaning of a function, for one row of parameter types. */
+/** One overload of a function, for one list of parameter types. */
 export interface Overload {
   readonly name: string;
   /** Called as `first.name(…)`; the receiver is the first parameter. */
@@ -10,20 +10,21 @@ export interface Overload {
   readonly result: CelType;
   /** @throws CelError */
   run(args: readonly Value[]): Value;
-  /** Beyond the cost of the arguments; absent: one unit. */
+  /** The runtime cost, excluding the arguments. If undefined, it is one unit. */
   readonly cost: ((args: readonly Value[], result: Value) => number) | undefined;
 }
 
-/** What a function can be declared with: called only with values of the types that its signature names. */
+/** An overload's implementation. It is called only with values that match the signature. */
 // biome-ignore lint/suspicious/noExplicitAny: each signature has its own parameter types, which the dispatcher checks at run time
 type Implementation = (...args: any[]) => Value;
 
-/** Sizes of the arguments and the result, and what is to be charged for them. */
+/** Computes a call's runtime cost from its arguments and result. */
 export type CostFunction = Overload['cost'];
 
 /**
- * @param signature `string.startsWith(string): bool` for a member function, `size(list(A)): int` for a global one
- * @param run gets the values that the signature promises
+ * @param signature `string.startsWith(string): bool` for a member function, or `size(list(A)): int`
+ *   for a global one
+ * @param run called with values that match the signature
  */
 export function overload(signature: string, run: Implementation, cost?: CostFunction): Overload {
   const match = /^(?:(.*?)\.(?=[\w@]+\())?([^(]+)\((.*)\): (.+)$/.exec(signature);

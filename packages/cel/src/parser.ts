@@ -7,7 +7,9 @@ import { expandGlobalMacro, expandMemberMacro } from './macros.js';
 import { nowhere } from './source.js';
 import { CelSyntaxError } from './syntax-error.js';
 
-/** Kubernetes' and cel-go's bounds: deeper or longer expressions are refused before they cost anything. */
+/**
+ * The limits of Kubernetes and cel-go. Longer or deeper expressions are rejected during parsing.
+ */
 const expressionCharactersMax = 100_000;
 const recursionMax = 250;
 
@@ -18,7 +20,7 @@ const reserved: ReadonlySet<string> = new Set(
   'as break const continue else for function if import let loop package namespace return var void while'.split(' '),
 );
 
-/** Binary operators that group to the left, loosest first. */
+/** Left-associative binary operators, lowest precedence first. */
 const binaryLevels: readonly ReadonlySet<string>[] = [
   new Set(['==', '!=', '<', '<=', '>', '>=', 'in']),
   new Set(['+', '-']),
@@ -49,7 +51,8 @@ class Parser {
     const expression = this.#expression();
     const { type, text, offset } = this.#next;
     if (type === 'end') {
-      // Chains such as `a+a+a` and `a.b.c` are as deep as they are long, and what comes next recurses.
+      // Chains such as `a+a+a` and `a.b.c` are parsed iteratively but form deep trees, and later
+      // passes recurse.
       if (deeperThan(expression, recursionMax)) throw new CelSyntaxError(nowhere, 'max recursion depth exceeded');
       return expression;
     }
@@ -138,7 +141,7 @@ class Parser {
     return this.#repeated('-', '-_');
   }
 
-  /** An even number of signs says nothing. */
+  /** Parses a run of `!` or `-`. An even number of them cancels out. */
   #repeated(sign: string, name: string): Expression {
     const { offset } = this.#next;
     let count = 0;

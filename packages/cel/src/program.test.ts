@@ -43,7 +43,7 @@ const json = {
 const activation = (name: string) =>
   name === 'authorizer.requestResource' ? 'qualified' : adapt(json, name === 'self' ? self : celTypes.dyn);
 
-/** Whether the expression's value equals that of the second; or the message of its error. */
+/** Returns the expression's value, or its error message. */
 function outcome(source: string): unknown {
   try {
     return compile(source, variables).evaluate(activation);
@@ -92,7 +92,7 @@ describe('expressions that are true', () => {
   for (const source of expressions) test(source, () => assert.equal(outcome(source), true));
 });
 
-describe('evaluations without a value', () => {
+describe('expressions that fail at runtime', () => {
   const cases: readonly (readonly [string, string])[] = [
     ['object.nothing', 'no such key: nothing'],
     ['object.items[7]', 'index out of bounds: 7'],
@@ -174,7 +174,7 @@ describe('expressions that do not compile', () => {
     test(source, () => assert.equal(outcome(source), `ERROR: <input>:${message}\n | ${line}\n | ${mark}`));
   }
 
-  test('every complaint is told, in order', () => {
+  test('all type errors are reported, in source order', () => {
     const message = outcome('self.a + self.b > 1');
     assert.deepEqual(
       String(message)
@@ -184,7 +184,7 @@ describe('expressions that do not compile', () => {
     );
   });
 
-  test('depth is bounded', () => {
+  test('limits the depth and length of an expression and the number of reported errors', () => {
     assert.match(String(outcome(`${'('.repeat(5_000)}1${')'.repeat(5_000)}`)), /expression recursion limit exceeded: 250/);
     const chains = [`a${'*a'.repeat(5_000)}`, `a${'.b'.repeat(5_000)}`, `a${'[0]'.repeat(5_000)}`, `a${'<a'.repeat(250)}`];
     for (const chain of chains) assert.equal(outcome(chain), 'ERROR: <input>:-1:0: max recursion depth exceeded');
@@ -196,7 +196,7 @@ describe('expressions that do not compile', () => {
   });
 });
 
-test('the type of the result is known', () => {
+test('infers the result type', () => {
   const cases: readonly (readonly [string, string])[] = [
     ['object.x', 'dyn'],
     ['[self.name]', 'list(string)'],
@@ -214,7 +214,7 @@ test('the type of the result is known', () => {
   );
 });
 
-test('what an evaluation cost is told, also when it fails', () => {
+test('reports the cost of an evaluation, even if it fails', () => {
   const costs: number[] = [];
   const spent = (source: string) => {
     try {
@@ -225,7 +225,7 @@ test('what an evaluation cost is told, also when it fails', () => {
   assert.deepEqual(costs, [1, 2, 3, 10, 8, 2]);
 });
 
-test('maps find numbers by value', () => {
+test('maps with int and uint keys of the same value are equal', () => {
   const map = compile('{1: "a", 2: "b"}', new Map()).evaluate(() => undefined);
   assert.ok(
     equalValues(
@@ -235,7 +235,7 @@ test('maps find numbers by value', () => {
   );
 });
 
-test('fields that are computed are computed once, and only when they are read', () => {
+test('a lazy object computes a field once, and only when it is read', () => {
   const read: string[] = [];
   const type = objectType('Variables', { a: celTypes.int, b: celTypes.int });
   const lazy = new LazyObject(type, (field) => {

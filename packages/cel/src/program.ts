@@ -12,7 +12,7 @@ import { CelSyntaxError } from './syntax-error.js';
 import { type CelType, runtimeName, typeText } from './types.js';
 import type { Value } from './values.js';
 
-/** A compiled expression: free of side effects, and good for any number of evaluations. */
+/** A compiled expression. It has no side effects and can be evaluated any number of times. */
 export class Program {
   readonly source: string;
   readonly #checked: CheckedExpression;
@@ -28,14 +28,17 @@ export class Program {
     return this.#checked.type;
   }
 
-  /** What an evaluation may cost in the worst case. @param declared the sizes that its variables can have */
+  /**
+   * Returns the worst-case cost of an evaluation.
+   * @param declared the size bounds of the variables
+   */
   estimatedCost(declared: DeclaredSize): number {
     return estimateCost(this.#checked, declared);
   }
 
   /**
-   * @throws CelError when the expression has no value; CelCostError when it costs more than `limit`
-   * @param onCost hears what was spent, also when the evaluation throws
+   * @param onCost receives the actual cost, even if the evaluation throws
+   * @throws CelError if the evaluation fails, or CelCostError if it costs more than `limit`
    */
   evaluate(activation: Activation, onCost: (units: number) => void = () => {}, limit: number = perCallCostMax): Value {
     const meter = new CostMeter(limit);
@@ -46,7 +49,10 @@ export class Program {
     }
   }
 
-  /** `must evaluate to bool but got int`, when the result is of none of these types. */
+  /**
+   * Returns an error such as `must evaluate to bool but got int`, unless the result has one of the
+   * `wanted` types.
+   */
   resultProblem(...wanted: readonly CelType[]): string | undefined {
     const actual = declaredText(this.resultType);
     const texts = wanted.map(declaredText);
@@ -56,9 +62,10 @@ export class Program {
 }
 
 /**
- * @param variables the names that the expression may use, each with its type; `dyn` where it is not known
- * @throws CelCompileError with cel-go's text; CelError when a constant in it has no value
- * @example compile('self.replicas <= 5', new Map([['self', objectType('Self', { replicas: celTypes.int })]]))
+ * @param variables the variables that the expression may use, with their types; `dyn` if unknown
+ * @throws CelCompileError with cel-go's message, or CelError if a constant fails to evaluate
+ * @example compile('self.replicas <= 5', new Map([['self', objectType('Self', { replicas:
+ *   celTypes.int })]]))
  */
 export function compile(source: string, variables: ReadonlyMap<string, CelType>): Program {
   const result = check(parsed(source), variables);
@@ -77,7 +84,10 @@ function parsed(source: string) {
   }
 }
 
-/** Messages about results name types as expressions do, while those of the checker abbreviate. */
+/**
+ * Result type errors use full type names, such as `null_type`, while the checker's errors use short
+ * ones.
+ */
 function declaredText(type: CelType): string {
   return type.kind === 'primitive' ? runtimeName(type) : typeText(type);
 }

@@ -49,7 +49,7 @@ const object = {
 
 const self = structuralType(schema, true) ?? celTypes.dyn;
 
-test('rules read objects as their structural schema has them', () => {
+test('rules read fields with the types of the structural schema', () => {
   for (const source of [
     'self.spec.ratio / 4.0 == 0.5 && self.spec.replicas / 2 == 1',
     'self.spec.port == 80 && self.spec.since.getDate() == 2 && self.spec.blob == b"hi"',
@@ -67,14 +67,14 @@ test('rules read objects as their structural schema has them', () => {
   }
 });
 
-test('what the schema does not say cannot be read', () => {
+test('fields that have no type in the schema do not compile', () => {
   const inSpec = ['opaque.any', 'untyped', 'untypeds', 'template.spec'].map((field) => `self.spec.${field}`);
   for (const field of [...inSpec, 'self.metadata.labels', 'self.status']) {
     assert.throws(() => compile(field, new Map([['self', self]])), /undefined field/, field);
   }
 });
 
-test('our models are types too, also those that contain themselves', () => {
+test('built-in API models can be used as types, including recursive ones', () => {
   const variables = new Map([['d', modelType('Deployment')]]);
   compile('d.spec.replicas > 1 && d.spec.template.spec.containers.all(c, c.name != "")', variables);
   assert.throws(() => compile('d.spec.replica > 1', variables), /1:7: undefined field 'replica'/);

@@ -7,7 +7,10 @@ const reserved: ReadonlySet<string> = new Set(
   ),
 );
 
-/** How an expression writes a member's name that is no identifier: `a-b` is `a__dash__b`. Undefined: it cannot. */
+/**
+ * Escapes a property name for CEL: `a-b` becomes `a__dash__b`. Returns undefined if the name cannot
+ * be escaped.
+ */
 export function escapedName(property: string): string | undefined {
   if (reserved.has(property)) return `__${property}__`;
   if (!/^[A-Za-z_][A-Za-z0-9_.\-/]*$/.test(property)) return undefined;
@@ -15,7 +18,7 @@ export function escapedName(property: string): string | undefined {
   return property.replace(/__|[.\-/]/g, (part) => words[part] ?? part);
 }
 
-/** The type of one of our models, such as `Deployment`. */
+/** Returns the CEL type of a built-in API model, such as `Deployment`. */
 export function modelType(model: string): ObjectType {
   return lazyObject(`io.k8s.${model}`, () =>
     [...modelSchema(model).fields].map(([property, schema]) => [property, ofSchema(schema)]),
@@ -51,9 +54,10 @@ function ofSchema(schema: Schema): CelType {
 export type StructuralSchema = Readonly<Record<string, unknown>>;
 
 /**
- * The type of `self` where a rule stands in a structural schema.
- * @param root of the resource itself, or of an embedded one: apiVersion, kind, and the two names in metadata can be read too
- * @returns undefined where nothing can be said of the value, and rules cannot reach it
+ * Returns the type of `self` for a rule at this node of a structural schema.
+ * @param root whether the node is the root of a resource or an embedded resource, where
+ *   `apiVersion`, `kind`, `metadata.name` and `metadata.generateName` are also accessible
+ * @returns undefined if the node has no type, so that rules cannot access it
  */
 export function structuralType(schema: StructuralSchema, root = false, name = 'object'): CelType | undefined {
   if (schema['x-kubernetes-int-or-string'] === true) return celTypes.dyn;
@@ -123,7 +127,10 @@ function rootFields(name: string): readonly (readonly [string, CelType])[] {
   ];
 }
 
-/** Fields are worked out on first use: schemas are large, some without end, and rules look at little of them. */
+/**
+ * Computes the fields on first use. Schemas are large or even recursive, and rules access only a
+ * few fields.
+ */
 function lazyObject(name: string, entries: () => readonly (readonly [string, CelType])[]): ObjectType {
   let fields: ReadonlyMap<string, ObjectField> | undefined;
   return {

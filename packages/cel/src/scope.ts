@@ -2,7 +2,7 @@ import type { Expression } from './ast.js';
 import { libraryTypes } from './libraries/opaque-types.js';
 import { type CelType, celTypes, listOf, mapOf, runtimeName } from './types.js';
 
-/** The names that an expression may use at one place: those that macros have bound there, then those that were declared. */
+/** The variables in scope: those bound by macros, which take precedence, and the declared ones. */
 export class Scope {
   readonly #declared: ReadonlyMap<string, CelType>;
   readonly #locals: ReadonlyMap<string, CelType>;
@@ -25,7 +25,10 @@ export class Scope {
   }
 }
 
-/** `a.b.c` as it stands in the source, when it is names and dots alone. */
+/**
+ * Returns the dotted name `a.b.c` if the expression consists only of an identifier and field
+ * selections.
+ */
 export function qualifiedName(expression: Expression): string | undefined {
   if (expression.kind === 'identifier') return expression.name;
   if (expression.kind !== 'select' || expression.mode !== 'value') return undefined;
@@ -35,7 +38,7 @@ export function qualifiedName(expression: Expression): string | undefined {
 
 const { bool, bytes, double, duration, dyn, int, string, timestamp, uint } = celTypes;
 
-/** Types that can be named in an expression, by the name they have there. */
+/** The types that an expression can refer to, by name. */
 export const namedTypes: ReadonlyMap<string, CelType> = new Map([
   ...[bool, bytes, double, duration, dyn, int, string, timestamp, uint, celTypes.null, listOf(dyn), mapOf(dyn, dyn)].map(
     (type): [string, CelType] => [runtimeName(type), type],

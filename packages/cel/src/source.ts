@@ -1,17 +1,17 @@
 export const nowhere = -1;
 
-/** Something wrong at one place of an expression. */
+/** A compile error at one position in an expression. */
 export interface Issue {
-  /** Of the place in the text, in UTF-16 units; `nowhere`: the text as a whole. */
+  /** The position in UTF-16 code units, or `nowhere` for the whole expression. */
   readonly offset: number;
   readonly message: string;
 }
 
-/** An expression that does not parse, or does not fit the variables it is given. */
+/** An expression failed to parse or type-check. */
 export class CelCompileError extends Error {
   override readonly name = 'CelCompileError';
 
-  /** @param issues in the order of their places */
+  /** @param issues sorted by offset */
   constructor(source: string, issues: readonly Issue[]) {
     const texts = issues.slice(0, shownIssuesMax).map((issue) => issueText(source, issue));
     const more = issues.length - shownIssuesMax;
@@ -19,11 +19,11 @@ export class CelCompileError extends Error {
   }
 }
 
-/** As many as cel-go shows, each with the whole line. */
+/** The maximum number of errors that cel-go prints. Each includes its whole source line. */
 const shownIssuesMax = 100;
 
 /**
- * As cel-go prints it, with the line and a mark under the place:
+ * Formats an error as cel-go does, with the source line and a caret under the position:
  * ```
  * ERROR: <input>:1:5: undefined field 'x'
  *  | self.x
@@ -41,7 +41,7 @@ function issueText(source: string, { offset, message }: Issue): string {
   return `ERROR: <input>:${line}:${under.length + 1}: ${message}\n | ${text}\n | ${under}${mark}`;
 }
 
-/** One for each character, wide ones for wide ones. */
+/** Returns one dot per character, using a full-width dot for each non-ASCII character. */
 function dots(text: string): string {
   if (!/[^\0-\x7f]/.test(text)) return '.'.repeat(text.length);
   return [...text].map((character) => ((character.codePointAt(0) ?? 0) > 0x7f ? '\uff0e' : '.')).join('');

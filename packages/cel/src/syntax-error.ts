@@ -1,4 +1,4 @@
-/** What the lexer or the parser cannot read; it ends the reading. */
+/** A lexer or parser error. Parsing stops at the first one. */
 export class CelSyntaxError extends Error {
   override readonly name = 'CelSyntaxError';
   readonly offset: number;

@@ -4,12 +4,15 @@ import { CelDuration, CelError, CelTimestamp } from './values.js';
 
 const second = 1_000_000_000n;
 
-/** The years 1 to 9999, and what a Go duration holds. */
+/** The range of timestamps (years 1 to 9999) and of a Go duration. */
 const earliest = -62_135_596_800n * second;
 const latest = 253_402_300_800n * second - 1n;
 const durationMax = 2n ** 63n - 1n;
 
-/** RFC 3339. @throws CelError */
+/**
+ * Parses an RFC 3339 timestamp.
+ * @throws CelError
+ */
 export function parseTimestamp(text: string): CelTimestamp {
   const match = /^(\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2})(?:[.,](\d{1,9})\d*)?(Z|[+-]\d{2}:\d{2})$/.exec(text);
   const ms = match === null ? Number.NaN : Date.parse(`${match[1]}${match[3]}`);
@@ -36,7 +39,10 @@ export function checkedDuration(nanos: bigint): CelDuration {
   return new CelDuration(nanos);
 }
 
-/** Go's notation: `1h30m`, `-1.5s`. @throws CelError */
+/**
+ * Parses Go's duration syntax: `1h30m`, `-1.5s`.
+ * @throws CelError
+ */
 export function parseDuration(text: string): CelDuration {
   let nanos: bigint;
   try {
@@ -47,7 +53,7 @@ export function parseDuration(text: string): CelDuration {
   return checkedDuration(nanos);
 }
 
-/** As `string(duration)` has it: seconds, `90s`, `1.5s`. */
+/** Formats a duration in seconds, as `string(duration)` does: `90s`, `1.5s`. */
 export function durationText({ nanos }: CelDuration): string {
   return `${decimal(nanos)}s`;
 }
@@ -72,13 +78,17 @@ export function floorDivide(a: bigint, b: bigint): bigint {
   return a % b !== 0n && a < 0n !== b < 0n ? quotient - 1n : quotient;
 }
 
-/** The wall clock of a time zone, as a Date whose UTC fields are that clock's. @throws CelError for an unknown zone */
+/**
+ * Returns a Date whose UTC fields are the local time in `zone`.
+ * @throws CelError for an unknown time zone
+ */
 export function inZone({ nanos }: CelTimestamp, zone: string): Date {
   const ms = Number(floorDivide(nanos, 1_000_000n));
   if (zone === '' || zone === 'UTC') return new Date(ms);
   const colon = zone.indexOf(':');
   if (colon < 0) return new Date(ms + offsetMs(ms, zone));
-  const [hours, minutes] = [zone.slice(0, colon), zone.slice(colon + 1)].map(wholeNumber) as [number, number]; // of two texts
+  // Map keeps the length.
+  const [hours, minutes] = [zone.slice(0, colon), zone.slice(colon + 1)].map(wholeNumber) as [number, number];
   return new Date(ms + (hours * 60 + (zone.startsWith('-') ? -minutes : minutes)) * 60_000);
 }
 

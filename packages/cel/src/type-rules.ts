@@ -4,13 +4,13 @@ import type { Overload } from './overload.js';
 import type { Issue } from './source.js';
 import { type CelType, celTypes, typeText } from './types.js';
 
-/** What a call means: one result type, and the overloads that may run. */
+/** The result of overload resolution: the result type and the candidate overloads. */
 interface Resolved {
   readonly type: CelType;
   readonly overloads: readonly Overload[];
 }
 
-/** The decisions of the type checker, and its complaints, each in cel-go's words. */
+/** The type checker's rules and the errors that it has collected, with cel-go's messages. */
 export class TypeRules {
   readonly issues: Issue[] = [];
   readonly types = new Substitution();
@@ -28,7 +28,10 @@ export class TypeRules {
     return this.resolve(name, args, false, offset).type;
   }
 
-  /** Of `&&` and `||`, each side is told by itself that it should be a bool. @param offsets of the sides */
+  /**
+   * Checks the operands of `&&` or `||`, reporting each one that is not a bool separately.
+   * @param offsets the operands' offsets
+   */
   logic(args: readonly CelType[], offsets: readonly number[]): CelType {
     const odd = args.flatMap((type, i) =>
       this.types.assign([type], [celTypes.bool]) ? [] : [{ type, offset: offsets[i] ?? 0 }],
@@ -57,7 +60,7 @@ export class TypeRules {
     return this.complain(offset, `found no matching overload for '${name}' applied to '${signature}'`);
   }
 
-  /** The type of several elements of a literal. */
+  /** Returns the common type of a literal's elements, or `dyn` if there is none. */
   joined(previous: CelType | undefined, type: CelType): CelType {
     return previous === undefined ? type : (this.types.join(previous, type) ?? celTypes.dyn);
   }

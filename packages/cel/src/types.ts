@@ -1,6 +1,7 @@
 /**
- * The types of CEL. Objects have named fields, looked up when they are needed, because schemas may contain themselves; `param` is
- * the type parameter of an overload (`list(A)`), and `opaque` one that a library brings along, such as `optional_type(int)`.
+ * A CEL type. Object fields are looked up lazily, because schemas may be recursive. `param` is an
+ * overload's type parameter, as in `list(A)`. `opaque` is a type defined by a library, such as
+ * `optional_type(int)`.
  */
 export type CelType =
   | { readonly kind: 'primitive'; readonly name: PrimitiveName }
@@ -14,11 +15,13 @@ export type CelType =
 export interface ListType {
   readonly kind: 'list';
   readonly element: CelType;
-  /** From x-kubernetes-list-type: sets and maps are equal whatever their order, and adding merges. */
+  /** From x-kubernetes-list-type. For `set` and `map` lists, `==` ignores order and `+` merges. */
   readonly identity?: ListIdentity | undefined;
 }
 
-/** What makes two elements the same one: the whole element of a set, some fields of a list that is a map. */
+/**
+ * How list elements are identified: by their whole value in a `set`, or by key fields in a `map`.
+ */
 export type ListIdentity = { readonly by: 'value' } | { readonly by: 'keys'; readonly keys: readonly string[] };
 
 export interface ObjectType {
@@ -29,7 +32,9 @@ export interface ObjectType {
 
 export interface ObjectField {
   readonly type: CelType;
-  /** The member of the JSON object, when it is called otherwise than in CEL: `__namespace__` is `namespace`. */
+  /**
+   * The JSON property name, which may differ from the CEL name: `namespace` for `__namespace__`.
+   */
   readonly property: string;
 }
 
@@ -53,7 +58,10 @@ function primitive(name: PrimitiveName): CelType {
   return { kind: 'primitive', name };
 }
 
-/** Every type that needs no parameters, by its name in messages. `error` is the type of what has already been complained about. */
+/**
+ * The types without parameters, by their name in error messages. `error` is the type of an
+ * expression for which an error was already reported.
+ */
 export const celTypes = {
   bool: primitive('bool'),
   int: primitive('int'),
@@ -88,7 +96,7 @@ export function optionalOf(type: CelType): CelType {
   return opaqueType('optional_type', [type]);
 }
 
-/** An object type whose fields are known now. */
+/** Returns an object type with a fixed set of fields. */
 export function objectType(name: string, fields: Readonly<Record<string, CelType>>): ObjectType {
   const known = new Map(Object.entries(fields).map(([property, type]) => [property, { type, property }]));
   return { kind: 'object', name, field: (field) => known.get(field) };
@@ -112,7 +120,7 @@ export function typeText(type: CelType): string {
   }
 }
 
-/** The name that the type has as a value, in `type(x) == google.protobuf.Timestamp`. */
+/** Returns the type's name as a CEL value, as in `type(x) == google.protobuf.Timestamp`. */
 export function runtimeName(type: CelType): string {
   if (type.kind === 'list' || type.kind === 'map' || type.kind === 'type') return type.kind;
   if (type.kind !== 'primitive') return type.name;
@@ -128,7 +136,10 @@ export function isDyn(type: CelType): boolean {
   return type.kind === 'primitive' && (type.name === 'dyn' || type.name === 'error');
 }
 
-/** Reads what `typeText` writes; single capital letters are parameters. @throws SyntaxError */
+/**
+ * Parses the output of `typeText`. Single capital letters are type parameters.
+ * @throws SyntaxError
+ */
 export function parseTypeText(text: string): CelType {
   const open = text.indexOf('(');
   const name = (open < 0 ? text : text.slice(0, open)).trim();
@@ -144,7 +155,7 @@ export function parseTypeText(text: string): CelType {
   return opaqueType(name, parameters);
 }
 
-/** Splits at the commas that no parenthesis encloses. */
+/** Splits at commas outside parentheses. */
 export function splitTypes(text: string): readonly string[] {
   const parts: string[] = [];
   let depth = 0;

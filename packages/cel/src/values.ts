@@ -1,8 +1,9 @@
 import { type CelType, celTypes, typeText } from './types.js';
 
 /**
- * What expressions compute with. Ints are `bigint`, doubles `number`; everything else that JavaScript has no own type for is a
- * class. Lists and maps may be views of plain JSON, of which elements are converted as they are read.
+ * A CEL runtime value. Ints are `bigint` and doubles are `number`. Types without a JavaScript
+ * equivalent are classes. Lists and maps may be views of plain JSON, whose elements are converted
+ * on access.
  */
 export type Value =
   | null
@@ -21,7 +22,7 @@ export type Value =
   | CelTypeValue
   | CelOpaque;
 
-/** An evaluation that has no result. Logical operators may still find one on their other side. */
+/** A runtime error. A logical operator ignores it if its other operand is decisive. */
 export class CelError extends Error {
   override readonly name = 'CelError';
 }
@@ -60,7 +61,7 @@ export interface CelList extends Iterable<Value> {
   at(index: number): Value | undefined;
 }
 
-/** Keys are of one of the four types that CEL allows. */
+/** The four key types that CEL allows. */
 export type MapKey = string | bigint | boolean | CelUint;
 
 export interface CelMap {
@@ -70,12 +71,12 @@ export interface CelMap {
   keys(): Iterable<MapKey>;
 }
 
-/** Fields by name. Those without a value are absent. */
+/** An object with named fields. `get` returns undefined for an unset field. */
 export interface CelObject {
   readonly celKind: 'object';
   readonly type: CelType;
   get(field: string): Value | undefined;
-  /** What equality compares. */
+  /** The underlying data that `==` compares. */
   readonly identity: unknown;
 }
 
@@ -88,18 +89,18 @@ export class CelOptional {
 }
 
 export class CelTypeValue {
-  /** As `type(x)` names it; lists are `list`, whatever they hold. */
+  /** The name that `type(x)` returns. Every list is `list`, regardless of its element type. */
   readonly typeName: string;
   constructor(typeName: string) {
     this.typeName = typeName;
   }
 }
 
-/** A value of a library's own type. */
+/** A value of a type that a library defines. */
 export abstract class CelOpaque {
   abstract readonly type: CelType;
   abstract equals(other: CelOpaque): boolean;
-  /** What cost counts it for. */
+  /** The size used in cost calculations. */
   get size(): number {
     return 1;
   }
@@ -117,7 +118,7 @@ export function isObject(value: Value): value is CelObject {
   return typeof value === 'object' && value !== null && 'celKind' in value && value.celKind === 'object';
 }
 
-/** The type of a value as overloads see it: that of a list or map says nothing of what is in it. */
+/** Returns a value's type for overload dispatch. Lists and maps have `dyn` elements. */
 export function valueType(value: Value): CelType {
   switch (typeof value) {
     case 'boolean':
@@ -148,7 +149,7 @@ const anyMap: CelType = { kind: 'map', key: dyn, value: dyn };
 const anyType: CelType = { kind: 'type', of: dyn };
 const anyOptional: CelType = { kind: 'opaque', name: 'optional_type', parameters: [dyn] };
 
-/** Whether an overload that declares this parameter takes the value. */
+/** Whether the value matches an overload's parameter type. */
 export function fits(value: Value, type: CelType): boolean {
   if (type.kind === 'param' || (type.kind === 'primitive' && type.name === 'dyn')) return true;
   const actual = valueType(value);
@@ -156,7 +157,9 @@ export function fits(value: Value, type: CelType): boolean {
   return !('name' in actual && 'name' in type) || actual.name === type.name;
 }
 
-/** What a size-dependent cost counts: characters, bytes, elements; 1 for everything else. */
+/**
+ * Returns a value's size for cost calculations: its characters, bytes or elements, or otherwise 1.
+ */
 export function sizeOf(value: Value): number {
   if (typeof value === 'string' || value instanceof Uint8Array) return value.length;
   if (value === null || typeof value !== 'object') return 1;

@@ -8,37 +8,37 @@ import type { DeclaredSize, Operand, Path } from './operand.js';
 import { exactly, hull, type Size, times, unknownSize, upTo } from './size.js';
 
 /**
- * What an expression costs at most, when no more is known than what is declared of its variables: cel-go's estimate, number for number,
- * for it decides which rules a CustomResourceDefinition may have.
+ * Estimates an expression's worst-case cost from the declared sizes of its variables. The result
+ * must equal cel-go's exactly, because it decides which rules a CustomResourceDefinition may have.
  */
 export function estimateCost(checked: CheckedExpression, declared: DeclaredSize): number {
   return new Estimation(checked, declared).cost(checked.expression);
 }
 
-/** The sizes of what a container holds. */
+/** The size bounds of a container's keys and values. */
 interface EntrySizes {
   readonly container: 'list' | 'map';
   readonly key: Size;
   readonly value: Size;
 }
 
-/** What is known of a name that a macro binds. */
+/** The path and size of a variable that a macro binds. */
 interface Local {
   readonly path: Path;
   readonly size: Size | undefined;
 }
 
-/** A macro is a loop that comes nearer to its result at every turn. */
+/** The costs of the loop that a macro expands to: before it, per iteration, and after it. */
 interface Loop {
   readonly before: number;
   readonly turn: number;
   readonly after: number;
-  /** What it is as large as. Undefined: as what is gone through. */
+  /** The size of the result. If undefined, it is the size of the range. */
   readonly size?: Size;
   readonly entries?: EntrySizes;
 }
 
-/** Of reading what a loop has come to. */
+/** The cost of reading the loop's accumulator. */
 const resultCost = selectCost;
 
 class Estimation {
@@ -105,7 +105,7 @@ class Estimation {
     return given + (target === undefined ? 0 : this.cost(target)) + this.#function(expression);
   }
 
-  /** As much as the dearest of what a function may mean here. */
+  /** Returns the cost of the call's most expensive candidate overload. */
   #function(expression: Call): number {
     const { name, target, args, overloads = [] } = expression;
     const [first, second] = args;
@@ -167,7 +167,7 @@ class Estimation {
     return range + loop.before + times(turns.max, loop.turn) + loop.after;
   }
 
-  /** What cel-go's macros stand for. */
+  /** Returns the costs of the loop that cel-go expands the macro to. */
   #loop({ macro, first, condition, result }: Comprehension, locals: ReadonlyMap<string, Local>): Loop {
     const asked = condition === undefined ? 0 : this.cost(condition);
     const made = result === undefined ? selectCost : this.cost(result);
@@ -271,7 +271,7 @@ function common(a: EntrySizes | undefined, b: EntrySizes | undefined): EntrySize
   return { container: a.container, key: hull(a.key, b.key), value: hull(a.value, b.value) };
 }
 
-/** Of what stands in the expression itself. */
+/** Returns the size of a literal, including list and map literals. */
 function writtenSize(expression: Expression): Size | undefined {
   if (expression.kind === 'list') return exactly(expression.items.length);
   if (expression.kind === 'map') return exactly(expression.entries.length);

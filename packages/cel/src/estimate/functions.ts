@@ -5,7 +5,7 @@ import { type CelType, typeText } from '../types.js';
 import { type DeclaredSize, integerOf, type Operand, sizeOf } from './operand.js';
 import { exactly, type Size, scaled, times, together, unknownSize, upTo } from './size.js';
 
-/** A call of one meaning of a function, as far as it is known before it is made. */
+/** The static information about a call to one overload. */
 export interface EstimatedCall {
   readonly overload: Overload;
   readonly target: Operand | undefined;
@@ -14,22 +14,25 @@ export interface EstimatedCall {
 }
 
 export interface Estimate {
-  /** At most, and beyond what the arguments cost. */
+  /** The maximum cost, excluding the cost of the arguments. */
   readonly cost: number;
-  /** Undefined: nothing is known that the type does not say. */
+  /** The size of the result, or undefined if only its type is known. */
   readonly size?: Size | undefined;
 }
 
 type Estimator = (call: EstimatedCall) => Estimate | undefined;
 
-/** Kubernetes never changes what this answers: it decides which rules may be written. */
+/**
+ * Estimates the cost of one call. Kubernetes keeps these estimates stable, because they decide
+ * which rules are accepted.
+ */
 export function estimateCall(call: EstimatedCall): Estimate {
   const { name } = call.overload;
   const estimator = Object.hasOwn(estimators, name) ? estimators[name] : undefined;
   return estimator?.(call) ?? { cost: callCost };
 }
 
-/** Functions that are not here cost one unit, whatever they are given. */
+/** Functions that are not listed cost one unit, regardless of their arguments. */
 const estimators: Readonly<Record<string, Estimator>> = {
   check: () => ({ cost: 350_000 }),
   fieldSelector: selector,
@@ -94,10 +97,10 @@ const estimators: Readonly<Record<string, Estimator>> = {
   '_>=_': ordered,
 };
 
-/** The longest pattern behind a named format; the longest name of one. */
+/** The assumed maximum lengths of a named format's pattern and of its name. */
 const formatPatternLength = 128;
 const formatNameLength = 64;
-/** Of an address of version 6. */
+/** The size of an IPv6 address. */
 const addressBytes = 16;
 
 function traversed(length: number): number {
@@ -116,7 +119,7 @@ function converted(size: (from: Size) => Size): Estimator {
   return ({ args: [text] }) => text && { cost: traversed(sizeOf(text).max), size: size(sizeOf(text)) };
 }
 
-/** A text made from the receiver, or from the only argument, and no longer. */
+/** For functions whose result is no longer than the receiver or the only argument. */
 function rewritten({ target, args: [text] }: EstimatedCall): Estimate | undefined {
   const given = target ?? text;
   return given && { cost: traversed(sizeOf(given).max), size: sizeOf(given) };
@@ -150,7 +153,7 @@ function pairwise(factor: number): Estimator {
   return ({ args: [a, b] }) => a && b && { cost: scaled(times(sizeOf(a).max, sizeOf(b).max), factor) + callCost };
 }
 
-/** One character more, or a dear pattern would cost nothing where the text is empty. */
+/** Adds one to the text length, so that an expensive pattern is not free on an empty string. */
 function matching(text: Operand, pattern: Operand): number {
   return times(traversed(sizeOf(text).max + 1), scaled(sizeOf(pattern).max, matchFactor));
 }
@@ -183,7 +186,11 @@ function replace({ target, args: [old, replacement] }: EstimatedCall): Estimate 
   return { cost: scaled(text.max, 2 * traversalFactor), size: { min, max } };
 }
 
-/** Nothing is found between all characters, and at both ends. @param kept whether replacing does not lead further than leaving */
+/**
+ * Returns the length after a replacement. An empty search string matches between all characters and
+ * at both ends.
+ * @param kept whether the bound is reached by replacing nothing
+ */
 function replaced(length: number, from: number, to: number, kept: boolean): number {
   if (from === 0) return times(length + 1, to) + length;
   return kept ? length : times(Math.ceil(length / from), to);
@@ -207,12 +214,12 @@ function ordered(call: EstimatedCall): Estimate | undefined {
   return isText(type) || isBytes(type) ? compared(call) : undefined;
 }
 
-/** To the end of the shorter. */
+/** A comparison stops at the end of the shorter operand. */
 function compared({ args: [a, b] }: EstimatedCall): Estimate | undefined {
   return a && b && { cost: traversed(Math.min(sizeOf(a).max, sizeOf(b).max)) };
 }
 
-/** Of the types that libraries bring along, most are compared at once. */
+/** Estimates `==` on two values of the same library type, which mostly has a constant cost. */
 function sameOpaques({ args: [a, b] }: EstimatedCall): Estimate | undefined {
   if (a === undefined || b === undefined || typeText(a.type) !== typeText(b.type)) return undefined;
   const type = Object.values(libraryTypes).find((known) => typeText(known) === typeText(a.type));

@@ -3,12 +3,12 @@ import type { CelType } from '../types.js';
 import { type Size, unknownSize } from './size.js';
 
 /**
- * How a value is reached from a variable: names of fields, `@items` and `@indices` of lists, `@keys` and `@values` of maps. Empty: it
- * is not.
+ * The path from a variable to a value: field names, `@items` and `@indices` for lists, and `@keys`
+ * and `@values` for maps. Empty if the value does not come from a variable.
  */
 export type Path = readonly string[];
 
-/** What is declared of a value's size. Undefined: nothing. */
+/** Returns the declared size bounds of the value at `path`, if there are any. */
 export type DeclaredSize = (path: Path) => Size | undefined;
 
 /** One argument of a call, or its receiver. */
@@ -16,7 +16,7 @@ export interface Operand {
   readonly expression: Expression;
   readonly type: CelType;
   readonly path: Path;
-  /** Undefined: nothing is known. */
+  /** Undefined if the size is unknown. */
   readonly size: Size | undefined;
 }
 
@@ -24,7 +24,7 @@ export function sizeOf({ size }: Operand): Size {
   return size ?? unknownSize;
 }
 
-/** Integers that stand in the expression. */
+/** Returns the operand's value if it is an integer literal. */
 export function integerOf({ expression }: Operand): number | undefined {
   if (expression.kind !== 'literal' || typeof expression.value !== 'bigint') return undefined;
   return Number(expression.value);

@@ -1,10 +1,10 @@
-/** How long something is at least and at most: characters, bytes, elements, or entries. */
+/** The minimum and maximum size of a value, in characters, bytes, elements or entries. */
 export interface Size {
   readonly min: number;
   readonly max: number;
 }
 
-/** Stands for every number that is too large to be told apart: where cel-go's 64 bits end. */
+/** Estimates saturate at this value, the limit of cel-go's 64-bit integers. */
 const ceiling = 2 ** 64;
 
 export const unknownSize: Size = { min: 0, max: ceiling };
@@ -21,7 +21,7 @@ export function together(a: Size, b: Size): Size {
   return { min: a.min + b.min, max: a.max + b.max };
 }
 
-/** What holds both. */
+/** Returns the smallest range that contains both. */
 export function hull(a: Size, b: Size): Size {
   return { min: Math.min(a.min, b.min), max: Math.max(a.max, b.max) };
 }

@@ -58,7 +58,7 @@ const containing: CostFunction = ([range = null, other = null]) =>
 const containingRange: CostFunction = (args, result) =>
   (containing(args, result) ?? 0) + traversalCost(sizeOf(args[0] ?? null)) + 1;
 
-/** `ip('10.0.0.1')`, `cidr('10.0.0.0/8').containsIP('10.0.0.1')` and what else they can say. */
+/** The IP and CIDR libraries, such as `cidr('10.0.0.0/8').containsIP('10.0.0.1')`. */
 export const addresses: readonly Overload[] = [
   overload('ip(string): net.IP', (text: string) => new CelIp(parseIp(text)), parsing),
   overload('isIP(string): bool', (text: string) => parses(parseIp, text), parsing),
@@ -134,7 +134,7 @@ function parseRange(text: string): Cidr {
   return { ...address, prefix: Number(length) };
 }
 
-/** Without the leading zeros that older fields of the API allow. */
+/** Parses an address, rejecting the leading zeros that legacy API fields allow. */
 function parseStrictly(text: string): Address | undefined {
   return isIpv4(text) || isIpv6(text) ? parseAddress(text) : undefined;
 }

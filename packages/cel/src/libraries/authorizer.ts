@@ -4,7 +4,7 @@ import { type CostFunction, type Overload, overload } from '../overload.js';
 import { CelError, CelOpaque, sizeOf } from '../values.js';
 import { libraryTypes } from './opaque-types.js';
 
-/** What an expression asks: may this user do that? */
+/** An authorization check requested by an expression, for a resource or a non-resource path. */
 export type AccessQuestion =
   | ResourceQuestion
   | { readonly path: string; readonly verb: string; readonly serviceAccount: ServiceAccountName | undefined };
@@ -18,7 +18,7 @@ interface ResourceQuestion {
   readonly fieldSelector: string;
   readonly labelSelector: string;
   readonly verb: string;
-  /** Absent: whoever makes the request. */
+  /** Undefined to check the user who made the request. */
   readonly serviceAccount: ServiceAccountName | undefined;
 }
 
@@ -33,10 +33,10 @@ interface AccessAnswer {
   readonly error?: string | undefined;
 }
 
-/** Answers questions about access while an expression is evaluated. */
+/** Runs an authorization check during an evaluation. */
 export type AccessCheck = (question: AccessQuestion) => AccessAnswer;
 
-/** Values that are never compared with others of their kind. */
+/** The base class for values that are equal only to themselves. */
 abstract class Unequal extends CelOpaque {
   equals(other: CelOpaque): boolean {
     return other === this;
@@ -82,7 +82,7 @@ class CelGroupCheck extends Unequal {
 
 type Target = Omit<ResourceQuestion, 'verb' | 'serviceAccount'>;
 
-/** The variable `authorizer.requestResource`, and what `group(…).resource(…)` makes. */
+/** The type of `authorizer.requestResource` and of the result of `group(…).resource(…)`. */
 export class CelResourceCheck extends Unequal {
   readonly type = libraryTypes.resourceCheck;
   readonly authorizer: CelAuthorizer;
@@ -109,7 +109,7 @@ class CelDecision extends Unequal {
   }
 }
 
-/** Kubernetes' price: an evaluation can afford two. */
+/** Kubernetes' cost of an authorization check, which allows two per evaluation. */
 const checkCost: CostFunction = () => 350_000;
 const selectorCost: CostFunction = ([, selector = null]) => {
   const length = sizeOf(selector);

@@ -18,7 +18,7 @@ import { checkedInt, checkedUint } from './arithmetic.js';
 
 const traversed: CostFunction = ([text = null]) => traversalCost(sizeOf(text));
 
-/** `int(x)`, `string(x)`, `size(x)`, `type(x)` and their kin. */
+/** The type conversions such as `int(x)` and `string(x)`, plus `size(x)` and `type(x)`. */
 export const conversions: readonly Overload[] = [
   overload('bool(bool): bool', (a: boolean) => a),
   overload('bool(string): bool', parseBool),
@@ -89,7 +89,7 @@ function wholeOf(value: number): bigint {
   return BigInt(Math.trunc(value));
 }
 
-/** Go's shortest notation: an exponent below 1e-4 and from 1e21 on. */
+/** Formats a double in Go's shortest form, with an exponent below 1e-4 and from 1e21 on. */
 export function doubleText(value: number): string {
   if (Number.isNaN(value)) return 'NaN';
   if (!Number.isFinite(value)) return value > 0 ? '+Inf' : '-Inf';

@@ -8,14 +8,14 @@ export interface Clause {
   readonly digits: number | undefined;
 }
 
-/** A format that says nothing, whatever its arguments. */
+/** A malformed format string, or one with more clauses than arguments. */
 export class FormatError extends CelError {}
 
 const digitsMax = 1_000;
 
 /**
- * Puts something in the place of each clause.
- * @param show gets the clauses in their order, with the position of their argument
+ * Replaces each clause of a format string.
+ * @param show formats one clause; it is called in order, with the index of the clause's argument
  * @throws FormatError
  */
 export function formatClauses(format: string, argumentsCount: number, show: (clause: Clause, index: number) => string): string {
@@ -56,7 +56,7 @@ const uses: Readonly<Record<Clause['verb'], string>> = {
   o: 'octal clause can only be used on integers',
 };
 
-/** What is said of a value that a clause cannot show. */
+/** Returns the error message for a value that the clause cannot format. */
 export function clauseProblem({ verb }: Clause, typeName: string): string {
   return `error during formatting: ${uses[verb]}, was given ${typeName}`;
 }

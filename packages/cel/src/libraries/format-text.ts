@@ -19,7 +19,10 @@ import { type Clause, clauseProblem, formatClauses } from './format-clauses.js';
 
 const digitsByDefault = 6;
 
-/** `'%s has %.2f'.format([…])`. @throws CelError */
+/**
+ * Implements `'%s has %.2f'.format([…])`.
+ * @throws CelError
+ */
 export function formatText(format: string, args: CelList): string {
   return formatClauses(format, args.size, (clause, index) => {
     const value = args.at(index) ?? null;
@@ -29,7 +32,7 @@ export function formatText(format: string, args: CelList): string {
   });
 }
 
-/** @returns undefined for a value that the clause cannot show */
+/** @returns undefined if the clause cannot format the value */
 function shown({ verb, digits = digitsByDefault }: Clause, value: Value): string | undefined {
   const whole = typeof value === 'bigint' ? value : value instanceof CelUint ? value.value : undefined;
   switch (verb) {
@@ -78,7 +81,7 @@ function scientificText(number: number, digits: number): string {
   return `${mantissa}\u202f×\u202f10${sign === '-' ? '⁻' : ''}${raised}`;
 }
 
-/** What `%s` shows; undefined: a value of a library's own type. */
+/** Formats a value for `%s`. Returns undefined for unsupported types, such as library types. */
 export function plainText(value: Value): string | undefined {
   if (value === null) return 'null';
   if (typeof value === 'string') return value;
@@ -106,7 +109,7 @@ function bytesText(bytes: Uint8Array): string {
   }
 }
 
-/** What is in lists and maps, as it would be written in an expression. */
+/** Formats an element of a list or map as a CEL literal. */
 function literalText(value: Value): string {
   if (typeof value === 'string') return goQuoted(value);
   if (value instanceof Uint8Array) return `b${goQuoted(bytesText(value))}`;

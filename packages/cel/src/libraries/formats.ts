@@ -18,7 +18,7 @@ class CelFormat extends CelOpaque {
   readonly type = libraryTypes.format;
   readonly name: string;
   readonly problems: (text: string) => readonly string[];
-  /** How long a pattern the check counts for. */
+  /** The regex length that the cost of a validation is based on. */
   readonly regexSize: number;
 
   constructor(name: string, regexSize: number, problems: (text: string) => readonly string[]) {
@@ -53,7 +53,10 @@ const named: readonly CelFormat[] = [
 
 const f = 'kubernetes.NamedFormat';
 
-/** `format.dns1123Label().validate(self.name)`: nothing, or what is wrong. */
+/**
+ * The named format library. `format.dns1123Label().validate(self.name)` returns `optional.none()`
+ * or the list of errors.
+ */
 export const formats: readonly Overload[] = [
   ...named.map((format) => qualifiedOverload('format', `${format.name}(): ${f}`, () => format)),
   qualifiedOverload('format', `named(string): optional_type(${f})`, (name: string) => {

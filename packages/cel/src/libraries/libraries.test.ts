@@ -75,7 +75,7 @@ for (const [library, expressions] of Object.entries(truths)) {
   });
 }
 
-describe('what libraries refuse', () => {
+describe('library functions reject invalid arguments', () => {
   const cases: readonly (readonly [string, string])[] = [
     ['"a".charAt(5)', 'index out of range: 5'],
     ['"abc".substring(2, 1)', 'invalid substring range. start: 2, end: 1'],
@@ -95,12 +95,12 @@ describe('what libraries refuse', () => {
   for (const [source, message] of cases) test(source, () => assert.throws(() => evaluate(source), new CelError(message)));
 });
 
-test('matching takes linear time, whatever the pattern', () => {
+test('regex matching does not backtrack exponentially', () => {
   const source = '"aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa!".matches("^(a+)+$")';
   assert.equal(evaluate(source), false);
 });
 
-test('access is asked for as the expression says', () => {
+test('the authorizer receives the attributes that the expression specifies', () => {
   const asked: AccessQuestion[] = [];
   const authorizer = new CelAuthorizer((question) => {
     asked.push(question);

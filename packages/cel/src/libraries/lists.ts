@@ -10,7 +10,10 @@ const summable = ['int', 'uint', 'double', 'duration'] as const;
 
 const traversed: CostFunction = ([list = null]) => treeCost(list);
 
-/** Kubernetes' list library. The one of cel-go is for expressions of the next release: new ones may not use it yet. */
+/**
+ * Kubernetes' list library. cel-go's list extension is omitted, because Kubernetes allows it in new
+ * expressions only from the next release.
+ */
 export const lists: readonly Overload[] = [
   ...comparable.flatMap((type) => [
     overload(`list(${type}).isSorted(): bool`, isSorted, traversed),
@@ -65,7 +68,7 @@ function sum(list: CelList, type: (typeof summable)[number]): Value {
   }
 }
 
-/** Of an empty list with elements of unknown type, the sum is that of ints. */
+/** Folds a list for `sum`. An empty list of unknown element type uses the int overload. */
 function reduce<T extends Value>(list: CelList, start: T, add: (total: T, item: Value) => T | undefined): T {
   let total = start;
   for (const item of list) {

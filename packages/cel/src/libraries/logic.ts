@@ -13,7 +13,7 @@ import {
   type Value,
 } from '../values.js';
 
-/** Logic and the brackets. What the operators do not look at, the interpreter does not evaluate. */
+/** The logical, conditional and index operators. The interpreter implements short-circuiting. */
 export const logic: readonly Overload[] = [
   overload('!_(bool): bool', (a: boolean) => !a),
   overload('_&&_(bool, bool): bool', (a: boolean, b: boolean) => a && b),
@@ -29,7 +29,7 @@ export const logic: readonly Overload[] = [
   overload('_[?_](optional_type(map(A, B)), A): optional_type(B)', indexedOptionally),
 ];
 
-/** @throws CelError when there is nothing at that index or key */
+/** @throws CelError if the index is out of bounds or the key is missing */
 function indexed(container: Value, index: Value): Value {
   const found = lookup(container, index);
   if (found !== undefined) return found;
@@ -51,7 +51,7 @@ function lookup(container: Value, index: Value): Value | undefined {
   return container.at(Number(position));
 }
 
-/** `operand.field`, or undefined when it is not there: as `has(operand.field)` asks. */
+/** Returns `operand.field`, or undefined if `has(operand.field)` is false. */
 export function selected(operand: Value, field: string): Value | undefined {
   return isMap(operand) || isObject(operand) ? memberOf(operand, field) : undefined;
 }

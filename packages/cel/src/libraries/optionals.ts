@@ -3,7 +3,10 @@ import { type Overload, overload, qualifiedOverload } from '../overload.js';
 import { CelDuration, CelError, type CelList, CelOptional, CelTimestamp, CelUint, sizeOf, type Value } from '../values.js';
 import { plainText } from './format-text.js';
 
-/** Values that may be absent. `or` and `orValue` are lazy, and so are the interpreter's; `optMap` and `optFlatMap` are macros. */
+/**
+ * The optional types library. The interpreter implements `or` and `orValue`, because they are lazy.
+ * `optMap` and `optFlatMap` are macros.
+ */
 export const optionals: readonly Overload[] = [
   qualifiedOverload('optional', 'of(A): optional_type(A)', (value: Value) => new CelOptional(value)),
   qualifiedOverload('optional', 'none(): optional_type(A)', () => CelOptional.none),

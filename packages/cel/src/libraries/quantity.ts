@@ -24,7 +24,7 @@ class CelQuantity extends CelOpaque {
 const parsing = ([text = null]: readonly Value[]) => traversalCost(sizeOf(text));
 const q = 'kubernetes.Quantity';
 
-/** Amounts of resources: `quantity('1Gi').isGreaterThan(quantity('512Mi'))`. */
+/** The resource quantity library: `quantity('1Gi').isGreaterThan(quantity('512Mi'))`. */
 export const quantities: readonly Overload[] = [
   overload(`quantity(string): ${q}`, (text: string) => new CelQuantity(parse(text).nano), parsing),
   overload('isQuantity(string): bool', isQuantity, parsing),

@@ -7,7 +7,7 @@ import { CelError, sizeOf } from '../values.js';
 const matched: CostFunction = ([text = null, pattern = null]) => matchCost(sizeOf(text), sizeOf(pattern));
 const traversed: CostFunction = ([text = null]) => traversalCost(sizeOf(text));
 
-/** `matches`, `find`, `findAll`, and the functions of texts that CEL itself has. */
+/** `matches`, `find`, `findAll`, and CEL's built-in string functions. */
 export const regex: readonly Overload[] = [
   overload('string.matches(string): bool', (text: string, pattern: string) => regexOf(pattern).test(text), matched),
   overload('matches(string, string): bool', (text: string, pattern: string) => regexOf(pattern).test(text), matched),

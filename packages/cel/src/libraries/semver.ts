@@ -24,7 +24,7 @@ class CelSemver extends CelOpaque {
 const parsing: CostFunction = ([text = null]) => traversalCost(sizeOf(text));
 const s = 'kubernetes.Semver';
 
-/** Versions as semver.org orders them. */
+/** The semantic version library, with the ordering of semver.org. */
 export const semver: readonly Overload[] = [
   overload(`semver(string): ${s}`, (text: string) => parse(text), parsing),
   overload(
@@ -46,7 +46,7 @@ export const semver: readonly Overload[] = [
   overload(`${s}.patch(): int`, ({ numbers }: CelSemver) => numbers[2]),
 ];
 
-/** @throws CelError in the words of the library that Kubernetes reads versions with */
+/** @throws CelError with the same message as Kubernetes' semver parser */
 function parse(text: string): CelSemver {
   if (text === '') throw new CelError('Version string empty');
   const [, major, minor, rest] = /^([^.]*)\.([^.]*)\.(.*)$/s.exec(text) ?? [];
@@ -90,7 +90,7 @@ function parses(text: string): boolean {
   }
 }
 
-/** Without a leading `v`, with three numbers, none with zeros in front. */
+/** Removes a leading `v` and leading zeros, and pads the version to three numbers. */
 function normalized(text: string): string {
   const match = /^v?([\d.]*)(.*)$/s.exec(text);
   const [, head = '', tail = ''] = match ?? [];
@@ -114,7 +114,7 @@ function compare(a: CelSemver, b: CelSemver): number {
   return a.prerelease.length < b.prerelease.length ? -1 : 0;
 }
 
-/** Numbers before words, numbers by value, words by their characters. */
+/** Numeric identifiers sort by value and before alphanumeric ones, which sort lexically. */
 function compareIdentifiers(a: string, b: string): number {
   const [numeric, otherNumeric] = [/^\d+$/.test(a), /^\d+$/.test(b)];
   if (numeric && otherNumeric) return a.length === b.length ? compareText(a, b) : Math.sign(a.length - b.length);

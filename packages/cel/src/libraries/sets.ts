@@ -5,7 +5,7 @@ import { type CelList, sizeOf, type Value } from '../values.js';
 const crossed: CostFunction = ([a = null, b = null]) => sizeOf(a) * sizeOf(b);
 const crossedTwice: CostFunction = ([a = null, b = null]) => 2 * sizeOf(a) * sizeOf(b);
 
-/** Lists looked at as sets. */
+/** Set operations on lists. */
 export const sets: readonly Overload[] = [
   qualifiedOverload('sets', 'contains(list(A), list(A)): bool', contains, crossed),
   qualifiedOverload(

@@ -4,7 +4,7 @@ import type { CelDuration, CelTimestamp } from '../values.js';
 
 const dayMs = 86_400_000;
 
-/** What each part is, read from the fields of a clock. */
+/** The timestamp accessors. Each reads the UTC fields of a `Date` that `inZone` has shifted. */
 const parts: Readonly<Record<string, (date: Date) => number>> = {
   getFullYear: (date) => date.getUTCFullYear(),
   getMonth: (date) => date.getUTCMonth(),

@@ -4,7 +4,7 @@ import { type CostFunction, type Overload, overload } from '../overload.js';
 import { CelError, type CelMap, CelOpaque, sizeOf } from '../values.js';
 import { libraryTypes } from './opaque-types.js';
 
-/** A URL in pieces, as Go's net/url takes it apart: nothing is resolved or rewritten. */
+/** A URL split into components as by Go's net/url, without resolving or normalizing it. */
 class CelUrl extends CelOpaque {
   readonly type = libraryTypes.url;
   readonly text: string;
@@ -41,7 +41,10 @@ export const urls: readonly Overload[] = [
   overload(`${u}.getQuery(): map(string, list(string))`, queryOf),
 ];
 
-/** An absolute URL, or an absolute path. @throws CelError */
+/**
+ * Parses an absolute URL or an absolute path.
+ * @throws CelError
+ */
 export function parseUrl(text: string): CelUrl {
   const fail = (why: string) =>
     new CelError(`URL parse error during conversion from string: parse ${JSON.stringify(text)}: ${why}`);
