@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { collectorAt, readTracingFile, tracingConfiguration } from './configuration.js';
 
-test('endpoints are those of gRPC', () => {
+test('accepts endpoints in gRPC target syntax', () => {
   for (const [endpoint, target] of [
     ['localhost:4317', { host: 'localhost', port: 4317 }],
     ['collector.monitoring.svc', { host: 'collector.monitoring.svc', port: 4317 }],
@@ -18,7 +18,7 @@ test('endpoints are those of gRPC', () => {
   }
 });
 
-test('what makes no sense is refused, by its name', () => {
+test('rejects an invalid configuration and names the field', () => {
   for (const [members, message] of [
     [{ samplingRatePerMillion: -1 }, 'samplingRatePerMillion: Invalid value: -1: sampling rate must be positive'],
     [
@@ -35,7 +35,7 @@ test('what makes no sense is refused, by its name', () => {
   assert.throws(() => tracingConfiguration({ endpoint: 'http://otel:4318' }), /unsupported scheme: http\./);
 });
 
-test('files are TracingConfigurations of any version that Kubernetes reads', async (t) => {
+test('reads a TracingConfiguration file of any supported API version, and rejects invalid files', async (t) => {
   const dir = await mkdtemp(join(tmpdir(), 'flotilla-tracing-'));
   t.after(() => rm(dir, { recursive: true }));
   const file = join(dir, 'tracing.yaml');

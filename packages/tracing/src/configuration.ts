@@ -2,11 +2,11 @@ import { existsSync, readFileSync } from 'node:fs';
 import { ConfigError, errorMessage, urlHost } from '@flotilla/base';
 import type { Target } from '@flotilla/grpc';
 
-/** Kubernetes' own, of API servers and kubelets. */
+/** Kubernetes' TracingConfiguration, used by the API server and the kubelet. */
 export interface TracingConfiguration {
   /** `host:port`, or `unix:///path`. */
   readonly endpoint?: string;
-  /** Of traces that begin here. */
+  /** Applies only to traces that start in this process. */
   readonly samplingRatePerMillion?: number;
 }
 
@@ -17,15 +17,21 @@ const rateMax = 1_000_000;
 
 type Members = Readonly<Record<string, unknown>>;
 
-/** Reads what a configuration says of tracing, strictly. @throws ConfigError in Kubernetes' words */
+/**
+ * Strictly decodes and validates a tracing configuration.
+ * @throws ConfigError with Kubernetes' message
+ */
 export function tracingConfiguration(members: Members): TracingConfiguration {
   return validated(decoded(members));
 }
 
-/** A file with a `TracingConfiguration`. @throws ConfigError in Kubernetes' words */
+/**
+ * Reads a file that contains a `TracingConfiguration`.
+ * @throws ConfigError with Kubernetes' message
+ */
 export async function readTracingFile(file: string): Promise<TracingConfiguration> {
   if (!existsSync(file)) throw new ConfigError(`tracing-config-file ${file} does not exist`);
-  const { parseConfig } = await import('@flotilla/yaml'); // few are started with a file
+  const { parseConfig } = await import('@flotilla/yaml'); // loaded lazily: rarely needed
   const read = () => decoded(membersOf(parseConfig(readFileSync(file))));
   const configuration = explained('failed to read tracing config', read);
   return explained('failed to validate tracing configuration', () => validated(configuration));
@@ -81,7 +87,7 @@ function invalid(name: string, value: unknown, why: string): ConfigError {
   return new ConfigError(`${name}: Invalid value: ${JSON.stringify(value)}: ${why}`);
 }
 
-/** Where a collector listens, by gRPC's names for targets. */
+/** Parses a collector endpoint in gRPC target syntax. */
 export function collectorAt(endpoint: string): Target {
   const socketPath = /^unix:\/\/(\/.+)$/.exec(endpoint)?.[1];
   if (socketPath !== undefined) return { socketPath };

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { headersOf, resourceOf } from './environment.js';
 
-test('variables of OpenTelemetry name headers and attributes; what is no pair is overlooked', () => {
+test('reads headers and resource attributes from OTEL_ variables, and ignores malformed pairs', () => {
   const environment = {
     OTEL_EXPORTER_OTLP_HEADERS: 'Authorization=Basic%20YTpi, x-tenant = one=two,,nothing,=x',
     OTEL_RESOURCE_ATTRIBUTES: 'k8s.cluster.name=laptop,bad=%zz',

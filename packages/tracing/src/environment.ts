@@ -2,18 +2,21 @@ import type { Attributes } from './span.js';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** `OTEL_EXPORTER_OTLP_HEADERS`, which collectors of others want: who sends the spans. */
+/**
+ * Returns the export headers from `OTEL_EXPORTER_OTLP_TRACES_HEADERS` or
+ * `OTEL_EXPORTER_OTLP_HEADERS`. Hosted collectors use them for authentication.
+ */
 export function headersOf(environment: Environment): Readonly<Record<string, string>> {
   const text = environment['OTEL_EXPORTER_OTLP_TRACES_HEADERS'] ?? environment['OTEL_EXPORTER_OTLP_HEADERS'];
   return Object.fromEntries(pairsOf(text).map(([name, value]) => [name.toLowerCase(), value]));
 }
 
-/** `OTEL_RESOURCE_ATTRIBUTES`: further attributes of whoever the spans are of. */
+/** Returns the additional resource attributes from `OTEL_RESOURCE_ATTRIBUTES`. */
 export function resourceOf(environment: Environment): Attributes {
   return Object.fromEntries(pairsOf(environment['OTEL_RESOURCE_ATTRIBUTES']));
 }
 
-/** `key1=value1,key2=value2`, percent-encoded. What is no pair is overlooked. */
+/** Parses percent-encoded `key1=value1,key2=value2`. Malformed pairs are ignored. */
 function pairsOf(text = ''): readonly (readonly [string, string])[] {
   return text.split(',').flatMap((pair) => {
     const at = pair.indexOf('=');

@@ -33,7 +33,7 @@ async function setUp(t: TestContext) {
   return { socket, clock, lines, tracer, end };
 }
 
-test('spans travel in batches: full ones at once, others after a moment, the last when the process ends', async (t) => {
+test('exports a full batch immediately, a partial batch after a delay, and the rest on close', async (t) => {
   const { socket, clock, tracer, end } = await setUp(t);
   const collector = new TestCollector();
   await collector.listen(socket);
@@ -53,7 +53,7 @@ test('spans travel in batches: full ones at once, others after a moment, the las
   assert.equal(clock.pending, 0);
 });
 
-test('a collector that is away costs one line, and gets what was kept for it when it is back', async (t) => {
+test('logs an unreachable collector once, and sends the queued spans when it recovers', async (t) => {
   const { socket, clock, lines, end } = await setUp(t);
   end(queuedSpansMax + 100);
   await until(() => lines.length === 1 && clock.pending === 1);
@@ -74,7 +74,7 @@ test('a collector that is away costs one line, and gets what was kept for it whe
   assert.ok(collector.spans.length <= queuedSpansMax + batchSpansMax, `${collector.spans.length}`);
 });
 
-test('spans that a collector refuses are not sent again', async (t) => {
+test('does not retry spans that the collector rejects', async (t) => {
   const { socket, clock, lines, end } = await setUp(t);
   let refuses = true;
   const names: string[] = [];
@@ -98,7 +98,7 @@ test('spans that a collector refuses are not sent again', async (t) => {
   assert.match(lines[2] ?? '', /"lostSpans":2/);
 });
 
-test('a process that ends does not wait for a collector that hangs', { timeout: 5_000 }, async (t) => {
+test('close times out if the collector hangs', { timeout: 5_000 }, async (t) => {
   const { socket, clock, tracer, end } = await setUp(t);
   const callers: Socket[] = [];
   const collector = createServer((caller) => void callers.push(caller.on('error', () => {}).resume()));

@@ -6,9 +6,9 @@ import type { Attributes, EndedSpan } from './span.js';
 
 export interface ExporterOptions {
   readonly target: Target;
-  /** As it was given, for the log. */
+  /** The configured endpoint, for log messages. */
   readonly endpoint: string;
-  /** Of every request. */
+  /** Sent with every export request. */
   readonly headers: Readonly<Record<string, string>>;
   readonly resource: Attributes;
   readonly clock: Clock;
@@ -16,15 +16,18 @@ export interface ExporterOptions {
   readonly log: Logger;
 }
 
-/** With which the collector may take the same spans later: the OTLP specification, "Failures". */
+/** The status codes that are retryable according to the OTLP specification, "Failures". */
 const retryable: readonly StatusCode[] = ['Canceled', 'DeadlineExceeded', 'Aborted', 'OutOfRange', 'Unavailable', 'DataLoss'];
 
-/** Sends spans to a collector, in batches. While it is away, the oldest spans are kept for it, and further ones are lost. */
+/**
+ * Exports spans to a collector in batches. While the collector is unreachable, the queue keeps the
+ * oldest spans and drops new ones once it is full.
+ */
 export class Exporter {
   readonly #options: ExporterOptions;
   readonly #client: GrpcClient;
   readonly #queue = new BoundedQueue<EndedSpan>(queuedSpansMax);
-  /** Taken out of the queue, and not accepted yet. */
+  /** Spans that were dequeued but not yet accepted by the collector. */
   #batch: EndedSpan[] = [];
   #sending: Promise<void> | undefined;
   #cancelTimer: Cancel | undefined;
@@ -45,13 +48,13 @@ export class Exporter {
     else this.#cancelTimer ??= this.#options.clock.after(batchDelayMs, () => this.#flush());
   }
 
-  /** What is left is sent, if the collector is there. */
+  /** Flushes the remaining spans, unless the last export failed. */
   async close(): Promise<void> {
     this.#closed = true;
     this.#cancelTimer?.();
     const cancel = this.#options.clock.after(lastExportTimeoutMs, () => this.#client.close());
     if (this.#failures === 0) await this.#sending;
-    if (this.#failures === 0) await this.#sendAll(1); // unless that has just failed
+    if (this.#failures === 0) await this.#sendAll(1); // the awaited export may have failed
     cancel();
     this.#client.close();
   }
@@ -67,7 +70,7 @@ export class Exporter {
     });
   }
 
-  /** @param spansMin when fewer are left, they wait for others */
+  /** @param spansMin stops when fewer spans than this are queued, leaving them for a later batch */
   async #sendAll(spansMin: number): Promise<void> {
     do {
       while (this.#batch.length < batchSpansMax && this.#queue.size > 0)
@@ -76,7 +79,10 @@ export class Exporter {
     } while (this.#queue.size >= spansMin);
   }
 
-  /** Never rejects. @returns whether the collector takes more */
+  /**
+   * Exports the current batch. Never rejects.
+   * @returns whether the export succeeded
+   */
   async #send(): Promise<boolean> {
     const { resource, endpoint, log } = this.#options;
     try {

@@ -1,11 +1,11 @@
-/** What OpenTelemetry's SDKs keep for a collector, and send it at a time, unless told otherwise. */
+/** The default queue size and batch size of the OpenTelemetry SDKs. */
 export const queuedSpansMax = 2_048;
 export const batchSpansMax = 512;
-/** A span waits no longer for others to be sent with it. Somebody may be looking. */
+/** The longest that a span waits for its batch to fill. Short, because a user may be watching. */
 export const batchDelayMs = 1_000;
 /** OTLP's default. */
 export const exportTimeoutMs = 10_000;
-/** Between attempts to reach a collector that is away. */
+/** The backoff between failed exports. */
 export const retryBackoff = { baseMs: 1_000, maxMs: 60_000 } as const;
-/** What a process that stops gives its last spans. */
+/** The timeout of the final export at shutdown. */
 export const lastExportTimeoutMs = 1_000;

@@ -1,8 +1,9 @@
 import { type Random, randomInt } from '@flotilla/base';
 
 /**
- * The uid of an object is the id of the trace in which it was made, and the first span of a trace has the first half of the trace's id. So
- * whoever knows an object can add to the story of its making, and find it, though nothing in the object speaks of traces.
+ * Derives a span context from an object's UID. The UID is the ID of the trace that created the
+ * object, and the root span's ID is the first half of the trace ID. Any component can therefore
+ * find and extend that trace without trace data in the object.
  */
 export function traceOfObject(uid: string): { readonly traceId: string; readonly spanId: string } | undefined {
   const traceId = uid.replaceAll('-', '').toLowerCase();
@@ -17,7 +18,10 @@ export function firstSpanOf(traceId: string): string {
   return traceId.slice(0, 16);
 }
 
-/** A random UUID (version 4, RFC 9562) without its dashes, for it may become an object's. */
+/**
+ * Returns a random UUID (version 4, RFC 9562) without dashes, because it may become an object's
+ * UID.
+ */
 export function newTraceId(random: Random): string {
   const [a, b, c, d] = [word(random), word(random), word(random), word(random)];
   const variant = ((Number.parseInt(c.charAt(0), 16) & 0x3) | 0x8).toString(16);
@@ -36,8 +40,9 @@ function word(random: Random): string {
 }
 
 /**
- * Whether a trace that nobody has decided on is recorded. It goes by the last 56 bits, which are random in a UUID as well, and in the way of
- * OpenTelemetry's consistent probability sampling: whoever has the same rate, or a higher one, decides the same.
+ * Decides whether to sample a trace that has no upstream decision. Like OpenTelemetry's consistent
+ * probability sampling, it is based on the last 56 bits, which are also random in a UUID. A trace
+ * sampled at one rate is therefore sampled at every higher rate.
  */
 export function isSampled(traceId: string, ratePerMillion: number): boolean {
   return Number.parseInt(traceId.slice(18, 26), 16) >= 2 ** 32 * (1 - ratePerMillion / 1_000_000);

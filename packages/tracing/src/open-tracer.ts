@@ -8,8 +8,9 @@ import { Tracer } from './tracer.js';
 const defaultEndpoint = 'localhost:4317';
 
 /**
- * A tracer whose spans go to the collector of a configuration, with what OpenTelemetry's environment variables add.
- * @param resource who they are of: `service.name` and more
+ * Creates a tracer that exports to the configured collector, with the headers and resource
+ * attributes from OpenTelemetry's environment variables.
+ * @param resource the resource attributes, such as `service.name`
  */
 export function openTracer(
   { endpoint = defaultEndpoint, samplingRatePerMillion = 0 }: TracingConfiguration,

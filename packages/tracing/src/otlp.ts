@@ -15,7 +15,8 @@ import {
 import { type Attributes, type AttributeValue, type EndedSpan, spanKinds } from './span.js';
 import type { SpanContext } from './span-context.js';
 
-// The messages of OpenTelemetry's protocol that are used here, with the numbers of `opentelemetry/proto/trace/v1/trace.proto`.
+// The OTLP messages that are used here, with the field numbers of
+// `opentelemetry/proto/trace/v1/trace.proto`.
 
 const anyValue = new Message({
   stringValue: optional(text(1)),
@@ -55,7 +56,7 @@ export const exportTraces = {
 
 const errorStatus = 2;
 
-/** @param resource who the spans are of: `service.name` and more */
+/** @param resource the resource attributes, such as `service.name` */
 export function encodeSpans(resource: Attributes, spans: readonly EndedSpan[]): Encodable<typeof exportRequest> {
   const scope = { name: 'flotilla' };
   return {
@@ -91,7 +92,7 @@ function anyValueOf(value: AttributeValue): Encodable<typeof anyValue> {
   return { stringValue: value };
 }
 
-/** Milliseconds of today have room for microseconds, no more. */
+/** Rounds to microseconds, the most precision that a double of epoch milliseconds holds. */
 function nanoseconds(ms: number): bigint {
   return BigInt(Math.round(ms * 1_000)) * 1_000n;
 }

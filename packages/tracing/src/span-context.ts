@@ -1,4 +1,4 @@
-/** Where a span is: what others need to know to add to its trace. */
+/** Identifies a span, so that other components can add to its trace. */
 export interface SpanContext {
   /** 32 hexadecimal digits, not all zero. */
   readonly traceId: string;
@@ -10,11 +10,15 @@ export interface SpanContext {
 
 const header = /^([0-9a-f]{2})-([0-9a-f]{32})-([0-9a-f]{16})-([0-9a-f]{2})(-.*)?$/;
 
-/** Reads the header `traceparent` (W3C Trace Context, level 1). @returns undefined for what is none, which is to be overlooked */
+/**
+ * Parses a `traceparent` header (W3C Trace Context, level 1).
+ * @returns undefined for a missing or invalid header, which must be ignored
+ */
 export function parseTraceparent(text: string | undefined): SpanContext | undefined {
   const [, version, traceId = '', spanId = '', flags = '', rest] = header.exec(text ?? '') ?? [];
   if (version === undefined || version === 'ff') return undefined;
-  if (version === '00' && rest !== undefined) return undefined; // later versions may say more
+  // Only later versions may add fields.
+  if (version === '00' && rest !== undefined) return undefined;
   if (/^0+$/.test(traceId) || /^0+$/.test(spanId)) return undefined;
   return { traceId, spanId, sampled: (Number.parseInt(flags, 16) & 1) === 1 };
 }

@@ -1,11 +1,11 @@
 import type { SpanContext } from './span-context.js';
 
-/** What a span is to others, by OTLP's numbers. */
+/** The span kinds, indexed by their OTLP enum values. */
 export const spanKinds = ['unspecified', 'internal', 'server', 'client', 'producer', 'consumer'] as const;
 export type SpanKind = (typeof spanKinds)[number];
 
 export type AttributeValue = string | number | boolean;
-/** Undefined ones are left out. */
+/** Attributes with undefined values are omitted. */
 export type Attributes = Readonly<Record<string, AttributeValue | undefined>>;
 
 /** A span that has ended. Times are milliseconds since the Unix epoch, with fractions. */
@@ -18,7 +18,7 @@ export interface EndedSpan {
   readonly endMs: number;
   readonly attributes: Attributes;
   readonly links: readonly SpanContext[];
-  /** What went wrong, if something did. */
+  /** The error message, if the operation failed. */
   readonly error: string | undefined;
 }
 
@@ -33,11 +33,13 @@ export interface SpanStart {
   readonly name: string;
   readonly kind: SpanKind;
   readonly startMs: number;
-  /** Work that is looked at again and again, mostly with nothing to do, is told of only when spans within it are. */
+  /**
+   * Export the span only if it has child spans. For periodic syncs that usually have nothing to do.
+   */
   readonly onlyWithSpansWithin: boolean;
 }
 
-/** A piece of work that is under way. Of a trace that is not recorded it does nothing. */
+/** A span in progress. It records nothing if its trace is not sampled. */
 export class Span {
   readonly #start: SpanStart;
   readonly #sink: SpanSink;
@@ -66,7 +68,7 @@ export class Span {
     return this;
   }
 
-  /** Points to a span of another trace that has to do with this one. */
+  /** Links to a related span in another trace. */
   link(context: SpanContext): this {
     if (this.context.sampled) this.#links = [...this.#links, context];
     return this;
@@ -77,18 +79,18 @@ export class Span {
     return this;
   }
 
-  /** Whether anybody will hear of it, as far as is known yet. */
+  /** Whether the span qualifies for export so far. See `onlyWithSpansWithin`. */
   get isTold(): boolean {
     return !this.#start.onlyWithSpansWithin || this.#hasSpansWithin;
   }
 
-  /** For a span that begins within this one. */
+  /** Marks this span as having a child, and returns the context to use as the child's parent. */
   within(): SpanContext {
     this.#hasSpansWithin = true;
     return this.context;
   }
 
-  /** Only the first time counts. */
+  /** Ends the span. Later calls do nothing. */
   end(): void {
     if (this.#isOver) return;
     this.#isOver = true;

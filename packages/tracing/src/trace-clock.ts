@@ -1,8 +1,9 @@
 import type { Clock } from '@flotilla/base';
 
 /**
- * Time since the Unix epoch with fractions of a millisecond. The wall clock tells whole ones: so the largest distance between it and the
- * monotonic clock is the closest to the truth, until somebody sets the wall clock back.
+ * Unix time with sub-millisecond precision: the monotonic clock plus an offset. The wall clock is
+ * truncated to whole milliseconds, so the largest offset seen is the most accurate, until the wall
+ * clock is set back.
  */
 export class TraceClock {
   readonly #clock: Clock;

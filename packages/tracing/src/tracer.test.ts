@@ -14,7 +14,7 @@ function tracing(samplingRatePerMillion?: number) {
 
 const [traceId, spanId] = ['4bf92f3577b34da6a3ce929d0e0e4736', '00f067aa0ba902b7'];
 
-test('traceparent: what the specification allows is read, everything else overlooked', () => {
+test('parses valid traceparent headers and ignores invalid ones', () => {
   const good = { traceId, spanId };
   assert.deepEqual(parseTraceparent(`00-${traceId}-${spanId}-01`), { ...good, sampled: true });
   assert.deepEqual(parseTraceparent(`00-${traceId}-${spanId}-02`), { ...good, sampled: false });
@@ -38,7 +38,7 @@ test('traceparent: what the specification allows is read, everything else overlo
     assert.equal(parseTraceparent(bad), undefined, bad);
 });
 
-test('an object made in a trace has its id, and leads to its first span', () => {
+test('an object’s UID encodes the trace that created it and that trace’s root span', () => {
   const { tracer } = tracing();
   const root = tracer.root('/api/v1/namespaces/{:namespace}/pods');
   const uid = tracer.uidIn(root);
@@ -48,7 +48,7 @@ test('an object made in a trace has its id, and leads to its first span', () => 
   assert.equal(tracer.ofObject(undefined), undefined);
 });
 
-test('as many traces are recorded as the rate says, and a higher rate records the same ones and more', () => {
+test('samples traces at the configured rate, and a higher rate samples a superset', () => {
   const random = seededRandom(7);
   const ids = Array.from({ length: 20_000 }, () => newTraceId(random));
   const sampled = (rate: number) => ids.filter((id) => isSampled(id, rate));
@@ -60,7 +60,7 @@ test('as many traces are recorded as the rate says, and a higher rate records th
   assert.ok(tenth.every((id) => half.has(id)));
 });
 
-test('work knows its span across whatever it waits for, and tells others of it', async () => {
+test('the current span survives awaits and is propagated in traceparent', async () => {
   const { tracer, clock, ended } = tracing();
   const root = tracer.root('request', { kind: 'server' });
   const failing = tracer.run(root, () =>
@@ -93,7 +93,7 @@ test('work knows its span across whatever it waits for, and tells others of it',
   assert.deepEqual(request?.attributes, { code: 500 });
 });
 
-test('a trace that nobody records costs no spans; one that others record is gone on with', async () => {
+test('an unsampled trace records no spans, and a sampled traceparent is continued at rate 0', async () => {
   const { tracer, ended } = tracing(0);
   const quiet = tracer.root('quiet');
   await tracer.run(quiet, () => tracer.trace('inner', {}, async (span) => assert.equal(span, undefined)));
@@ -108,7 +108,7 @@ test('a trace that nobody records costs no spans; one that others record is gone
   );
 });
 
-test('a look that finds nothing to do is not told of, and what goes on afterwards is not part of it', async () => {
+test('a sync span without children is not exported, and work that outlives a span is not part of it', async () => {
   const { tracer, ended } = tracing();
   const parent = tracer.ofObject('4bf92f35-77b3-4da6-a3ce-929d0e0e4736');
   const look = (work: () => Promise<void>) => tracer.trace('syncPod', { parent, onlyWithSpansWithin: true }, work);

@@ -6,25 +6,25 @@ import { parseTraceparent, type SpanContext, traceparentOf } from './span-contex
 import { TraceClock } from './trace-clock.js';
 
 export interface TracerOptions {
-  /** Of traces that begin here; others are recorded if those who began them say so. */
+  /** Applies to traces that start here. Other traces follow their parent's sampling decision. */
   readonly samplingRatePerMillion: number;
   readonly clock: Clock;
   readonly random: Random;
   /** Gets every recorded span, once it has ended. */
   onEnd(span: EndedSpan): void;
-  /** Sends what has not been sent yet. */
+  /** Flushes the remaining spans. */
   close(): Promise<void>;
 }
 
 export interface SpanOptions {
   readonly kind?: SpanKind;
   readonly attributes?: Attributes;
-  /** Since when, by `nowMs`; absent: now. */
+  /** The start time according to `nowMs`. Defaults to now. */
   readonly startMs?: number | undefined;
   readonly onlyWithSpansWithin?: boolean;
 }
 
-/** Makes spans, and knows within which one a piece of work runs, across whatever it waits for. */
+/** Creates spans, and tracks the current span across asynchronous calls. */
 export class Tracer {
   readonly #options: TracerOptions;
   readonly #clock: TraceClock;
@@ -36,8 +36,8 @@ export class Tracer {
   }
 
   /**
-   * The span that the caller works for; undefined too when its trace is not recorded. What was begun within a span and goes on for longer,
-   * such as a cache that the first request opens, works for nobody.
+   * The current span, or undefined if there is none or its trace is not sampled. Work that outlives
+   * the span that started it, such as a cache opened by the first request, has no current span.
    */
   get current(): Span | undefined {
     const span = this.#running.getStore();
@@ -61,12 +61,12 @@ export class Tracer {
     return this.#start({ traceId, spanId: newSpanId(this.#options.random), sampled }, parentSpanId, name, options);
   }
 
-  /** Does a piece of work within a span, which stays open. */
+  /** Runs `work` with `span` as the current span, without ending it. */
   run<T>(span: Span, work: () => T): T {
     return span.context.sampled ? this.#running.run(span, work) : work();
   }
 
-  /** Does a piece of work within a span of its own; without a parent, or with one that is not recorded, it is only done. */
+  /** Runs `work` in a new child span. Without a sampled parent, runs it untraced. */
   async trace<T>(
     name: string,
     options: SpanOptions & { readonly parent?: Span | SpanContext | undefined },
@@ -78,7 +78,10 @@ export class Tracer {
     return this.#within(this.child(parent, name, rest), work);
   }
 
-  /** Does what a request asks for within a span: of the trace that its `traceparent` names, or of a new one. */
+  /**
+   * Runs a request handler in a span that continues the trace in `traceparent`, or starts a new
+   * trace.
+   */
   async serve<T>(
     name: string,
     traceparent: string | undefined,
@@ -89,35 +92,40 @@ export class Tracer {
     return this.#within(parent === undefined ? this.root(name, options) : this.child(parent, name, options), work);
   }
 
-  /** The beginning of the trace in which an object was made; undefined for a uid that is no UUID. */
+  /**
+   * Returns the root span of the trace that created an object, or undefined if `uid` is not a UUID.
+   */
   ofObject(uid: string | undefined): SpanContext | undefined {
     const trace = traceOfObject(uid ?? '');
     return trace && { ...trace, sampled: isSampled(trace.traceId, this.#options.samplingRatePerMillion) };
   }
 
-  /** The uid for an object that is made in a trace; it can have only one. */
+  /** Returns the UID for an object created in this span's trace. A trace yields only one UID. */
   uidIn({ context }: Span): string {
     return uidOfTrace(context.traceId);
   }
 
-  /** What a request that came in says of its trace. */
+  /** Parses an incoming request's `traceparent`. */
   read(traceparent: string | undefined): SpanContext | undefined {
     return parseTraceparent(traceparent);
   }
 
-  /** What a request that goes out says. */
+  /** Returns the `traceparent` for an outgoing request. */
   traceparent(): string | undefined {
     const { current } = this;
     return current && traceparentOf(current.within());
   }
 
-  /** The same as headers. */
+  /** Returns the `traceparent` for an outgoing request as a header. */
   headers(): { readonly traceparent?: string } {
     const traceparent = this.traceparent();
     return traceparent === undefined ? {} : { traceparent };
   }
 
-  /** Of requests that only look, which is no reason to tell of the span that they are made in: it is named if it is told of anyway. */
+  /**
+   * Like `headers`, for read requests. A read alone should not cause its parent span to be
+   * exported, so the header is set only if that span is exported anyway.
+   */
   headersOfRead(): { readonly traceparent?: string } {
     return this.current?.isTold === true ? this.headers() : {};
   }

@@ -2,7 +2,7 @@ import { type Clock, ManualClock, seededRandom } from '@flotilla/base';
 import type { EndedSpan } from '../span.js';
 import { Tracer } from '../tracer.js';
 
-/** A tracer that keeps its spans to itself. */
+/** Returns a tracer that collects its spans in an array instead of exporting them. */
 export function recordingTracer(samplingRatePerMillion = 1_000_000, clock: Clock = new ManualClock()) {
   const spans: EndedSpan[] = [];
   const onEnd = (span: EndedSpan) => void spans.push(span);

@@ -4,12 +4,12 @@ import { type Attributes, type SpanKind, spanKinds } from '../span.js';
 
 /** A span as a collector sees it. */
 export interface CollectedSpan {
-  /** `service.name` of whom it came from. */
+  /** The sender's `service.name`. */
   readonly service: string;
   readonly resource: Attributes;
   readonly traceId: string;
   readonly spanId: string;
-  /** Empty: it begins its trace. */
+  /** Empty for a root span. */
   readonly parentSpanId: string;
   readonly name: string;
   readonly kind: SpanKind | undefined;
@@ -21,10 +21,10 @@ export interface CollectedSpan {
   readonly error: string | undefined;
 }
 
-/** A collector that keeps what it is sent. */
+/** An OTLP collector for tests that stores the spans it receives. */
 export class TestCollector {
   readonly spans: CollectedSpan[] = [];
-  /** How many spans came at a time. */
+  /** The number of spans in each export request. */
   readonly batches: number[] = [];
   readonly #service = new TestService().on(exportTraces, ({ resourceSpans }) => {
     const before = this.spans.length;
@@ -51,7 +51,10 @@ export class TestCollector {
     return {};
   });
 
-  /** @param where the path of a socket; else a port of 127.0.0.1 that is free. @returns that port */
+  /**
+   * @param where a Unix socket path; if omitted, listens on a free port of 127.0.0.1
+   * @returns the port, or 0 for a socket
+   */
   listen(where?: string): Promise<number> {
     return this.#service.listen(where);
   }
@@ -60,7 +63,7 @@ export class TestCollector {
     return this.#service.close();
   }
 
-  /** The spans of one trace, by when they began. */
+  /** Returns the spans of one trace, sorted by start time. */
   trace(traceId: string): readonly CollectedSpan[] {
     const found = this.spans.filter((span) => span.traceId === traceId);
     return found.sort((a, b) => Number(a.startNs - b.startNs));
