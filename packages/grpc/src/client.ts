@@ -5,7 +5,7 @@ import { openConnection, type Target } from './connection.js';
 import { exchange } from './exchange.js';
 import { GrpcError } from './status.js';
 
-/** One method of a service: `/runtime.v1.RuntimeService/Version`, with what it is asked and what it answers. */
+/** A gRPC method: its path, such as `/runtime.v1.RuntimeService/Version`, and its message types. */
 export interface Method<Q extends Fields, A extends Fields> {
   readonly path: string;
   readonly request: Message<Q>;
@@ -13,37 +13,47 @@ export interface Method<Q extends Fields, A extends Fields> {
 }
 
 export interface CallOptions {
-  /** Undefined: as long as it takes. */
+  /** Undefined means no deadline. */
   readonly timeoutMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Calls methods of one gRPC server, without TLS. Connects when it is needed, and again: the server may go and come back meanwhile. */
+/**
+ * A plaintext gRPC client for one server. It connects on demand, and reconnects if the server
+ * restarts.
+ */
 export class GrpcClient {
   readonly #target: Target;
   readonly #headers: () => Readonly<Record<string, string>>;
   #connection: { readonly session: Promise<ClientHttp2Session>; readonly end: AbortController } | undefined;
 
-  /** @param headers that a call which is made now sends along, as metadata */
+  /** @param headers returns the metadata to send; called once per call */
   constructor(target: Target, headers: () => Readonly<Record<string, string>> = () => ({})) {
     this.#target = target;
     this.#headers = headers;
   }
 
-  /** A method with one answer. @throws GrpcError; the signal's reason when that aborts */
+  /**
+   * Calls a unary method.
+   * @throws GrpcError, or the signal's reason if it aborts
+   */
   async call<Q extends Fields, A extends Fields>(
     method: Method<Q, A>,
     request: Encodable<Message<Q>>,
     options: CallOptions = {},
   ): Promise<Decoded<Message<A>>> {
     const answers: Decoded<Message<A>>[] = [];
-    for await (const answer of this.stream(method, request, options)) answers.push(answer); // to the end: the status comes last
+    // Read to the end, because the status comes last.
+    for await (const answer of this.stream(method, request, options)) answers.push(answer);
     const [answer] = answers;
     if (answer === undefined) throw new GrpcError('Internal', 'cardinality violation: the server sent no message');
     return answer;
   }
 
-  /** A method with any number of answers. @throws GrpcError; the signal's reason when that aborts */
+  /**
+   * Calls a server-streaming method.
+   * @throws GrpcError, or the signal's reason if it aborts
+   */
   async *stream<Q extends Fields, A extends Fields>(
     { path, request: question, response }: Method<Q, A>,
     request: Encodable<Message<Q>>,
@@ -66,14 +76,14 @@ export class GrpcClient {
     }
   }
 
-  /** Calls that are under way fail. The client may be used again. */
+  /** Closes the connection and fails the calls in flight. The client can be used again. */
   close(): void {
     this.#connection?.end.abort(new GrpcError('Canceled', 'grpc: the client connection is closing'));
     this.#connection?.session.then((session) => session.destroy()).catch(() => {});
     this.#connection = undefined;
   }
 
-  /** All calls share one connection, and one attempt to get it. */
+  /** All calls share one connection and one connection attempt. */
   async #connected(): Promise<ClientHttp2Session> {
     const before = this.#connection;
     const session = await before?.session.catch(() => undefined);

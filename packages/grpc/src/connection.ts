@@ -13,18 +13,21 @@ const reasons: Readonly<Record<string, string>> = {
   ENOTSOCK: 'socket operation on non-socket',
 };
 
-/** An HTTP/2 connection to a gRPC server. @throws GrpcError `Unavailable`, in the words of Go's client */
+/**
+ * Opens an HTTP/2 connection to a gRPC server.
+ * @throws GrpcError `Unavailable`, with the same message as Go's client
+ */
 export async function openConnection(target: Target, signal: AbortSignal): Promise<ClientHttp2Session> {
   const socket = await dial(target, signal);
   const session = connectHttp2('http://localhost', { createConnection: () => socket });
-  session.on('error', () => session.destroy()); // each call hears of it by itself
+  session.on('error', () => session.destroy()); // each call sees the error on its own stream
   return session;
 }
 
 function dial(target: Target, signal: AbortSignal): Promise<Socket> {
   return new Promise((resolve, reject) => {
     const socket = 'socketPath' in target ? connect(target.socketPath) : connect(target.port, target.host);
-    const abort = () => socket.destroy(signal.reason as Error); // the caller's own
+    const abort = () => socket.destroy(signal.reason as Error); // the caller aborts with an Error
     signal.addEventListener('abort', abort, { once: true });
     const settle = () => signal.removeEventListener('abort', abort);
     socket.once('connect', () => {

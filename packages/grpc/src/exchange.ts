@@ -8,7 +8,10 @@ interface Question {
   readonly message: Buffer;
 }
 
-/** Sends one message and yields the answers. @throws GrpcError the status, if it is not OK; the signal's reason when that aborts */
+/**
+ * Sends one request message and yields the response messages.
+ * @throws GrpcError if the status is not OK, or the signal's reason if it aborts
+ */
 export async function* exchange(
   session: ClientHttp2Session,
   { path, headers: more, message }: Question,
@@ -18,7 +21,7 @@ export async function* exchange(
   const stream = open(session, path, more);
   hold(session, 1);
   let outcome: Readonly<Record<string, unknown>> = {};
-  // A failure without an answer comes as headers alone.
+  // An error without any message is sent as a trailers-only response, which arrives as headers.
   stream.on('response', (headers) => {
     outcome = headers;
   });
@@ -27,7 +30,7 @@ export async function* exchange(
   });
   const abort = () => {
     stream.close(constants.NGHTTP2_CANCEL);
-    stream.destroy(signal.reason as Error); // the reasons of this package's clients are errors
+    stream.destroy(signal.reason as Error); // this package's callers abort with an Error
   };
   signal.addEventListener('abort', abort, { once: true });
   stream.end(frame(message));
@@ -57,13 +60,13 @@ function open(session: ClientHttp2Session, path: string, headers: Question['head
       te: 'trailers',
     });
   } catch {
-    throw connectionLost(); // a moment ago
+    throw connectionLost(); // the session has just closed
   }
 }
 
 const calls = new WeakMap<ClientHttp2Session, number>();
 
-/** A connection keeps the process alive only while somebody waits for an answer. */
+/** Keeps the process alive only while the connection has a call in flight. */
 function hold(session: ClientHttp2Session, change: 1 | -1): void {
   const left = (calls.get(session) ?? 0) + change;
   calls.set(session, left);

@@ -2,7 +2,7 @@ import { GrpcError } from './status.js';
 
 /** Compression flag and length before each message. */
 const prefixBytes = 5;
-/** What Kubernetes' clients of container runtimes take at most. */
+/** The maximum message size of Kubernetes' CRI clients. */
 const messageBytesMax = 16 * 1024 * 1024;
 
 export function frame(message: Buffer): Buffer {
@@ -11,7 +11,7 @@ export function frame(message: Buffer): Buffer {
   return Buffer.concat([prefix, message]);
 }
 
-/** Cuts what arrives into messages. */
+/** Splits incoming bytes into length-prefixed gRPC messages. */
 export class Deframer {
   #chunks: Buffer[] = [];
   #length = 0;

@@ -70,7 +70,7 @@ async function service(t: TestContext) {
   return { server, client, socketPath };
 }
 
-test('messages come back as they were written, and what was left out is empty', () => {
+test('messages round-trip, and omitted fields decode to their defaults', () => {
   for (const values of [
     {},
     { name: 'ü', on: true, count: 300, state: 'DONE' },
@@ -89,7 +89,7 @@ test('messages come back as they were written, and what was left out is empty', 
   }
 });
 
-test('bytes are those of the protocol, and fields that are not known are skipped', () => {
+test('encodes the protobuf wire format, and skips unknown fields when decoding', () => {
   assert.equal(
     everything.encode({ name: 'a', count: 150, labels: { k: 'v' } }).toString('hex'),
     '0a01611896' + '01c20c060a016b120176',
@@ -101,7 +101,7 @@ test('bytes are those of the protocol, and fields that are not known are skipped
   assert.throws(() => part.decode(Buffer.from([0x0a, 5, 1])), /unexpected EOF/);
 });
 
-test('a call has one answer, or a status with its message', async (t) => {
+test('a unary call returns the response, or fails with the status code and message', async (t) => {
   const { server, client, socketPath } = await service(t);
   server.on(echo, (asked) => {
     if (asked.name === 'missing') throw new GrpcError('NotFound', 'no such thing: ü');
@@ -116,7 +116,7 @@ test('a call has one answer, or a status with its message', async (t) => {
   await assert.rejects(client.call({ ...echo, path: '/test.Echo/Other' }, {}), { code: 'Unimplemented' });
 });
 
-test('a server that goes is unavailable, and is found again when it is back', async (t) => {
+test('calls fail with Unavailable while the server is down, and reconnect when it is back', async (t) => {
   const { server, client, socketPath } = await service(t);
   server.on(echo, (asked) => (asked.on ? new Promise(() => {}) : asked));
   await assert.rejects(client.call(echo, {}), {
@@ -133,7 +133,7 @@ test('a server that goes is unavailable, and is found again when it is back', as
   assert.equal((await client.call(echo, { count: 7 })).count, 7);
 });
 
-test('a call ends at its deadline, whether the server answers nothing or does not even speak', async (t) => {
+test('a call fails at its deadline if the handler hangs or the server never completes the handshake', async (t) => {
   const { server, client, socketPath } = await service(t);
   server.on(echo, () => new Promise(() => {}));
   await server.listen(socketPath);
@@ -146,7 +146,7 @@ test('a call ends at its deadline, whether the server answers nothing or does no
   await new Promise((resolve) => mute.close(resolve));
 });
 
-test('a stream of answers ends with the server, with the signal, or when nobody wants more', async (t) => {
+test('a response stream ends when the server finishes, the consumer breaks or the signal aborts', async (t) => {
   const { server, client, socketPath } = await service(t);
   server.onStream(echo, async function* ({ count }) {
     for (let i = 0; i < count; i++) yield { count: i };

@@ -1,4 +1,4 @@
-/** gRPC's status codes, by their numbers, as Go prints them. */
+/** The gRPC status code names as Go prints them, indexed by number. */
 const names = [
   'OK',
   'Canceled',
@@ -21,11 +21,11 @@ const names = [
 
 export type StatusCode = (typeof names)[number];
 
-/** A call that did not end well, in the words of Go's client: `rpc error: code = NotFound desc = …`. */
+/** A failed call, formatted like Go's client: `rpc error: code = NotFound desc = …`. */
 export class GrpcError extends Error {
   override readonly name = 'GrpcError';
   readonly code: StatusCode;
-  /** What the other side says, or what became of the connection. */
+  /** The server's status message, or a description of the connection failure. */
   readonly details: string;
 
   constructor(code: StatusCode, details: string) {
@@ -43,7 +43,7 @@ export function connectionLost(): GrpcError {
   return new GrpcError('Unavailable', 'error reading from server: EOF');
 }
 
-/** @param headers the trailers of an answer, or its headers when it has nothing else */
+/** @param headers the response's trailers, or its headers for a trailers-only response */
 export function statusOf(headers: Readonly<Record<string, unknown>>): GrpcError | undefined {
   const status = headers['grpc-status'];
   if (status === undefined) return connectionLost();
@@ -55,6 +55,6 @@ function decodeMessage(message: string): string {
   try {
     return decodeURIComponent(message);
   } catch {
-    return message; // not encoded as the protocol wants it
+    return message; // not valid percent-encoding
   }
 }

@@ -7,17 +7,20 @@ import { GrpcError, numberOf } from '../status.js';
 
 type Answer = (message: Buffer, send: (answer: Buffer) => void) => Promise<void>;
 
-/** A gRPC server for tests: methods are added one by one; those that are not there are `Unimplemented`. */
+/** A gRPC server for tests. Methods that are not registered return `Unimplemented`. */
 export class TestService {
   readonly #methods = new Map<string, Answer>();
   readonly #sessions = new Set<ServerHttp2Session>();
   #server = createServer();
-  /** The methods that were called, in order, by their last name. */
+  /** The names of the called methods, in order and without the service prefix. */
   readonly calls: string[] = [];
-  /** What came along with them. */
+  /** The request headers of those calls. */
   readonly headers: IncomingHttpHeaders[] = [];
 
-  /** @param answer what to answer; a GrpcError that it throws is the status */
+  /**
+   * Registers a unary method.
+   * @param answer the handler; a GrpcError that it throws becomes the status
+   */
   on<Q extends Fields, A extends Fields>(
     { path, request, response }: Method<Q, A>,
     answer: (asked: Decoded<Message<Q>>) => Encodable<Message<A>> | Promise<Encodable<Message<A>>>,
@@ -26,7 +29,7 @@ export class TestService {
     return this;
   }
 
-  /** A method with any number of answers. */
+  /** Registers a server-streaming method. */
   onStream<Q extends Fields, A extends Fields>(
     { path, request, response }: Method<Q, A>,
     answer: (asked: Decoded<Message<Q>>) => AsyncIterable<Encodable<Message<A>>>,
@@ -37,7 +40,10 @@ export class TestService {
     return this;
   }
 
-  /** @param where the path of a socket; else a port of 127.0.0.1 that is free. @returns that port */
+  /**
+   * @param where a Unix socket path; if omitted, listens on a free port of 127.0.0.1
+   * @returns the port, or 0 for a socket
+   */
   async listen(where?: string): Promise<number> {
     this.#server = createServer();
     this.#server.on('session', (session) => {
@@ -54,10 +60,11 @@ export class TestService {
       if (where === undefined) this.#server.listen(0, '127.0.0.1', resolve);
       else this.#server.listen(where, resolve);
     });
-    return where === undefined ? (this.#server.address() as AddressInfo).port : 0; // TCP has addresses of this kind
+    // A TCP server's address is an AddressInfo.
+    return where === undefined ? (this.#server.address() as AddressInfo).port : 0;
   }
 
-  /** Breaks off all calls. It may listen again. */
+  /** Aborts all calls and stops listening. The service can listen again. */
   close(): Promise<void> {
     for (const session of this.#sessions) session.destroy();
     return new Promise((resolve) => this.#server.close(() => resolve()));
@@ -66,7 +73,7 @@ export class TestService {
   #serve(stream: ServerHttp2Stream, path: string): void {
     const frames = new Deframer();
     const messages: Buffer[] = [];
-    stream.on('error', () => {}); // the client has gone
+    stream.on('error', () => {}); // the client disconnected
     stream.on('data', (chunk: Buffer) => messages.push(...frames.push(chunk)));
     stream.on('end', () => void this.#answer(stream, path, messages[0] ?? Buffer.alloc(0)));
   }
