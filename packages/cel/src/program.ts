@@ -64,8 +64,9 @@ export class Program {
 /**
  * @param variables the variables that the expression may use, with their types; `dyn` if unknown
  * @throws CelCompileError with cel-go's message, or CelError if a constant fails to evaluate
- * @example compile('self.replicas <= 5', new Map([['self', objectType('Self', { replicas:
- *   celTypes.int })]]))
+ * @example
+ * const self = objectType('Self', { replicas: celTypes.int });
+ * compile('self.replicas <= 5', new Map([['self', self]]));
  */
 export function compile(source: string, variables: ReadonlyMap<string, CelType>): Program {
   const result = check(parsed(source), variables);
