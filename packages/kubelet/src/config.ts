@@ -14,7 +14,7 @@ import { defaultAddress } from './node/machine.js';
 import type { ClusterDns } from './pods/dns-config.js';
 import { realPath } from './real-path.js';
 
-/** The flags as commander hands them over. */
+/** The flags as parsed by commander. */
 export interface KubeletFlags {
   readonly config?: string;
   readonly kubeconfig?: string;
@@ -54,14 +54,14 @@ export interface KubeletFlags {
 }
 
 const runtimeKinds = ['process', 'builtin'] as const;
-/** `auto` is the CRI runtime at `criSocket` if one answers there, else the built-in one. */
+/** `auto` selects the CRI runtime at `criSocket` if it responds, otherwise the built-in one. */
 type RuntimeKind = (typeof runtimeKinds)[number] | 'cri' | 'auto';
 
 export interface KubeletConfig {
   readonly kubeconfig: string;
   readonly nodeName: string;
   readonly nodeIp: string;
-  /** Where a controller of a cloud looks after the node: the address that it is told to take, if any. */
+  /** Set with an external cloud provider. `givenIp` is `--node-ip`, if specified. */
   readonly cloud: { readonly givenIp: string | undefined } | undefined;
   readonly address: string;
   readonly port: number;
@@ -74,41 +74,41 @@ export interface KubeletConfig {
   readonly imageCatalog: string | undefined;
   readonly hostRoutes: boolean;
   readonly runtime: RuntimeKind;
-  /** Of the container runtime, where that is a daemon of its own. */
+  /** Socket of an external CRI runtime. */
   readonly criSocket: string;
-  /** The group of processes below which pods have theirs. */
+  /** Parent cgroup of the pod cgroups. */
   readonly cgroupRoot: string;
-  /** What CRI runtimes hold pods' namespaces with. */
+  /** The pause image of CRI runtimes. */
   readonly sandboxImage: string;
   readonly dns: ClusterDns;
-  /** Where images are kept; kubelets of one machine may share it. */
+  /** Image store directory. Kubelets on the same machine may share it. */
   readonly imageDir: string;
-  /** `unix:///path`: the way to registries from a host that has none of its own. */
+  /** `unix:///path` of a proxy for image pulls, for hosts without egress. */
   readonly imageProxy: string | undefined;
-  /** A file that says how single registries are reached. */
+  /** Path of the file with per-registry mirrors and CAs. */
   readonly registries: string | undefined;
   readonly credentialProviders?: { readonly config: string; readonly binDir: string };
   readonly resolvConf: string;
-  /** Of containers that are gone. */
+  /** Retention limits for the logs of deleted containers. */
   readonly endedLogs: { readonly ageMaxMs: number; readonly bytesMax: number };
-  /** All that a `KubeletConfiguration` can say. */
+  /** The parsed `KubeletConfiguration`, with defaults and flags applied. */
   readonly settings: KubeletSettings;
-  /** The same as a file would say it, for `/configz`. */
+  /** The same settings in the file's format, for `/configz`. */
   readonly effective: Readonly<Record<string, unknown>>;
-  /** At which the node gets rid of pods. */
+  /** Hard and soft eviction thresholds. */
   readonly thresholds: readonly Threshold[];
 }
 
 export interface GivenConfiguration {
-  /** Members of a `KubeletConfiguration`. */
+  /** Fields of the `KubeletConfiguration` file. */
   readonly members?: Readonly<Record<string, unknown>>;
-  /** Whether a flag was given, and is not only at its default. Those win. */
+  /** Whether a flag was set explicitly. Explicit flags override the file. */
   readonly isGiven?: (flag: string) => boolean;
-  /** Is told of members that change nothing. */
+  /** Called with the fields that are set but have no effect. */
   readonly warn?: (ineffective: readonly string[]) => void;
 }
 
-/** @throws ConfigError naming the flag, or the member of the file */
+/** @throws ConfigError naming the invalid flag or configuration field */
 export function readConfig(flags: KubeletFlags, given: GivenConfiguration = {}): KubeletConfig {
   const { settings, effective } = resolveSettings(flags, given);
   const { runtime, criSocket } = runtimeAt(settings.containerRuntimeEndpoint);
@@ -192,7 +192,7 @@ function maxPodsOf({ maxPods, podsPerCore }: KubeletSettings): number {
   return podsPerCore === 0 ? maxPods : Math.min(maxPods, podsPerCore * availableParallelism());
 }
 
-/** Where containerd listens if nobody has told it otherwise. */
+/** containerd's default socket. */
 const containerdSocket = '/run/containerd/containerd.sock';
 
 /** @throws ConfigError */

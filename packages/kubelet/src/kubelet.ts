@@ -181,7 +181,10 @@ export class Kubelet {
     }
   }
 
-  /** Terminates all pods as a deletion does, but leaves them in the API: the next kubelet treats them as after a reboot. Needs no API. */
+  /**
+   * Terminates all pods gracefully without deleting them from the API. The next kubelet handles
+   * them as it would after a reboot. Works without an API server.
+   */
   async terminatePods(): Promise<void> {
     const { clock, log, signal } = this.#deps;
     const pods = await this.#workers.halt();
@@ -234,7 +237,8 @@ export class Kubelet {
     if (path === '') return;
     const { clock, log, signal } = this.#deps;
     this.#range.recall().catch((error: unknown) => log.warn({ err: error }, 'failed to restore the saved pod CIDR'));
-    const { ManifestDirectory } = await import('./static-pods/manifest-directory.js'); // few nodes have any
+    // Lazy: most nodes have no static pods.
+    const { ManifestDirectory } = await import('./static-pods/manifest-directory.js');
     new ManifestDirectory({ path, nodeName, everyMs, clock, log }).follow((pods) => this.#staticPods.set(pods), signal);
   }
 

@@ -11,8 +11,9 @@ import type { NodeCredentials } from './credentials/node-credentials.js';
 import { settleRuntime } from './runtime-choice.js';
 
 /**
- * The runtime that `--container-runtime-endpoint` names, with whatever it still runs.
- * @throws ConfigError for a root folder that cannot be used, a bad image catalogue, or a machine that cannot run it
+ * Opens the runtime selected by `--container-runtime-endpoint`, including its existing containers.
+ * @throws ConfigError for an unusable root directory, an invalid image catalog, or a host that
+ * cannot run the runtime
  */
 export async function openRuntime(
   config: KubeletConfig,
@@ -38,7 +39,8 @@ export async function openRuntime(
       const { nodeName, nodeIp: hostIp, cgroupRoot, sandboxImage } = config;
       rememberPods(rootDir, { socketPath: criSocket, nodeName, cgroupRoot });
       const node = { nodeName, hostIp, rootDir, cgroupRoot, sandboxImage };
-      const headers = tracer && (() => tracer.headers()); // containerd traces, too
+      // Propagates the trace context to containerd.
+      const headers = tracer && (() => tracer.headers());
       return await openCri(criSocket, { ...node, housekeeping, clock, log, headers });
     }
     const dir = runtimeDir(rootDir, runtime);

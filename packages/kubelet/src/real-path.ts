@@ -1,7 +1,10 @@
 import { realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 
-/** Without symbolic links, whether it is there yet or not: containers find what they mount by such paths, and the kernel lists mounts by them. */
+/**
+ * Resolves symlinks in a path that may not exist yet. Container mount sources and the kernel's
+ * mount table use resolved paths.
+ */
 export function realPath(given: string): string {
   const path = resolve(given);
   try {

@@ -6,17 +6,17 @@ import { PodLogs, standardPodLogsDir } from './logs/pod-logs.js';
 import { realPath } from './real-path.js';
 
 /**
- * Ends every container of a root folder without asking anybody, and unmounts their volumes. Their records stay: the next kubelet finds them ended and
- * starts them again.
- * Containers whose records somebody deleted are ended too.
- * @param remove for a root folder that is about to be deleted: leaves no records elsewhere
- * @returns how many were running
+ * Stops all containers of a root directory and unmounts their volumes, without the API server.
+ * Their state files are kept, so the next kubelet sees them as exited and restarts them. Containers
+ * whose state files were deleted are stopped too.
+ * @param remove also removes state outside the root directory, which is about to be deleted
+ * @returns the number of containers that were running
  */
 export async function stopPods(
   folder: string,
   { clock, remove = false }: { readonly clock: Clock; readonly remove?: boolean },
 ): Promise<number> {
-  const rootDir = realPath(folder); // as the kubelet knows it
+  const rootDir = realPath(folder); // the kubelet also uses the resolved path
   const stopped = await stopAllContainers(rootDir, { clock, remove });
   for (const name of ['pods', 'plugins']) await unmountBelow(join(rootDir, name)); // so that the directory can be moved or deleted
   if (remove) await new PodLogs(rootDir, standardPodLogsDir).removeByUid(await readdir(join(rootDir, 'pods')).catch(() => []));

@@ -1,7 +1,7 @@
 import { parseGoDuration, quantityValue } from '@flotilla/api';
 import type { KubeletSettings } from './kubelet-configuration.js';
 
-/** What a node can run short of: the condition that tells of it, and how the resource is called in messages. */
+/** Eviction signals, each with its node condition and the resource name used in messages. */
 export const signals = {
   'memory.available': { condition: 'MemoryPressure', resource: 'memory' },
   'nodefs.available': { condition: 'DiskPressure', resource: 'ephemeral-storage' },
@@ -15,18 +15,18 @@ export type Signal = keyof typeof signals;
 export type PressureCondition = (typeof signals)[Signal]['condition'];
 export type StarvedResource = (typeof signals)[Signal]['resource'];
 
-/** Of a signal: so much, or this part of what there is in all. */
+/** An absolute quantity, or a fraction of the capacity. */
 type Amount = { readonly value: number } | { readonly fraction: number };
 
-/** There is too little when less than `least` is left. */
+/** An eviction threshold. It is met when less than `least` is available. */
 export interface Threshold {
   readonly signal: Signal;
   readonly least: Amount;
-  /** Pods are evicted at once, and get no time to end. */
+  /** A hard threshold evicts immediately and ignores the pod's termination grace period. */
   readonly hard: boolean;
-  /** How long there has to be too little before pods are evicted. */
+  /** How long the threshold must be met before pods are evicted. */
   readonly graceMs: number;
-  /** There is enough again once so much more than `least` is left. */
+  /** Eviction continues until this much more than `least` is available. */
   readonly minimumReclaim: Amount | undefined;
 }
 
@@ -35,13 +35,17 @@ type EvictionSettings = Pick<
   'evictionHard' | 'evictionSoft' | 'evictionSoftGracePeriod' | 'evictionMinimumReclaim' | 'mergeDefaultEvictionSettings'
 >;
 
-/** @param defaults of `evictionHard`, for signals that it leaves out, where those are wanted @throws RangeError */
+/**
+ * @param defaults default `evictionHard` values, used for omitted signals if
+ * `mergeDefaultEvictionSettings` is set
+ * @throws RangeError
+ */
 export function readThresholds(settings: EvictionSettings, defaults: Readonly<Record<string, string>>): readonly Threshold[] {
   const { evictionHard, evictionSoft, evictionSoftGracePeriod, evictionMinimumReclaim, mergeDefaultEvictionSettings } = settings;
   for (const signal of [...Object.keys(evictionSoftGracePeriod), ...Object.keys(evictionMinimumReclaim)]) signalOf(signal);
   const make = (name: string, text: string, hard: boolean): Threshold[] => {
     const signal = signalOf(name);
-    if (text === '0%' || text === '100%') return []; // switched off
+    if (text === '0%' || text === '100%') return []; // disabled
     const reclaim = evictionMinimumReclaim[signal];
     return [
       {
@@ -66,7 +70,7 @@ export function absolute(amount: Amount, capacity: number): number {
 
 function signalOf(name: string): Signal {
   if (!Object.hasOwn(signals, name)) throw new RangeError(`unsupported eviction signal ${name}`);
-  return name as Signal; // as just seen
+  return name as Signal; // checked above
 }
 
 function positive(text: string, problem: string): Amount {

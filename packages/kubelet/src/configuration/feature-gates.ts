@@ -4,7 +4,10 @@ import { checkFeatureGates, type IgnoredSetting, isFeatureGate } from '@flotilla
 /** `crashLoopBackOff` is applied without its gate. */
 export const alwaysEnabledGates: readonly string[] = ['KubeletCrashLoopBackOffMax'];
 
-/** Checks the field `featureGates`. Unlike the flag, it may name gates of other releases, since installers write one file for all. */
+/**
+ * Validates the `featureGates` field. Unlike the flag, it may name gates of other Kubernetes
+ * releases, because installers use one file for all releases.
+ */
 export function checkGatesOfFile(field: Readonly<Record<string, unknown>> = {}): readonly IgnoredSetting[] {
   return Object.entries(field).flatMap(([name, value]) => {
     if (typeof value !== 'boolean') throw new ConfigError(`--config: featureGates.${name}: want true or false`);

@@ -1,12 +1,12 @@
 import { isRecord, parseGoDuration, quantityValue, type Taint } from '@flotilla/api';
 
-/** A member of a configuration that is acted on. */
+/** A configuration field that the kubelet implements. */
 export class Field<T> {
-  /** As it is written in a file. */
+  /** The default value, in the file's format. */
   readonly byDefault: unknown;
-  /** Whether a value means the default, as the zero values of Go do that its files are full of. */
+  /** Whether a value selects the default, as Go's zero values in generated files do. */
   readonly isUnset: (value: unknown) => boolean;
-  /** @throws Error saying what is wrong with the value */
+  /** @throws Error that explains why the value is invalid */
   readonly read: (value: unknown) => T;
 
   constructor(byDefault: unknown, read: (value: unknown) => T, isUnset: (value: unknown) => boolean = () => false) {
@@ -16,9 +16,9 @@ export class Field<T> {
   }
 }
 
-/** A member that Kubernetes' kubelet has and that changes nothing here. */
+/** A field of Kubernetes' kubelet that is accepted but ignored. */
 export class NoEffect {
-  /** What is the case whatever the file says: one that says the same needs no warning. */
+  /** The value that matches Flotilla's fixed behavior. Setting it causes no warning. */
   readonly always: unknown;
 
   constructor(always: unknown) {
@@ -34,7 +34,7 @@ export function text(byDefault: string): Field<string> {
   return new Field(byDefault, readText, (value) => value === '');
 }
 
-/** A text whose empty value means something. */
+/** A string field where the empty string is a value, rather than unset. */
 export function plainText(byDefault: string): Field<string> {
   return new Field(byDefault, readText);
 }
@@ -53,7 +53,7 @@ export function integer(byDefault: number, bounds: { readonly min: number; reado
   const { min, max = 2 ** 31 - 1, zero } = bounds;
   const read = (value: unknown) => {
     if (!Number.isInteger(value)) throw new RangeError(`${JSON.stringify(value)} is not an integer`);
-    const number = value as number; // as just seen
+    const number = value as number; // checked above
     if (number < min || number > max) throw new RangeError(`${number} must be between ${min} and ${max}, inclusive`);
     return number;
   };
@@ -90,7 +90,7 @@ export function textMap(byDefault: Readonly<Record<string, string>> = {}): Field
   });
 }
 
-/** Members that are read where they are needed; undefined when there are none. */
+/** A mapping that is validated by the code that uses it. Undefined if unset. */
 export function members(): Field<Readonly<Record<string, unknown>> | undefined> {
   return new Field<Readonly<Record<string, unknown>> | undefined>(undefined, (value) => {
     if (value !== undefined && !isRecord(value)) throw new TypeError('want a mapping');
@@ -122,7 +122,7 @@ export function graceByPriority(): Field<readonly PriorityGrace[]> {
       const { priority = 0, shutdownGracePeriodSeconds = 0 } = isRecord(entry) ? entry : {};
       if (!Number.isInteger(priority) || !Number.isInteger(shutdownGracePeriodSeconds))
         throw new TypeError('want a priority and shutdownGracePeriodSeconds');
-      return { priority, shutdownGracePeriodSeconds } as PriorityGrace; // as just seen
+      return { priority, shutdownGracePeriodSeconds } as PriorityGrace; // checked above
     });
   });
 }

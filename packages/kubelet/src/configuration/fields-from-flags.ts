@@ -3,7 +3,10 @@ import { ConfigError } from '@flotilla/base';
 import type { KubeletFlags } from '../config.js';
 import { parseTaint } from './parse-taint.js';
 
-/** What flags say of the configuration, in the words of its file. @param isGiven whether a flag was, and is not only at its default */
+/**
+ * Converts flags to `KubeletConfiguration` fields.
+ * @param isGiven whether a flag was set explicitly
+ */
 export function fieldsFromFlags(flags: KubeletFlags, isGiven: (flag: string) => boolean): Readonly<Record<string, unknown>> {
   const members: Record<string, unknown> = {
     address: flags.address,
@@ -29,7 +32,7 @@ export function fieldsFromFlags(flags: KubeletFlags, isGiven: (flag: string) => 
   };
 }
 
-/** `memory.available<100Mi` */
+/** Parses thresholds such as `memory.available<100Mi`. */
 function thresholds(texts: readonly string[]): Readonly<Record<string, string>> {
   return Object.fromEntries(
     texts.map((text) => {

@@ -21,9 +21,12 @@ const percent = { min: 0, max: 100 } as const;
 const positive = { min: 1, zero: 'unset' } as const;
 const count = { min: 0 } as const;
 
-/** Every member of Kubernetes' `KubeletConfiguration`, with Kubernetes' defaults where ours are not others for a reason. */
+/**
+ * Every field of Kubernetes' `KubeletConfiguration`. Defaults match Kubernetes' unless Flotilla
+ * deliberately differs.
+ */
 export const kubeletConfiguration = {
-  // What runs here.
+  // Pods and the container runtime.
   staticPodPath: text(''),
   fileCheckFrequency: duration('20s'),
   syncFrequency: duration('1m0s'),
@@ -42,7 +45,7 @@ export const kubeletConfiguration = {
   clusterDNS: texts(),
   resolvConf: plainText('/etc/resolv.conf'),
 
-  // The node in the API.
+  // Node registration and status.
   nodeStatusUpdateFrequency: duration('10s'),
   nodeStatusReportFrequency: duration('5m0s'),
   nodeStatusMaxImages: integer(50, { min: -1 }),
@@ -52,7 +55,7 @@ export const kubeletConfiguration = {
   systemReserved: textMap(),
   kubeReserved: textMap(),
 
-  // Who is served.
+  // HTTPS server, authentication and authorization.
   address: text(''),
   port: integer(10_250, { min: 0, max: 65_535 }),
   tlsCertFile: text(''),
@@ -72,10 +75,10 @@ export const kubeletConfiguration = {
   },
   enableSystemLogHandler: boolean(true),
 
-  // Who is told what it does.
+  // OpenTelemetry.
   tracing: members(),
 
-  // What is cleaned up.
+  // Image garbage collection and log rotation.
   imageMinimumGCAge: duration('2m0s'),
   imageMaximumGCAge: duration('0s'),
   imageGCHighThresholdPercent: integer(85, percent),
@@ -84,7 +87,7 @@ export const kubeletConfiguration = {
   containerLogMaxFiles: integer(5, { min: 2 }),
   containerLogMonitorInterval: duration('10s'),
 
-  // What becomes of pods when the node has too little.
+  // Node-pressure eviction.
   evictionHard: textMap({
     'imagefs.available': '15%',
     'imagefs.inodesFree': '5%',
@@ -100,12 +103,12 @@ export const kubeletConfiguration = {
   mergeDefaultEvictionSettings: boolean(false),
   localStorageCapacityIsolation: boolean(true),
 
-  // The end of the machine's day.
+  // Graceful node shutdown.
   shutdownGracePeriod: duration('0s'),
   shutdownGracePeriodCriticalPods: duration('0s'),
   shutdownGracePeriodByPodPriority: graceByPriority(),
 
-  // What Kubernetes' kubelet can be told besides.
+  // Accepted but ignored.
   cgroupDriver: noEffect(),
   cgroupsPerQOS: noEffect(true),
   configMapAndSecretChangeDetectionStrategy: noEffect('Get'),

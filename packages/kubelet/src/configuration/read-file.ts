@@ -3,10 +3,15 @@ import { isRecord } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
 import { configApiVersion, configKind } from './kubelet-configuration.js';
 
-/** The members of a `KubeletConfiguration`; none for a file that holds flags, which are read by then. @throws ConfigError */
+/**
+ * Returns the fields of a `KubeletConfiguration` file. A file of flags yields no fields, because it
+ * was already applied.
+ * @throws ConfigError
+ */
 export async function readConfigurationFile(file: string): Promise<Readonly<Record<string, unknown>>> {
-  const { parseConfig } = await import('@flotilla/yaml'); // few are started with a file
-  const document: unknown = parseConfig(readFileSync(file)); // it has been read before, to look for flags
+  const { parseConfig } = await import('@flotilla/yaml'); // lazy: most kubelets have no file
+  // The flag parser has already read this file successfully.
+  const document: unknown = parseConfig(readFileSync(file));
   if (!isRecord(document) || document['kind'] === undefined) return {};
   const { kind, apiVersion, ...members } = document;
   if (kind !== configKind || apiVersion !== configApiVersion) {

@@ -6,7 +6,10 @@ import { CredentialProvider } from './credential-provider.js';
 /** The registry credentials that every pod of the node may use. */
 export type NodeCredentials = (image: string) => Promise<readonly Credentials[]>;
 
-/** Docker's `config.json`, then the credential providers. @throws ConfigError */
+/**
+ * Looks up credentials in Docker's `config.json`, then from the credential providers.
+ * @throws ConfigError
+ */
 export async function openNodeCredentials(
   { rootDir, credentialProviders: given }: Pick<KubeletConfig, 'rootDir' | 'credentialProviders'>,
   clock: Clock,

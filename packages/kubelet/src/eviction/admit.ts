@@ -6,13 +6,16 @@ import { isCritical } from '../pod-model/critical.js';
 
 const memoryTaint = { key: 'node.kubernetes.io/memory-pressure', effect: 'NoSchedule' };
 
-/** Why a node that is short of something does not take the pod, in the words of Kubernetes. */
+/** Rejects a pod while the node is under pressure, with Kubernetes' reason and message. */
 export function pressureRefusal(pod: Pod, conditions: ReadonlySet<PressureCondition>): Refusal | undefined {
   if (admits(pod, conditions)) return undefined;
   return { reason: 'Evicted', message: `The node had condition: [${[...conditions].join(' ')}]. ` };
 }
 
-/** When memory is short, a pod may come that says how much it needs. */
+/**
+ * Critical pods are always admitted. Under memory pressure alone, so are pods that are not
+ * BestEffort or that tolerate the memory-pressure taint.
+ */
 function admits(pod: Pod, conditions: ReadonlySet<PressureCondition>): boolean {
   if (conditions.size === 0 || isCritical(pod)) return true;
   if (conditions.size > 1 || !conditions.has('MemoryPressure')) return false;

@@ -6,12 +6,15 @@ const run = promisify(execFile);
 
 export const noDiskUse: DiskUse = { bytes: 0, files: 0 };
 
-/** What a container has written into its own root. */
+/** Disk usage of a container's writable layer. */
 export async function writtenBy({ written = noDiskUse }: ContainerStats): Promise<DiskUse> {
   return typeof written === 'string' ? { bytes: await bytesIn(written), files: await filesIn(written) } : written;
 }
 
-/** Without what is mounted there. @returns 0 for a folder that is not there */
+/**
+ * Disk usage of a directory, excluding other file systems mounted below it.
+ * @returns 0 if the directory does not exist
+ */
 export function bytesIn(folder: string): Promise<number> {
   return count('--block-size=1', folder);
 }
@@ -22,7 +25,7 @@ export function filesIn(folder: string): Promise<number> {
 
 async function count(unit: string, folder: string): Promise<number> {
   const { stdout } = await run('du', ['--summarize', '--one-file-system', unit, folder]).catch((error: { stdout?: string }) => ({
-    stdout: error.stdout ?? '', // files that went away meanwhile make it complain
+    stdout: error.stdout ?? '', // du fails if files vanish during the scan, but prints a total
   }));
   return Number.parseInt(stdout, 10) || 0;
 }

@@ -11,30 +11,33 @@ import type { Excess } from './storage-usage.js';
 
 export interface EvictionOptions {
   readonly thresholds: readonly Threshold[];
-  /** How long a condition stays after there is enough again. */
+  /** How long a pressure condition stays set after its thresholds are no longer met. */
   readonly transitionMs: number;
-  /** What a pod gets to end by itself at a soft threshold. */
+  /** Maximum termination grace period of a soft eviction. */
   readonly softGraceSeconds: number;
   readonly clock: Clock;
   readonly log: Logger;
   readSignals(): Promise<NodeSignals>;
-  /** Pods that run here. */
+  /** The node's active pods. */
   pods(): readonly Pod[];
-  /** By uid. */
+  /** Resource usage by pod UID. */
   uses(pods: readonly Pod[], resource: StarvedResource): Promise<ReadonlyMap<string, PodUse>>;
-  /** The pods that have written more than they may. */
+  /** The pods that exceed their ephemeral storage limits. */
   storageExcesses(pods: readonly Pod[]): Promise<readonly Excess[]>;
   /** Deletes the containers of finished pods, and then the images that are unused. */
   reclaimDisk(): Promise<void>;
   /** Terminates a pod, and resolves when its resources are released. */
   terminate(pod: Pod, termination: Termination): Promise<void>;
-  /** An event about the node. */
+  /** Records an event on the Node. */
   tellNode(reason: string, message: string): void;
   /** The node's conditions have changed. */
   onChange(): void;
 }
 
-/** Keeps the node alive when something runs out: finished containers and unused images go first, then pods, one at a time, until there is enough. */
+/**
+ * Node-pressure eviction. Under disk pressure it first deletes finished containers and unused
+ * images. Then it evicts pods one at a time until no threshold is met.
+ */
 export class EvictionManager {
   readonly #options: EvictionOptions;
   #state: PressureState = noPressure;
@@ -49,7 +52,7 @@ export class EvictionManager {
     return this.#conditions;
   }
 
-  /** Looks every so often, and at once after it has evicted a pod, until the signal aborts. */
+  /** Checks periodically, and immediately after an eviction, until the signal aborts. */
   async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) await sleep(this.#options.clock, (await this.tryLook()) ? 0 : evictionLookMs, signal);
   }
@@ -68,7 +71,10 @@ export class EvictionManager {
     }
   }
 
-  /** @returns whether a pod was evicted @throws Error when the machine or the runtime does not tell enough */
+  /**
+   * @returns whether a pod was evicted
+   * @throws Error if node or container statistics are unavailable
+   */
   async look(): Promise<boolean> {
     const { thresholds, transitionMs, clock, readSignals, tellNode, log } = this.#options;
     const seen = await readSignals();
@@ -84,7 +90,7 @@ export class EvictionManager {
     return this.#evictOne(pressure.act, seen);
   }
 
-  /** @returns whether a pod had to go for what it has written */
+  /** @returns whether a pod was evicted for exceeding its ephemeral storage limits */
   async #evictGreedy(): Promise<boolean> {
     const { pods, storageExcesses, terminate } = this.#options;
     const excesses = (await storageExcesses(pods())).filter(({ pod }) => !isCritical(pod));
@@ -93,7 +99,7 @@ export class EvictionManager {
     return excesses.length > 0;
   }
 
-  /** @returns whether it was enough to tidy up */
+  /** @returns whether garbage collection relieved the pressure */
   async #reclaim({ signal }: Threshold, { ownImageDisk }: NodeSignals): Promise<boolean> {
     const { thresholds, readSignals, reclaimDisk, log } = this.#options;
     if (signals[signal].condition !== 'DiskPressure' || (ownImageDisk && signal.startsWith('nodefs'))) return false;

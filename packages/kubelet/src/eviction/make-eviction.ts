@@ -27,14 +27,15 @@ export interface EvictionDeps {
   onChange(): void;
 }
 
-/** The eviction manager of a real node. */
+/** Creates an eviction manager that reads the host's and the runtime's statistics. */
 export function makeEviction({ config, runtime, clock, log, recorder, events, ...deps }: EvictionDeps): EvictionManager {
   const { rootDir, settings, thresholds } = config;
   const podDirOf = ({ metadata: { uid = '' } }: Pod) => join(rootDir, 'pods', uid);
   const volumesDirOf = (pod: Pod) => join(podDirOf(pod), 'volumes', 'kubernetes.io~empty-dir');
   const logs = new PodLogs(rootDir, settings.podLogsDir);
   const logsDirOf = (pod: Pod) => logs.dirOf(pod);
-  // Not the whole pod directory: its subPath mounts show parts of volumes again, also of persistent ones.
+  // Not the whole pod directory: subPath mounts would count volume data twice, and would include
+  // persistent volumes.
   const foldersOf = (pod: Pod) => [
     ...['volumes', 'containers', 'etc-hosts'].map((name) => join(podDirOf(pod), name)),
     logsDirOf(pod),
@@ -47,7 +48,8 @@ export function makeEviction({ config, runtime, clock, log, recorder, events, ..
     clock,
     log,
     async readSignals() {
-      imageDir ??= await runtime.imageFolder().catch(() => undefined); // it does not move
+      // Cached: the path never changes.
+      imageDir ??= await runtime.imageFolder().catch(() => undefined);
       return readSignals({ machine: await readMachine(rootDir), rootDir, imageDir });
     },
     pods: () => deps.workers().active(),

@@ -4,16 +4,16 @@ import type { Machine } from '../node/machine.js';
 import type { Observation, Observations } from './pressure.js';
 
 export interface SignalSource {
-  /** The node as a whole; its disk is the one with the kubelet's folder. */
+  /** Node statistics. The disk figures are for the file system of `rootDir` (nodefs). */
   readonly machine: Machine;
   readonly rootDir: string;
-  /** A folder on the disk with the images, where they are not the kubelet's. */
+  /** A directory on the runtime's image file system (imagefs), if known. */
   readonly imageDir: string | undefined;
 }
 
 export interface NodeSignals {
   readonly observations: Observations;
-  /** Images have a disk of their own: to delete them makes no room for anything else. */
+  /** Whether imagefs is a separate file system. If so, deleting images frees nothing on nodefs. */
   readonly ownImageDisk: boolean;
 }
 
@@ -30,7 +30,7 @@ export async function readSignals({ machine, rootDir, imageDir }: SignalSource):
     ],
     ['pid.available', { available: machine.pidsMax - machine.pids, capacity: machine.pidsMax }],
   ]);
-  // Some file systems have no fixed number of files, and say that there are none.
+  // File systems without a fixed inode count report 0 inodes.
   if (nodeInodes.capacity > 0) observations.set('nodefs.inodesFree', nodeInodes);
   const imageInodes = images === undefined ? nodeInodes : { available: images.ffree, capacity: images.files };
   if (imageInodes.capacity > 0) observations.set('imagefs.inodesFree', imageInodes);

@@ -6,11 +6,13 @@ import type { PodUse } from './rank.js';
 
 export interface PodUsesDeps {
   readonly runtime: ContainerRuntime;
-  /** With what a pod has on the node's disk besides its containers: volumes and logs. */
+  /** The pod's paths on the node's disk outside its writable layers: volumes and logs. */
   foldersOf(pod: Pod): readonly string[];
 }
 
-/** What each pod uses, by uid. Disks are only counted when it is about them: that takes a while. */
+/**
+ * Resource usage by pod UID. Measuring disk usage is slow, so it is done only for disk resources.
+ */
 export async function podUses(
   { runtime, foldersOf }: PodUsesDeps,
   pods: readonly Pod[],

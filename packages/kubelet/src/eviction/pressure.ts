@@ -1,6 +1,6 @@
 import { absolute, type PressureCondition, type Signal, signals, type Threshold } from '../configuration/eviction-thresholds.js';
 
-/** How much of something is left, and how much there is in all. */
+/** The available amount and the capacity of one eviction signal. */
 export interface Observation {
   readonly available: number;
   readonly capacity: number;
@@ -8,13 +8,13 @@ export interface Observation {
 
 export type Observations = ReadonlyMap<Signal, Observation>;
 
-/** What has to be remembered from one look to the next. All instants are of the monotonic clock. */
+/** State carried between eviction checks. Times are from the monotonic clock. */
 export interface PressureState {
-  /** Since when there is too little. */
+  /** Since when each threshold has been met. */
   readonly metSince: ReadonlyMap<Threshold, number>;
-  /** Thresholds for which pods are evicted until enough is reclaimed. */
+  /** Thresholds past their grace period. They stay met until the minimum reclaim is reached. */
   readonly acting: ReadonlySet<Threshold>;
-  /** When there was too little last. */
+  /** When a threshold of each condition was last met. */
   readonly seenAt: ReadonlyMap<PressureCondition, number>;
 }
 
@@ -22,13 +22,16 @@ export const noPressure: PressureState = { metSince: new Map(), acting: new Set(
 
 export interface Pressure {
   readonly state: PressureState;
-  /** What the node says of itself: for a while longer than it is so, since pods would be sent back and forth. */
+  /**
+   * Node conditions to report. They outlast the pressure by the transition period, so that pods are
+   * not scheduled and evicted in a loop.
+   */
   readonly conditions: ReadonlySet<PressureCondition>;
-  /** For what something has to be done now; memory comes first. */
+  /** The threshold to reclaim resources for now. Memory takes precedence. */
   readonly act: Threshold | undefined;
 }
 
-/** Compares what is left with what there has to be. */
+/** Evaluates the thresholds against the observed signals. */
 export function judge(
   thresholds: readonly Threshold[],
   observations: Observations,
@@ -48,14 +51,14 @@ export function judge(
   };
 }
 
-/** Whether all is well after something was reclaimed, with the margin that was asked for. */
+/** Whether no threshold is met any more, including its minimum reclaim. */
 export function isRelieved(thresholds: readonly Threshold[], observations: Observations): boolean {
   return !thresholds.some((threshold) => isMet(threshold, observations, true));
 }
 
 function isMet({ signal, least, minimumReclaim }: Threshold, observations: Observations, withReclaim: boolean): boolean {
   const seen = observations.get(signal);
-  if (seen === undefined) return false; // this machine does not tell
+  if (seen === undefined) return false; // the signal is unavailable on this node
   const margin = withReclaim && minimumReclaim !== undefined ? absolute(minimumReclaim, seen.capacity) : 0;
   return seen.available < absolute(least, seen.capacity) + margin;
 }

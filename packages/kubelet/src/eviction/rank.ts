@@ -2,21 +2,21 @@ import { type Draft, type Pod, type PodSpec, podAmounts, quantityText, quantityV
 import { absolute, type StarvedResource, signals, type Threshold } from '../configuration/eviction-thresholds.js';
 import type { Observation } from './pressure.js';
 
-/** What a pod uses of each resource, by container where that is known. */
+/** A pod's resource usage, in total and per container where known. */
 export interface PodUse {
   readonly total: Readonly<Record<StarvedResource, number>>;
   readonly containers: readonly { readonly name: string; readonly use: Readonly<Partial<Record<StarvedResource, number>>> }[];
 }
 
 /**
- * The pods in the order in which they have to go: first those that use more than they asked for, of these the least important, of these
- * the largest. A pod of which nothing is known goes before others.
+ * Ranks pods for eviction: by whether usage exceeds requests, then by lowest priority, then by
+ * highest usage above requests. A pod without statistics counts as having unlimited usage.
  */
 export function rankForEviction(pods: readonly Pod[], resource: StarvedResource, uses: ReadonlyMap<string, PodUse>): Pod[] {
   const places = pods.map((pod) => {
     const use = uses.get(pod.metadata.uid ?? '');
     const excess = (use?.total[resource] ?? Number.POSITIVE_INFINITY) - requestOf(pod, resource);
-    // Nobody asks for a number of processes: only its size counts.
+    // PIDs have no requests, so only priority and usage count.
     return { pod, exceeds: resource !== 'pids' && excess > 0 ? 0 : 1, priority: pod.spec.priority ?? 0, excess };
   });
   return places
@@ -24,7 +24,7 @@ export function rankForEviction(pods: readonly Pod[], resource: StarvedResource,
     .map(({ pod }) => pod);
 }
 
-/** Why a pod was evicted, in the words of Kubernetes. */
+/** The evicted pod's status message, in Kubernetes' format. */
 export function evictionMessage(pod: Pod, threshold: Threshold, seen: Observation, use: PodUse | undefined): string {
   const { resource } = signals[threshold.signal];
   const text = (value: number) => quantityText({ nano: BigInt(Math.round(value)) * 1_000_000_000n, format: formatOf(resource) });
@@ -43,6 +43,7 @@ function formatOf(resource: StarvedResource) {
 }
 
 function requestOf({ spec }: Pod, resource: StarvedResource): number {
-  const amount = podAmounts(spec as Draft<PodSpec>, 'requests')[resource]; // it only reads the draft
+  // PodAmounts only reads the draft.
+  const amount = podAmounts(spec as Draft<PodSpec>, 'requests')[resource];
   return amount === undefined ? 0 : quantityValue(amount);
 }

@@ -1,26 +1,27 @@
 import { type Draft, type Pod, type PodSpec, podAmounts, quantityValue } from '@flotilla/api';
 
-/** What a pod has written on the node's disk, in bytes. */
+/** A pod's ephemeral storage usage, in bytes. */
 export interface StorageUse {
   /** By emptyDir volume. */
   readonly volumes: ReadonlyMap<string, number>;
-  /** By container: its root and its logs. */
+  /** By container: its writable layer plus its logs. */
   readonly containers: ReadonlyMap<string, number>;
 }
 
 const resource = 'ephemeral-storage';
 
-/** Whether it is worth counting: most pods have no such limit. */
+/** Whether the pod has an ephemeral storage limit. Most have none, and need no measuring. */
 export function hasStorageLimit({ spec }: Pod): boolean {
   return limitedVolumes(spec).length > 0 || spec.containers.some(({ resources }) => resources?.limits?.[resource] !== undefined);
 }
 
-/** @returns why the pod has to go, in the words of Kubernetes */
+/** @returns Kubernetes' eviction message if the pod exceeds a storage limit */
 export function storageExcess({ spec }: Pod, { volumes, containers }: StorageUse): string | undefined {
   for (const { name, limit } of limitedVolumes(spec))
     if ((volumes.get(name) ?? 0) > quantityValue(limit))
       return `Usage of EmptyDir volume "${name}" exceeds the limit "${limit}". `;
-  const ofPod = podAmounts(spec as Draft<PodSpec>, 'limits')[resource]; // it only reads the draft
+  // PodAmounts only reads the draft.
+  const ofPod = podAmounts(spec as Draft<PodSpec>, 'limits')[resource];
   const total = [...volumes.values(), ...containers.values()].reduce((sum, bytes) => sum + bytes, 0);
   const everyoneHasOne = spec.containers.every(({ resources }) => resources?.limits?.[resource] !== undefined);
   if (ofPod !== undefined && everyoneHasOne && total > quantityValue(ofPod))
@@ -33,7 +34,7 @@ export function storageExcess({ spec }: Pod, { volumes, containers }: StorageUse
   return undefined;
 }
 
-/** Those in memory cannot grow beyond theirs. */
+/** Disk-backed emptyDir volumes with a `sizeLimit`. A tmpfs enforces its own limit. */
 function limitedVolumes({ volumes = [] }: PodSpec): readonly { readonly name: string; readonly limit: string }[] {
   return volumes.flatMap(({ name, emptyDir }) =>
     emptyDir?.sizeLimit === undefined || emptyDir.medium === 'Memory' || quantityValue(emptyDir.sizeLimit) === 0

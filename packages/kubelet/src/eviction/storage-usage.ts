@@ -15,7 +15,7 @@ export interface Excess {
   readonly message: string;
 }
 
-/** The pods that have written more than their limits allow. */
+/** Returns the pods that exceed their ephemeral storage limits. */
 export async function storageExcesses({ runtime, ...dirs }: StorageUsesDeps, pods: readonly Pod[]): Promise<readonly Excess[]> {
   const limited = pods.filter(hasStorageLimit);
   if (limited.length === 0) return [];

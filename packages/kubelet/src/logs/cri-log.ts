@@ -1,16 +1,19 @@
-/** One record of a log in CRI's format. */
+/** One record in the CRI log format. */
 interface LogRecord {
   /** RFC 3339 with nanoseconds, as written. */
   readonly time: string;
   readonly stream: 'stdout' | 'stderr';
-  /** A piece of a longer line: no newline follows. */
+  /** The record is part of a longer line, so no newline follows it. */
   readonly partial: boolean;
   readonly text: Buffer;
 }
 
 const space = 0x20;
 
-/** @param line without its newline @returns undefined for what is no record */
+/**
+ * @param line without its trailing newline
+ * @returns undefined if the line is not a valid record
+ */
 export function parseLogLine(line: Buffer): LogRecord | undefined {
   const first = line.indexOf(space);
   const second = first < 0 ? -1 : line.indexOf(space, first + 1);
@@ -28,7 +31,10 @@ export interface RenderOptions {
   readonly sinceMs: number | undefined;
 }
 
-/** What `kubectl logs` prints of a record. Keeps track of partial lines: only the first piece of a line gets a timestamp. */
+/**
+ * Renders records as `kubectl logs` prints them. Of a line split into partial records, only the
+ * first gets a timestamp.
+ */
 export class LogRenderer {
   readonly #options: RenderOptions;
   #continued = false;
@@ -37,7 +43,7 @@ export class LogRenderer {
     this.#options = options;
   }
 
-  /** @returns undefined for records that are too old or no records at all */
+  /** @returns undefined for an invalid record, or one older than `sinceMs` */
   render(line: Buffer): Buffer | undefined {
     const record = parseLogLine(line);
     if (record === undefined) return undefined;

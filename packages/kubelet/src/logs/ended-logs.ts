@@ -9,20 +9,20 @@ import { diskKeptFreeBytes, endedLogsLookMs } from '../limits.js';
 interface EndedLogsOptions {
   readonly dir: string;
   readonly ageMaxMs: number;
-  /** Of all files together. */
+  /** Maximum total size of all files. */
   readonly bytesMax: number;
   readonly clock: Clock;
   readonly log: Logger;
 }
 
-/** Of which pod a folder of logs is. */
+/** The pod that an archived log directory belongs to. */
 interface EndedPod {
   readonly namespace: string;
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
 }
 
-/** One file of a log; a long one has several. */
+/** One archived log file. A rotated log has several. */
 interface EndedLogFile {
   readonly path: string;
   readonly pod: EndedPod;
@@ -35,8 +35,8 @@ interface EndedLogFile {
 const podFile = 'pod.json';
 
 /**
- * Logs of containers that are gone, for a while: `DIR/<uid>/<container>/<attempt>.log`. The oldest go first when they are too many. A node
- * does without them rather than without anything else, so nothing here fails.
+ * Archives the logs of deleted containers at `DIR/<uid>/<container>/<attempt>.log`. The oldest are
+ * deleted first when a limit is exceeded. Archiving is best-effort: errors are only logged.
  */
 export class EndedLogs {
   readonly #options: EndedLogsOptions;
@@ -51,23 +51,28 @@ export class EndedLogs {
     this.#cancel?.();
   }
 
-  /** Takes over the log of one run, with what rotation made of it. */
+  /** Archives the log of one container attempt, including its rotated files. */
   keepRun(pod: Pod, logPath: string): Promise<void> {
     const name = basename(logPath);
     return this.#take(pod, dirname(logPath), (file) => file === name || file.startsWith(`${name}.`));
   }
 
-  /** Takes over all logs of a pod. @param logDir has a folder for each container */
+  /**
+   * Archives all logs of a pod.
+   * @param logDir has one subdirectory per container
+   */
   async keepPod(pod: Pod, logDir: string): Promise<void> {
     for (const container of await namesIn(logDir)) await this.#take(pod, join(logDir, container), () => true);
   }
 
-  /** Those of a namespace, the oldest first. */
+  /** The archived files of a namespace, oldest first. */
   async files(namespace: string): Promise<readonly EndedLogFile[]> {
     return (await this.#files()).filter(({ pod }) => pod.namespace === namespace);
   }
 
-  /** Deletes what is too old or too much. */
+  /**
+   * Deletes the files that exceed the age or size limit, or all of them if the disk is almost full.
+   */
   async trim(): Promise<void> {
     const { dir, ageMaxMs, bytesMax, clock } = this.#options;
     const files = await this.#files();
@@ -79,7 +84,7 @@ export class EndedLogs {
       if (left < 0 || atMs < clock.wallMs() - ageMaxMs) await rm(path, { force: true });
     }
     for (const uid of await namesIn(dir)) {
-      // Only empty folders can be removed so.
+      // rmdir removes only empty directories.
       for (const container of await namesIn(join(dir, uid))) await rmdir(join(dir, uid, container)).catch(() => {});
       if ((await namesIn(join(dir, uid))).every((name) => name === podFile)) await removeTree(join(dir, uid));
     }
@@ -110,7 +115,7 @@ export class EndedLogs {
     const { dir } = this.#options;
     const found: EndedLogFile[] = [];
     for (const uid of await namesIn(dir)) {
-      // Logs whose record a power cut has emptied belong to no namespace, but still expire.
+      // If a power failure truncated pod.json, the logs belong to no namespace but still expire.
       const pod = (await readPod(join(dir, uid, podFile))) ?? { namespace: '', name: '', labels: {} };
       for (const container of (await namesIn(join(dir, uid))).filter((name) => name !== podFile)) {
         for (const file of await namesIn(join(dir, uid, container))) {
@@ -154,14 +159,14 @@ async function moveLogFile(source: PinnedPath, name: string, target: string): Pr
   });
 }
 
-/** @returns nothing where there is no such folder */
+/** @returns an empty list if the directory cannot be read */
 async function namesIn(dir: string): Promise<readonly string[]> {
   return readdir(dir).catch(() => []);
 }
 
 async function readPod(path: string): Promise<EndedPod | undefined> {
   try {
-    return JSON.parse(await readFile(path, 'utf8')) as EndedPod; // nobody else writes it
+    return JSON.parse(await readFile(path, 'utf8')) as EndedPod; // only this module writes the file
   } catch {
     return undefined;
   }

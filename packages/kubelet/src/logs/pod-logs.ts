@@ -73,5 +73,5 @@ export class PodLogs {
   }
 }
 
-/** Of a file name, without `.log`. */
+/** Maximum length of a file name, excluding `.log`. */
 const nameLengthMax = 251;

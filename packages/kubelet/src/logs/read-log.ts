@@ -14,18 +14,24 @@ export interface LogOptions {
 
 export interface LogSource {
   readonly path: string;
-  /** Whether more may still be written. Asked before the last read, so nothing is missed. */
+  /** Whether the container may still write. Checked before the final read, so no output is lost. */
   isRunning(): Promise<boolean>;
-  /** Calls back when `isRunning` may have changed. @returns how to stop listening */
+  /**
+   * Calls the listener when `isRunning` may have changed.
+   * @returns a function that unsubscribes
+   */
   onChange(listener: () => void): () => void;
 }
 
 const chunkBytes = 65_536;
 const newline = 0x0a;
-/** In case a file event is lost. */
+/** Polling interval, in case a file system event is lost. */
 const lookAgainMs = 5_000;
 
-/** The text of a container's log, piece by piece; followed, until the container has ended or the signal aborts. Follows across rotation. */
+/**
+ * Yields a container's log in chunks. With `follow`, it continues across log rotation until the
+ * container exits or the signal aborts.
+ */
 export async function* readLog(
   source: LogSource,
   options: LogOptions,
@@ -33,7 +39,7 @@ export async function* readLog(
 ): AsyncGenerator<Buffer, void, undefined> {
   const renderer = new LogRenderer(options);
   let budget = options.limitBytes ?? Number.POSITIVE_INFINITY;
-  // Lines that are written while the last ones are being read are not among those asked for.
+  // Without `follow`, lines appended during the read must not push the result over `tailLines`.
   let lines = options.follow ? Number.POSITIVE_INFINITY : (options.tailLines ?? Number.POSITIVE_INFINITY);
   if (lines === 0) return;
   for await (const line of logLines(source, options, signal)) {
@@ -79,7 +85,7 @@ async function* logLines(source: LogSource, options: LogOptions, signal: AbortSi
   }
 }
 
-/** Resolves once the log's folder or the container has changed since it was armed. */
+/** Waits for a change to the log directory or the container since the last `arm()`. */
 class ChangeWaiter {
   readonly #watcher: FSWatcher;
   readonly #stopListening: () => void;
@@ -124,7 +130,7 @@ async function openIfThere(path: string): Promise<FileHandle | undefined> {
   return findLogDirectory(dirname(path))?.use((dir) => dir.openFile(basename(path)).catch(ignoreCodes('ENOENT')));
 }
 
-/** @returns the file that has taken this one's place, if one has */
+/** @returns the new file at `path` if the log was rotated */
 async function replacement(path: string, current: FileHandle | undefined): Promise<FileHandle | undefined> {
   const [there, ours] = await Promise.all([lstat(path).catch(() => undefined), current?.stat()]);
   return there === undefined || there.ino === ours?.ino ? undefined : openIfThere(path);
@@ -136,7 +142,7 @@ async function readChunk(file: FileHandle, position: number): Promise<Buffer> {
   return buffer.subarray(0, bytesRead);
 }
 
-/** Where the last `lines` lines begin, found from the end. */
+/** Scans backwards for the offset at which the last `lines` lines begin. */
 async function tailOffset(file: FileHandle, lines: number): Promise<number> {
   const { size } = await file.stat();
   if (lines <= 0) return size;

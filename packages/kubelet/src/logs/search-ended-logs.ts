@@ -8,12 +8,12 @@ import type { EndedLogs } from './ended-logs.js';
 
 export interface EndedLogQuery {
   readonly namespace: string;
-  /** Undefined: of all pods. */
+  /** Undefined matches all pods. */
   readonly pod: string | undefined;
   readonly container: string | undefined;
   readonly labels: readonly Requirement[];
   readonly sinceMs: number;
-  /** Has to stand in a line, in whatever case. */
+  /** Case-insensitive substring that a line must contain. */
   readonly text: string;
   readonly linesMax: number;
 }
@@ -26,7 +26,7 @@ export interface EndedLine {
   readonly text: string;
 }
 
-/** What containers that are gone wrote last of what is asked for, the oldest line first. */
+/** Returns the newest matching lines from the logs of deleted containers, oldest first. */
 export async function searchEndedLogs(
   logs: Pick<EndedLogs, 'files'>,
   query: EndedLogQuery,
@@ -49,7 +49,7 @@ export async function searchEndedLogs(
   return found.sorted();
 }
 
-/** The newest lines of many files, within bounds of number and size. */
+/** Keeps the newest lines across files, bounded by count and total size. */
 class LastLines {
   readonly #linesMax: number;
   #lines: EndedLine[] = [];
@@ -62,7 +62,7 @@ class LastLines {
   add(line: EndedLine): void {
     this.#lines.push(line);
     this.#characters += line.text.length;
-    // Sorted now and then, not for each line.
+    // Sort and trim in batches rather than for each line.
     if (this.#lines.length > 2 * this.#linesMax || this.#characters > 2 * endedLinesAnswer.charactersMax) this.#cut();
   }
 
@@ -72,7 +72,7 @@ class LastLines {
   }
 
   #cut(): void {
-    // Equal times are rare, and their order stays.
+    // The sort is stable, so lines with equal timestamps keep their order.
     const sorted = this.#lines.sort((a, b) => compareText(a.time, b.time));
     let first = sorted.length;
     this.#characters = 0;

@@ -3,7 +3,7 @@ import { Buckets, type Metrics, readHistogram } from '@flotilla/process';
 import type { ContainerRuntime } from '@flotilla/runtimes';
 import { Counter } from 'prom-client';
 
-/** What Kubernetes calls the runtime's operations. */
+/** Kubernetes' `operation_type` label for each runtime method. */
 const operations: Partial<Record<keyof ContainerRuntime, string>> = {
   runPodSandbox: 'run_podsandbox',
   stopPodSandbox: 'stop_podsandbox',
@@ -29,10 +29,10 @@ const operations: Partial<Record<keyof ContainerRuntime, string>> = {
   status: 'status',
 };
 
-/** From 5 ms, each bound 2.5 times the one before. */
+/** Exponential buckets: from 5 ms, with a factor of 2.5. */
 const secondsBuckets = Array.from({ length: 14 }, (_, i) => Number((0.005 * 2.5 ** i).toPrecision(6)));
 
-/** A runtime whose operations are counted and timed. */
+/** Wraps a runtime to record the count, errors and duration of its operations. */
 export function measuredRuntime(runtime: ContainerRuntime, { registry }: Metrics, clock: Clock): ContainerRuntime {
   const registers = [registry];
   const labelNames = ['operation_type'];
@@ -67,7 +67,8 @@ export function measuredRuntime(runtime: ContainerRuntime, { registry }: Metrics
     get(target, member) {
       const value: unknown = Reflect.get(target, member, target);
       if (typeof value !== 'function') return value;
-      const operation = operations[member as keyof ContainerRuntime]; // undefined for what is none of them
+      // Undefined for methods that are not measured.
+      const operation = operations[member as keyof ContainerRuntime];
       const call = (args: unknown[]) => Reflect.apply(value, target, args);
       return (...args: unknown[]) => (operation === undefined ? call(args) : measure(operation, async () => call(args)));
     },

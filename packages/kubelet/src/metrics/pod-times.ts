@@ -3,11 +3,11 @@ import { secondsBuckets } from './seconds-buckets.js';
 
 type PodOperation = 'create' | 'update' | 'sync';
 
-/** Hears how long pods take. */
+/** Records pod sync and start durations. */
 export interface PodTimes {
-  /** A worker has looked at its pod, and done what there was to do. */
+  /** A pod worker finished one sync. */
   synced(operation: PodOperation, seconds: number): void;
-  /** A pod runs, so long after this kubelet first saw it. */
+  /** A pod became Running, `seconds` after this kubelet first saw it. */
   started(seconds: number): void;
 }
 
@@ -15,7 +15,7 @@ const startBuckets = [
   0.5, 1, 2, 3, 4, 5, 6, 8, 10, 20, 30, 45, 60, 120, 180, 240, 300, 360, 480, 600, 900, 1_200, 1_800, 2_700, 3_600,
 ];
 
-/** Under Kubernetes' names. */
+/** Registers the pod duration histograms under Kubernetes' metric names. */
 export function podTimes({ registry }: Metrics): PodTimes {
   const syncs: Record<PodOperation, Buckets> = {
     create: new Buckets(secondsBuckets),

@@ -12,7 +12,7 @@ interface Series {
   readonly seconds: Buckets;
 }
 
-/** What probes have found, for `/metrics/probes`: as long as the pod is here. */
+/** Probe metrics for `/metrics/probes`. A pod's series are removed with the pod. */
 export class ProbeResults {
   readonly metrics: Metrics = { registry: new Registry() };
   readonly #series = new Map<string, Map<string, Series>>();

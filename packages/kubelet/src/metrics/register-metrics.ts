@@ -9,7 +9,7 @@ const stateNames: Readonly<Record<ContainerStatus['state'], string>> = {
   CONTAINER_EXITED: 'exited',
 };
 
-/** The kubelet's own metrics, under Kubernetes' names; counted when they are scraped. */
+/** Registers the kubelet's gauges under Kubernetes' names. They are computed on each scrape. */
 export function registerMetrics(
   { registry }: Metrics,
   source: { readonly nodeName: string; readonly runtime: ContainerRuntime; pods(): readonly Pod[] },
@@ -34,7 +34,7 @@ export function registerMetrics(
     help: 'Number of pods that have a running pod sandbox',
     registers,
     async collect() {
-      const sandboxes = await source.runtime.listPodSandboxes().catch(() => []); // a runtime that is down has none that run
+      const sandboxes = await source.runtime.listPodSandboxes().catch(() => []); // report 0 while the runtime is down
       this.set(sandboxes.filter(({ state }) => state === 'SANDBOX_READY').length);
     },
   });

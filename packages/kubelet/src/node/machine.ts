@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import { availableParallelism, networkInterfaces, release, totalmem } from 'node:os';
 
-/** What the machine has and how full it is, in bytes and counts. */
+/** The machine's capacity and usage, in bytes and counts. */
 export interface Machine {
   readonly cpus: number;
   readonly memoryBytes: number;
@@ -25,7 +25,7 @@ export interface MachineInfo {
   readonly architecture: string;
 }
 
-/** @param dir a folder on the file system whose space counts */
+/** @param dir any directory on the file system to measure */
 export async function readMachine(dir: string): Promise<Machine> {
   const disk = await statfs(dir);
   const meminfo = readText('/proc/meminfo');
@@ -56,14 +56,17 @@ export function readMachineInfo(): MachineInfo {
   };
 }
 
-/** The address that others reach this machine at: the first that is neither loopback nor link-local. */
+/** The default node IP: the first IPv4 address that is neither loopback nor link-local. */
 export function defaultAddress(): string | undefined {
   const addresses = Object.values(networkInterfaces()).flatMap((entries) => entries ?? []);
   return addresses.find(({ family, internal, address }) => family === 'IPv4' && !internal && !address.startsWith('169.254.'))
     ?.address;
 }
 
-/** Makes every address of the range local to this host, so that pods can listen on them. Needs CAP_NET_ADMIN. @throws Error with what `ip` says */
+/**
+ * Adds a local route for the CIDR, so that pods can bind its addresses. Needs CAP_NET_ADMIN.
+ * @throws Error with the output of `ip`
+ */
 export function makeRangeLocal(cidr: string): void {
   execFileSync('ip', ['route', 'replace', 'local', cidr, 'dev', 'lo'], { stdio: ['ignore', 'ignore', 'pipe'], encoding: 'utf8' });
 }
@@ -72,6 +75,6 @@ function readText(path: string): string {
   try {
     return readFileSync(path, 'utf8');
   } catch {
-    return ''; // not every machine has it, and root alone may read some
+    return ''; // some files are missing on some hosts, or readable only by root
   }
 }

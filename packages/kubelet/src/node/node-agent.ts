@@ -16,14 +16,14 @@ export interface NodeAgentOptions {
   readonly leaseDurationSeconds: number;
   readonly nodes: ResourceClient<Node>;
   readonly leases: ResourceClient<Lease>;
-  /** This node alone. */
+  /** Watches only this node. */
   readonly informer: Informer<Node>;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
   readiness(): Readiness;
   images(): readonly ContainerImage[];
-  /** What the node is short of. */
+  /** The node's active pressure conditions. */
   pressures(): ReadonlySet<PressureCondition>;
   /** Attached volumes that must not be detached. */
   volumesInUse(): readonly string[];
@@ -34,7 +34,10 @@ type StringMap = Readonly<Record<string, string>>;
 const leaseNamespace = 'kube-node-lease';
 const registerRetry = { baseMs: 200, maxMs: 2_000 } as const;
 
-/** Registers this node and keeps telling the cluster that it is alive: a cheap Lease every 10 seconds, the status when it changes. */
+/**
+ * Registers the Node and sends heartbeats: a Lease renewal every 10 seconds, and the status when it
+ * changes.
+ */
 export class NodeAgent {
   readonly #options: NodeAgentOptions;
   #node: Node | undefined;
@@ -42,7 +45,10 @@ export class NodeAgent {
   #sentAtMs = Number.NEGATIVE_INFINITY;
   #lease: Lease | undefined;
   #renewedAtMs = Number.POSITIVE_INFINITY;
-  /** The cluster may not have heard of this node for a while: what the informer has seen last may be old, too. */
+  /**
+   * The informer's cache may be stale, as after missed heartbeats, so the Node must be read from
+   * the API.
+   */
   #lostTouch = false;
   #allocatable: Readonly<Record<string, string>> = {};
   readonly #cancels = new Map<string, Cancel>();
@@ -59,8 +65,10 @@ export class NodeAgent {
   }
 
   /**
-   * Resolves once the node exists in the API, however long that takes; then heartbeats go on until the signal aborts.
-   * @param onRegistered sees the node before its first status is sent: a restarted kubelet that knows its pod range is ready at once
+   * Resolves once the Node is registered, retrying indefinitely. Heartbeats then continue until the
+   * signal aborts.
+   * @param onRegistered called before the first status update, so that a restarted kubelet can
+   * apply its pod CIDR and report Ready immediately
    */
   async start(signal: AbortSignal, onRegistered: (node: Node) => Promise<void>): Promise<void> {
     const { log, clock, random } = this.#options;
@@ -80,9 +88,11 @@ export class NodeAgent {
     this.#every('status', this.#options.statusIntervalMs, signal, () => this.report());
   }
 
-  /** Sends the status now if it has changed; called when readiness does. */
+  /**
+   * Sends the status now if it has changed. Called when the node's readiness changes, for example.
+   */
   report(): Promise<void> {
-    this.#isStale = true; // one that is under way may have been computed before
+    this.#isStale = true; // an update in flight may predate this change
     this.#reporting ??= this.#reportNewest().finally(() => {
       this.#reporting = undefined;
     });
@@ -127,7 +137,8 @@ export class NodeAgent {
       this.#isDeleted = false;
       const status = await this.#currentStatus(seen.status);
       const key = statusKey(status);
-      // The node controller marks a silent node Unknown: what the API shows counts, not only what was sent last.
+      // The node controller sets Unknown after missed heartbeats, so compare with the status in the
+      // API as well as with the one sent last.
       const overwritten = (afresh || informer.hasSynced) && statusKey(seen.status) !== key;
       if (overwritten || this.#sentKey !== key || clock.monotonicMs() - this.#sentAtMs >= statusReportMs) {
         const patch = { metadata: { uid: seen.metadata.uid }, status: nodeStatusPatch(seen.status, status) };
@@ -138,7 +149,8 @@ export class NodeAgent {
       if (afresh) this.#lostTouch = false;
     } catch (error) {
       if (hasReason(error, 'NotFound')) return this.#noteDeletion();
-      if (hasReason(error, 'Conflict')) this.#lostTouch = true; // another Node has the name now
+      // The Node was recreated with another UID.
+      if (hasReason(error, 'Conflict')) this.#lostTouch = true;
       log.warn({ err: error }, 'error updating node status, will retry');
     }
   }
@@ -176,12 +188,15 @@ export class NodeAgent {
       this.#lostTouch = true;
       void this.report();
     } catch (error) {
-      this.#lease = undefined; // somebody else wrote it, or it is gone: read it afresh next time
+      this.#lease = undefined; // possibly modified or deleted: reload it next time
       log.warn({ err: error, node: facts.name }, 'failed to renew the node lease');
     }
   }
 
-  /** @throws when the API server does not answer in time */
+  /**
+   * Runs an API request with the heartbeat timeout.
+   * @throws if the request fails or times out
+   */
   async #soon<T>(ask: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const abort = new AbortController();
     const cancel = this.#options.clock.after(heartbeatTimeoutMs, () =>
@@ -209,7 +224,9 @@ export class NodeAgent {
     return leases.update({ ...existing, spec: { ...existing.spec, ...spec } }, { signal });
   }
 
-  /** Runs at once and then each interval, one after the other, with a little jitter so that nodes do not march in step. */
+  /**
+   * Runs `work` now and then periodically, never overlapping. Jitter spreads the nodes' requests.
+   */
   #every(name: string, intervalMs: number, signal: AbortSignal, work: () => Promise<void>): void {
     const tick = async () => {
       await work();

@@ -3,7 +3,11 @@ import type { Clock } from '@flotilla/base';
 import type { ContainerRuntime, Image } from '@flotilla/runtimes';
 import { nodeImageNamesMax, nodeImagesMs } from '../limits.js';
 
-/** The images that a node tells of, so that the scheduler sends pods where theirs are: the largest save the most. @param max -1 for all */
+/**
+ * The images for the Node's status, largest first: they matter most to the scheduler's image
+ * locality score.
+ * @param max -1 for all
+ */
 function toldImages(images: readonly Image[], max: number): readonly ContainerImage[] {
   const told = [...images]
     .sort((a, b) => b.sizeBytes - a.sizeBytes || (a.ref < b.ref ? -1 : 1))
@@ -11,7 +15,7 @@ function toldImages(images: readonly Image[], max: number): readonly ContainerIm
   return max === -1 ? told : told.slice(0, max);
 }
 
-/** Asks the runtime now and then: the node's status is computed more often than images come and go. */
+/** Caches the runtime's image list, which changes less often than the node status is computed. */
 export class NodeImages {
   readonly #runtime: Pick<ContainerRuntime, 'listImages'>;
   readonly #max: number;
@@ -25,7 +29,10 @@ export class NodeImages {
     this.#clock = clock;
   }
 
-  /** As the runtime last said. It is asked anew behind the scenes: one that hangs must not keep the node from saying so. */
+  /**
+   * Returns the cached list and refreshes it in the background, so that a hung runtime cannot block
+   * the status update that reports it.
+   */
   list(): readonly ContainerImage[] {
     const nowMs = this.#clock.monotonicMs();
     if (this.#max !== 0 && nowMs - this.#askedAtMs >= nodeImagesMs) {
@@ -39,7 +46,7 @@ export class NodeImages {
     try {
       this.#images = toldImages(await this.#runtime.listImages(), this.#max);
     } catch {
-      // a runtime that is down has not lost them
+      // Keep the cached list while the runtime is down.
     }
   }
 }

@@ -4,7 +4,7 @@ import { readMachineInfo } from './machine.js';
 import type { NodeFacts } from './node-object.js';
 import { reservedOf } from './reserved.js';
 
-/** What does not change about a node while its kubelet runs. */
+/** Node properties that are constant while the kubelet runs. */
 export function nodeFacts(config: KubeletConfig, runtime: ContainerRuntime): NodeFacts {
   const { settings, thresholds } = config;
   return {

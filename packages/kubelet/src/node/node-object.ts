@@ -16,11 +16,11 @@ export interface NodeFacts {
   /** `spec.providerID`; empty for none. */
   readonly providerId: string;
   readonly cloud: KubeletConfig['cloud'];
-  /** What pods may not have of a resource, of which there is so much. */
+  /** The amount to subtract from a resource's capacity to get its allocatable amount. */
   reserved(resource: string, capacity: number): number;
 }
 
-/** How the node is doing. */
+/** The changing inputs of the node's status. */
 export interface NodeState extends Readiness {
   readonly pressures: ReadonlySet<PressureCondition>;
   readonly images: readonly ContainerImage[];
@@ -28,13 +28,13 @@ export interface NodeState extends Readiness {
 
 export interface Readiness {
   readonly ready: boolean;
-  /** Why not. */
+  /** Why the node is not ready. */
   readonly message: string;
 }
 
 const kubeletVersion = 'v1.34.0+flotilla';
 
-/** Until the cloud's controller has seen the node. */
+/** The cloud controller manager removes this taint once it has initialized the node. */
 const uninitialized: Taint = { key: 'node.cloudprovider.kubernetes.io/uninitialized', value: 'true', effect: 'NoSchedule' };
 const providedIp = 'alpha.kubernetes.io/provided-node-ip';
 
@@ -65,7 +65,10 @@ export function newNode(facts: NodeFacts, status: NodeStatus): Node {
   };
 }
 
-/** The whole status; heartbeat and transition times are now, or those of `old` where a condition has not changed. */
+/**
+ * Builds the full status. A condition keeps its transition time from `old` if its status is
+ * unchanged.
+ */
 export function nodeStatus(
   facts: NodeFacts,
   machine: Machine,
@@ -81,7 +84,7 @@ export function nodeStatus(
     memory: `${Math.floor(machine.memoryBytes / 1_024)}Ki`,
     pods: String(facts.maxPods),
   };
-  // Somebody else says how many there are of these: an administrator, or a program that looks after devices.
+  // Keep extended resources: an administrator or a device manager sets their capacity.
   const extended = Object.fromEntries(Object.entries(old?.capacity ?? {}).filter(([name]) => isExtendedResource(name)));
   return {
     capacity: { ...extended, ...resources },
@@ -106,25 +109,28 @@ export function nodeStatus(
   };
 }
 
-/** Those that a cloud's controller has found stay. */
+/** With an external cloud provider, keeps the addresses that the Node already has. */
 function addressesOf({ name, address, cloud }: NodeFacts, known: readonly NodeAddress[]): readonly NodeAddress[] {
   if (cloud !== undefined && known.length > 0) return known;
   const isKnown = cloud === undefined || cloud.givenIp !== undefined;
   return [...(isKnown ? [{ type: 'InternalIP', address }] : []), { type: 'Hostname', address: name }];
 }
 
-/** Whole cores, or thousandths: `2`, `1800m`. */
+/** Formats cores as a quantity: `2`, `1800m`. */
 function cpuText(cores: number): string {
   const millis = Math.round(cores * 1_000);
   return millis % 1_000 === 0 ? String(millis / 1_000) : `${millis}m`;
 }
 
-/** `example.com/dongle`: a resource that Kubernetes itself knows nothing of. */
+/** Whether the name is that of an extended resource, such as `example.com/dongle`. */
 function isExtendedResource(name: string): boolean {
   return name.includes('/') && !name.includes('kubernetes.io/');
 }
 
-/** A merge patch: what there is no more of has to be nulled. Addresses that stay are left to whoever may be changing them now. */
+/**
+ * Builds a JSON merge patch, in which removed allocatable resources must be null. Unchanged
+ * addresses are omitted, so that a concurrent update to them is not overwritten.
+ */
 export function nodeStatusPatch(seen: NodeStatus | undefined, { addresses, ...wanted }: NodeStatus): Record<string, unknown> {
   const gone = Object.keys(seen?.allocatable ?? {}).filter((name) => wanted.allocatable?.[name] === undefined);
   const isNew = JSON.stringify(seen?.addresses) !== JSON.stringify(addresses);
@@ -135,7 +141,7 @@ export function nodeStatusPatch(seen: NodeStatus | undefined, { addresses, ...wa
   };
 }
 
-/** What of a status is worth a write before the next one is due: everything but heartbeat times. */
+/** A key for detecting status changes that need a write. It ignores the conditions' timestamps. */
 export function statusKey(status: NodeStatus | undefined): string {
   const { capacity, allocatable, addresses, daemonEndpoints, nodeInfo } = status ?? {};
   const conditionKeys = (status?.conditions ?? [])

@@ -8,13 +8,13 @@ import type { RuntimeMonitor } from './runtime-monitor.js';
 export interface PodCidrOptions {
   readonly rootDir: string;
   readonly monitor: RuntimeMonitor;
-  /** Addresses of pods are the host's own. */
+  /** Pod IPs are local addresses of the host. */
   readonly isLocal: boolean;
-  /** Pods of this node start before the API can be asked: the range is kept for the next kubelet. */
+  /** Save the CIDR to disk, because static pods start before the API server is reachable. */
   readonly isKept: boolean;
 }
 
-/** The node's range of pod addresses, on its way from the API to the container runtime. */
+/** Passes the Node's pod CIDR to the container runtime. */
 export class PodCidr {
   readonly #options: PodCidrOptions;
   readonly #file: string;
@@ -25,17 +25,23 @@ export class PodCidr {
     this.#file = join(options.rootDir, 'pod-cidr');
   }
 
-  /** Uses the range that the node had last, if it is known: the API may be one of the pods that want it. @throws ConfigError */
+  /**
+   * Applies the saved pod CIDR, if any. The API server may itself be a static pod that needs it.
+   * @throws ConfigError
+   */
   async recall(): Promise<void> {
     try {
       this.#cidr = readFileSync(this.#file, 'utf8').trim();
     } catch {
-      return; // the node has never had one
+      return; // no CIDR was saved
     }
     if (this.#cidr !== '') await this.#tell(this.#cidr);
   }
 
-  /** @param cidr as the Node has it; empty as long as it has none @throws ConfigError */
+  /**
+   * @param cidr the Node's `spec.podCIDR`; empty until one is assigned
+   * @throws ConfigError
+   */
   async use(cidr: string): Promise<void> {
     if (cidr === '' || cidr === this.#cidr) return this.#options.monitor.check();
     this.#cidr = cidr;

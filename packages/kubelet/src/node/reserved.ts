@@ -7,7 +7,10 @@ const signalOf: Readonly<Record<string, Threshold['signal']>> = {
   'ephemeral-storage': 'nodefs.available',
 };
 
-/** What pods may not have of a resource: the machine's own share, and what is left at which pods would be evicted. In cores or bytes. */
+/**
+ * Capacity minus allocatable, in cores or bytes: the sum of `systemReserved`, `kubeReserved` and
+ * the hard eviction threshold.
+ */
 export function reservedOf(
   { systemReserved, kubeReserved }: Pick<KubeletSettings, 'systemReserved' | 'kubeReserved'>,
   thresholds: readonly Threshold[],

@@ -7,11 +7,11 @@ export interface RuntimeMonitorOptions {
   readonly runtime: ContainerRuntime;
   readonly clock: Clock;
   readonly log: Logger;
-  /** The node has become ready, or is so no more. */
+  /** Called when the node's readiness or its message changes. */
   onChange(): void;
 }
 
-/** Keeps an eye on the container runtime, on which it depends whether the node is ready; in the words of Kubernetes. */
+/** Derives the node's readiness from the runtime's status, with Kubernetes' messages. */
 export class RuntimeMonitor {
   readonly #options: RuntimeMonitorOptions;
   #podCidr: string | undefined;
@@ -32,26 +32,26 @@ export class RuntimeMonitor {
     return this.#readiness;
   }
 
-  /** Asks the runtime now and then, until the signal aborts. */
+  /** Polls the runtime's status until the signal aborts. */
   start(signal: AbortSignal): void {
     signal.addEventListener('abort', () => this.#cancel?.(), { once: true });
     const tick = () => {
       if (signal.aborted) return;
       void this.check();
-      this.#judge(); // an earlier question may still be unanswered
+      this.#judge(); // detects a runtime whose status call hangs
       this.#cancel = this.#options.clock.after(runtimeCheckMs, tick);
     };
     tick();
   }
 
-  /** The node's range of pod addresses reaches the runtime as soon as that answers. */
+  /** Passes the pod CIDR to the runtime. Each status check retries until that succeeds. */
   async usePodCidr(podCidr: string): Promise<void> {
     this.#podCidr = podCidr;
     await this.#check;
     await this.check();
   }
 
-  /** Asks the runtime now. */
+  /** Checks the runtime's status now, or joins the check in flight. */
   check(): Promise<void> {
     this.#check ??= this.#ask().finally(() => {
       this.#check = undefined;
@@ -65,7 +65,10 @@ export class RuntimeMonitor {
     return this.#until(() => this.#readiness.ready, signal);
   }
 
-  /** Resolves once pods may run that use the node's own network. @throws the signal's reason */
+  /**
+   * Resolves once host-network pods may run.
+   * @throws the signal's reason
+   */
   untilRuntimeReady(signal: AbortSignal): Promise<void> {
     return this.#until(() => !this.#isSilent && this.#status?.runtimeReady === true, signal);
   }
@@ -87,7 +90,7 @@ export class RuntimeMonitor {
     }
   }
 
-  /** Does what cannot be done without the runtime, as soon as that is there. */
+  /** Runs `work`, retrying for as long as it fails with a RuntimeError. */
   async insist(work: () => Promise<void>, signal: AbortSignal): Promise<void> {
     for (;;) {
       try {
@@ -119,7 +122,7 @@ export class RuntimeMonitor {
     const { clock, log, onChange } = this.#options;
     const isDown = clock.monotonicMs() - this.#answeredAtMs > runtimeSilenceMaxMs;
     const message = isDown ? 'container runtime is down' : problemOf(this.#status);
-    this.#tellWaiting(); // of those who need the runtime alone
+    this.#tellWaiting(); // `untilRuntimeReady` may be met without a change in readiness
     if (message === this.#readiness.message) return;
     const ready = message === '';
     if (ready) log.info({ podCIDR: this.#podCidr }, 'the node is ready to run pods');

@@ -11,16 +11,16 @@ import {
 } from '@flotilla/api';
 import { hostPortsCollide, hostPortsOf, matchesRequiredNodes, untoleratedTaint } from '@flotilla/controller-kit';
 
-/** Why a node will not have a pod, as the pod's status tells it. */
+/** The reason and message of an admission rejection, as shown in the pod's status. */
 export interface Refusal {
   readonly reason: string;
   readonly message: string;
 }
 
 /**
- * Looks at a pod that was given to the node as the scheduler would have: not every pod comes from it, and it may have seen the node as it
- * was a moment ago. The first thing that is wrong counts.
- * @param others the pods that the node has already and that have not ended
+ * Repeats the scheduler's checks, because a pod may bypass the scheduler or be scheduled from stale
+ * data. Returns the first failure.
+ * @param others the node's other active pods
  */
 export function refusalOf(pod: Pod, node: Node, others: readonly Pod[]): Refusal | undefined {
   if (pod.spec.os !== undefined && pod.spec.os.name !== 'linux')
@@ -36,7 +36,10 @@ export function refusalOf(pod: Pod, node: Node, others: readonly Pod[]): Refusal
   return undefined;
 }
 
-/** Why the node cannot give a running pod the CPU and memory that it asks for by now: never, or not before others leave. */
+/**
+ * Rejects an in-place resize: `Infeasible` if it exceeds the node's allocatable CPU or memory,
+ * `Deferred` if it fits only after other pods leave.
+ */
 export function resizeRefusalOf(pod: Pod, node: Node, others: readonly Pod[]): Refusal | undefined {
   const found = shortages(pod, node, others).filter(({ name }) => name === 'cpu' || name === 'memory');
   const never = found.find(({ requested, capacity }) => requested > capacity);
@@ -70,7 +73,7 @@ function shortages(pod: Pod, node: Node, others: readonly Pod[]): readonly Short
   const used = others.map(requestsOf).reduce(addAmounts, {});
   return Object.entries(requestsOf(pod)).flatMap(([name, amount]) => {
     const most = allocatable[name];
-    if (most === undefined) return []; // one that the cluster has, not the node
+    if (most === undefined) return []; // a cluster-level resource
     const [requested, taken, capacity] = [amount, used[name] ?? '0', most].map((text) => amountOf(name, text)) as [
       number,
       number,
@@ -81,7 +84,7 @@ function shortages(pod: Pod, node: Node, others: readonly Pod[]): readonly Short
 }
 
 function requestsOf({ spec }: Pod): Amounts {
-  // It only reads the draft.
+  // podAmounts only reads the draft.
   return addAmounts({ pods: '1', ...podAmounts(spec as Draft<PodSpec>, 'requests') }, spec.overhead ?? {});
 }
 

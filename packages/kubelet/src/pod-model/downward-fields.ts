@@ -1,12 +1,15 @@
 import { type Container, type Pod, quantityMilliValue, type ResourceFieldSelector } from '@flotilla/api';
 
-/** Addresses that the pod's own object does not carry yet when its containers are made. */
+/** IP addresses that are not yet in the pod's status when its containers are created. */
 export interface Addresses {
   readonly podIp: string;
   readonly hostIp: string;
 }
 
-/** The value that a `fieldRef` names. @returns undefined for a path that the downward API does not offer */
+/**
+ * Resolves a `fieldRef`.
+ * @returns undefined if the downward API does not support the path
+ */
 export function podField(pod: Pod, fieldPath: string, addresses: Addresses): string | undefined {
   const { metadata, spec } = pod;
   const keyed = /^metadata\.(labels|annotations)\['([^']+)'\]$/.exec(fieldPath);
@@ -38,8 +41,9 @@ export function podField(pod: Pod, fieldPath: string, addresses: Addresses): str
 }
 
 /**
- * The value that a `resourceFieldRef` names, in units of its divisor, rounded up. A limit that is not set is the pod's, or else the node's allocatable.
- * @returns undefined for a resource or container that is not known
+ * Resolves a `resourceFieldRef`, in units of its divisor, rounded up. An unset limit falls back to
+ * the pod-level limit, then to the node's allocatable amount.
+ * @returns undefined for an unknown resource or container
  */
 export function containerResource(
   pod: Pod,
@@ -55,11 +59,11 @@ export function containerResource(
   const own = kind === 'limits' ? container.resources?.limits?.[resource] : container.resources?.requests?.[resource];
   const amount =
     own ?? (kind === 'limits' ? (pod.spec.resources?.limits?.[resource] ?? nodeAllocatable[resource]) : undefined) ?? '0';
-  // In thousandths, the finest divisor there is; '0', the default that the API fills in, means 1.
+  // Compute in milli-units, the smallest divisor. The API's default divisor '0' means 1.
   return String(Math.ceil(quantityMilliValue(amount) / (quantityMilliValue(ref.divisor ?? '1') || 1_000)));
 }
 
-/** As files and variables of the downward API show labels: a line `key="value"` each, sorted. */
+/** The downward API's format for labels and annotations: sorted `key="value"` lines. */
 function formatMap(map: Readonly<Record<string, string>> = {}): string {
   return Object.keys(map)
     .sort()

@@ -3,7 +3,7 @@ import type { EnvEntry } from '@flotilla/runtimes';
 import { containerResource, podField } from './downward-fields.js';
 import { expand } from './expansion.js';
 
-/** Where `valueFrom` and `envFrom` look. Answers come from the API and may fail with a StatusError. */
+/** Reads ConfigMaps and Secrets for `valueFrom` and `envFrom`. May throw a StatusError. */
 export interface ConfigSource {
   /** @returns undefined when there is no such object */
   configMap(
@@ -12,7 +12,10 @@ export interface ConfigSource {
   ): Promise<
     { readonly data: Readonly<Record<string, string>>; readonly binaryData: Readonly<Record<string, string>> } | undefined
   >;
-  /** Values are base64. @returns undefined when there is no such object */
+  /**
+   * Values are base64-encoded.
+   * @returns undefined when there is no such object
+   */
   secret(namespace: string, name: string): Promise<Readonly<Record<string, string>> | undefined>;
 }
 
@@ -22,12 +25,12 @@ export interface EnvironmentInput {
   readonly podIp: string;
   readonly hostIp: string;
   readonly nodeAllocatable: Readonly<Record<string, string>>;
-  /** `FOO_SERVICE_HOST` and its like. */
+  /** Service variables, such as `FOO_SERVICE_HOST`. */
   readonly serviceEnv: readonly EnvEntry[];
   readonly config: ConfigSource;
 }
 
-/** The container's configuration cannot be made: shown as `CreateContainerConfigError`. */
+/** The container's configuration cannot be built. Reported as `CreateContainerConfigError`. */
 export class ContainerConfigError extends Error {
   override readonly name = 'ContainerConfigError';
 }
@@ -74,7 +77,7 @@ async function variableValue(
   return valueFrom(input, variable.valueFrom);
 }
 
-/** @returns undefined when the reference is optional and leads nowhere: the variable is then not set */
+/** @returns undefined if an optional reference is missing, which leaves the variable unset */
 async function valueFrom(input: EnvironmentInput, source: EnvVarSource): Promise<string | undefined> {
   const { pod, container } = input;
   const namespace = pod.metadata.namespace ?? '';

@@ -8,9 +8,12 @@ export interface PlanInput {
   readonly nowMs: number;
   /** When the pod was first seen by a kubelet, for `activeDeadlineSeconds`. */
   readonly startTimeMs: number;
-  /** How long the container has still to wait after an attempt that ended at `finishedAtMs`; and the full wait, for the message. */
+  /**
+   * The remaining and the total restart backoff after an attempt that exited at `finishedAtMs`. The
+   * total appears in the status message.
+   */
   backoff(containerName: string, finishedAtMs: number): { readonly remainingMs: number; readonly currentMs: number };
-  /** The probe that gave up on this container, if one did. */
+  /** The probe that reached its failure threshold for this container, if any. */
   failedProbe(containerId: string): 'liveness' | 'startup' | undefined;
   /** Whether the container's startup probe, if it has one, has succeeded. */
   isStarted(containerId: string): boolean;
@@ -19,29 +22,29 @@ export interface PlanInput {
 export interface Start {
   readonly container: Container;
   readonly attempt: number;
-  /** A container that was created but not started before the kubelet went away. */
+  /** The ID of a container that was created but not started before the kubelet restarted. */
   readonly createdId: string | undefined;
-  /** When the attempt before it ended. */
+  /** When the previous attempt exited. */
   readonly previousFinishedAtMs: number | undefined;
 }
 
 interface Kill {
   readonly status: ContainerStatus;
   readonly message: string;
-  /** How long the container may take to end, if not as long as its pod says. */
+  /** Overrides the pod's termination grace period. */
   readonly graceSeconds?: number | bigint | undefined;
 }
 
-/** What to do for a pod, decided from nothing but the arguments. */
+/** The actions of one pod sync. A pure function of `PlanInput`. */
 export interface Plan {
   readonly createSandbox: boolean;
   readonly kill: readonly Kill[];
   readonly start: readonly Start[];
   /** Containers that wait, with the reason that their status shows. */
   readonly waiting: ReadonlyMap<string, { readonly reason: string; readonly message: string }>;
-  /** Set when the pod is over: everything that still runs ends, and the sandbox too. */
+  /** Set when the pod reaches a terminal phase. Its containers and sandbox must then be stopped. */
   readonly finished: Finish | undefined;
-  /** When to look again, though nothing happens. */
+  /** Delay until the next sync that is needed even without an event. */
   readonly wakeInMs: number | undefined;
 }
 
@@ -49,9 +52,9 @@ export interface Finish {
   readonly phase: 'Succeeded' | 'Failed';
   readonly reason?: string;
   readonly message?: string;
-  /** The node has put an end to it, though it might have gone on. */
+  /** The node terminated the pod, which therefore gets a `DisruptionTarget` condition. */
   readonly disrupted?: boolean;
-  /** The node has never taken it. */
+  /** The pod was rejected at admission. */
   readonly refused?: boolean;
 }
 
@@ -62,7 +65,10 @@ interface Draft {
   wakeInMs: number | undefined;
 }
 
-/** Compares what the pod wants with what runs. Init containers run one after the other, then all others at once. */
+/**
+ * Compares the pod's spec with its runtime state. Init containers run in sequence, then all app
+ * containers start together.
+ */
 export function plan(input: PlanInput): Plan {
   const draft: Draft = { kill: [], start: [], waiting: new Map(), wakeInMs: undefined };
   const finished = finish(input, draft);
@@ -72,7 +78,7 @@ export function plan(input: PlanInput): Plan {
   if (left.length > 0) return { createSandbox: false, finished: undefined, ...draft, kill: left };
   if (planInit(input, draft))
     for (const container of input.pod.spec.containers) planContainer(input, container, input.pod.spec.restartPolicy, draft);
-  // They join a pod that has its sandbox, run once, and count for nothing else.
+  // Ephemeral containers need a ready sandbox, never restart, and do not affect the pod's phase.
   if (input.runtime.sandbox?.state === 'SANDBOX_READY')
     for (const container of input.pod.spec.ephemeralContainers ?? []) planContainer(input, container, 'Never', draft);
   const { sandbox } = input.runtime;
@@ -80,20 +86,29 @@ export function plan(input: PlanInput): Plan {
   return { createSandbox, finished: undefined, ...draft };
 }
 
-/** Containers that outlived their pod's sandbox: the pod's next one is another network, so they have to begin again in that. */
+/**
+ * Containers that outlived their sandbox. They must restart in the new sandbox, which has a
+ * different network namespace.
+ */
 function leftBehind({ sandbox, containers }: RuntimePod): readonly Kill[] {
   if (sandbox?.state !== 'SANDBOX_NOTREADY') return [];
   const message = 'Pod sandbox changed, it will be killed and re-created.';
   return containers.filter(({ state }) => state === 'CONTAINER_RUNNING').map((status) => ({ status, message }));
 }
 
-/** The containers of the pod's ready sandbox. Whatever init containers prepared in an earlier one (network, tmpfs) may be lost. */
+/**
+ * The containers of the pod's ready sandbox. Whatever init containers prepared in an earlier
+ * sandbox (network, tmpfs) may be lost.
+ */
 function inReadySandbox({ sandbox, containers }: RuntimePod): RuntimePod {
   const id = sandbox?.state === 'SANDBOX_READY' ? sandbox.id : undefined;
   return { sandbox, containers: containers.filter(({ podSandboxId }) => podSandboxId === id) };
 }
 
-/** Whether the init containers have completed. An app container proves it even when their records are gone. */
+/**
+ * Whether the init containers have completed. The existence of an app container proves this even if
+ * they were garbage-collected.
+ */
 export function isInitialized(pod: Pod, runtime: RuntimePod, isStarted: (containerId: string) => boolean): boolean {
   if (pod.spec.containers.some((container) => latestOf(runtime, container.name) !== undefined)) return true;
   return (pod.spec.initContainers ?? []).every((container) => {

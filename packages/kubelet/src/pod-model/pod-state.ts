@@ -3,10 +3,10 @@ import { type Container, durationMs, type Pod } from '@flotilla/api';
 import type { ContainerStatus, PodSandbox } from '@flotilla/runtimes';
 import { gracePeriodSecondsDefault } from '../limits.js';
 
-/** What the runtime has of one pod. */
+/** A pod's state in the container runtime. */
 export interface RuntimePod {
   readonly sandbox: PodSandbox | undefined;
-  /** All containers, of earlier attempts too. */
+  /** All containers, including earlier attempts. */
   readonly containers: readonly ContainerStatus[];
 }
 
@@ -24,7 +24,7 @@ export function podText(pod: Pod): string {
   return `${pod.metadata.name}_${pod.metadata.namespace}(${pod.metadata.uid})`;
 }
 
-/** The attempts at one container, latest first. */
+/** All attempts of one container, latest first. */
 export function attemptsOf(runtime: RuntimePod, name: string): readonly ContainerStatus[] {
   return runtime.containers
     .filter((status) => status.name === name)
@@ -35,7 +35,7 @@ export function latestOf(runtime: RuntimePod, name: string): ContainerStatus | u
   return attemptsOf(runtime, name)[0];
 }
 
-/** An init container with `restartPolicy: Always` runs beside the others as long as the pod does. */
+/** A sidecar is an init container with `restartPolicy: Always`. */
 export function isSidecar(container: Container): boolean {
   return container.restartPolicy === 'Always';
 }
@@ -45,7 +45,9 @@ export function shouldRestart(restartPolicy: string | undefined, exitCode: numbe
   return restartPolicy === 'OnFailure' ? exitCode !== 0 : true;
 }
 
-/** Changes when the container has to be made anew: the API lets only its image change. */
+/**
+ * A changed hash restarts the container. The image is the only mutable field that requires this.
+ */
 export function specHashOf(container: Container): string {
   return createHash('sha256')
     .update(JSON.stringify([container.name, container.image]))
@@ -61,7 +63,7 @@ export function isFinished(pod: Pod): boolean {
   return pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed';
 }
 
-/** How long the pod's containers may take to end: what the deletion asked for, else what the pod says. */
+/** The termination grace period: the deletion's if set, otherwise the one in the pod's spec. */
 export function graceMs(pod: Pod): number {
   const seconds = pod.metadata.deletionGracePeriodSeconds ?? pod.spec.terminationGracePeriodSeconds ?? gracePeriodSecondsDefault;
   return Math.max(0, durationMs(seconds));

@@ -1,17 +1,17 @@
 import { type Container, type Pod, quantityMilliValue, quantityValue, type ResourceRequirements } from '@flotilla/api';
 import { isSidecar, latestOf, type RuntimePod } from './pod-state.js';
 
-/** A running container that is to have other resources than it has. */
+/** A running container whose actual resources differ from its spec. */
 export interface Resize {
   readonly container: Container;
   readonly containerId: string;
-  /** The container takes them only from its next start on. */
+  /** The container's `resizePolicy` requires a restart for this change. */
   readonly needsRestart: boolean;
-  /** Its new limit of memory, if that is lower than the one before. */
+  /** The new memory limit, if it is lower than the current one. */
   readonly lowerMemoryBytes: number | undefined;
 }
 
-/** Why a pod does not have what it asks for, as the API tells it. */
+/** The pod condition that explains why a resize is not complete. */
 export interface ResizeState {
   readonly type: 'PodResizePending' | 'PodResizeInProgress';
   readonly reason: 'Deferred' | 'Infeasible' | 'Error';
@@ -20,7 +20,7 @@ export interface ResizeState {
 
 const resizable = ['cpu', 'memory'] as const;
 
-/** @param resourcesOf what a running container has */
+/** @param resourcesOf returns the actual resources of a running container */
 export function planResizes(
   { spec }: Pod,
   runtime: RuntimePod,

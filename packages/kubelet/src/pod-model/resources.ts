@@ -56,7 +56,10 @@ function millis(quantity = '0'): number | undefined {
   return quantityMilliValue(quantity) || undefined;
 }
 
-/** Kubernetes' order in which containers are killed when the node is out of memory: those that use more than they asked for come first. */
+/**
+ * Kubernetes' `oom_score_adj` by QoS class. For Burstable pods, a larger memory request lowers the
+ * score, so containers that exceed their request are OOM-killed first.
+ */
 function oomScoreAdj(pod: Pod, requestBytes: number, nodeMemoryBytes: number): number {
   const { status } = pod;
   if (isNodeCritical(pod) || status?.qosClass === 'Guaranteed') return -997;

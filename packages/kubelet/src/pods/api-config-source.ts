@@ -2,12 +2,13 @@ import { type ConfigMap, hasReason, type Secret } from '@flotilla/api';
 import type { ResourceClient } from '@flotilla/client';
 import type { ConfigSource } from '../pod-model/environment.js';
 
-/** Objects whose last answer is kept for when no API server answers. */
+/** Maximum number of objects cached for API server outages. */
 const rememberedMax = 1_000;
 
 /**
- * ConfigMaps and Secrets read from the API each time (Kubernetes' change detection strategy `Get`); while the API cannot be reached, what
- * it said last, so that crashed containers can be started again.
+ * Reads ConfigMaps and Secrets from the API on every use (Kubernetes' change detection strategy
+ * `Get`). While the API is unreachable it returns the last response, so that crashed containers can
+ * still restart.
  */
 export function apiConfigSource(configMaps: ResourceClient<ConfigMap>, secrets: ResourceClient<Secret>): ConfigSource {
   const known = new Map<string, unknown>();
@@ -18,7 +19,7 @@ export function apiConfigSource(configMaps: ResourceClient<ConfigMap>, secrets: 
       return answer;
     } catch (error) {
       if (!known.has(key) || hasReason(error, 'Forbidden', 'Unauthorized')) throw error;
-      return known.get(key) as T | undefined; // the key names the kind
+      return known.get(key) as T | undefined; // the key includes the kind
     }
   };
   return {

@@ -2,7 +2,7 @@ import type { Persisted, Pod } from '@flotilla/api';
 import type { EventRecorder } from '@flotilla/controller-kit';
 import type { EventSink } from '../pod-model/event-sink.js';
 
-/** Events about pods, in the API. Pods that the API has never seen (orphans) get none. */
+/** Records pod Events in the API. Skips pods that do not come from the API, such as orphans. */
 export function podEvents(recorder: EventRecorder): EventSink {
   return {
     record(pod, type, reason, message, container) {

@@ -11,19 +11,19 @@ export interface ResizerDeps {
   readonly runtime: ContainerRuntime;
   readonly events: EventSink;
   readonly cgroups: CgroupSettings;
-  /** Why the node cannot give the pod what it asks for by now: `Infeasible`, or `Deferred` until others leave. */
+  /** Rejects a resize that does not fit on the node, as `Infeasible` or `Deferred`. */
   resizeRefusal(pod: Pod): Refusal | undefined;
 }
 
-/** Gives the running containers of one pod other resources, and knows which they have. */
+/** Resizes one pod's running containers in place, and tracks their actual resources. */
 export class ContainerResizer {
   readonly #deps: ResizerDeps;
   readonly #applied = new Map<string, ResourceRequirements>();
-  /** The pod as it was when its last containers were started. */
+  /** The pod's spec at the most recent container start. */
   #startSpec: PodSpec | undefined;
   #podCgroup: PodResources | undefined;
   #state: ResizeState | undefined;
-  /** Some container has had, or still waits for, other resources since this was last told. */
+  /** A resize has begun, and its `ResizeCompleted` event has not been recorded yet. */
   #isUnderWay = false;
 
   constructor(deps: ResizerDeps) {
@@ -34,12 +34,15 @@ export class ContainerResizer {
     return this.#state;
   }
 
-  /** Containers are about to be started as the pod says now. */
+  /** Records the spec that containers are about to start with. */
   starting({ spec }: Pod): void {
     this.#startSpec = spec;
   }
 
-  /** What a container has. One that an earlier kubelet has started has what the API shows of it. */
+  /**
+   * A container's actual resources. For one started by an earlier kubelet, they come from the pod's
+   * status.
+   */
   resourcesOf(pod: Pod, containerId: string, container: Container): ResourceRequirements {
     const known = this.#applied.get(containerId);
     if (known !== undefined) return known;
@@ -54,7 +57,7 @@ export class ContainerResizer {
     return resources;
   }
 
-  /** @returns containers that have to be started anew for it */
+  /** @returns the resizes that require a container restart */
   async resize(pod: Pod, runtime: RuntimePod): Promise<readonly Resize[]> {
     const resizes = planResizes(pod, runtime, (id, container) => this.resourcesOf(pod, id, container));
     const ids = new Set(runtime.containers.map(({ id }) => id));

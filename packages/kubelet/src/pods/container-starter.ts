@@ -30,18 +30,18 @@ export interface ContainerStarterOptions {
   readonly events: EventSink;
   readonly config: ConfigSource;
   readonly hostIp: string;
-  /** Containers that say nothing of seccomp get the runtime's profile. */
+  /** Containers without a seccomp profile get `RuntimeDefault`. */
   readonly seccompDefault: boolean;
   readonly cgroups?: CgroupSettings;
   nodeAllocatable(): Readonly<Record<string, string>>;
   serviceEnv(pod: Pod): EnvEntry[];
-  /** What the container sees of the pod's volumes and of the kubelet's own files. */
+  /** The container's volume mounts and kubelet-managed files. */
   mounts(pod: Pod, container: Container, place: ContainerPlace): Promise<Mount[]>;
   credentials(pod: Pod, image: string): Promise<readonly RegistryCredentials[]>;
   logPath(pod: Pod, containerName: string, attempt: number): string;
 }
 
-/** Where a container is about to run. */
+/** The sandbox, volumes and environment of a container that is about to be created. */
 export interface ContainerPlace {
   readonly sandbox: PodSandbox;
   readonly volumes: ReadonlyMap<string, string>;
@@ -50,7 +50,7 @@ export interface ContainerPlace {
   readonly features?: NodeFeatures;
 }
 
-/** What `state.waiting` shows of a container that could not be started, and when to try again. */
+/** A failed container start: the reason and message for `state.waiting`, and the retry delay. */
 export class StartError extends Error {
   override readonly name = 'StartError';
   readonly reason: string;
@@ -63,7 +63,7 @@ export class StartError extends Error {
   }
 }
 
-/** Brings one container to life: image, environment, creation, start; with the events that Kubernetes tells on the way. */
+/** Pulls the image, creates and starts a container, and records the same events as Kubernetes. */
 export class ContainerStarter {
   readonly #options: ContainerStarterOptions;
   readonly #pullBackoff: RestartBackoff;
@@ -74,7 +74,10 @@ export class ContainerStarter {
     this.#pullBackoff = new RestartBackoff(options.clock, imagePullBackoff);
   }
 
-  /** Brings the container's image to the node, if it has to. @throws StartError */
+  /**
+   * Pulls the container's image if its pull policy requires it.
+   * @throws StartError
+   */
   async pull(pod: Pod, container: Container): Promise<void> {
     try {
       await this.#pull(pod, container, imageOf(container));
@@ -85,7 +88,10 @@ export class ContainerStarter {
     }
   }
 
-  /** @returns the container's id @throws StartError */
+  /**
+   * @returns the container's ID
+   * @throws StartError
+   */
   async start(
     pod: Pod,
     sandbox: PodSandbox,
@@ -113,7 +119,7 @@ export class ContainerStarter {
 
   async #create(pod: Pod, container: Container, place: Omit<ContainerPlace, 'env'>): Promise<string> {
     const { runtime, events } = this.#options;
-    // Whatever goes wrong before the runtime is asked is the configuration's fault.
+    // Any failure before the runtime is called counts as a configuration error.
     let reason = 'CreateContainerConfigError';
     try {
       const config = await this.#configure(pod, container, place);
@@ -172,7 +178,10 @@ export class ContainerStarter {
     };
   }
 
-  /** @returns the id of the container that an ephemeral one is to look into @throws when there is none of that name */
+  /**
+   * @returns the ID of an ephemeral container's `targetContainerName`
+   * @throws if no container has that name
+   */
   async #targetOf(pod: Pod, { targetContainerName = '' }: EphemeralContainer): Promise<string | undefined> {
     if (targetContainerName === '') return undefined;
     const { containers } = await this.#options.runtime.podStatus(podUid(pod));
@@ -213,7 +222,10 @@ export class ContainerStarter {
     events.record(pod, 'Normal', 'Pulled', message, container.name);
   }
 
-  /** @returns the image, if it is here @throws StartError when it cannot even be looked for */
+  /**
+   * @returns the image, if it is present on the node
+   * @throws StartError if the name is invalid or the image cannot be inspected
+   */
   async #inspect(pod: Pod, container: Container, image: ImageSpec): Promise<Image | undefined> {
     const { runtime, events } = this.#options;
     const fail = (reason: string, message: string) => {
@@ -221,7 +233,7 @@ export class ContainerStarter {
       return new StartError(reason, message);
     };
     try {
-      if (runtime.ownRoot) parseReference(image.image); // else it is the name of a file
+      if (runtime.ownRoot) parseReference(image.image); // process:// also accepts file names
       return await runtime.imageStatus(image);
     } catch (error) {
       const why = errorMessage(error);

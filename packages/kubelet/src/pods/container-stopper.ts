@@ -6,12 +6,15 @@ import type { EventSink } from '../pod-model/event-sink.js';
 import { isSidecar, podKey, type RuntimePod } from '../pod-model/pod-state.js';
 import { runHook } from './lifecycle-hooks.js';
 
-/** Kubernetes' least time between SIGTERM and SIGKILL, whatever the deletion says and a `preStop` hook took. */
+/**
+ * Kubernetes' minimum time between SIGTERM and SIGKILL, regardless of the grace period and the time
+ * spent in `preStop`.
+ */
 const graceMsMin = 2_000;
 
 export interface Stop {
   readonly status: ContainerStatus;
-  /** For the event. */
+  /** The message of the `Killing` event. */
   readonly message: string;
   readonly deadline: StopDeadline;
 }
@@ -24,8 +27,8 @@ interface StopperDeps {
 }
 
 /**
- * Stops containers: `preStop` hook, SIGTERM, and at the deadline SIGKILL. All at once, but for sidecars: they serve the others, so each gets
- * its SIGTERM when those have ended that started after it.
+ * Stops containers: `preStop` hook, SIGTERM, then SIGKILL at the deadline. They stop concurrently,
+ * except that a sidecar gets SIGTERM only after the containers that started after it have exited.
  */
 export async function stopContainers(deps: StopperDeps, pod: Pod, runtime: RuntimePod, stops: readonly Stop[]): Promise<void> {
   const sidecars = (pod.spec.initContainers ?? []).filter(isSidecar).map(({ name }) => name);

@@ -1,7 +1,10 @@
 import { hasReason, type Pod, resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 
-/** The pod is down: the API may forget it, unless by now it means a younger pod by that name. */
+/**
+ * Deletes a terminated pod from the API. The UID precondition protects a newer pod of the same
+ * name.
+ */
 export async function deletePod(client: ApiClient, { metadata: { namespace, name = '', uid } }: Pod): Promise<void> {
   try {
     await client

@@ -10,8 +10,8 @@ export interface ClusterDns {
 }
 
 /**
- * What a pod's `resolv.conf` says, by its `dnsPolicy` and `dnsConfig`.
- * Without a cluster DNS, pods that ask for it get the host's servers, as in Kubernetes.
+ * Builds a pod's `resolv.conf` settings from its `dnsPolicy` and `dnsConfig`. Without
+ * `--cluster-dns`, ClusterFirst falls back to the host's settings, as in Kubernetes.
  */
 export function podDns(pod: Pod, cluster: ClusterDns, host: DnsConfig): DnsConfig {
   const { dnsPolicy = 'ClusterFirst', hostNetwork, dnsConfig } = pod.spec;
@@ -55,7 +55,7 @@ export function parseResolvConf(text: string): DnsConfig {
   return { servers, searches, options };
 }
 
-/** The host's own settings; none where the file is missing. */
+/** Reads the host's resolver settings. They are empty if the file cannot be read. */
 export function readHostDns(path: string, resolvedPath = '/run/systemd/resolve/resolv.conf'): DnsConfig {
   try {
     const dns = parseResolvConf(readFileSync(path, 'utf8'));

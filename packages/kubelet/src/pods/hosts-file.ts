@@ -9,8 +9,8 @@ fe00::2\tip6-allrouters
 `;
 
 /**
- * What `/etc/hosts` says in all containers of a pod, in Kubernetes' form.
- * @param hostsOfNode the node's own file, which a pod on the host's network gets
+ * Builds a pod's `/etc/hosts` in Kubernetes' format.
+ * @param hostsOfNode the node's `/etc/hosts`, used for host-network pods
  */
 export function hostsFile(pod: Pod, podIps: readonly string[], clusterDomain: string, hostsOfNode: string): string {
   const { hostNetwork, hostAliases = [] } = pod.spec;
@@ -22,10 +22,13 @@ export function hostsFile(pod: Pod, podIps: readonly string[], clusterDomain: st
   return `# Kubernetes-managed hosts file.\n${localNames}${podIps.map((ip) => `${ip}\t${names}\n`).join('')}${added}`;
 }
 
-/** The longest host name that Linux takes. */
+/** Linux's maximum hostname length. */
 const kernelNameMax = 64;
 
-/** What `hostname` says in a pod. @throws Error when its full name is asked for and too long */
+/**
+ * The hostname of the pod's UTS namespace.
+ * @throws Error if `setHostnameAsFQDN` is set and the FQDN is too long
+ */
 export function kernelHostname(pod: Pod, clusterDomain: string): string {
   const { hostname, domain } = podHostname(pod, clusterDomain);
   if (pod.spec.setHostnameAsFQDN !== true || domain === '') return hostname;

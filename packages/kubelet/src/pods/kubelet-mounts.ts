@@ -8,7 +8,9 @@ import { hostsFile } from './hosts-file.js';
 
 const terminationMessagePathDefault = '/dev/termination-log';
 
-/** The files of the kubelet's own that a container sees: the pod's `/etc/hosts`, and where it may leave a last word. */
+/**
+ * Creates the kubelet-managed files of a container: `/etc/hosts` and the termination message file.
+ */
 export async function kubeletMounts(
   podDir: string,
   pod: Pod,
@@ -20,7 +22,7 @@ export async function kubeletMounts(
   const message = terminationMessageFile(podDir, container.name, attempt);
   await mkdir(join(podDir, 'containers', container.name), { recursive: true, mode: 0o755 });
   await writeFile(message, '');
-  await chmod(message, 0o666); // whatever the umask says; the container may run as anybody
+  await chmod(message, 0o666); // overrides the umask: the container may run as any user
   const containerPath = resolve('/', container.terminationMessagePath || terminationMessagePathDefault);
   const mounts: Mount[] = [{ hostPath: message, containerPath, readOnly: false, selinuxRelabel: true }];
   if ((container.volumeMounts ?? []).some(({ mountPath }) => resolve('/', mountPath) === '/etc/hosts')) return mounts;

@@ -26,12 +26,16 @@ export async function runHook(
   if (!verdict.healthy) throw new Error(`command ${JSON.stringify(handler.exec.command ?? [])} failed: ${verdict.output.trim()}`);
 }
 
-/** Any answer will do: the container has been told. One that speaks plain HTTP where HTTPS was to be is asked again in its own way. */
+/**
+ * Sends an HTTP hook. Any status code counts as success. An HTTPS request to a plain HTTP server is
+ * retried over HTTP.
+ */
 async function ask(target: HttpTarget, timeoutMs: number): Promise<void> {
   try {
     await httpGet(target, 'kube-lifecycle', timeoutMs);
   } catch (error) {
-    const cause = (error as Error).cause as NodeJS.ErrnoException | undefined; // httpGet keeps what the socket said
+    // HttpGet sets the socket error as the cause.
+    const cause = (error as Error).cause as NodeJS.ErrnoException | undefined;
     if (!target.https || cause?.code !== 'EPROTO') throw error;
     await httpGet({ ...target, https: false }, 'kube-lifecycle', timeoutMs);
   }

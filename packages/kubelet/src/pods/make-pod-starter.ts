@@ -34,7 +34,7 @@ export interface PodStarterParts {
   nodeAllocatable(): Readonly<Record<string, string>>;
 }
 
-/** All that it takes to bring pods of this node to life. */
+/** Creates the pod starter with its volume manager and restart backoff. */
 export function makePodStarter({
   config,
   client,

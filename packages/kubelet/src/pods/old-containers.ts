@@ -1,7 +1,7 @@
 import type { ContainerRuntime } from '@flotilla/runtimes';
 import { attemptsOf, type RuntimePod } from '../pod-model/pod-state.js';
 
-/** Of each container the last run and the one before it stay, for `kubectl logs --previous`. */
+/** Removes exited containers except the last two attempts, for `kubectl logs --previous`. */
 export async function removeOldContainers(
   runtime: ContainerRuntime,
   pod: RuntimePod,

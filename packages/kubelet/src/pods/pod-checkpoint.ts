@@ -27,7 +27,8 @@ export function saveCheckpoint(podDir: string, pod: Pod, log: Logger): boolean {
 /** Without a readable checkpoint a pod has no hooks and the default grace period. */
 export async function readCheckpoint(podDir: string): Promise<Pod['spec']> {
   try {
-    return JSON.parse(await readFile(join(podDir, fileName), 'utf8')) as Pod['spec']; // written above
+    // Written by saveCheckpoint.
+    return JSON.parse(await readFile(join(podDir, fileName), 'utf8')) as Pod['spec'];
   } catch {
     return { containers: [] };
   }

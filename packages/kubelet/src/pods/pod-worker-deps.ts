@@ -29,20 +29,20 @@ export interface PodWorkerDeps {
   readonly cgroups: CgroupSettings;
   readonly hostIp: string;
   readonly times: PodTimes;
-  /** Absent: nothing is traced. */
+  /** Undefined if tracing is off. */
   readonly traces?: PodTraces | undefined;
-  /** A pod is looked at again at least this often, whatever happens. */
+  /** Maximum time between two syncs of a pod. */
   readonly resyncMs: number;
   readonly shutdown: AbortSignal;
-  /** Why the node will not have the pod, if so. */
+  /** Pod admission. Returns the rejection, if any. */
   refusal(pod: Pod): Refusal | undefined;
-  /** Why the node cannot give the pod the resources that it asks for by now. */
+  /** Resize admission. Returns the rejection, if any. */
   resizeRefusal(pod: Pod): Refusal | undefined;
-  /** The API's last word on a pod: DELETE without grace, if it is still this pod. */
+  /** Deletes the pod from the API, with a zero grace period and a UID precondition. */
   deletePod(pod: Pod): Promise<void>;
   runtimePod(uid: string): Promise<RuntimePod>;
-  /** Runs a piece of work when there is room for it: bounds how many containers start at once. */
+  /** Runs work within the node's limit on concurrent container starts. */
   limit<T>(work: () => Promise<T>): Promise<T>;
-  /** The pod is gone from the API, from the runtime and from disk. */
+  /** Called once the pod is gone from the API, the runtime and the disk. */
   finished(uid: string): void;
 }

@@ -72,7 +72,7 @@ export class PodWorker {
     this.#firstSeenMs = deps.clock.monotonicMs();
     this.#hasRun = (pod.status?.phase ?? 'Pending') !== 'Pending';
     this.#refreshVolumesAtMs = this.#firstSeenMs + deps.resyncMs;
-    this.#admitted = pod.status?.startTime !== undefined; // by an earlier kubelet
+    this.#admitted = pod.status?.startTime !== undefined; // admitted by an earlier kubelet
     this.wake();
   }
 
@@ -90,7 +90,7 @@ export class PodWorker {
   }
 
   update(pod: Pod): void {
-    // Downward API volumes expose both.
+    // Downward API volumes expose labels and annotations, so a change triggers a refresh.
     const { labels, annotations } = this.#pod.metadata;
     if (!equalJson([labels, annotations], [pod.metadata.labels, pod.metadata.annotations])) this.#refreshVolumesAtMs = 0;
     this.#pod = pod;
@@ -121,14 +121,17 @@ export class PodWorker {
     await this.#untilEnded();
   }
 
-  /** Terminates the containers and the sandbox, and leaves the pod to the next kubelet. Does not wait for a sync that hangs on the API. */
+  /**
+   * Stops the containers and the sandbox, and leaves the pod in the API for the next kubelet. Does
+   * not wait for a sync that is blocked on the API server.
+   */
   async halt(): Promise<void> {
     const { runtimePod, probes } = this.#deps;
     const uid = podUid(this.#pod);
     this.#halted = true;
     this.#starting.abort();
     probes.stopLivenessOf(uid);
-    await this.#stopping.catch(() => {}); // no preStop hook runs twice
+    await this.#stopping.catch(() => {}); // avoids running a preStop hook twice
     await stopPod(this.#deps, this.#pod, await runtimePod(uid), this.#graceMs);
     this.#hasStopped = true;
     this.#waiting.clear();
@@ -384,7 +387,7 @@ export class PodWorker {
       volumes,
     } = this.#deps;
     const look = ++this.#looks;
-    // Read before the runtime's state, which may otherwise be older.
+    // Read these flags before the runtime's state, so that the state is never older than they are.
     const finished = this.#hasStopped ? this.#finish : undefined;
     const terminated = this.#terminated;
     const seen = known ?? (await runtimePod(podUid(this.#pod)));

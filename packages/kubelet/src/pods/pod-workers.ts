@@ -13,20 +13,23 @@ import type { TerminatingPod } from './termination-progress.js';
 export interface PodWorkersDeps extends Omit<PodWorkerDeps, 'limit' | 'finished' | 'runtimePod' | 'refusal' | 'resizeRefusal'> {
   /** This node, as the API shows it. */
   node(): Node | undefined;
-  /** Why the node does not take the pod whatever room it has: it is short of something, or its rules are against it. */
+  /** Admission checks other than the scheduler's: node shutdown, node pressure and sysctls. */
   ruleRefusal(pod: Pod): Refusal | undefined;
-  /** Whether a pod without a worker is about to get one. */
+  /** Whether a pod without a worker is about to get one, and so is not an orphan. */
   expects(uid: string): boolean;
-  /** Nothing of a pod is left. */
+  /** Called once a pod is completely cleaned up. */
   finished(uid: string): void;
 }
 
-/** A worker for each pod that the API has on this node, or that the runtime still has. Keyed by uid: names come back, uids do not. */
+/**
+ * Runs one worker per pod that is bound to this node or still in the runtime. Workers are keyed by
+ * UID, because names are reused.
+ */
 export class PodWorkers {
   readonly #deps: PodWorkersDeps;
   readonly #workers = new Map<string, PodWorker>();
   readonly #waiting: (() => void)[] = [];
-  /** Who waits for a pod's end. */
+  /** Callbacks that wait for a pod's cleanup, by UID. */
   readonly #ends = new Map<string, () => void>();
   #active = 0;
   #halted = false;
@@ -41,14 +44,14 @@ export class PodWorkers {
     else if (!this.#halted) this.#workers.set(podUid(pod), new PodWorker(this.#workerDeps(), pod));
   }
 
-  /** @returns whether there is anything of it to be taken down */
+  /** @returns whether the pod had a worker, and so needs cleanup */
   remove(pod: Pod): boolean {
     const worker = this.#workers.get(podUid(pod));
     worker?.remove();
     return worker !== undefined;
   }
 
-  /** Ends a pod for good, though the API wants it. */
+  /** Terminates a pod that has not been deleted, and marks it Failed. */
   async terminate(pod: Pod, termination: Termination): Promise<void> {
     await this.#workers.get(podUid(pod))?.terminate(termination);
   }
@@ -58,7 +61,7 @@ export class PodWorkers {
     await Promise.all([...this.#workers.values()].map((worker) => worker.reclaim()));
   }
 
-  /** The pods that have room and ports on this node now. */
+  /** The pods that currently hold resources and host ports on this node. */
   active(): readonly Pod[] {
     return [...this.#workers.values()].filter((worker) => worker.occupiesNode).map((worker) => worker.pod);
   }
@@ -67,12 +70,15 @@ export class PodWorkers {
     this.#workers.get(uid)?.wake();
   }
 
-  /** The pods that the API has on this node, as the watch last showed them. */
+  /** The pods on this node that have not been removed, as last seen. */
   list(): readonly Pod[] {
     return [...this.#workers.values()].filter((worker) => !worker.gone).map((worker) => worker.pod);
   }
 
-  /** Takes down what runs here though the API has never heard of it, or has forgotten it while the kubelet was away. */
+  /**
+   * Removes pods that are in the runtime or on disk but not in the API, such as those deleted while
+   * the kubelet was down.
+   */
   async removeOrphans(): Promise<void> {
     // A pod's directory exists before its sandbox and after it.
     const directories = (await this.#deps.volumes.podUids()).map((uid) => ({ podUid: uid, namespace: '', name: '' }));
@@ -82,7 +88,10 @@ export class PodWorkers {
     }
   }
 
-  /** Resolves when no other pod of this name runs here any more: one that was changed while no kubelet looked. */
+  /**
+   * Removes other pods with the same name, and resolves when they are gone. They remain when a
+   * static pod's manifest changes while the kubelet is down.
+   */
   async removeNamesakes({ metadata }: Pod): Promise<void> {
     const others = (await this.#deps.runtime.listPodSandboxes()).filter(
       ({ podUid: uid, namespace, name }) =>
@@ -170,14 +179,14 @@ export class PodWorkers {
     try {
       return await work();
     } finally {
-      const next = this.#waiting.shift(); // its place passes on to whoever waits longest
+      const next = this.#waiting.shift(); // hand the slot to the longest waiter
       if (next === undefined) this.#active--;
       else next();
     }
   }
 }
 
-/** The pod's newest sandbox that works, or else its newest, with all of its containers. */
+/** The pod's newest ready sandbox, or else its newest one, and all of the pod's containers. */
 export async function runtimePodOf(runtime: ContainerRuntime, uid: string): Promise<RuntimePod> {
   const { sandboxes, containers } = await runtime.podStatus(uid);
   return { sandbox: sandboxes.find(({ state }) => state === 'SANDBOX_READY') ?? sandboxes[0], containers };
@@ -185,7 +194,7 @@ export async function runtimePodOf(runtime: ContainerRuntime, uid: string): Prom
 
 type Orphan = Pick<PodSandbox, 'podUid' | 'namespace' | 'name'>;
 
-/** All that is known of an orphan is its name; that is enough to end it. */
+/** A minimal Pod for an orphan. Its name and UID are enough to terminate it. */
 function orphanPod({ podUid: uid, namespace, name }: Orphan): Pod {
   return {
     apiVersion: 'v1',

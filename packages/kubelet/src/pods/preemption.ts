@@ -3,7 +3,7 @@ import { refusalOf } from '../pod-model/admission.js';
 import { isCritical } from '../pod-model/critical.js';
 import type { Termination } from './pod-worker.js';
 
-/** For a pod that has to make room: in the words of Kubernetes. */
+/** The termination of a preempted pod, with Kubernetes' reason and message. */
 export const preempted: Termination = {
   reason: 'Preempting',
   message: 'Preempted in order to admit critical pod',
@@ -11,8 +11,9 @@ export const preempted: Termination = {
 };
 
 /**
- * The fewest pods that have to go so that a critical one fits, the least important first.
- * @returns undefined when it would not fit even then, or is not critical
+ * Selects a minimal set of pods to preempt for a critical pod, by lowest priority and then by QoS
+ * class.
+ * @returns undefined if the pod is not critical, or would not fit even after preemption
  */
 export function victimsOf(pod: Pod, node: Node, others: readonly Pod[]): readonly Pod[] | undefined {
   if (!isCritical(pod)) return undefined;
@@ -27,7 +28,7 @@ export function victimsOf(pod: Pod, node: Node, others: readonly Pod[]): readonl
     ) === undefined;
   const count = candidates.findIndex((_pod, index) => fitsWithout(candidates.slice(0, index + 1))) + 1;
   if (count === 0) return undefined;
-  // Some of them may have gone for nothing: the small ones before a large one.
+  // Spare unnecessary victims, such as small pods selected before a large one.
   let victims = candidates.slice(0, count);
   for (const one of [...victims].reverse()) {
     const fewer = victims.filter((victim) => victim !== one);

@@ -4,7 +4,10 @@ import type { RegistryCredentials } from '@flotilla/runtimes';
 import type { ConfigSource } from '../pod-model/environment.js';
 import type { EventSink } from '../pod-model/event-sink.js';
 
-/** What the pod's `imagePullSecrets` say of an image's registry; a Secret that is not there is told of and passed over, as in Kubernetes. */
+/**
+ * Returns the credentials for an image from the pod's `imagePullSecrets`. A missing Secret is
+ * skipped with a Warning event, as in Kubernetes.
+ */
 export async function pullCredentials(
   pod: Pod,
   image: string,

@@ -6,8 +6,9 @@ interface Entry {
 }
 
 /**
- * How long something that keeps failing has to wait: not at all the first time, then `initialMs`, doubling to `maxMs`. What has gone
- * well for twice `maxMs` starts over. Kept in memory only, as in Kubernetes: a restarted kubelet tries at once.
+ * Exponential backoff per key: no delay for the first retry, then `initialMs`, doubling up to
+ * `maxMs`. It resets after twice `maxMs` without a failure. As in Kubernetes it is kept in memory
+ * only, so a restarted kubelet retries immediately.
  */
 export class RestartBackoff {
   readonly #entries = new Map<string, Entry>();
@@ -19,19 +20,22 @@ export class RestartBackoff {
     this.#limits = limits;
   }
 
-  /** @param failedAtMs when it failed last, on the wall clock @returns milliseconds still to wait; 0 when it may be tried */
+  /**
+   * @param failedAtMs wall-clock time of the last failure
+   * @returns the remaining delay in milliseconds; 0 if a retry is allowed now
+   */
   remainingMs(key: string, failedAtMs: number): number {
     const entry = this.#entries.get(key);
     if (entry === undefined || this.#expired(entry, failedAtMs)) return 0;
     return Math.max(0, failedAtMs + entry.backoffMs - this.#clock.wallMs());
   }
 
-  /** The wait that applies now, in milliseconds: for messages. */
+  /** The current total delay in milliseconds, for messages. */
   currentMs(key: string): number {
     return this.#entries.get(key)?.backoffMs ?? 0;
   }
 
-  /** To be called when it is tried again after a failure. */
+  /** Advances the backoff. Call it on each retry after a failure. */
   next(key: string, failedAtMs: number): void {
     const entry = this.#entries.get(key);
     const fresh = entry === undefined || this.#expired(entry, failedAtMs);
@@ -39,7 +43,7 @@ export class RestartBackoff {
     this.#entries.set(key, { backoffMs, lastUpdateMs: this.#clock.wallMs() });
   }
 
-  /** Forgets every key that begins so. */
+  /** Deletes all keys with this prefix. */
   forget(prefix: string): void {
     for (const key of this.#entries.keys()) if (key.startsWith(prefix)) this.#entries.delete(key);
   }

@@ -14,8 +14,8 @@ export interface NodeIdentity {
 }
 
 /**
- * What a runtime is told of a pod before its first container.
- * @param runtimeHandler of the pod's RuntimeClass
+ * Builds the configuration for `runPodSandbox`.
+ * @param runtimeHandler the handler of the pod's RuntimeClass
  */
 export function sandboxConfig(
   pod: Pod,

@@ -1,7 +1,7 @@
 import type { Container, Pod } from '@flotilla/api';
 import type { ContainerSecurity, PodSandboxConfig, SecurityProfile } from '@flotilla/runtimes';
 
-/** What the pod and the container ask for together; the container's own words win. */
+/** Merges the pod's and the container's security contexts. The container's takes precedence. */
 export function containerSecurity(pod: Pod, container: Container, seccompDefault: boolean): ContainerSecurity {
   const ofPod = pod.spec.securityContext ?? {};
   const own = container.securityContext ?? {};
@@ -15,7 +15,7 @@ export function containerSecurity(pod: Pod, container: Container, seccompDefault
     dropCapabilities: own.capabilities?.drop ?? [],
     privileged: own.privileged === true,
     readOnlyRootFilesystem: own.readOnlyRootFilesystem === true,
-    // What may do everything already gains nothing by new privileges.
+    // no_new_privs is pointless for a privileged container.
     noNewPrivileges: own.allowPrivilegeEscalation === false && own.privileged !== true,
     unmaskedProc: own.procMount === 'Unmasked',
     seccomp: profileOf(own.seccompProfile ?? ofPod.seccompProfile) ?? {
@@ -28,7 +28,7 @@ export function containerSecurity(pod: Pod, container: Container, seccompDefault
   };
 }
 
-/** What concerns the pod as a whole, whose sandbox has a process of its own. */
+/** The security settings of the pod's sandbox and its pause process. */
 export function sandboxSecurity({ spec }: Pod): PodSandboxConfig['security'] {
   const { runAsUser, runAsGroup, fsGroup, supplementalGroups = [] } = spec.securityContext ?? {};
   const containers = [...spec.containers, ...(spec.initContainers ?? []), ...(spec.ephemeralContainers ?? [])];
@@ -46,7 +46,7 @@ function groupsPolicy({ securityContext }: Pod['spec']): 'Merge' | 'Strict' {
   return securityContext?.supplementalGroupsPolicy === 'Strict' ? 'Strict' : 'Merge';
 }
 
-/** Users and groups are 64 bits in the API, which allows those of 31. */
+/** UIDs and GIDs are int64 in the API, but validation limits them to 31 bits. */
 function idOf(id: number | bigint | undefined): number | undefined {
   return id === undefined ? undefined : Number(id);
 }
@@ -55,5 +55,6 @@ function profileOf(
   profile: { readonly type: string; readonly localhostProfile?: string } | undefined,
 ): SecurityProfile | undefined {
   if (profile === undefined) return undefined;
-  return { type: profile.type as SecurityProfile['type'], localhost: profile.localhostProfile ?? '' }; // the API checks it
+  // Validated by the API server.
+  return { type: profile.type as SecurityProfile['type'], localhost: profile.localhostProfile ?? '' };
 }

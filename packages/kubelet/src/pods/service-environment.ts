@@ -2,8 +2,9 @@ import type { Pod, Service } from '@flotilla/api';
 import type { EnvEntry } from '@flotilla/runtimes';
 
 /**
- * The variables that tell a container where Services are: those of its namespace (unless `enableServiceLinks` is false) and the API's own.
- * `REDIS_MASTER_SERVICE_HOST`, `…_SERVICE_PORT[_<NAME>]`, `…_PORT`, `…_PORT_<n>_<PROTO>[_ADDR|_PORT|_PROTO]`.
+ * Service environment variables for the `kubernetes` Service and, unless `enableServiceLinks` is
+ * false, the Services in the pod's namespace: `REDIS_MASTER_SERVICE_HOST`,
+ * `…_SERVICE_PORT[_<NAME>]`, `…_PORT`, `…_PORT_<n>_<PROTO>[_ADDR|_PORT|_PROTO]`.
  */
 export function serviceEnv(services: Iterable<Service>, pod: Pod): EnvEntry[] {
   const links = pod.spec.enableServiceLinks !== false;

@@ -1,7 +1,7 @@
 import type { Pod } from '@flotilla/api';
 import type { Refusal } from '../pod-model/admission.js';
 
-/** Those that no pod can harm its neighbours with: Kubernetes' list. */
+/** Kubernetes' safe sysctls, which cannot affect other pods. */
 const safe = new Set([
   'kernel.shm_rmid_forced',
   'net.ipv4.ip_local_port_range',
@@ -17,7 +17,7 @@ const safe = new Set([
   'net.ipv4.tcp_wmem',
 ]);
 
-/** @param allowed further names, or beginnings of names that end with `*` */
+/** @param allowed `allowedUnsafeSysctls`: names, or prefixes that end with `*` */
 export function sysctlRefusal({ spec }: Pod, allowed: readonly string[]): Refusal | undefined {
   for (const { name: given } of spec.securityContext?.sysctls ?? []) {
     const name = given.replaceAll('/', '.');

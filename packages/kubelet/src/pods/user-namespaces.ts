@@ -7,8 +7,9 @@ const idsPerPod = 65_536;
 const fileName = 'userns';
 
 /**
- * The host IDs of a pod with `hostUsers: false`: the lowest range above the host's own that no other pod has. The allocation is a file in the
- * pod's directory, so it survives restarts and is released with the pod. Synchronous, so that two pods cannot race.
+ * Allocates host IDs for a pod with `hostUsers: false`: the lowest free range above the host's own.
+ * The allocation is a file in the pod's directory, so it survives restarts and is released with the
+ * pod. Synchronous, so that two pods cannot race.
  */
 export function allocateIdRange(podDir: string): IdRange {
   const own = firstIdOf(podDir);

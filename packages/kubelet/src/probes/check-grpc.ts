@@ -8,7 +8,7 @@ const healthCheck = {
   response: new Message({ status: choice(1, ['UNKNOWN', 'SERVING', 'NOT_SERVING', 'SERVICE_UNKNOWN']) }),
 };
 
-/** Healthy when the server says that it is SERVING; in the words of Kubernetes. */
+/** Runs a gRPC probe. Only SERVING is healthy. Failure messages match Kubernetes'. */
 export async function checkGrpc(host: string, port: number, service: string, timeoutMs: number): Promise<Verdict> {
   const client = new GrpcClient({ host, port });
   try {

@@ -3,7 +3,10 @@ import { errorMessage, networkErrorText } from '@flotilla/base';
 import type { Verdict } from './check.js';
 import { type HttpTarget, httpGet } from './http-get.js';
 
-/** Healthy from 200 to 399; a redirect to another host ends there, and is worth a warning. */
+/**
+ * Runs an HTTP probe. Status codes 200 to 399 are healthy. A redirect to another host is not
+ * followed, and succeeds with a warning.
+ */
 export async function checkHttp(target: HttpTarget, timeoutMs: number): Promise<Verdict> {
   try {
     const { code, body } = await httpGet(target, 'kube-probe', timeoutMs);

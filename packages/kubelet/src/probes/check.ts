@@ -8,11 +8,11 @@ import { PortError, portNumber } from './port-number.js';
 
 export interface Verdict {
   readonly healthy: boolean;
-  /** For the event: `HTTP probe failed with statuscode: 503`. */
+  /** Text for the event, such as `HTTP probe failed with statuscode: 503`. */
   readonly output: string;
-  /** Healthy, but something is to be told. */
+  /** Set if the probe succeeded with a warning. */
   readonly warning?: string;
-  /** The question could not be put, which says nothing of the container: such an attempt does not count. */
+  /** The probe could not be run, so the result is unknown and counts toward no threshold. */
   readonly isVoid?: boolean;
 }
 
@@ -23,7 +23,7 @@ export interface ProbeTarget {
   readonly ports: readonly ContainerPort[];
 }
 
-/** One attempt at a probe or hook. Never throws: what cannot be asked is not healthy. */
+/** Runs a probe or hook once. Never throws: an error yields an unhealthy result. */
 export async function check(probe: Probe, target: ProbeTarget, timeoutMs: number): Promise<Verdict> {
   try {
     if (probe.exec !== undefined) return await checkExec(probe.exec.command ?? [], target, timeoutMs);

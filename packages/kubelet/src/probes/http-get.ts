@@ -15,7 +15,7 @@ export interface HttpTarget {
 
 export interface HttpAnswer {
   readonly code: number;
-  /** No more than `probeBodyBytesMax`. */
+  /** Truncated to `probeBodyBytesMax`. */
   readonly body: string;
   readonly location: string | undefined;
 }
@@ -24,7 +24,7 @@ export interface HttpAnswer {
 const requestsMax = 10;
 const redirects = new Set([301, 302, 303, 307, 308]);
 
-/** @throws RangeError for a port whose name the container does not have */
+/** @throws PortError if the container has no port with that name */
 export function httpTarget(action: HTTPGetAction, podIp: string, ports: readonly ContainerPort[]): HttpTarget {
   const { host, port, path = '/', scheme = 'HTTP', httpHeaders = [] } = action;
   const headers = httpHeaders.map(({ name, value }): [string, string] => [name, value]);
@@ -32,12 +32,13 @@ export function httpTarget(action: HTTPGetAction, podIp: string, ports: readonly
 }
 
 /**
- * GET as a kubelet does it for probes and hooks: certificates are not verified, and redirects are followed as long as they stay on the host.
- * @param agent `kube-probe` or `kube-lifecycle`
- * @throws Error in the words of Go's client
+ * Sends the GET request of a probe or hook. As in Kubernetes, certificates are not verified and
+ * only redirects to the same host are followed.
+ * @param agent the user agent: `kube-probe` or `kube-lifecycle`
+ * @throws Error with the message that Go's HTTP client would give
  */
 export async function httpGet(first: HttpTarget, agent: string, timeoutMs: number): Promise<HttpAnswer> {
-  const signal = AbortSignal.timeout(Math.ceil(timeoutMs)); // it takes whole numbers only
+  const signal = AbortSignal.timeout(Math.ceil(timeoutMs)); // accepts only integers
   let target = first;
   for (let requests = 1; ; requests++) {
     const answer = await getOnce(target, agent, signal);
@@ -88,7 +89,7 @@ function getOnce(target: HttpTarget, agent: string, signal: AbortSignal): Promis
   });
 }
 
-/** A header may come several times. */
+/** Custom headers replace the defaults, and may repeat. */
 function headersOf({ headers }: HttpTarget, agent: string): Record<string, string | string[]> {
   const all: Record<string, string | string[]> = { 'user-agent': `${agent}/1.34`, accept: '*/*', connection: 'close' };
   const own = new Map<string, string[]>();

@@ -1,9 +1,9 @@
 import type { ContainerPort } from '@flotilla/api';
 
-/** The probe or hook asks for a port that there is not. */
+/** A probe or hook names a port that the container does not have. */
 export class PortError extends Error {}
 
-/** @throws PortError for a name that no port of the container has */
+/** @throws PortError if the container has no port with that name */
 export function portNumber(port: string | number, ports: readonly ContainerPort[]): number {
   if (typeof port === 'number') return port;
   const named = ports.find(({ name }) => name === port)?.containerPort ?? Number(port);

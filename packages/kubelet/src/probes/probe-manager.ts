@@ -19,13 +19,13 @@ export interface ProbeManagerOptions {
   readonly random: Random;
   readonly events: EventSink;
   readonly results: ProbeResults;
-  /** The pod's worker is to look again. */
+  /** Called when a probe's result changes, to trigger a pod sync. */
   onChange(podUid: string): void;
   /** When this kubelet started, on the wall clock: containers older than that were adopted. */
   readonly kubeletStartMs: number;
 }
 
-/** Runs the probes of all running containers, and knows what they say. */
+/** Runs the probes of all running containers and holds their results. */
 export class ProbeManager {
   readonly #options: ProbeManagerOptions;
   readonly #probed = new Map<string, Probed>();
@@ -34,7 +34,7 @@ export class ProbeManager {
     this.#options = options;
   }
 
-  /** Starts the probes of containers that run now and stops those of containers that do not. Idempotent. */
+  /** Starts probes for running containers, and stops those of all others. Idempotent. */
   sync(pod: Pod, runtime: RuntimePod): void {
     const containers = [...(pod.spec.initContainers ?? []), ...pod.spec.containers];
     const running = runtime.containers.filter(({ state }) => state === 'CONTAINER_RUNNING');
@@ -47,7 +47,10 @@ export class ProbeManager {
     for (const [id, probed] of this.#probed) if (probed.podUid === podUid && !ids.has(id)) this.#stop(id, probed);
   }
 
-  /** A pod on its way out keeps its readiness probes, as Kubernetes does; nothing may restart its containers. */
+  /**
+   * Stops the liveness and startup probes of a terminating pod, so that they restart nothing.
+   * Readiness probes continue, as in Kubernetes.
+   */
   stopLivenessOf(podUid: string): void {
     for (const probed of this.#probed.values()) {
       if (probed.podUid !== podUid) continue;
@@ -105,7 +108,8 @@ export class ProbeManager {
     const { runtime, clock, random, events, results, onChange, kubeletStartMs } = this.#options;
     const startedAtMs = status.startedAtMs ?? status.createdAtMs;
     const before = pod.status?.containerStatuses?.find(({ containerID }) => containerID?.endsWith(`//${status.id}`));
-    // What the API already says of this very container holds until a probe says otherwise: restarting the kubelet must not empty Services.
+    // Start from the container's status in the API, so that a kubelet restart does not remove ready
+    // pods from their Services.
     const known = { startup: before?.started === true, readiness: before?.ready === true, liveness: true };
     const unhealthy = (what: string) =>
       events.record(pod, 'Warning', 'Unhealthy', `${label[kind]} probe ${what}`, container.name);

@@ -13,30 +13,36 @@ export interface ProbeWorkerOptions {
   readonly random: Random;
   /** Runs the probe once. Never rejects. */
   attempt(timeoutMs: number): Promise<Verdict>;
-  /** Whether the probe is held back for now: by a startup probe that has not succeeded. */
+  /** Whether the probe must wait for the startup probe to succeed. */
   isHeld(): boolean;
-  /** The probe has changed its mind: `healthy` once it has succeeded or failed often enough in a row. */
+  /** Called when the result changes, after reaching the success or failure threshold. */
   onResult(healthy: boolean): void;
-  /** One attempt failed: for the event. */
+  /** Called when an attempt fails, to record an event. */
   onFailure(output: string): void;
-  /** The question could not be put, which counts for nothing: for the event. */
+  /** Called when an attempt could not be run, to record an event. The attempt does not count. */
   onVoid(output: string): void;
-  /** One attempt succeeded, but something is odd: for the event. */
+  /** Called when an attempt succeeds with a warning, to record an event. */
   onWarning(warning: string): void;
-  /** The result to begin with. */
+  /** The result until a threshold is reached. */
   readonly initial: boolean;
-  /** A container that the kubelet found running: its probes are spread over their period, so that a restart does not fire them all at once. */
+  /**
+   * The container was running before this kubelet started. Its first probe is delayed by a random
+   * part of the period, so that a kubelet restart does not run all probes together.
+   */
   readonly adopted: boolean;
 }
 
 /**
- * Ours: a readiness probe that dials a container which has only just started is tried again after 100, 200, 400… ms until it first
- * succeeds or a period is over. A server that listens after 0.1 s then need not wait a whole period for its second chance.
- * These early failures count towards nothing and make no events.
+ * Unlike in Kubernetes, a new container's HTTP or TCP readiness probe is retried after 100, 200,
+ * 400… ms, until it succeeds or the delay reaches the period. A server that listens after 0.1 s
+ * then becomes ready without waiting a whole period. These early failures record no events.
  */
 const warmUpMsMin = 100;
 
-/** Kubernetes' timing of one probe: `initialDelaySeconds`, `periodSeconds`, `timeoutSeconds`, `successThreshold`, `failureThreshold`. */
+/**
+ * Runs one probe with Kubernetes' timing: `initialDelaySeconds`, `periodSeconds`, `timeoutSeconds`,
+ * `successThreshold` and `failureThreshold`.
+ */
 export class ProbeWorker {
   readonly #options: ProbeWorkerOptions;
   #result: boolean;
@@ -65,7 +71,9 @@ export class ProbeWorker {
     this.#cancel?.();
   }
 
-  /** What held the probe back has gone: the first attempt comes at once. */
+  /**
+   * Called when the startup probe succeeds. Runs the first attempt once the initial delay is over.
+   */
   release(): void {
     if (!this.#stopped && this.#cancel !== undefined && this.#lastOutcome === undefined)
       this.#schedule(this.#initialDelayLeftMs());
@@ -102,7 +110,7 @@ export class ProbeWorker {
     this.#schedule(Math.max(0, this.#pauseMs() - tookMs));
   }
 
-  /** The period; less as long as a container that has just started has not yet been ready (see `warmUpMsMin`). */
+  /** The period, or a shorter delay while a new container is not ready yet (see `warmUpMsMin`). */
   #pauseMs(): number {
     if (this.#warmingUp) this.#warmUpMs *= 2;
     return Math.min(this.#periodMs, this.#warmingUp ? this.#warmUpMs / 2 : Number.POSITIVE_INFINITY);
@@ -127,7 +135,7 @@ export class ProbeWorker {
     const changed = healthy !== this.#result || (kind !== 'readiness' && !healthy);
     this.#result = healthy;
     if (changed) onResult(healthy);
-    // The container is going to be killed, or has started for good: this worker has nothing left to do.
+    // Stop after a liveness or startup failure, which kills the container, or a startup success.
     if ((kind !== 'readiness' && !healthy) || (kind === 'startup' && healthy)) this.stop();
   }
 }

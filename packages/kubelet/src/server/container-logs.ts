@@ -83,14 +83,14 @@ async function findContainer(
     throw new HttpError(404, `container "${container}" not found in pod "${name}"`);
   }
   const [latest, before] = attemptsOf(await runtimePodOf(runtime, pod.metadata.uid ?? ''), container);
-  // While a container waits to be started again, its last run is what there is to read.
+  // If the only attempt has exited, `previous` returns that attempt.
   const wanted = previous ? (latest?.state === 'CONTAINER_EXITED' && before === undefined ? latest : before) : latest;
   if (wanted !== undefined) return wanted;
   if (previous) throw new HttpError(400, `previous terminated container "${container}" in pod "${name}" not found`);
   throw new HttpError(400, `container "${container}" in pod "${name}" ${whyNoLog(pod, container)}`);
 }
 
-/** Kubernetes' messages. */
+/** Explains why a container has no log, with Kubernetes' messages. */
 function whyNoLog({ status = {} }: Pod, container: string): string {
   const { containerStatuses = [], initContainerStatuses = [], ephemeralContainerStatuses = [] } = status;
   const all = [...containerStatuses, ...initContainerStatuses, ...ephemeralContainerStatuses];

@@ -24,7 +24,7 @@ function findPod({ pods }: PodDeps, namespace: string, name: string): Pod {
   return pod;
 }
 
-/** @throws HttpError 404 when there is no such pod, 500 when no such container of it runs */
+/** @throws HttpError 404 if the pod does not exist, 500 if the container is not running */
 export async function findRunning(deps: PodDeps, { namespace, pod: name, container }: ContainerPath): Promise<ContainerStatus> {
   const pod = findPod(deps, namespace, name);
   const status = latestOf(await runtimePodOf(deps.runtime, pod.metadata.uid ?? ''), container);
@@ -32,7 +32,7 @@ export async function findRunning(deps: PodDeps, { namespace, pod: name, contain
   return status;
 }
 
-/** @throws HttpError 404 when there is no such pod, 500 when it does not run */
+/** @throws HttpError 404 if the pod does not exist, 500 if it has no ready sandbox */
 export async function findSandbox(deps: PodDeps, namespace: string, name: string): Promise<PodSandbox> {
   const { metadata } = findPod(deps, namespace, name);
   const { sandbox } = await runtimePodOf(deps.runtime, metadata.uid ?? '');

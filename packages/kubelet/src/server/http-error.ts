@@ -1,4 +1,4 @@
-/** Answered as plain text with this code. */
+/** An error that is sent as a plain-text response with this status code. */
 export class HttpError extends Error {
   override readonly name = 'HttpError';
   readonly code: number;

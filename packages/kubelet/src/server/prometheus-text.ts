@@ -1,10 +1,13 @@
-/** One measurement: its labels, without empty ones if it has none, and its value. */
+/** One sample of a metric. */
 export interface Sample {
   readonly labels?: Readonly<Record<string, string>>;
   readonly value: number;
 }
 
-/** A metric in Prometheus' text format; nothing for one without samples. @param atMs when all of it was measured */
+/**
+ * Renders a metric in Prometheus' text format. Without samples the result is empty.
+ * @param atMs the timestamp of all samples
+ */
 export function metricText(name: string, type: 'counter' | 'gauge', samples: readonly Sample[], atMs?: number): string {
   if (samples.length === 0) return '';
   const time = atMs === undefined ? '' : ` ${atMs}`;

@@ -11,11 +11,11 @@ export interface StatsDeps {
   readonly rootDir: string;
   readonly clock: Pick<Clock, 'wallMs'>;
   pods(): readonly Pod[];
-  /** Of pods' volumes, by the uid of the pod. */
+  /** Volume statistics by pod UID. */
   volumeStats(): Promise<ReadonlyMap<string, readonly VolumeStats[]>>;
 }
 
-/** What the node and its containers have used up to now, as far as /proc tells. */
+/** Reads the current resource usage of the node and its containers. */
 export async function readUsage({ runtime, rootDir, clock }: Pick<StatsDeps, 'runtime' | 'rootDir' | 'clock'>) {
   const [stats, containers, machine] = await Promise.all([
     runtime.containerStats(),

@@ -1,7 +1,10 @@
 import { metricText } from './prometheus-text.js';
 import { readUsage, type StatsDeps } from './read-usage.js';
 
-/** `/metrics/resource`: what autoscalers and `kubectl top` are made of, under Kubernetes' names, in Prometheus' text format. */
+/**
+ * Renders `/metrics/resource`, the source for autoscaling and `kubectl top`, with Kubernetes'
+ * metric names.
+ */
 export async function resourceMetrics(deps: StatsDeps): Promise<string> {
   const { stats, containers, machine, cpuMs, atMs } = await readUsage(deps);
   const podsByUid = new Map(deps.pods().map(({ metadata }) => [metadata.uid, metadata]));

@@ -51,7 +51,8 @@ export async function startServer(options: KubeletServerOptions): Promise<Runnin
     upgrades: true,
     async onRequest(request) {
       const { url, config } = request.routeOptions;
-      // The matched route is authorized, not the URL, so no spelling of a path reaches a route with another one's permission.
+      // Authorize the matched route rather than the URL, so that an unusual spelling of a path
+      // cannot reach a route with another route's permission.
       if (config?.anonymous !== true) await access.check(request.raw, url ?? requestUrl(request).pathname);
       if (url !== undefined && config.upgrades !== true && upgradeOf(request.raw) !== undefined)
         throw new HttpError(400, 'this path cannot be upgraded');
@@ -72,7 +73,7 @@ export async function startServer(options: KubeletServerOptions): Promise<Runnin
   addRoutes(app, options.routes);
   await app.ready();
   await listen(server, options.port, options.address);
-  return { port: (server.address() as AddressInfo).port, close: () => app.close() }; // a TCP server has no other kind of address
+  return { port: (server.address() as AddressInfo).port, close: () => app.close() }; // always AddressInfo for a TCP server
 }
 
 /** Wraps an authenticated route in a span that is named after the path, as in Kubernetes. */

@@ -1,7 +1,7 @@
 import type { ContainerStats, ContainerStatus } from '@flotilla/runtimes';
 import { readUsage, type StatsDeps } from './read-usage.js';
 
-/** Kubernetes' stats summary (`stats/v1alpha1`): CPU and memory of the node and of each container, as far as /proc tells. */
+/** The Summary API (`stats/v1alpha1`): CPU and memory usage of the node, pods and containers. */
 export async function statsSummary(deps: StatsDeps): Promise<object> {
   const { nodeName, pods } = deps;
   const volumes = await deps.volumeStats();

@@ -10,7 +10,7 @@ const metrics: readonly (readonly [name: string, of: (stats: VolumeStats) => num
   ['inodes_used', ({ inodesUsed }) => inodesUsed],
 ];
 
-/** How full the volumes of claims are, each told once however many pods have it: what tells people that a disk fills up. */
+/** The `kubelet_volume_stats_*` metrics: one series per PVC, however many pods use it. */
 export function volumeMetrics(volumes: ReadonlyMap<string, readonly VolumeStats[]>): string {
   const claims = new Map(
     [...volumes.values()].flat().flatMap((stats) => {

@@ -2,7 +2,7 @@ import { type Pod, systemPriorityClasses } from '@flotilla/api';
 import type { KubeletSettings } from '../configuration/kubelet-configuration.js';
 import { criticalPriority } from '../pod-model/critical.js';
 
-/** Pods that end together, and what they get for it. */
+/** Pods that are terminated together, and their grace period. */
 export interface ShutdownGroup {
   readonly graceSeconds: number;
   readonly pods: readonly Pod[];
@@ -13,7 +13,10 @@ type ShutdownSettings = Pick<
   'shutdownGracePeriod' | 'shutdownGracePeriodCriticalPods' | 'shutdownGracePeriodByPodPriority'
 >;
 
-/** The least important pods end first. @returns no groups when the node has no time for it, as by default */
+/**
+ * Groups pods for graceful node shutdown, lowest priority first.
+ * @returns no groups if no shutdown grace period is configured, which is the default
+ */
 export function planShutdown(settings: ShutdownSettings, pods: readonly Pod[]): readonly ShutdownGroup[] {
   const classes = classesOf(settings);
   return classes
@@ -38,7 +41,7 @@ function classesOf(settings: ShutdownSettings): readonly { readonly priority: nu
   ];
 }
 
-/** Nobody has looked up the class of a pod that comes from a file of this machine. */
+/** Static pods skip Priority admission, so their system priority class is resolved here. */
 function priorityOf({ spec: { priority, priorityClassName } }: Pod): number {
   return priority ?? systemPriorityClasses.get(priorityClassName ?? '') ?? 0;
 }

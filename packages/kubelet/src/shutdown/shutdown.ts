@@ -4,7 +4,7 @@ import type { Refusal } from '../pod-model/admission.js';
 import type { Termination } from '../pods/pod-worker.js';
 import type { ShutdownGroup } from './plan-shutdown.js';
 
-/** For pods that come while the node goes down. */
+/** Rejects new pods during node shutdown. */
 export const shutdownRefusal: Refusal = {
   reason: 'NodeShutdown',
   message: 'Pod was rejected as the node is shutting down.',
@@ -13,11 +13,11 @@ export const shutdownRefusal: Refusal = {
 export interface ShutdownDeps {
   readonly clock: Clock;
   readonly log: Logger;
-  /** Ends a pod for good, and resolves when it has ended. */
+  /** Terminates a pod, and resolves when it has stopped. */
   terminate(pod: Pod, termination: Termination): Promise<void>;
 }
 
-/** Ends the pods of a machine that is about to go down, one group after the other, each within its time. */
+/** Terminates the groups in order, waiting for each at most its grace period. */
 export async function shutDownPods(groups: readonly ShutdownGroup[], { clock, log, terminate }: ShutdownDeps): Promise<void> {
   for (const { graceSeconds, pods } of groups) {
     log.info({ pods: pods.length, graceSeconds }, 'terminating pods because the node is shutting down');

@@ -1,6 +1,9 @@
 import type { Container, Pod, Volume } from '@flotilla/api';
 
-/** The first kind of API object that a pod needs, as resources are named: one that runs without an API cannot have any. */
+/**
+ * The resource name of the first API object that a pod references. Static pods must reference none,
+ * because they run without an API server.
+ */
 export function apiReferenceOf({ spec }: Pod): string | undefined {
   const containers = [...spec.containers, ...(spec.initContainers ?? []), ...(spec.ephemeralContainers ?? [])];
   const volumes = spec.volumes ?? [];

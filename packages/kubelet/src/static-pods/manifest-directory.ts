@@ -9,10 +9,10 @@ import { apiTime } from '../status/api-time.js';
 import { readManifest } from './manifest.js';
 
 export interface ManifestFolderOptions {
-  /** A folder of manifests, or one manifest. It need not be there yet. */
+  /** A directory of manifests, or one manifest. It may not exist yet. */
   readonly path: string;
   readonly nodeName: string;
-  /** How often to look though nothing tells of a change. */
+  /** Polling interval, in addition to file system events. */
   readonly everyMs: number;
   readonly clock: Clock;
   readonly log: Logger;
@@ -20,18 +20,18 @@ export interface ManifestFolderOptions {
 
 interface Known {
   readonly text: string;
-  /** What the file said when it last made sense. */
+  /** The pod from the last valid version of the file. */
   readonly pod: Pod | undefined;
 }
 
 /**
- * The pods that files of this machine describe. A file that makes no sense is told of once; as long as it does not, its pod stays what it
- * was: whoever saves half a file by mistake must not lose a control plane.
+ * Reads static pods from manifest files. An invalid file is logged once and keeps its last valid
+ * pod, so that a partially saved manifest cannot take down the control plane.
  */
 export class ManifestDirectory {
   readonly #options: ManifestFolderOptions;
   #known = new Map<string, Known>();
-  /** What was told of each file, and of the path itself under an empty name. */
+  /** The last logged problem per file. The empty key is for `path` itself. */
   readonly #problems = new Map<string, string>();
   #watcher: FSWatcher | undefined;
   #cancel: Cancel = () => {};
@@ -40,22 +40,24 @@ export class ManifestDirectory {
     this.#options = options;
   }
 
-  /** Reads what is there now. */
+  /** Reads the current manifests. */
   read(): readonly Pod[] {
     const files = this.#files();
-    if (files === undefined) return this.#pods(); // it is there but cannot be read
+    if (files === undefined) return this.#pods(); // unreadable: keep the known pods
     this.#known = new Map(files.flatMap((file) => this.#readFile(file)));
     return this.#pods();
   }
 
-  /** Calls the listener now, soon after each change and every so often, until the signal aborts. */
+  /**
+   * Calls the listener now, shortly after each change and periodically, until the signal aborts.
+   */
   follow(listener: (pods: readonly Pod[]) => void, signal: AbortSignal): void {
     const { clock, everyMs } = this.#options;
     const look = () => {
       if (signal.aborted) return;
       listener(this.read());
       this.#watch(() => {
-        this.#cancel(); // files are written in pieces
+        this.#cancel(); // debounce partial writes
         this.#cancel = clock.after(manifestSettleMs, look);
       });
       this.#cancel();
@@ -79,7 +81,7 @@ export class ManifestDirectory {
     return [...byKey.values()];
   }
 
-  /** @returns undefined when that cannot be said */
+  /** @returns undefined if the path exists but cannot be read */
   #files(): readonly string[] | undefined {
     const { path, log } = this.#options;
     try {
@@ -133,11 +135,11 @@ export class ManifestDirectory {
     if (this.#watcher !== undefined) return;
     const { path } = this.#options;
     try {
-      const folder = statSync(path).isDirectory() ? path : dirname(path); // a file may be replaced by another
+      const folder = statSync(path).isDirectory() ? path : dirname(path); // a file may be replaced by rename
       this.#watcher = watch(folder, { persistent: false }, changed);
       this.#watcher.on('error', () => this.#unwatch());
     } catch {
-      this.#unwatch(); // it is looked at every so often
+      this.#unwatch(); // fall back to polling
     }
   }
 

@@ -12,20 +12,21 @@ export interface ManifestOrigin {
 
 export interface Manifest {
   readonly pod: Pod;
-  /** Of members that no pod has, and the like. */
+  /** Decoding warnings, such as unknown fields. */
   readonly warnings: readonly string[];
 }
 
 /**
- * The pod that a file describes, as its node runs it: complete, checked, and with a uid that is a hash of it, so that the same file means
- * the same pod after a restart of the kubelet, and another one once it says something else.
- * @param text YAML or JSON @throws Error saying what is wrong with it
+ * Parses, defaults and validates a static pod manifest. The UID is a hash of the pod, so it is
+ * stable across kubelet restarts and changes when the manifest does.
+ * @param text YAML or JSON
+ * @throws Error that explains why the manifest is invalid
  */
 export function readManifest(text: string, { file, nodeName, seenAt }: ManifestOrigin): Manifest {
   const parsed = parsePodYaml(text);
   const { object, warnings: unknown, disabledFields = [] } = decodeObject(kinds.pods, parsed.value);
   const warnings = [...parsed.warnings, ...unknown, ...disabledFields];
-  const pod = object as Draft<Pod>; // the definition says so
+  const pod = object as Draft<Pod>; // decoded with the Pod schema
   const { metadata = {}, spec = {} } = pod;
   if ((metadata.name ?? '') === '') throw new Error('invalid pod: name is needed for the pod');
   const uid = createHash('sha256')
@@ -40,13 +41,13 @@ export function readManifest(text: string, { file, nodeName, seenAt }: ManifestO
   };
   const name = `${metadata.name}-${nodeName}`;
   pod.metadata = { ...metadata, uid, name, namespace: metadata.namespace ?? 'default', annotations };
-  // Whatever is wrong with the node: the pod is there for no other.
+  // A static pod tolerates all NoExecute taints, because it cannot run on another node.
   const tolerations = [...(spec.tolerations ?? []), { operator: 'Exists', effect: 'NoExecute' }];
   pod.spec = { ...spec, nodeName, tolerations };
   applyDefaults(kinds.pods, pod);
   prepareForCreate(kinds.pods, pod);
   checkCreate(kinds.pods, pod);
-  const reference = apiReferenceOf(pod as Pod); // it is complete by now
+  const reference = apiReferenceOf(pod as Pod); // defaulted and validated above
   if (reference !== undefined) throw new Error(`static pods may not reference ${reference}`);
   return { pod: pod as Pod, warnings };
 }

@@ -1,16 +1,17 @@
 import { mirrorAnnotation, type Node, type Pod } from '@flotilla/api';
 import { podUid } from '../pod-model/pod-state.js';
 
-/** A static pod that runs here, or that is on its way out. */
+/** A static pod that is running or terminating. */
 export interface RunningPod {
   readonly pod: Pod;
   readonly ending: boolean;
 }
 
 /**
- * What is to become of the object by which the API shows a static pod. It stays until the pod has ended; deleting it ends nothing.
- * @param running undefined when there is no such pod any more
- * @param mirror the object with the pod's name, if there is one
+ * Decides what to do with a static pod's mirror pod. The mirror is kept until the pod has
+ * terminated. Deleting it does not stop the pod.
+ * @param running undefined if the static pod no longer exists
+ * @param mirror the API object with the pod's name, if any
  */
 export function planMirror(running: RunningPod | undefined, mirror: Pod | undefined): 'create' | 'delete' | 'keep' {
   if (mirror === undefined) return running === undefined || running.ending ? 'keep' : 'create';
@@ -22,7 +23,7 @@ function isMirrorOf({ metadata: { annotations } }: Pod, pod: Pod): boolean {
   return annotations?.[mirrorAnnotation] === podUid(pod);
 }
 
-/** The object as it is created: it belongs to the node, so that it goes with it. */
+/** Builds a mirror pod. The Node owns it, so it is garbage-collected with the Node. */
 export function mirrorPod({ metadata, spec, apiVersion, kind }: Pod, node: Node): Pod {
   const { name = '', namespace = '', labels, annotations, uid = '' } = metadata;
   const owner = {
@@ -46,7 +47,7 @@ export function mirrorPod({ metadata, spec, apiVersion, kind }: Pod, node: Node)
   };
 }
 
-/** The static pod with what the API's object adds: its status, in which others have a say, and its version. */
+/** Adds the mirror pod's `resourceVersion` and status, which other components also write. */
 export function withMirror(pod: Pod, mirror: Pod | undefined): Pod {
   if (mirror === undefined || !isMirrorOf(mirror, pod)) return { ...pod, metadata: { ...pod.metadata, resourceVersion: '' } };
   const { resourceVersion = '' } = mirror.metadata;

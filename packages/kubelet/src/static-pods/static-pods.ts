@@ -10,22 +10,22 @@ export interface StaticPodsDeps {
   readonly pods: ResourceClient<Pod>;
   readonly workers: {
     update(pod: Pod): void;
-    /** @returns false when nothing of the pod was there */
+    /** @returns false if the pod had no worker */
     remove(pod: Pod): boolean;
   };
   readonly clock: Clock;
   readonly log: Logger;
   /** This node, once the API has it. */
   node(): Node | undefined;
-  /** Takes an object out of the API at once, if it is still the same. */
+  /** Deletes a pod from the API immediately, with a UID precondition. */
   deletePod(pod: Pod): Promise<void>;
   /** Resolves once the node can run the pod. */
   ready(pod: Pod): Promise<void>;
 }
 
 /**
- * Runs the pods that this machine's own files describe, whatever the API says, and shows them there: each has a mirror, an object that
- * tells how it is and through which its logs can be read. Of one name there is one pod at a time: a changed one waits for its predecessor's end.
+ * Runs static pods independently of the API server, and maintains their mirror pods, which expose
+ * status and logs. Only one pod runs per name: a changed pod waits for the old one to terminate.
  */
 export class StaticPods {
   readonly #deps: StaticPodsDeps;
@@ -40,18 +40,18 @@ export class StaticPods {
     this.#queue = new WorkQueue({ clock: deps.clock });
   }
 
-  /** These pods are to run, and no others. */
+  /** Replaces the desired set of static pods. */
   set(pods: readonly Pod[]): void {
     this.#wanted = new Map(pods.map((pod) => [podKey(pod), pod]));
     for (const [key, { pod, ending }] of this.#running) {
       if (ending || podUid(this.#wanted.get(key) ?? nobody) === podUid(pod)) continue;
       this.#running.set(key, { pod, ending: true });
-      if (!this.#deps.workers.remove(pod)) this.finished(podUid(pod)); // it was still to begin
+      if (!this.#deps.workers.remove(pod)) this.finished(podUid(pod)); // it had not started yet
     }
     for (const key of this.#wanted.keys()) this.#start(key);
   }
 
-  /** The API has an object of such a pod: one of ours, or one that an earlier kubelet has left. */
+  /** Handles an added or updated mirror pod, which an earlier kubelet may have created. */
   seen(mirror: Pod): void {
     const key = podKey(mirror);
     this.#mirrors.set(key, mirror);
@@ -67,7 +67,7 @@ export class StaticPods {
     this.#queue.add(key);
   }
 
-  /** A pod has ended and left nothing behind. */
+  /** Called when a pod has terminated and is cleaned up. Starts its replacement, if any. */
   finished(uid: string): void {
     for (const [key, { pod }] of this.#running) {
       if (podUid(pod) !== uid) continue;
@@ -77,12 +77,14 @@ export class StaticPods {
     }
   }
 
-  /** Whether it is one of these. */
+  /** Whether the UID belongs to a static pod. */
   has(uid: string): boolean {
     return [...this.#running.values()].some(({ pod }) => podUid(pod) === uid);
   }
 
-  /** The uid under which the API has a pod; undefined while it has none. */
+  /**
+   * The UID of a pod's API object. For a static pod it is the mirror's, or undefined without one.
+   */
   apiUid(pod: Pod): string | undefined {
     const running = this.#running.get(podKey(pod));
     if (running === undefined || podUid(running.pod) !== podUid(pod)) return pod.metadata.uid;
@@ -90,7 +92,7 @@ export class StaticPods {
     return planMirror(running, mirror) === 'keep' ? mirror?.metadata.uid : undefined;
   }
 
-  /** Keeps the mirrors what they are to be; once all that the API has are known. */
+  /** Reconciles mirror pods. Call it only after the pod informer has synced. */
   async run(signal: AbortSignal): Promise<void> {
     const { log } = this.#deps;
     const reconcile = (key: string) => this.#reconcile(key);
@@ -108,7 +110,7 @@ export class StaticPods {
     const begin = () => {
       if (this.#running.get(key) === running) workers.update(withMirror(pod, this.#mirrors.get(key)));
     };
-    ready(pod).then(begin, () => {}); // the kubelet ends
+    ready(pod).then(begin, () => {}); // rejects only when the kubelet stops
   }
 
   async #reconcile(key: string): Promise<ReconcileResult> {
@@ -122,7 +124,7 @@ export class StaticPods {
     try {
       await pods.create(mirrorPod(running.pod, owner), { namespace: running.pod.metadata.namespace });
     } catch (error) {
-      if (!hasReason(error, 'AlreadyExists')) throw error; // the watch will show it
+      if (!hasReason(error, 'AlreadyExists')) throw error; // the watch will deliver it
     }
     return done;
   }

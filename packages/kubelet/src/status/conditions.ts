@@ -11,12 +11,12 @@ export interface ConditionsInput {
   readonly containerStatuses: readonly ApiContainerStatus[];
   readonly initContainerStatuses: readonly ApiContainerStatus[];
   readonly nowMs: number;
-  /** Why the node has put an end to the pod, if it has. */
+  /** The message of the `DisruptionTarget` condition, if the node terminated the pod. */
   readonly disruption: string | undefined;
   readonly resize: ResizeState | undefined;
 }
 
-/** Those that are there only for as long as they hold. */
+/** Conditions that are removed, rather than set to False, when they no longer apply. */
 export const passingConditionTypes = ['PodResizePending', 'PodResizeInProgress'] as const;
 
 interface Verdict {
@@ -25,7 +25,7 @@ interface Verdict {
   readonly message?: string;
 }
 
-/** The conditions that the kubelet sets of every pod. */
+/** The conditions that the kubelet sets on every pod. */
 export const ownConditionTypes = [
   'PodReadyToStartContainers',
   'Initialized',
@@ -36,7 +36,10 @@ export const ownConditionTypes = [
 
 const met: Verdict = { status: 'True' };
 
-/** The kubelet's conditions in Kubernetes' words, then everybody else's (readiness gates) as they are. */
+/**
+ * Computes the kubelet's conditions with Kubernetes' reasons and messages. Other conditions, such
+ * as readiness gates, follow unchanged.
+ */
 export function podConditions(input: ConditionsInput): PodCondition[] {
   const old = input.pod.status?.conditions ?? [];
   const containersReady = containersReadyVerdict(input);
@@ -45,7 +48,7 @@ export function podConditions(input: ConditionsInput): PodCondition[] {
     Initialized: initializedVerdict(input),
     Ready: readyVerdict(input, containersReady),
     ContainersReady: containersReady,
-    PodScheduled: met, // or it would not be here
+    PodScheduled: met, // the pod is bound to this node
   };
   const own = ownConditionTypes.map((type) => withTransition(type, verdicts[type], old, input.nowMs));
   const { disruption: message } = input;

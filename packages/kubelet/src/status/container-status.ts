@@ -12,14 +12,14 @@ import { attemptsOf, type RuntimePod } from '../pod-model/pod-state.js';
 import type { NodeFeatures } from '../pod-model/unsupported-fields.js';
 import { apiTime } from './api-time.js';
 
-/** What a container's status needs to know beside the runtime. */
+/** The inputs for computing a container's status. */
 export interface StatusFacts {
   readonly runtime: RuntimePod;
   readonly runtimeName: string;
   /** Undefined if an earlier kubelet started the containers. */
   readonly features?: NodeFeatures | undefined;
   readonly waiting: ReadonlyMap<string, { readonly reason: string; readonly message: string }>;
-  /** What a container has of CPU and memory. */
+  /** A container's actual resources. */
   resourcesOf(containerId: string, container: Container): ResourceRequirements;
   isReady(containerId: string): boolean;
   isStarted(containerId: string): boolean;
@@ -38,7 +38,7 @@ export function containerStatusOf(
   const state = stateOf(facts, latest, waiting, waitingReason);
   const lastEnded = state.waiting !== undefined && latest?.state === 'CONTAINER_EXITED' ? latest : previous;
   const before = old?.find(({ name }) => name === container.name);
-  // The runtime may have forgotten it; that it has ended stays true.
+  // Keep a terminated status after the container was removed from the runtime.
   if (latest === undefined && waiting === undefined && before?.state?.terminated !== undefined) return before;
   const { volumeMounts = [] } = container;
   return {

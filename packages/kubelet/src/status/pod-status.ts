@@ -10,17 +10,17 @@ export interface PodStatusInput extends StatusFacts {
   readonly pod: Pod;
   readonly runtime: RuntimePod;
   readonly hostIp: string;
-  /** When the kubelet first saw the pod, unless the API has it already. */
+  /** When the kubelet first saw the pod. Used unless `status.startTime` is already set. */
   readonly startTimeMs: number;
   readonly nowMs: number;
   readonly finished: Finish | undefined;
-  /** The pod was deleted or failed, and nothing of it runs any more nor will again. */
+  /** The pod is being deleted, and its containers have stopped for good. */
   readonly terminated: boolean;
-  /** Why the pod does not have what it asks for. */
+  /** Why a resize is pending or has failed. */
   readonly resize: ResizeState | undefined;
 }
 
-/** The pod's whole status as this node sees it, computed from the runtime alone; conditions of other writers are kept. */
+/** Computes the pod's full status from its runtime state. Keeps conditions set by other writers. */
 export function podStatus(input: PodStatusInput): PodStatus {
   const { pod, runtime, hostIp } = input;
   const old = pod.status ?? {};
@@ -43,12 +43,12 @@ export function podStatus(input: PodStatusInput): PodStatus {
   );
   const initContainerStatuses = (pod.spec.initContainers ?? []).map((container) => {
     const status = containerStatusOf(input, container, old.initContainerStatuses, 'PodInitializing');
-    // An init container that is to end is ready once it has done so well.
+    // A regular init container is ready once it has exited successfully.
     return isSidecar(container) ? status : { ...status, ready: status.state?.terminated?.exitCode === 0 };
   });
   const ephemeralContainerStatuses = (pod.spec.ephemeralContainers ?? []).map((container) => {
     const { started: _, ...status } = containerStatusOf(input, container, old.ephemeralContainerStatuses, 'ContainerCreating');
-    return status; // they have no probes
+    return status; // ephemeral containers have no probes
   });
   const phase = phaseOf(input, initialized, containerStatuses, initContainerStatuses);
   const podIp = runtime.sandbox?.ip || old.podIP; // containerd reports no IP for a stopped sandbox
@@ -76,7 +76,7 @@ export function podStatus(input: PodStatusInput): PodStatus {
   };
 }
 
-/** Nothing is said of the containers of a pod that the node refused: clients would show them as being created for ever. */
+/** A rejected pod gets no container statuses, or clients would show `ContainerCreating` forever. */
 function hasNeverBegun({ pod, runtime, finished }: PodStatusInput): boolean {
   const { phase, containerStatuses } = pod.status ?? {};
   return finished?.refused === true || (phase === 'Failed' && containerStatuses === undefined && runtime.sandbox === undefined);
@@ -86,7 +86,9 @@ function waitingReason(pod: Pod): string {
   return (pod.spec.initContainers ?? []).length > 0 ? 'PodInitializing' : 'ContainerCreating';
 }
 
-/** Kubernetes' rules (Pod Lifecycle, "Pod phase"). A pod that has ended stays ended. */
+/**
+ * Follows "Pod phase" in Kubernetes' Pod Lifecycle documentation. A terminal phase never changes.
+ */
 function phaseOf(
   input: PodStatusInput,
   initialized: boolean,

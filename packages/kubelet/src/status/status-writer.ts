@@ -8,17 +8,20 @@ export interface StatusWriterOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
-  /** Pause after a write that failed. */
+  /** Backoff after a failed write. */
   readonly limits: BackoffLimits;
-  /** Under which uid the API has the pod: not its own, if it has only its mirror. Undefined while there is none to be written to. */
+  /**
+   * The UID of the pod's API object, which is the mirror pod's for a static pod. Undefined while
+   * there is no object to write to.
+   */
   apiUid(pod: Pod): string | undefined;
-  /** Hears of every status before it is sent. */
+  /** Called with every status before it is sent. */
   onSet?(pod: Pod, before: PodStatus | undefined, wanted: PodStatus): void;
 }
 
 interface Entry {
   pod: Pod;
-  /** Of the object that is written to. */
+  /** The UID of the API object that the status is written to. */
   apiUid: string | undefined;
   wanted: PodStatus;
   /** Cached, like `unchanged`: admitting a pod reads the status of every other pod on the node. */
@@ -27,7 +30,7 @@ interface Entry {
   unchanged: boolean;
   /** The status that the API has accepted, as JSON. */
   sent: string | undefined;
-  /** The `resourceVersion` that the last write led to. */
+  /** The `resourceVersion` returned by the last write. */
   sentVersion: number;
   writing: Promise<void> | undefined;
   cancelRetry: Cancel | undefined;
@@ -35,8 +38,8 @@ interface Entry {
 }
 
 /**
- * Sends pods' statuses to the API: one request at a time for a pod, only when something changed, and only the latest. Failures are
- * tried again until the pod is gone, so that an API server that comes back hears what happened meanwhile.
+ * Writes pod statuses to the API: only changes, only the latest, and one request at a time per pod.
+ * Failed writes are retried until the pod is gone, so the status survives an API server outage.
  */
 export class StatusWriter {
   readonly #options: StatusWriterOptions;
@@ -47,7 +50,10 @@ export class StatusWriter {
     this.#options = options;
   }
 
-  /** Remembers the status as the one to be seen in the API. @param pod as the API last showed it */
+  /**
+   * Sets the desired status and writes it in the background.
+   * @param pod as last seen in the API
+   */
   set(pod: Pod, wanted: PodStatus): void {
     const uid = pod.metadata.uid ?? '';
     const apiUid = this.#options.apiUid(pod);
@@ -66,7 +72,7 @@ export class StatusWriter {
     };
     entry.pod = pod;
     entry.wanted = wanted;
-    if (entry.apiUid !== apiUid) entry.sent = undefined; // another object, which knows nothing yet
+    if (entry.apiUid !== apiUid) entry.sent = undefined; // a new mirror pod has no status yet
     entry.apiUid = apiUid;
     entry.wantedText = jsonText(wanted);
     entry.unchanged = entry.sent === undefined && sameStatus(pod.status, wanted);
@@ -75,8 +81,9 @@ export class StatusWriter {
   }
 
   /**
-   * The pod with the newest status there is: the API's, unless the watch has not caught up with what was set here. Computing the next
-   * status from it keeps transition times stable and still sees what others wrote.
+   * Returns the pod with its newest status: the API's, or the local one until the watch has caught
+   * up. Computing the next status from it keeps transition times stable and preserves other
+   * writers' changes.
    */
   withNewestStatus(pod: Pod): Pod {
     const entry = this.#entries.get(pod.metadata.uid ?? '');
@@ -87,7 +94,10 @@ export class StatusWriter {
     return seen ? pod : { ...pod, status: entry.wanted };
   }
 
-  /** @returns whether the API has the wanted status; after one attempt if it had not */
+  /**
+   * Makes one attempt to write a pending status.
+   * @returns whether the API has the desired status
+   */
   async flush(uid: string): Promise<boolean> {
     const entry = this.#entries.get(uid);
     if (entry === undefined) return true;
@@ -101,7 +111,7 @@ export class StatusWriter {
     this.#entries.delete(uid);
   }
 
-  /** Nothing is sent any more, though pods' workers may still end what they are at. */
+  /** Stops all writes, even if pod workers are still finishing a sync. */
   close(): void {
     this.#closed = true;
     for (const uid of [...this.#entries.keys()]) this.forget(uid);
@@ -128,7 +138,7 @@ export class StatusWriter {
     const { pod, apiUid: uid, wanted, wantedText } = entry;
     const { namespace, name = '' } = pod.metadata;
     try {
-      // The uid makes sure that it is this pod, not a younger one of the same name.
+      // The UID keeps the patch from applying to a newer pod of the same name.
       const answer = await this.#options.pods.patchStatus(
         name,
         { metadata: { uid }, status: statusPatch(pod.status ?? {}, wanted) },
@@ -141,7 +151,7 @@ export class StatusWriter {
       return 'now';
     } catch (error) {
       if (hasReason(error, 'NotFound') || hasReason(error, 'Conflict')) {
-        entry.sent = wantedText; // the pod is gone, or replaced: nobody is left to tell
+        entry.sent = wantedText; // deleted or replaced, so do not retry
         return 'now';
       }
       this.#options.log.warn({ err: error, pod: `${namespace}/${name}` }, 'failed to patch the status of a pod');
@@ -155,9 +165,10 @@ function isSent(entry: Entry): boolean {
 }
 
 /**
- * A strategic merge patch: lists of containers are replaced, conditions merge by type. What is no longer there has to be nulled, or it
- * would stay: a condition that is met has no reason and no message any more. Addresses merge too: a pod would keep the one that it had before
- * its node was restarted.
+ * Builds a strategic merge patch. Container statuses are replaced, and conditions merge by type.
+ * Removed fields must be null, such as the reason and message of a condition that became True. IP
+ * lists would merge too, so they are replaced; otherwise a pod would keep its IP from before a node
+ * restart.
  */
 export function statusPatch(old: PodStatus, wanted: PodStatus): Record<string, unknown> {
   const removed = Object.keys(old).filter((key) => !(key in wanted) && kubeletFields.has(key));
@@ -195,7 +206,10 @@ function sameStatus(old: PodStatus | undefined, wanted: PodStatus): boolean {
   return old !== undefined && canonical({ ...old, qosClass: undefined }) === canonical({ ...wanted, qosClass: undefined });
 }
 
-/** JSON with sorted members, and without what is absent or empty: two statuses that mean the same read the same. */
+/**
+ * JSON with sorted keys and without null or empty-object fields, so that equivalent statuses
+ * compare equal.
+ */
 function canonical(value: unknown): string {
   return jsonText(withoutEmpty(value));
 }

@@ -8,9 +8,9 @@ import { readLog } from '../logs/read-log.js';
 import type { RuntimePod } from '../pod-model/pod-state.js';
 
 /**
- * Adds to each ended container the last word that it left at its `terminationMessagePath`; or the end of its log, if it failed without one
- * and has `terminationMessagePolicy: FallbackToLogsOnError`.
- * @param podDir where `kubeletMounts` has put the files
+ * Adds each exited container's termination message, from its `terminationMessagePath`. With
+ * `FallbackToLogsOnError`, a container that failed without one gets the end of its log.
+ * @param podDir where `kubeletMounts` created the files
  */
 export async function withTerminationMessages(pod: Pod, runtime: RuntimePod, podDir: string): Promise<RuntimePod> {
   const { containers, initContainers = [], ephemeralContainers = [] } = pod.spec;

@@ -8,40 +8,40 @@ import { type NodeCapability, node, registration } from '../volumes/csi/protocol
 
 const execute = promisify(execFile);
 
-/** Mounts on this machine. */
+/** Runs a command, such as mount, on this machine. */
 export const runHere = ([program = '', ...args]: readonly string[]) => execute(program, args);
 
 export interface FolderDriverOptions {
   readonly name: string;
   readonly nodeId: string;
-  /** Volumes are the folders in it, made when they are first asked for. */
+  /** Each volume is a subdirectory, created on first use. */
   readonly dataDir: string;
-  /** Of the kubelet. */
+  /** The kubelet's root directory. */
   readonly rootDir: string;
   readonly topology?: Readonly<Record<string, string>>;
   readonly maxVolumes?: number;
   readonly capabilities?: readonly NodeCapability[];
-  /** Carries out commands that make and mount folders, which needs root. Without it, mounts are symbolic links. */
+  /** Runs mkdir and mount commands, which need root. If omitted, mounts are symlinks. */
   readonly run?: (command: readonly string[]) => Promise<unknown>;
-  /** The kubelet's folder as the driver sees it, in a container. */
+  /** The kubelet's root directory as seen from the driver's container. */
   readonly seenRootDir?: string;
 }
 
-/** A call of the kubelet, with what it said. */
+/** A recorded call from the kubelet. */
 export interface DriverCall {
   readonly method: string;
   readonly request: Readonly<Record<string, unknown>>;
 }
 
-/** A small CSI driver for tests, whose volumes are folders: the node's part of one, with its registration. */
+/** A CSI node plugin for tests, including plugin registration. Its volumes are directories. */
 export class FolderDriver {
   readonly calls: DriverCall[] = [];
-  /** What the kubelet has said of the registration: an error, or nothing. */
+  /** The error of each registration status notification; empty on success. */
   readonly told: string[] = [];
   readonly #options: FolderDriverOptions;
   readonly #driver = new TestService();
   readonly #registration = new TestService();
-  /** The next calls of a method fail with it. */
+  /** Errors to inject, by method. */
   readonly failures = new Map<string, GrpcError>();
 
   constructor(options: FolderDriverOptions) {
@@ -147,7 +147,7 @@ export class FolderDriver {
     if (this.#options.run === undefined) await unlink(path).catch(ignoreMissing);
     else {
       await this.#unmount(path);
-      await this.#options.run(['rmdir', path]).catch(() => {}); // it was there, or never made
+      await this.#options.run(['rmdir', path]).catch(() => {}); // it may never have been created
     }
   }
 

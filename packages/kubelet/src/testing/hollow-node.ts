@@ -8,16 +8,16 @@ import { HollowRuntime } from './hollow-runtime.js';
 export interface HollowNodeOptions {
   readonly name: string;
   readonly connection: ConnectionConfig;
-  /** Of the kubelet's own server, which takes any free port. */
+  /** The address of the kubelet's server, which listens on any free port. */
   readonly address: string;
   readonly tls: { readonly cert: string; readonly key: string };
-  /** Folder for what all hollow nodes of a process write. */
+  /** The root directory, shared by all hollow nodes of a process. */
   readonly folder: string;
-  /** The node has joined its cluster. */
+  /** Called once the node has joined the cluster. */
   onStarted(): void;
 }
 
-/** The kubelet as it is, with a client of its own, on a runtime that only pretends. Runs until the signal aborts. */
+/** Runs a real kubelet with its own API client on a fake runtime, until the signal aborts. */
 export async function runHollowNode(options: HollowNodeOptions, signal: AbortSignal): Promise<void> {
   const { name, connection, address, tls, folder } = options;
   const [clock, random, log] = [systemClock, systemRandom, silentLogger];
@@ -27,7 +27,7 @@ export async function runHollowNode(options: HollowNodeOptions, signal: AbortSig
     ...{ tlsCertFile: tls.cert, tlsPrivateKeyFile: tls.key, containerRuntimeEndpoint: 'process://', cgroupRoot: '/' },
     ...{ podInfraContainerImage: '', nodeLabels: [], registerWithTaints: [], maxPods: 110, nodeStatusUpdateFrequency: 10_000 },
     ...{ podNetwork: 'loopback', clusterDns: [], clusterDomain: 'cluster.local', resolvConf: '/etc/resolv.conf' },
-    evictionHard: ['memory.available<1'], // what the machine has is no concern of pods that are not there
+    evictionHard: ['memory.available<1'], // fake pods must not be evicted for the host's pressure
   });
   const runtime = new HollowRuntime(options.onStarted);
   try {

@@ -9,12 +9,12 @@ import {
   RuntimeError,
 } from '@flotilla/runtimes';
 
-/** Pods of a hollow node have addresses that nobody asks. */
+/** A placeholder IP (TEST-NET-1). Nothing connects to hollow pods. */
 const podAddress = '192.0.2.1';
 
 /**
- * A runtime that only remembers what it was told to run: containers that are running from the moment of their start until they are stopped. For
- * nodes by the hundred, of which only the kubelet is real.
+ * An in-memory fake runtime, for running hundreds of real kubelets. Its containers are running from
+ * their start until they are stopped.
  */
 export class HollowRuntime implements ContainerRuntime {
   readonly name = 'hollow';
@@ -25,7 +25,10 @@ export class HollowRuntime implements ContainerRuntime {
   readonly #listeners = new Set<(podUid: string) => void>();
   readonly #onStarted: () => void;
 
-  /** @param onStarted called when the kubelet has all its pods and looks for those that it does not know: from then on it works */
+  /**
+   * @param onStarted called when sandboxes are listed, which the kubelet first does in the orphan
+   * cleanup at the end of its startup
+   */
   constructor(onStarted: () => void) {
     this.#onStarted = onStarted;
   }

@@ -21,18 +21,21 @@ import { stopPods } from '../stop-pods.js';
 export interface TestNode {
   readonly api: FakeCluster;
   readonly rootDir: string;
-  /** Starts a kubelet on the folder, as a supervisor would after the last one died. @returns how to stop it */
+  /**
+   * Starts a kubelet on the root directory. Call it again to simulate a restart.
+   * @returns a function that stops the kubelet
+   */
   start(changes?: Partial<KubeletConfig>): Promise<() => Promise<void>>;
-  /** The machine is about to go down. */
+  /** Signals a host shutdown. */
   shutDown(): void;
   /** What SIGUSR2 does to the running kubelet. */
   terminatePods(): Promise<void>;
-  /** @returns code and body of a request to the kubelet's server */
+  /** @returns the status code and body of a GET request to the kubelet's server */
   get(path: string, as: 'admin' | 'nobody'): Promise<{ code: number; body: string }>;
   addPod(name: string, spec: PodSpec): Pod;
   pod(name: string): Pod | undefined;
   node(): Node | undefined;
-  /** What the controller manager does. */
+  /** Sets the Node's pod CIDR, as the controller manager would. */
   assignRange(podCIDR: string): void;
   untilPod(name: string, condition: (pod: Pod) => boolean): Promise<Pod>;
 }
@@ -41,8 +44,9 @@ export const nodeName = 'node-t';
 const address = '127.61.0.1';
 
 /**
- * A node with its kubelet in this process, real containers and a fake API; everything is gone after the test.
- * @param members of its `KubeletConfiguration`
+ * Creates a node with an in-process kubelet, real containers and a fake API server. Everything is
+ * cleaned up after the test.
+ * @param members `KubeletConfiguration` fields
  */
 export async function testNode(
   t: TestContext,
@@ -52,7 +56,7 @@ export async function testNode(
 ): Promise<TestNode> {
   const rootDir = await mkdtemp(join(parent, 'flotilla-kubelet-'));
   const authority = new TestAuthority();
-  // The server's, and the administrator's too.
+  // Used as both the serving certificate and the admin's client certificate.
   const pair = authority.issue({ commonName: 'admin', organizations: ['system:masters'], hosts: [address] });
   const api = await FakeCluster.start();
   api.proxied = review;
@@ -63,7 +67,7 @@ export async function testNode(
     for (const stop of stops) await stop();
     await api.stop();
     await stopPods(rootDir, { clock: systemClock });
-    await rm(rootDir, { recursive: true, force: true, maxRetries: 10 }); // the last pod may still be on its way out
+    await rm(rootDir, { recursive: true, force: true, maxRetries: 10 }); // the last pod may still be terminating
   });
   let kubelet: Kubelet | undefined;
   const node: TestNode = {
@@ -167,7 +171,10 @@ export async function testNode(
   return node;
 }
 
-/** No store member answers: the API server refuses all, and watches end. @returns how it comes back */
+/**
+ * Simulates a store outage: the API server responds with 503 and closes all watches.
+ * @returns a function that ends the outage
+ */
 export function loseStore({ api }: TestNode): () => void {
   api.fault = () => ({ code: 503, reason: 'ServiceUnavailable' });
   api.breakConnections();
@@ -176,10 +183,10 @@ export function loseStore({ api }: TestNode): () => void {
   };
 }
 
-/** Administrators may do everything, others nothing. */
+/** Handles SubjectAccessReviews: allows `system:masters` and denies everyone else. */
 function review(request: string, body: unknown): object | undefined {
   if (request !== 'POST /apis/authorization.k8s.io/v1/subjectaccessreviews') return undefined;
-  const { spec } = body as { spec: { groups?: readonly string[] } }; // the kubelet under test sends reviews
+  const { spec } = body as { spec: { groups?: readonly string[] } }; // sent by the kubelet under test
   return { spec, status: { allowed: spec.groups?.includes('system:masters') ?? false } };
 }
 

@@ -1,26 +1,32 @@
 import type { Pod, PodStatus } from '@flotilla/api';
 import type { Tracer } from '@flotilla/tracing';
 
-/** Adds to the trace of each pod what becomes of it on this node. */
+/** Adds the kubelet's spans to each pod's trace. */
 export class PodTraces {
   readonly #tracer: Tracer;
-  /** Since when pods run that are not ready, by their uid. */
+  /** Since when each pod has been running but not ready, by UID. */
   readonly #runningSinceMs = new Map<string, number>();
 
   constructor(tracer: Tracer) {
     this.#tracer = tracer;
   }
 
-  /** One look at a pod: the first one, and those that change something or tell the API. @param updateType `create`, `update` or `sync` */
+  /**
+   * Traces one pod sync. Only the first sync, and those with child spans (runtime changes or API
+   * writes), are exported.
+   * @param updateType `create`, `update` or `sync`
+   */
   sync<T>(pod: Pod, updateType: string, work: () => Promise<T>): Promise<T> {
     const parent = this.#tracer.ofObject(pod.metadata.uid);
     if (parent === undefined) return work();
     const attributes = { ...attributesOf(pod), 'k8s.pod.update_type': updateType };
-    const isFirst = updateType === 'create' && pod.status?.startTime === undefined; // else a kubelet that was started again
+    const isFirst = updateType === 'create' && pod.status?.startTime === undefined; // a startTime means a kubelet restart
     return this.#tracer.trace('syncPod', { parent, attributes, onlyWithSpansWithin: !isFirst }, work);
   }
 
-  /** Probes are done by themselves: what they took is seen by how long a pod runs before it is ready. */
+  /**
+   * Records a `waitUntilReady` span from Running to Ready, because probes run outside pod syncs.
+   */
   statusChanged(pod: Pod, before: PodStatus | undefined, after: PodStatus): void {
     const { uid = '', deletionTimestamp } = pod.metadata;
     if (after.phase !== 'Running' || deletionTimestamp !== undefined) {
@@ -47,7 +53,7 @@ function isReady(status: PodStatus | undefined): boolean {
   return status?.conditions?.some(({ type, status: is }) => type === 'Ready' && is === 'True') === true;
 }
 
-/** Under the names that Kubernetes' kubelet gives them. */
+/** Uses the attribute names of Kubernetes' kubelet. */
 function attributesOf({ metadata: { uid, namespace, name } }: Pod) {
   return { 'k8s.pod.uid': uid, 'k8s.pod': `${namespace}/${name}`, 'k8s.pod.name': name, 'k8s.namespace.name': namespace };
 }

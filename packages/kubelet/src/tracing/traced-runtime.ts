@@ -3,7 +3,7 @@ import type { Attributes, Tracer } from '@flotilla/tracing';
 
 const [runtimeService, imageService] = ['runtime.v1.RuntimeService', 'runtime.v1.ImageService'];
 
-/** What changes something, by its name in CRI. What only looks is asked for all the time. */
+/** The CRI names of the mutating methods. Read-only calls are too frequent to trace. */
 const methods: Partial<Record<keyof ContainerRuntime, readonly [service: string, method: string]>> = {
   runPodSandbox: [runtimeService, 'RunPodSandbox'],
   stopPodSandbox: [runtimeService, 'StopPodSandbox'],
@@ -16,13 +16,16 @@ const methods: Partial<Record<keyof ContainerRuntime, readonly [service: string,
   pullImage: [imageService, 'PullImage'],
 };
 
-/** A runtime whose operations are spans of the pods that they are done for, named as calls of CRI whatever the runtime is. */
+/**
+ * Wraps a runtime so that its operations become spans in the pod's trace. Spans are named after CRI
+ * methods for every runtime.
+ */
 export function tracedRuntime(runtime: ContainerRuntime, tracer: Tracer): ContainerRuntime {
   return new Proxy(runtime, {
     get(target, member) {
       const value: unknown = Reflect.get(target, member, target);
       if (typeof value !== 'function') return value;
-      const [service, method] = methods[member as keyof ContainerRuntime] ?? []; // undefined for what is none of them
+      const [service, method] = methods[member as keyof ContainerRuntime] ?? []; // undefined for untraced methods
       return (...args: unknown[]) => {
         const call = () => Reflect.apply(value, target, args);
         if (method === undefined || tracer.current === undefined) return call();
@@ -34,7 +37,9 @@ export function tracedRuntime(runtime: ContainerRuntime, tracer: Tracer): Contai
 }
 
 function subjectOf(method: string, args: readonly unknown[]): Attributes {
-  if (method === 'CreateContainer') return { 'k8s.container.name': (args[1] as ContainerConfig).name }; // its parameter
-  if (method === 'PullImage') return { 'container.image.name': (args[0] as ImageSpec).image }; // its parameter
+  // Per the method's signature.
+  if (method === 'CreateContainer') return { 'k8s.container.name': (args[1] as ContainerConfig).name };
+  // Per the method's signature.
+  if (method === 'PullImage') return { 'container.image.name': (args[0] as ImageSpec).image };
   return {};
 }

@@ -3,7 +3,11 @@ import { ConfigError, type DaemonContext } from '@flotilla/process';
 import type { Tracer } from '@flotilla/tracing';
 import type { KubeletConfig } from '../config.js';
 
-/** @returns undefined when the configuration says nothing of tracing; `{}` follows traces that others record @throws ConfigError */
+/**
+ * Opens the tracer. With `tracing: {}` it only continues traces that a caller has sampled.
+ * @returns undefined if `tracing` is unset
+ * @throws ConfigError
+ */
 export async function tracerOf(
   { settings: { tracing: members }, nodeName }: Pick<KubeletConfig, 'settings' | 'nodeName'>,
   context: Pick<DaemonContext, 'clock' | 'random' | 'log'>,

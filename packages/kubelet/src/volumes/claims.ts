@@ -14,19 +14,21 @@ import { controllerOf, volumeAnnotations } from '@flotilla/controller-kit';
 import { podUid } from '../pod-model/pod-state.js';
 import { VolumeError } from './payload.js';
 
-/** A pod's volume with what its claim has got, so that plugins need not know of claims. */
+/**
+ * A pod's volume with its PVC resolved to the PV's source, so that plugins need not handle PVCs.
+ */
 export interface SourcedVolume extends Volume {
   readonly local?: LocalVolumeSource;
   readonly mountOptions?: readonly string[];
-  /** Whether containers get the disk itself, without a file system. */
+  /** Whether this is a raw block volume (`volumeMode: Block`). */
   readonly isBlock?: boolean;
-  /** The claim by which a pod has it. */
+  /** The PVC through which the pod uses the volume. */
   readonly pvcRef?: { readonly name: string; readonly namespace: string };
-  /** Of volumes that a CSI driver sees to. */
+  /** Set for CSI PersistentVolumes. */
   readonly persistent?: PersistentSource;
 }
 
-/** A PersistentVolume, and the claim that has it. */
+/** A PersistentVolume and the PVC bound to it. */
 export interface PersistentSource {
   readonly name: string;
   readonly spec: NonNullable<PersistentVolume['spec']>;
@@ -42,7 +44,10 @@ interface Resources {
   readonly rootDir: string;
 }
 
-/** Finds what lies behind pods' claims. A claim is bound once and for all, so that each is asked for once while its pod lives. */
+/**
+ * Resolves pods' PVCs to volume sources. A binding never changes, so the result is cached for the
+ * pod's lifetime.
+ */
 export class ClaimedVolumes {
   readonly #resources: Resources;
   readonly #found = new Map<string, Map<string, SourcedVolume>>();
@@ -51,7 +56,10 @@ export class ClaimedVolumes {
     this.#resources = resources;
   }
 
-  /** @returns the volume itself when it is not by a claim @throws VolumeError while the claim has no volume, or one that this node cannot use */
+  /**
+   * @returns the volume unchanged if it does not use a PVC
+   * @throws VolumeError if the PVC is unbound, or this node cannot use its PV
+   */
   async sourceOf(pod: Pod, volume: Volume): Promise<SourcedVolume> {
     const { ephemeral, name, persistentVolumeClaim } = volume;
     const claimName = claimNameOf(pod, volume);
@@ -77,7 +85,7 @@ export class ClaimedVolumes {
     return this.#found.get(podUid(pod))?.get(volume.name) ?? volume;
   }
 
-  /** The folders of this node that pods have by claims. */
+  /** The local file system volumes that pods use through PVCs. */
   locals() {
     return [...this.#found].flatMap(([uid, volumes]) =>
       [...volumes.values()].flatMap(({ name, local, isBlock = false, pvcRef }) =>
@@ -114,7 +122,8 @@ export class ClaimedVolumes {
     if (spec.csi !== undefined)
       return { name: volumeName, persistent: { name: volumeName, spec, namespace, claimName: name ?? '' } };
     const { hostPath, nfs, mountOptions } = spec;
-    // A provisioned volume travels with the root directory; after a move or copy the recorded path is stale or another cluster's.
+    // A provisioned volume moves with the root directory. After a move or copy, the PV's path is
+    // stale or belongs to another cluster.
     const path = join(this.#resources.rootDir, 'volumes', volumeName);
     const isProvisioned = metadata.annotations?.[volumeAnnotations.provisionedBy] === localProvisioner && existsSync(path);
     const local = isProvisioned ? { ...spec.local, path } : spec.local;
@@ -127,7 +136,10 @@ export class ClaimedVolumes {
   }
 }
 
-/** @throws VolumeError for a disk that is to be a folder, or the other way round */
+/**
+ * @throws VolumeError if a Block volume is in `volumeMounts`, or a Filesystem one in
+ * `volumeDevices`
+ */
 function checkMode({ spec }: Pod, { name, isBlock = false }: SourcedVolume): void {
   const [mode, other] = isBlock ? (['Block', 'volumeMounts'] as const) : (['Filesystem', 'volumeDevices'] as const);
   if (

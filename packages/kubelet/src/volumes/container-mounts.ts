@@ -54,7 +54,7 @@ export async function containerMounts(
   return mounts;
 }
 
-/** Whatever its mounts say. */
+/** Whether the volume's source is read-only, regardless of its `volumeMounts`. */
 export function isReadOnly(volume: SourcedVolume): boolean {
   const sources = [volume.persistentVolumeClaim, volume.nfs, volume.csi, volume.persistent?.spec.csi];
   return isFromApi(volume) || sources.some((source) => source?.readOnly === true);

@@ -3,7 +3,7 @@ import type { Clock } from '@flotilla/base';
 import type { ClaimedVolumes } from './claims.js';
 import type { VolumeStats } from './csi/volume-stats.js';
 
-/** How full the disks are that claims' local volumes are on, by the uid of their pods. One that cannot be looked at is left out. */
+/** File system statistics of local PersistentVolumes, by pod UID. Omits unreadable volumes. */
 export async function localStats(
   claims: Pick<ClaimedVolumes, 'locals'>,
   clock: Pick<Clock, 'wallMs'>,

@@ -3,13 +3,14 @@ import { promisify } from 'node:util';
 
 const run = promisify(execFile);
 
-/** What blkid(8) ends with when it finds nothing on a device. */
+/** The exit code of blkid(8) when it finds no signature on a device. */
 const nothingFound = 2;
 
 /**
- * Mounts a block device. An empty one gets a file system first; one that holds anything is repaired where it has to be, and never formatted.
- * @param fsType empty: whatever there is, and ext4 where there is none
- * @throws Error with what the program says that failed
+ * Mounts a block device. An empty device is formatted first. Any other is never formatted, and is
+ * checked with fsck unless it is mounted read-only.
+ * @param fsType if empty, the type is detected, and an empty device gets ext4
+ * @throws Error with the output of the command that failed
  */
 export async function mountDevice(device: string, folder: string, fsType: string, options: readonly string[]): Promise<void> {
   if (await isEmpty(device)) {
@@ -36,7 +37,10 @@ async function isEmpty(device: string): Promise<boolean> {
   }
 }
 
-/** Errors that are left are for the mount to tell; another pod's mounted device is not looked at. */
+/**
+ * Fails only on uncorrected errors. Other failures are left for mount to report, and fsck skips a
+ * device that is already mounted for another pod.
+ */
 async function repair(device: string): Promise<void> {
   const uncorrected = 4;
   await run('fsck', ['-a', device]).catch((error: unknown) => {

@@ -14,8 +14,8 @@ export interface Ownership {
 }
 
 /**
- * Gives a volume's files to the pod's `fsGroup`, while other pods may be changing them. With
- * `OnRootMismatch` nothing changes if the root has the group and its permissions.
+ * Applies the pod's `fsGroup` to a volume's files, which other pods may be changing concurrently.
+ * With `OnRootMismatch`, nothing changes if the root already has the group and permissions.
  */
 export async function applyFsGroup(volume: string, group: number, { readOnly = false, policy }: Ownership = {}): Promise<void> {
   const bits = readOnly ? readBits : readWriteBits;

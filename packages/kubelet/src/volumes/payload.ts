@@ -2,21 +2,21 @@ import type { DownwardAPIVolumeFile, KeyToPath, Pod, VolumeProjection } from '@f
 import { containerResource, podField } from '../pod-model/downward-fields.js';
 import type { ConfigSource } from '../pod-model/environment.js';
 
-/** A file of a volume: where it is below the volume's root, what it holds, its permission bits. */
+/** A file to write into a volume. `path` is relative to the volume's root. */
 export interface VolumeFile {
-  /** Whom the file is for alone; undefined: this process. */
+  /** The UID of the file's owner. If undefined, the kubelet's user owns it. */
   readonly owner?: number | undefined;
   readonly path: string;
   readonly data: Buffer;
   readonly mode: number;
 }
 
-/** The volume cannot be set up: shown as event FailedMount, and tried again. */
+/** Volume setup failed. Reported as a `FailedMount` event, and retried. */
 export class VolumeError extends Error {
   override readonly name: string = 'VolumeError';
 }
 
-/** Others are at work on the volume, and nothing is wrong yet: the pod waits, and nobody is told. */
+/** The volume is not ready yet, as during attachment. The pod waits without an event. */
 export class VolumePending extends VolumeError {
   override readonly name = 'VolumePending';
 }
@@ -100,7 +100,10 @@ export async function projectedFiles(
   return lists.flat();
 }
 
-/** A token is for the user that all containers have, or for their group; whoever an image may name can read it where neither is said. */
+/**
+ * A token file is private to the containers' common `runAsUser`, or to the `fsGroup`. With neither,
+ * the image may run as any user, so the file gets the volume's default mode.
+ */
 function tokenReaders({ spec }: Pod): { readonly owner: number | undefined; readonly isShared: boolean } {
   const { runAsUser: user, fsGroup } = spec.securityContext ?? {};
   const users = new Set(

@@ -14,11 +14,14 @@ interface TokenAnswer {
 }
 
 const expirationSecondsDefault = 3_600;
-/** A token is renewed when this much of its life is over, or after a day: Kubernetes' numbers. */
+/** As in Kubernetes, a token is renewed after this fraction of its lifetime, or after 24 hours. */
 const renewAfterFraction = 0.8;
 const useMsMax = 24 * 3_600_000;
 
-/** Tokens bound to pods, from the TokenRequest API; each is used until most of its life, as the API server has decided on it, is over. */
+/**
+ * Caches pod-bound tokens from the TokenRequest API. Renewal is based on the lifetime that the API
+ * server granted.
+ */
 export class TokenCache {
   readonly #client: ApiClient;
   readonly #clock: Clock;
@@ -29,9 +32,12 @@ export class TokenCache {
     this.#clock = clock;
   }
 
-  /** @returns a token that is still good, an older one if there is none newer to be had @throws StatusError, ConnectionError */
+  /**
+   * @returns a valid token; the cached one if renewal fails
+   * @throws StatusError, ConnectionError
+   */
   async get(pod: Pod, audience: string | undefined, wanted: number | bigint = expirationSecondsDefault): Promise<string> {
-    const expirationSeconds = Number(wanted); // the API allows those of 32 bits
+    const expirationSeconds = Number(wanted); // validation limits it to 32 bits
     const nowMs = this.#clock.wallMs();
     for (const [key, { expiresAtMs }] of this.#tokens) if (expiresAtMs <= nowMs) this.#tokens.delete(key);
     const key = JSON.stringify([pod.metadata.uid, audience, expirationSeconds]);
@@ -47,7 +53,7 @@ export class TokenCache {
     }
   }
 
-  /** Of a pod that is gone: its tokens might be good for a year. */
+  /** Evicts a deleted pod's tokens, which could otherwise stay cached for a year. */
   forget({ metadata: { uid } }: Pod): void {
     const start = JSON.stringify([uid]).slice(0, -1);
     for (const key of this.#tokens.keys()) if (key.startsWith(start)) this.#tokens.delete(key);

@@ -21,7 +21,7 @@ import { releaseSubPaths } from './sub-path.js';
 export { VolumeError, VolumePending } from './payload.js';
 
 export interface VolumeManagerOptions {
-  /** `<root-dir>/pods`: one folder per pod, as in Kubernetes (`<uid>/volumes/kubernetes.io~configmap/<name>`). */
+  /** `<root-dir>/pods`, with Kubernetes' layout: `<uid>/volumes/kubernetes.io~configmap/<name>`. */
   readonly podsDir: string;
   readonly logs: PodLogs;
   readonly events: EventSink;
@@ -29,11 +29,11 @@ export interface VolumeManagerOptions {
   readonly claims: Pick<ClaimedVolumes, 'sourceOf' | 'known' | 'forget'>;
   readonly csi: Pick<CsiVolumes, 'setUp' | 'tearDown'>;
   readonly context: Pick<PayloadContext, 'hostIp' | 'config' | 'token'>;
-  /** Whether this process may mount, and give files to other users. */
+  /** Whether this process may mount and change file ownership. */
   readonly canMount: boolean;
-  /** Where `hostPath`s lie that the node's user may not make in their place. */
+  /** The fallback root for host paths that a rootless node may not create. */
   readonly hostFolder: string;
-  /** The kubelet's own folder. */
+  /** The kubelet's root directory. */
   readonly rootDir: string;
   nodeAllocatable(): Readonly<Record<string, string>>;
   forgetTokens(pod: Pod): void;
@@ -46,10 +46,12 @@ interface PrepareOptions {
   readonly containers?: readonly Container[];
 }
 
-/** Sets up pods' volumes and takes them down again. */
+/** Sets up and tears down pods' volumes. */
 export class VolumeManager {
   readonly #options: VolumeManagerOptions;
-  /** Volumes that belong to their pod's group already: walking through all files is done once. */
+  /**
+   * Volume directories to which `fsGroup` was applied, so that the recursive walk runs only once.
+   */
   readonly #given = new Set<string>();
 
   constructor(options: VolumeManagerOptions) {
@@ -91,7 +93,7 @@ export class VolumeManager {
   }
 
   /**
-   * What a container sees of the volumes, and where.
+   * Returns a container's volume mounts and devices.
    * @param env the container's variables, for `subPathExpr`
    * @throws VolumeError
    */
@@ -111,7 +113,7 @@ export class VolumeManager {
     return containerMounts(container, volumeOf, env, features, this.#options.canMount ? this.podDir(pod) : undefined);
   }
 
-  /** Has a directory per container. */
+  /** The pod's log directory, with one subdirectory per container. */
   logDir(pod: Pod): string {
     return this.#options.logs.dirOf(pod);
   }
@@ -129,7 +131,8 @@ export class VolumeManager {
   /** Unmounts the volumes of a pod that has terminated, and deletes those that are not persistent. Idempotent. */
   async release(pod: Pod): Promise<void> {
     const podDir = this.podDir(pod);
-    await this.#reportingFailure(pod, releaseSubPaths(podDir)); // they keep their volumes busy
+    // SubPath mounts keep their volumes busy.
+    await this.#reportingFailure(pod, releaseSubPaths(podDir));
     for (const dir of volumePlugins.map((plugin) => pluginDir(podDir, plugin)).filter(existsSync)) {
       if (this.#options.canMount) await this.#reportingFailure(pod, unmountBelow(dir));
       await removeTree(dir);
@@ -137,7 +140,10 @@ export class VolumeManager {
     await this.#reportingFailure(pod, this.#options.csi.tearDown(podDir));
   }
 
-  /** Kubernetes only logs this, and the pod stays Terminating without a visible reason. */
+  /**
+   * Records an event for a failed unmount. Kubernetes only logs it, so the pod stays Terminating
+   * without a visible reason.
+   */
   async #reportingFailure(pod: Pod, unmounting: Promise<void>): Promise<void> {
     try {
       await unmounting;
@@ -147,7 +153,10 @@ export class VolumeManager {
     }
   }
 
-  /** Removes the pod's volumes and logs. @throws Error when something is still mounted there: nothing is deleted below a mount */
+  /**
+   * Removes the pod's volumes and logs.
+   * @throws Error if an unmount fails; files under a mount are never deleted
+   */
   async remove(pod: Pod): Promise<void> {
     const dir = this.podDir(pod);
     this.#options.claims.forget(pod);
@@ -189,7 +198,8 @@ export class VolumeManager {
     const isNew = (await mkdir(dir, { recursive: true, mode: 0o755 })) !== undefined;
     const path = await plugin.setUp(volume, dir, context);
     const { fsGroup, isRunning, pod } = context;
-    // Never under a running program: PostgreSQL and SSH, for example, depend on the modes that they have set.
+    // Never change ownership while the pod runs: programs such as PostgreSQL and SSH depend on the
+    // modes that they have set.
     const isDue = (isNew || !isRunning) && !this.#given.has(dir);
     if (fsGroup !== undefined && isDue && plugin.ownedByPod && volume.isBlock !== true && !isReadOnly(volume)) {
       await applyFsGroup(path, fsGroup, { policy: pod.spec.securityContext?.fsGroupChangePolicy });

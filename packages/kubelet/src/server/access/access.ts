@@ -6,7 +6,7 @@ import type { KubeletSettings } from '../../configuration/kubelet-configuration.
 import { HttpError } from '../http-error.js';
 import { accessOf } from './attributes.js';
 
-/** Who may use the kubelet's server. */
+/** Authenticates and authorizes requests to the kubelet's server. */
 export class Access {
   readonly #access: DelegatedAccess;
   readonly #nodeName: string;
@@ -18,7 +18,7 @@ export class Access {
     this.#nodeName = nodeName;
   }
 
-  /** @throws HttpError 401 or 403; another error when the API server cannot be asked */
+  /** @throws HttpError 401 or 403, or another error if the API server is unreachable */
   async check(request: IncomingMessage, path: string): Promise<void> {
     const socket = request.socket as TLSSocket; // an HTTPS server's sockets are TLS sockets
     const hasCertificate = verifiedSubject(socket) !== undefined;

@@ -7,7 +7,10 @@ const verbOfMethod: Readonly<Record<string, string>> = {
   DELETE: 'delete',
 };
 
-/** Paths that have a permission of their own; whoever may do everything with a node's kubelet has `nodes/proxy`. */
+/**
+ * Paths with their own Node subresource. With `orProxy`, `nodes/proxy` also grants access. All
+ * other paths require `nodes/proxy`.
+ */
 const subresources: readonly (readonly [RegExp, string, orProxy: boolean])[] = [
   [/^\/stats(?:\/|$)/, 'stats', false],
   [/^\/metrics(?:\/|$)/, 'metrics', false],
@@ -18,7 +21,7 @@ const subresources: readonly (readonly [RegExp, string, orProxy: boolean])[] = [
   [/^\/(?:pods|runningpods)\/?$/, 'pods', true],
 ];
 
-/** What has to be allowed for a request: one of the subresources, with the verb. */
+/** A request is authorized if the verb is allowed on any of the subresources. */
 export interface NodeAccess {
   readonly verb: string;
   readonly subresources: readonly string[];

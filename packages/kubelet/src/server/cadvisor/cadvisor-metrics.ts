@@ -18,7 +18,7 @@ type Metric = readonly [name: string, type: 'counter' | 'gauge', value: (row: Ro
 
 const cpuPeriodMicros = 100_000;
 
-/** One value for each container. */
+/** Per-container metrics. */
 const ofContainers: readonly Metric[] = [
   ['container_cpu_usage_seconds_total', 'counter', ({ used }) => used.cpuNanos / 1e9],
   ['container_cpu_cfs_periods_total', 'counter', ({ counted }) => counted?.cpuPeriods],
@@ -46,7 +46,9 @@ const ofContainers: readonly Metric[] = [
   ],
 ];
 
-/** `/metrics/cadvisor`: what Kubernetes' dashboards are drawn from. Labels are those of cAdvisor in a kubelet. */
+/**
+ * Renders `/metrics/cadvisor`, which monitoring dashboards use, with cAdvisor's names and labels.
+ */
 export async function cadvisorMetrics(deps: StatsDeps): Promise<string> {
   const { stats, containers, machine, cpuMs, atMs } = await readUsage(deps);
   const pods = new Map(deps.pods().map((pod) => [pod.metadata.uid, pod]));
@@ -94,7 +96,10 @@ function rowOf({ metadata, spec }: Pod, status: ContainerStatus, used: Container
   return { labels, status, used, counted, container: all.find(({ name }) => name === container) };
 }
 
-/** Of pods: their containers share one network. Those on the node's own have none to be told of. */
+/**
+ * Network metrics are per pod, because containers share a network namespace. Host-network pods are
+ * omitted.
+ */
 function networkMetrics(rows: readonly Row[], atMs: number): readonly string[] {
   const perPod = new Map(rows.map((row) => [row.status.podUid, row]));
   const interfaces = [...perPod.values()].flatMap(({ labels: { namespace = '', pod = '', id = '' }, used }) => {

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** What the kernel counts of a container's group of processes; members that it does not count are missing. */
+/** A container's cgroup statistics. Those that the kernel does not provide are omitted. */
 export interface CgroupCounters {
-  /** Its path, by which dashboards know it too. */
+  /** The cgroup path, exposed as the `id` label. */
   readonly path: string;
   readonly memoryUsageBytes?: number;
   readonly rssBytes?: number;
@@ -26,8 +26,9 @@ interface Files {
 const real: Files = { proc: '/proc', cgroup: '/sys/fs/cgroup' };
 
 /**
- * @param pid a process of the container
- * @returns undefined when the container has no group of its own: then the numbers would be those of others too
+ * @param pid any process in the container
+ * @returns undefined if the container has no cgroup of its own, since the statistics would include
+ * other processes
  */
 export function cgroupCounters(pid: number, containerId: string, files: Files = real): CgroupCounters | undefined {
   const groups = readText(join(files.proc, String(pid), 'cgroup'))
@@ -81,7 +82,8 @@ function read1({ cgroup }: Files, controller: string, path: string | undefined, 
 }
 
 function known<K extends string>(name: K, value: number | undefined, unit = 1): { readonly [N in K]?: number } {
-  return (value === undefined ? {} : { [name]: value * unit }) as { readonly [N in K]?: number }; // TypeScript widens the name
+  // TypeScript widens computed keys.
+  return (value === undefined ? {} : { [name]: value * unit }) as { readonly [N in K]?: number };
 }
 
 function number(text: string): number | undefined {

@@ -1,6 +1,6 @@
 import { readFileSync, readlinkSync } from 'node:fs';
 
-/** What went through one network interface since it was made. */
+/** Cumulative counters of one network interface. */
 export interface InterfaceCounters {
   readonly name: string;
   readonly receive: Counters;
@@ -14,25 +14,25 @@ interface Counters {
   readonly dropped: number;
 }
 
-/** Whether a process is on the same network as this one: then what its interfaces count is the whole machine's. */
+/** Whether a process shares the kubelet's network namespace, so its counters are the host's. */
 export function sharesNetwork(pid: number): boolean {
   try {
     return readlinkSync(`/proc/${pid}/ns/net`) === readlinkSync('/proc/self/ns/net');
   } catch {
-    return true; // it has gone, or nobody may know
+    return true; // the process exited, or access is denied
   }
 }
 
-/** The interfaces of the network that a process sees, without its loopback. */
+/** Counters of the interfaces in a process's network namespace, except loopback. */
 export function networkCounters(pid: number): readonly InterfaceCounters[] {
   try {
     return parseNetDev(readFileSync(`/proc/${pid}/net/dev`, 'utf8'));
   } catch {
-    return []; // the process has gone
+    return []; // the process exited
   }
 }
 
-/** @param text of `/proc/<pid>/net/dev` (man 5 proc) */
+/** @param text the contents of `/proc/<pid>/net/dev`; see proc(5) */
 export function parseNetDev(text: string): readonly InterfaceCounters[] {
   return text.split('\n').flatMap((line) => {
     const [, name, values] = /^\s*([^:\s]+):\s*(.*)$/.exec(line) ?? [];

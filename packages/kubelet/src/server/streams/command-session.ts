@@ -16,7 +16,7 @@ export async function runSession(remote: RemoteStreams, what: string, start: () 
     status = await connect(remote, await start());
   } catch (error) {
     status = failureText(remote.protocol, what, error);
-    // Unread input would keep the client's close from being seen.
+    // Drain the input, or backpressure would hide the client's close.
     remote.stdin?.resume();
     remote.resize?.resume();
   }

@@ -1,10 +1,13 @@
 import { errorMessage } from '@flotilla/base';
 import type { CommandEnd } from '@flotilla/runtimes';
 
-/** From this protocol on, what became of a command is told as a Status; before, as text, and nothing when all went well. */
+/**
+ * Protocols that report a command's result as a Status object. Older ones send plain text on
+ * failure and nothing on success.
+ */
 const statusProtocols: ReadonlySet<string> = new Set(['v4.channel.k8s.io', 'v4.base64.channel.k8s.io', 'v5.channel.k8s.io']);
 
-/** What goes out on the error stream when a command has ended: kubectl takes its own exit code from it. */
+/** The error stream's payload when a command exits. kubectl derives its exit code from it. */
 export function endText(protocol: string, end: CommandEnd): string {
   const message = `command terminated with non-zero exit code: exit status ${end.exitCode}`;
   if (!statusProtocols.has(protocol)) return end.exitCode === 0 ? '' : message;
@@ -13,7 +16,7 @@ export function endText(protocol: string, end: CommandEnd): string {
   return JSON.stringify({ metadata: {}, status: 'Failure', message, reason: 'NonZeroExitCode', details: { causes } });
 }
 
-/** The same when it could not be run. */
+/** The error stream's payload when a command could not be run. */
 export function failureText(protocol: string, what: string, error: unknown): string {
   const problem = `${what}: ${errorMessage(error)}`;
   if (!statusProtocols.has(protocol)) return problem;

@@ -9,7 +9,7 @@ import { HttpError } from '../http-error.js';
 import { acceptSpdy, acceptWebSocket, negotiate, type UpgradeRequest, upgradeKind } from './upgrade.js';
 import { type ChannelSocket, codecOf, singleChannel } from './websocket/channels.js';
 
-/** Where forwarded connections lead. */
+/** The pod that connections are forwarded to. */
 export interface ForwardTarget {
   /** For messages: `to pod <id>, uid <uid>`. */
   readonly description: string;
@@ -17,11 +17,14 @@ export interface ForwardTarget {
 }
 
 const spdyProtocol = 'portforward.k8s.io';
-/** SPDY carried in the messages of a WebSocket, for what lies between and knows WebSockets alone (KEP-4006). */
+/** SPDY tunneled over WebSocket, for proxies that support only WebSocket (KEP-4006). */
 const tunnelProtocol = 'SPDY/3.1+portforward.k8s.io';
 const channelProtocols = ['v4.channel.k8s.io', 'v4.base64.channel.k8s.io', ''];
 
-/** Carries connections to ports of a pod until the client has gone. @throws HttpError while there still is HTTP to answer in */
+/**
+ * Forwards connections to a pod's ports until the client disconnects.
+ * @throws HttpError only before the upgrade
+ */
 export async function forwardPorts(upgrade: UpgradeRequest, query: URLSearchParams, target: ForwardTarget): Promise<void> {
   const kind = upgradeKind(upgrade.request);
   if (kind === 'spdy') {
@@ -38,7 +41,7 @@ export async function forwardPorts(upgrade: UpgradeRequest, query: URLSearchPara
   return forwardOverChannels(await acceptWebSocket(upgrade, protocol, codecOf(protocol)), ports, target);
 }
 
-/** A connection is a pair of streams, `data` and `error`, of one `requestID`. */
+/** Each connection is a pair of streams, `data` and `error`, with the same `requestID`. */
 async function forwardOverSpdy(socket: Duplex, target: ForwardTarget): Promise<void> {
   const waiting = new Map<string, SpdyStream>();
   const connection = new SpdyConnection(socket, {
@@ -69,7 +72,10 @@ function requestIdOf({ id, headers }: SpdyStream): string {
   return headers.get('requestid') ?? String(headers.get('streamtype') === 'error' ? id : id - 2);
 }
 
-/** Channels 2n and 2n+1 are data and errors of the n-th port; each begins with the port's number. It ends once no pod has more to say. */
+/**
+ * Channels 2n and 2n+1 carry the data and errors of the n-th port. Each starts with the port
+ * number. The WebSocket closes when all forwarded connections have ended.
+ */
 async function forwardOverChannels(socket: ChannelSocket, ports: readonly number[], target: ForwardTarget): Promise<void> {
   const forwarded = ports.map((port, index) => {
     const [data, error] = [socket.channel(2 * index), socket.channel(2 * index + 1)];

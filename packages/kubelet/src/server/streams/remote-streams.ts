@@ -5,7 +5,7 @@ import { commandStreamsMax, streamCreationTimeoutMs } from '../../limits.js';
 import { acceptSpdy, acceptWebSocket, negotiate, type UpgradeRequest, upgradeKind } from './upgrade.js';
 import { type ChannelSocket, codecOf } from './websocket/channels.js';
 
-/** Which of a command's streams the client wants. */
+/** The streams that the client requested. */
 export interface WantedStreams {
   readonly stdin: boolean;
   readonly stdout: boolean;
@@ -13,24 +13,27 @@ export interface WantedStreams {
   readonly tty: boolean;
 }
 
-/** The client's ends of a command's streams, whichever way they are carried. */
+/** The client's streams of an exec or attach, over SPDY or WebSocket. */
 export interface RemoteStreams {
   readonly protocol: string;
   readonly tty: boolean;
   readonly stdin: Readable | undefined;
   readonly stdout: Writable | undefined;
   readonly stderr: Writable | undefined;
-  /** How large the client's terminal is, as JSON documents. */
+  /** Terminal sizes, as a sequence of JSON documents. */
   readonly resize: Readable | undefined;
-  /** What became of the command. */
+  /** Carries the command's exit status or error. */
   readonly error: Writable;
-  /** Resolves when the connection has ended, however. */
+  /** Resolves when the connection has closed, for any reason. */
   readonly closed: Promise<void>;
-  /** Closes the connection once all that was written has gone out. */
+  /** Closes the connection after flushing all output. */
   close(): void;
 }
 
-/** Newest first. v5 is v4 with a way to say that stdin has ended; the older ones tell errors as text. */
+/**
+ * Newest first. v5 (WebSocket only) adds a signal that closes stdin. Versions before v4 report
+ * errors as plain text.
+ */
 const spdyProtocols = ['v4.channel.k8s.io', 'v3.channel.k8s.io', 'v2.channel.k8s.io', 'channel.k8s.io', ''];
 const webSocketProtocols = [
   'v5.channel.k8s.io',
@@ -40,11 +43,14 @@ const webSocketProtocols = [
   'base64.channel.k8s.io',
   '',
 ];
-/** Those SPDY protocols in which a terminal's size has a stream. */
+/** SPDY protocols that have a resize stream. */
 const resizable: ReadonlySet<string> = new Set(['v4.channel.k8s.io', 'v3.channel.k8s.io']);
 const channels = { stdin: 0, stdout: 1, stderr: 2, error: 3, resize: 4 } as const;
 
-/** Leaves HTTP and waits for the client to open its streams. @throws HttpError while there still is HTTP to answer in */
+/**
+ * Upgrades the connection and waits for the client to open its streams.
+ * @throws HttpError only before the upgrade
+ */
 export async function acceptStreams(upgrade: UpgradeRequest, wanted: WantedStreams): Promise<RemoteStreams | undefined> {
   const kind = upgradeKind(upgrade.request);
   const protocol = negotiate(kind, upgrade.request, kind === 'spdy' ? spdyProtocols : webSocketProtocols);
@@ -67,12 +73,12 @@ function webSocketStreams(socket: ChannelSocket, protocol: string, wanted: Wante
   };
   // Input on an output channel is discarded; unread, it would block the connection.
   for (const stream of [streams.stdout, streams.stderr, streams.error]) stream?.resume();
-  // An empty message says to the client that it is connected.
+  // An empty first message tells the client that the connection is established.
   (streams.stdout ?? streams.stderr ?? streams.error).write('');
   return streams;
 }
 
-/** @returns undefined when the client has not opened all of its streams in time, or has gone */
+/** @returns undefined if the client disconnects, or does not open all its streams in time */
 async function spdyStreams(socket: Duplex, protocol: string, wanted: WantedStreams): Promise<RemoteStreams | undefined> {
   const expected = (['stdin', 'stdout', 'stderr'] as const).filter((name) => wanted[name]);
   const all = ['error', ...expected, ...(wanted.tty && resizable.has(protocol) ? ['resize'] : [])];
@@ -94,7 +100,7 @@ async function spdyStreams(socket: Duplex, protocol: string, wanted: WantedStrea
   clearTimeout(timer);
   const error = streams.get('error');
   if (error === undefined || !all.every((name) => streams.has(name))) return undefined;
-  for (const stream of [error, streams.get('stdout'), streams.get('stderr')]) stream?.resume(); // nothing but their end comes on them
+  for (const stream of [error, streams.get('stdout'), streams.get('stderr')]) stream?.resume(); // the client sends only EOF on these
   const found = (name: 'stdin' | 'stdout' | 'stderr') => (wanted[name] ? streams.get(name) : undefined);
   return {
     protocol,

@@ -78,7 +78,7 @@ async function run(deps: PodDeps, path: ContainerPath, commandLine: string, repl
 function streamOptions(query: URLSearchParams): StreamOptions {
   const flag = (name: string) => query.get(name) === '1' || query.get(name) === 'true';
   const tty = flag('tty');
-  // A terminal has one output.
+  // A TTY merges stderr into stdout.
   const streams = { stdin: flag('input'), stdout: flag('output'), stderr: flag('error') && !tty, tty };
   if (!streams.stdin && !streams.stdout && !streams.stderr)
     throw new HttpError(400, 'you must specify at least 1 of stdin, stdout, stderr');

@@ -1,10 +1,10 @@
 import type { Readable } from 'node:stream';
 import type { TerminalSize } from '@flotilla/runtimes';
 
-/** Far longer than a size is; whoever sends more without a document's end sends no sizes. */
+/** Far longer than a valid size. An incomplete document above this length is discarded. */
 const pendingBytesMax = 4_096;
 
-/** Reads sizes of a terminal, `{"Width":80,"Height":24}` one after the other, and hands each on. What is no size is passed over. */
+/** Parses a stream of terminal sizes such as `{"Width":80,"Height":24}`. Skips invalid ones. */
 export function terminalSizes(stream: Readable, onSize: (size: TerminalSize) => void): void {
   let pending = '';
   stream.setEncoding('utf8');
@@ -31,7 +31,7 @@ function parseSize(text: string): TerminalSize | undefined {
   return isCells(width) && isCells(height) ? { width, height } : undefined;
 }
 
-/** A size is an unsigned number of 16 bits; none is not a size. */
+/** A terminal dimension is a non-zero uint16. */
 function isCells(value: unknown): value is number {
   return typeof value === 'number' && Number.isInteger(value) && value > 0 && value <= 0xffff;
 }

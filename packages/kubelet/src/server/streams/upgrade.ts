@@ -10,7 +10,7 @@ export type UpgradeRequest = Upgrade;
 
 export type UpgradeKind = 'spdy' | 'websocket';
 
-/** @throws HttpError 400 for a request that asks for neither */
+/** @throws HttpError 400 if the request upgrades to neither SPDY nor WebSocket */
 export function upgradeKind({ headers }: IncomingMessage): UpgradeKind {
   const wanted = (headers.upgrade ?? '').toLowerCase();
   if (wanted === 'websocket') return 'websocket';
@@ -20,7 +20,10 @@ export function upgradeKind({ headers }: IncomingMessage): UpgradeKind {
 
 const spdyProtocolHeader = 'x-stream-protocol-version';
 
-/** Which protocol client and server speak over the connection: the first that the client names and we know. @throws HttpError 403 */
+/**
+ * Selects the client's first subprotocol that the server supports.
+ * @throws HttpError 403
+ */
 export function negotiate(kind: UpgradeKind, request: IncomingMessage, known: readonly string[]): string {
   const wanted = protocolsOf(request.headers[kind === 'spdy' ? spdyProtocolHeader : 'sec-websocket-protocol']);
   if (wanted.length === 0 && known.includes('')) return '';
@@ -41,7 +44,7 @@ function protocolsOf(header: string | string[] | undefined): string[] {
     .filter((value) => value !== '');
 }
 
-/** @returns the connection, now speaking SPDY */
+/** Completes the SPDY upgrade and returns the raw connection. */
 export function acceptSpdy({ socket, head }: UpgradeRequest, protocol: string): Duplex {
   const chosen = protocol === '' ? '' : `X-Stream-Protocol-Version: ${protocol}\r\n`;
   socket.write(`HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: SPDY/3.1\r\n${chosen}\r\n`);
@@ -49,13 +52,16 @@ export function acceptSpdy({ socket, head }: UpgradeRequest, protocol: string): 
   return socket;
 }
 
-/** @returns the connection, now speaking WebSocket @throws HttpError 400 when the handshake is not one */
+/**
+ * Completes the WebSocket handshake.
+ * @throws HttpError 400 if the handshake is invalid
+ */
 export function acceptWebSocket(
   { request, socket, head }: UpgradeRequest,
   protocol: string,
   codec: ChannelCodec,
 ): Promise<ChannelSocket> {
-  // The type definitions lack `closeTimeout`, which a literal argument would be checked for.
+  // A variable avoids the excess property check: the type definitions lack `closeTimeout`.
   const options = {
     noServer: true,
     clientTracking: false,
@@ -63,7 +69,8 @@ export function acceptWebSocket(
     closeTimeout: webSocketCloseTimeoutMs,
   };
   const server = new WebSocketServer(options);
-  // ws refuses protocols with a slash in their name: it gets to see none, and the answer is ours.
+  // ws rejects subprotocol names that contain a slash, so hide the request header from it and add
+  // the response header here.
   request.headers['sec-websocket-protocol'] = undefined;
   if (protocol !== '') server.on('headers', (headers) => headers.push(`Sec-WebSocket-Protocol: ${protocol}`));
   return new Promise((resolve, reject) => {

@@ -16,12 +16,13 @@ export interface AttachmentsOptions {
 }
 
 /**
- * Which attached volumes this node uses. Whoever detaches takes a volume off the node's `volumesAttached` first and then looks at `volumesInUse`; we
- * write the latter first and then look at the former: so one of the two always sees the other.
+ * Tracks the attached volumes that this node uses. The attach/detach controller removes a volume
+ * from the Node's `volumesAttached` and then reads `volumesInUse`. The kubelet writes
+ * `volumesInUse` and then reads `volumesAttached`, so at least one of them sees the other's write.
  */
 export class Attachments {
   readonly #options: AttachmentsOptions;
-  /** Names of volumes, by the paths they are used at. */
+  /** Unique volume names, by target path. */
   readonly #used = new Map<string, string>();
   readonly #waitingSinceMs = new Map<string, number>();
 
@@ -29,7 +30,7 @@ export class Attachments {
     this.#options = options;
   }
 
-  /** As in a node's status. */
+  /** The value for the Node's `status.volumesInUse`. */
   get inUse(): readonly string[] {
     return [...new Set(this.#used.values())].sort();
   }
@@ -38,7 +39,11 @@ export class Attachments {
     this.#used.set(path, name);
   }
 
-  /** @returns what the driver's controller said when it attached the volume @throws VolumePending until it has */
+  /**
+   * Marks the volume in use and checks that it is attached.
+   * @returns the publish context from the VolumeAttachment
+   * @throws VolumePending until it is attached, or VolumeError after `attachWaitMs`
+   */
   async wait(path: string, facts: VolumeFacts): Promise<Readonly<Record<string, string>>> {
     const { nodeName, nodes, attachments, report } = this.#options;
     const name = attachedVolumeName(facts);
@@ -66,7 +71,7 @@ export class Attachments {
     if (this.#used.delete(path)) await this.#options.report();
   }
 
-  /** Paths below a folder. */
+  /** The target paths in use under a directory. */
   usedBelow(folder: string): readonly string[] {
     return [...this.#used.keys()].filter((path) => path.startsWith(`${folder}/`));
   }
@@ -76,7 +81,7 @@ export class Attachments {
     const sinceMs = this.#waitingSinceMs.get(path) ?? nowMs;
     this.#waitingSinceMs.set(path, sinceMs);
     if (nowMs - sinceMs < attachWaitMs) return new VolumePending(`volume ${specName} is not attached yet`);
-    this.#waitingSinceMs.delete(path); // told once, then waited for again
+    this.#waitingSinceMs.delete(path); // report once, then restart the timeout
     return new VolumeError(`volume ${specName} is not attached to this node: timed out waiting for the condition`);
   }
 }

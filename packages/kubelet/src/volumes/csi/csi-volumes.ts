@@ -35,40 +35,49 @@ export interface CsiVolumesOptions {
   readonly csiDrivers: Pick<ResourceClient<CSIDriver>, 'get'>;
   readonly attachments: Attachments;
   readonly expansion: Expansion;
-  /** Whether this process may give files to other groups. */
+  /** Whether this process may change the group of files. */
   readonly canOwn: boolean;
   readonly clock: Pick<Clock, 'wallMs'>;
 }
 
 interface Published {
   readonly podUid: string;
-  /** As the pod calls it. */
+  /** The volume's name in the pod's spec. */
   readonly volumeName: string;
   readonly facts: VolumeFacts;
-  /** What the driver's controller said when it attached the volume. */
+  /** The attachment metadata from `ControllerPublishVolume`. */
   readonly publishContext: Readonly<Record<string, string>>;
-  /** The driver wants to be called again now and then, as for tokens that expire. */
+  /** The CSIDriver's `requiresRepublish`, used for example to refresh tokens. */
   readonly again: boolean;
 }
 
-/** Has drivers stage volumes once a node and publish them for each pod. All that is needed to undo it lies beside the mounts, for kubelets to come. */
+/**
+ * Stages CSI volumes once per node and publishes them per pod. The data needed for teardown is
+ * stored beside each mount, so it survives kubelet restarts.
+ */
 export class CsiVolumes {
   readonly #options: CsiVolumesOptions;
   readonly #lock = new KeyedLock();
-  /** By the path that the driver has published it at; after a restart drivers are asked again, who must not mind. */
+  /** By target path. After a kubelet restart, volumes are published again, which is idempotent. */
   readonly #published = new Map<string, Published>();
 
   constructor(options: CsiVolumesOptions) {
     this.#options = options;
   }
 
-  /** What an earlier kubelet has left: before the node's first status, lest a volume be detached that is mounted here. */
+  /**
+   * Marks the volumes left by an earlier kubelet as in use. Must run before the first node status
+   * update, or a mounted volume could be detached.
+   */
   async recover(): Promise<void> {
     for (const { data, targetPath } of await publishedOnNode(this.#options.podsDir))
       if (data.attachmentID !== undefined) this.#options.attachments.use(targetPath, nameOf(data));
   }
 
-  /** @returns where the volume is @throws VolumeError, GrpcError with what the driver says */
+  /**
+   * @returns the volume's target path
+   * @throws VolumeError, or GrpcError from the driver
+   */
   async setUp(volume: SourcedVolume, podDir: string, context: PayloadContext): Promise<string> {
     const { pod } = context;
     const facts = factsOf(pod, volume);
@@ -77,7 +86,8 @@ export class CsiVolumes {
     return this.#lock.run(attachedVolumeName(facts), async () => {
       const known = this.#published.get(path);
       if (known !== undefined)
-        await this.#refresh(known, path, context).catch(() => {}); // the pod keeps what it has
+        // The existing mount stays usable.
+        await this.#refresh(known, path, context).catch(() => {});
       else {
         const begun = await this.#begin(facts, path, context);
         this.#published.set(path, { podUid: podUid(pod), volumeName: volume.name, facts, ...begun });
@@ -86,7 +96,10 @@ export class CsiVolumes {
     });
   }
 
-  /** Takes all of a pod's volumes away again. Idempotent. @throws VolumeError, GrpcError: then they are still there */
+  /**
+   * Unpublishes and unstages a pod's CSI volumes. Idempotent.
+   * @throws VolumeError or GrpcError, in which case volumes may still be mounted
+   */
   async tearDown(podDir: string): Promise<void> {
     const { attachments, drivers } = this.#options;
     for (const { data, targetPath } of await publishedIn(podDir)) {
@@ -99,10 +112,10 @@ export class CsiVolumes {
         await attachments.release(targetPath);
       });
     }
-    for (const path of attachments.usedBelow(podDir)) await attachments.release(path); // waited for, never mounted
+    for (const path of attachments.usedBelow(podDir)) await attachments.release(path); // in use but never mounted
   }
 
-  /** How full the volumes are that drivers keep count of, by the uid of their pods. A driver that does not answer is left out. */
+  /** Volume statistics by pod UID. Omits drivers that fail or do not provide statistics. */
   async stats(): Promise<ReadonlyMap<string, readonly VolumeStats[]>> {
     const time = new Date(this.#options.clock.wallMs()).toISOString();
     const found = new Map<string, VolumeStats[]>();
@@ -179,7 +192,7 @@ export class CsiVolumes {
     });
   }
 
-  /** Unless another pod of the node uses it. */
+  /** Unstages the volume unless another pod on the node uses it. */
   async #unstage(data: VolumeData, targetPath: string, driver: CsiDriver): Promise<void> {
     if (data.volumeLifecycleMode === 'Ephemeral' || !(await driver.can('STAGE_UNSTAGE_VOLUME'))) return;
     const others = await publishedOnNode(this.#options.podsDir);
@@ -197,7 +210,7 @@ export class CsiVolumes {
     const policy = told?.spec.fsGroupPolicy ?? 'ReadWriteOnceWithFSType';
     const isOwn = policy === 'File' || (policy !== 'None' && facts.fsType !== '' && facts.accessModes.includes('ReadWriteOnce'));
     if (fsGroup === undefined || !isOwn || facts.readOnly || !this.#options.canOwn) return;
-    if (await driver.can('VOLUME_MOUNT_GROUP')) return; // the driver has seen to it
+    if (await driver.can('VOLUME_MOUNT_GROUP')) return; // the driver applied fsGroup
     await applyFsGroup(path, Number(fsGroup), { policy: fsGroupChangePolicy });
   }
 
@@ -205,7 +218,7 @@ export class CsiVolumes {
     return join(this.#options.pluginsDir, 'kubernetes.io', 'csi', driver, sha256(handle), 'globalmount');
   }
 
-  /** Drivers need not describe themselves; then Kubernetes' defaults hold. */
+  /** The CSIDriver object is optional. Without it, Kubernetes' defaults apply. */
   async #told(driver: string): Promise<CSIDriver | undefined> {
     try {
       return await this.#options.csiDrivers.get(driver);

@@ -3,22 +3,25 @@ import { csiTimeoutMs } from '../../limits.js';
 import { VolumeError } from '../payload.js';
 import { type NodeCapability, node } from './protocol.js';
 
-/** Where plugins expect the kubelet's folders: their manifests say so. */
+/** The kubelet root directory that CSI drivers' manifests assume. */
 export const standardRootDir = '/var/lib/kubelet';
 
 export interface CsiDriverOptions {
   readonly name: string;
-  /** The driver's socket, as it names it itself. */
+  /** The driver's socket path, as the driver reported it. */
   readonly endpoint: string;
   readonly rootDir: string;
 }
 
-/** One CSI driver of this node, as long as it is registered. */
+/** A connection to one registered CSI driver. */
 export class CsiDriver {
   readonly name: string;
   readonly #grpc: GrpcClient;
   readonly #rootDir: string;
-  /** The folder of this kubelet as the driver sees it: `hostPath`s below the standard one lead pods to it. */
+  /**
+   * The root directory as the driver sees it. A `hostPath` under `/var/lib/kubelet` is redirected
+   * to the actual root directory.
+   */
   readonly #seenRootDir: string;
   #capabilities: ReadonlySet<NodeCapability> | undefined;
 
@@ -29,12 +32,12 @@ export class CsiDriver {
     this.#grpc = new GrpcClient({ socketPath: rootDir + endpoint.slice(this.#seenRootDir.length) });
   }
 
-  /** A path of this node as the driver knows it. */
+  /** Translates a path under the root directory to the driver's view of it. */
   seen(path: string): string {
     return this.#seenRootDir + path.slice(this.#rootDir.length);
   }
 
-  /** @throws GrpcError in the words of Go's client, which people search for */
+  /** @throws GrpcError in grpc-go's message format, which users search for */
   call<Q extends Fields, A extends Fields>(method: Method<Q, A>, request: Encodable<Message<Q>>) {
     return this.#grpc.call(method, request, { timeoutMs: csiTimeoutMs });
   }
@@ -56,7 +59,7 @@ export class CsiDriver {
 export class CsiDrivers {
   readonly #drivers = new Map<string, CsiDriver>();
 
-  /** @throws VolumeError in Kubernetes' words */
+  /** @throws VolumeError with Kubernetes' message if the driver is not registered */
   get(name: string): CsiDriver {
     const driver = this.#drivers.get(name);
     if (driver === undefined) throw new VolumeError(`driver name ${name} not found in the list of registered CSI drivers`);
@@ -68,7 +71,7 @@ export class CsiDrivers {
     this.#drivers.set(driver.name, driver);
   }
 
-  /** Does nothing when another one has its name by now. */
+  /** Closes the driver, and unregisters it unless a newer instance has taken its name. */
   delete(driver: CsiDriver): void {
     driver.close();
     if (this.#drivers.get(driver.name) === driver) this.#drivers.delete(driver.name);

@@ -13,10 +13,10 @@ export interface ExpansionOptions {
   readonly log: Logger;
 }
 
-/** Conditions of a claim that say that its file system is still to grow. */
+/** PVC conditions that mean a resize is incomplete. */
 const pending = ['FileSystemResizePending', 'Resizing'];
 
-/** The last step of a larger claim: its volume has grown already, and the node makes the file system follow. */
+/** The node's step of volume expansion: grows the file system after the PV has grown. */
 export class Expansion {
   readonly #options: ExpansionOptions;
 
@@ -24,7 +24,7 @@ export class Expansion {
     this.#options = options;
   }
 
-  /** Never rejects: the pod has its volume, only smaller than it is to be, and this is tried again. */
+  /** Never rejects: the volume stays usable at its old size, and the next refresh retries. */
   async expand(facts: VolumeFacts, path: string, stagingPath: string, driver: CsiDriver, context: PayloadContext): Promise<void> {
     const { claim } = facts;
     try {

@@ -1,11 +1,11 @@
-/** Work under one key is done one piece after the other; under different keys, at once. */
+/** A mutex per key. Work under different keys runs concurrently. */
 export class KeyedLock {
   readonly #last = new Map<string, Promise<unknown>>();
 
   async run<T>(key: string, work: () => Promise<T>): Promise<T> {
     const before = this.#last.get(key);
     const mine = (async () => {
-      await before?.catch(() => {}); // whoever asked for it hears of it
+      await before?.catch(() => {}); // its own caller gets the error
       return work();
     })();
     this.#last.set(key, mine);

@@ -8,7 +8,7 @@ type NodeInfo = Decoded<typeof node.getInfo.response>;
 const nodeIdAnnotation = 'csi.volume.kubernetes.io/nodeid';
 const attemptsMax = 4;
 
-/** Tells the cluster which drivers run on this node: in its CSINode, in an annotation, and by topology labels. */
+/** Publishes this node's CSI drivers in the CSINode, the node ID annotation and topology labels. */
 export class NodeDrivers {
   readonly #nodeName: string;
   readonly #nodes: Pick<ResourceClient<Node>, 'get' | 'patch'>;
@@ -24,12 +24,12 @@ export class NodeDrivers {
     this.#csiNodes = csiNodes;
   }
 
-  /** Every node has a CSINode, with or without drivers. */
+  /** Creates the CSINode, which every node has even without drivers. */
   begin(): Promise<void> {
     return this.#change((drivers) => drivers);
   }
 
-  /** @throws Error when the driver has no id for this node, or says another topology than the node's labels */
+  /** @throws Error if the node ID is empty, or the topology conflicts with the node's labels */
   async add(name: string, { nodeId, maxVolumesPerNode: count, accessibleTopology }: NodeInfo): Promise<void> {
     if (nodeId === '') throw new Error('error adding CSI driver node info: driverNodeID must not be empty');
     const topology = accessibleTopology?.segments ?? {};
@@ -84,7 +84,8 @@ export class NodeDrivers {
     });
     const { metadata } = await this.#nodes.get(this.#nodeName);
     const isOurs = known?.metadata.ownerReferences?.some(({ uid }) => uid === metadata.uid) === true;
-    if (known !== undefined && !isOurs) await this.#csiNodes.delete(this.#nodeName); // of an earlier node by this name
+    // Left by an earlier Node of this name.
+    if (known !== undefined && !isOurs) await this.#csiNodes.delete(this.#nodeName);
     const drivers = change((isOurs ? known?.spec.drivers : undefined) ?? []);
     if (known !== undefined && isOurs) return this.#update(known, drivers);
     const owner = { apiVersion: 'v1', kind: 'Node', name: this.#nodeName, uid: metadata.uid };
@@ -96,7 +97,7 @@ export class NodeDrivers {
     });
   }
 
-  /** What a driver says of a node cannot be changed, only taken back and said again. */
+  /** CSINode driver entries are immutable, so a changed entry is removed and then added again. */
   async #update(known: CSINode, drivers: readonly CSINodeDriver[]): Promise<void> {
     const before = known.spec.drivers ?? [];
     const kept = before.filter((one) => drivers.some((other) => equalJson(one, other)));

@@ -16,7 +16,7 @@ export interface CsiOptions {
   readonly canOwn: boolean;
   readonly clock: Clock;
   readonly log: Logger;
-  /** Sends the node's status, with what is in use by now. */
+  /** Sends the node's status with the current `volumesInUse`. */
   report(): Promise<void>;
 }
 
@@ -24,12 +24,12 @@ export interface Csi {
   readonly volumes: CsiVolumes;
   /** For the node's status. */
   volumesInUse(): readonly string[];
-  /** Lets drivers in, once the node is registered. Never rejects. */
+  /** Starts driver registration. Call it once the Node is registered. Never rejects. */
   start(): Promise<void>;
   close(): void;
 }
 
-/** All that this node has to do with CSI drivers. */
+/** Creates and connects the kubelet's CSI components. */
 export function openCsi({ client, nodeName, rootDir, canOwn, clock, log, report }: CsiOptions): Csi {
   const drivers = new CsiDrivers();
   const nodes = client.resource(resourceTypes.nodes);

@@ -3,7 +3,7 @@ import { podUid } from '../../pod-model/pod-state.js';
 import type { PayloadContext } from '../payload.js';
 import type { VolumeFacts } from './volume-info.js';
 
-/** What a driver wants to know of the pod that it publishes a volume for, as its CSIDriver says. */
+/** The volume context entries requested by the CSIDriver's `podInfoOnMount` and `tokenRequests`. */
 export async function podAttributes(
   pod: Pod,
   { lifecycle }: Pick<VolumeFacts, 'lifecycle'>,
@@ -30,7 +30,7 @@ export async function podAttributes(
   return { ...info, 'csi.storage.k8s.io/serviceAccount.tokens': JSON.stringify(tokens) };
 }
 
-/** When a token ends, as it says itself. */
+/** The expiration time from a JWT's `exp` claim. */
 function expiryOf(token: string): string | undefined {
   const claims = JSON.parse(Buffer.from(token.split('.')[1] ?? '', 'base64url').toString() || '{}') as { readonly exp?: number };
   return claims.exp === undefined ? undefined : `${new Date(claims.exp * 1_000).toISOString().slice(0, 19)}Z`;

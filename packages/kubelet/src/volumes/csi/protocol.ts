@@ -6,7 +6,9 @@ function method<Q extends Fields, A extends Fields>(path: string, request: Messa
 
 const nothing = new Message({});
 
-/** `pluginregistration.v1`: how a plugin that has put a socket into `plugins_registry/` tells who it is. */
+/**
+ * `pluginregistration.v1`: the service that a plugin serves on its socket in `plugins_registry/`.
+ */
 export const registration = {
   getInfo: method(
     '/pluginregistration.Registration/GetInfo',
@@ -57,7 +59,7 @@ const usage = new Message({
   unit: choice(4, ['UNKNOWN', 'BYTES', 'INODES']),
 });
 
-/** What a kubelet calls of CSI's `csi.v1.Node`. */
+/** The methods of `csi.v1.Node` that the kubelet calls. */
 export const node = {
   getInfo: method(
     '/csi.v1.Node/NodeGetInfo',

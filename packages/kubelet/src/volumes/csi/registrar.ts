@@ -9,7 +9,7 @@ import type { NodeDrivers } from './node-drivers.js';
 import { node, registration } from './protocol.js';
 
 export interface RegistrarOptions {
-  /** In its `plugins_registry` each plugin has a socket. */
+  /** Plugins create their sockets in its `plugins_registry` subdirectory. */
   readonly rootDir: string;
   readonly drivers: CsiDrivers;
   readonly nodeDrivers: Pick<NodeDrivers, 'add' | 'remove'>;
@@ -19,11 +19,14 @@ export interface RegistrarOptions {
 
 interface Registered {
   readonly driver: CsiDriver;
-  /** Another one means that a plugin was started again, on the same path. */
+  /** The socket's inode and ctime. They change when a plugin restarts on the same path. */
   readonly socket: string;
 }
 
-/** Plugins come and go as sockets in a folder; those that are CSI drivers are asked who they are, and told whether they may be used. */
+/**
+ * Watches the plugin registry directory. Registers a CSI driver when its socket appears, notifies
+ * it of the result, and unregisters it when the socket disappears.
+ */
 export class Registrar {
   readonly #options: RegistrarOptions;
   readonly #registryDir: string;
@@ -40,7 +43,7 @@ export class Registrar {
     this.#registryDir = join(options.rootDir, 'plugins_registry');
   }
 
-  /** Looks at the folder now, whenever it changes, and now and then. */
+  /** Scans the directory now, on every change and periodically. */
   async start(): Promise<void> {
     const { log } = this.#options;
     await mkdir(this.#registryDir, { recursive: true, mode: 0o755 });
@@ -56,7 +59,7 @@ export class Registrar {
     this.#cancel?.();
   }
 
-  /** One look at a time; what happens meanwhile makes it look again. */
+  /** Scans never overlap. An event during a scan triggers another. */
   look(): Promise<void> {
     this.#again = true;
     this.#looking ??= this.#lookWhileNeeded().finally(() => {
@@ -97,9 +100,9 @@ export class Registrar {
       const message = errorMessage(error);
       if (this.#refused.get(path) !== message) log.warn({ socket: path, error: message }, 'failed to register a plugin');
       this.#refused.set(path, message);
-      if (this.#registered.has(path)) return; // it is in use, and only missed the news
+      if (this.#registered.has(path)) return; // registered; only the notification failed
       driver?.close();
-      await plugin.call(registration.notifyRegistrationStatus, { error: message }, call).catch(() => {}); // it may be the one that is away
+      await plugin.call(registration.notifyRegistrationStatus, { error: message }, call).catch(() => {}); // the plugin may be unreachable
     } finally {
       plugin.close();
     }
@@ -110,12 +113,12 @@ export class Registrar {
     this.#registered.delete(path);
     drivers.delete(driver);
     log.info({ driver: driver.name }, 'CSI driver unregistered');
-    // Kubernetes, too, forgets a driver that is only being replaced: it is back a moment later.
+    // As in Kubernetes, a restarting driver is also removed, and registers again shortly after.
     await nodeDrivers.remove(driver.name).catch((error) => log.warn({ err: error }, 'failed to update the CSINode'));
   }
 }
 
-/** @returns what tells a socket from a later one on the same path, by path */
+/** @returns each socket's inode and ctime by path, to detect recreated sockets */
 async function socketsIn(folder: string): Promise<ReadonlyMap<string, string>> {
   const sockets = new Map<string, string>();
   for (const name of await readdir(folder).catch(() => [])) {

@@ -3,7 +3,7 @@ import { type PayloadContext, VolumeError } from '../payload.js';
 import type { CsiDriver } from './drivers.js';
 import { accessModeOf, type VolumeFacts } from './volume-info.js';
 
-/** How a volume is to be used, as most calls tell the driver. */
+/** Builds the `VolumeCapability` of stage, publish and expand requests. */
 export async function capabilityOf(facts: VolumeFacts, driver: CsiDriver, pod: Pod) {
   const { fsGroup } = pod.spec.securityContext ?? {};
   const group = fsGroup !== undefined && (await driver.can('VOLUME_MOUNT_GROUP')) ? String(fsGroup) : '';

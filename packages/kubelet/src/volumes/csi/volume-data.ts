@@ -2,14 +2,17 @@ import { readdir, readFile, rm, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { writeFileAtomic } from '@flotilla/process';
 
-/** `vol_data.json` beside a mounted volume, in Kubernetes' words: all that is needed to take it away again, by whichever kubelet comes. */
+/**
+ * Kubernetes' `vol_data.json`, stored beside a mount. It has everything needed to tear the volume
+ * down after a kubelet restart.
+ */
 export interface VolumeData {
   readonly driverName: string;
   readonly volumeHandle: string;
   readonly specVolID?: string;
   readonly nodeName?: string;
   readonly volumeLifecycleMode?: string;
-  /** Only of volumes that were attached to the node. */
+  /** Set only for attached volumes. */
   readonly attachmentID?: string;
 }
 
@@ -20,27 +23,30 @@ export interface PublishedVolume {
   readonly targetPath: string;
 }
 
-/** Where the driver puts a pod's volume. */
+/** The target path for `NodePublishVolume`. */
 export function targetPathOf(podDir: string, specName: string): string {
   return join(podDir, 'volumes', 'kubernetes.io~csi', specName, 'mount');
 }
 
-/** @param path of the mount; the file lies beside it */
+/** @param path the mount point; the file is written to its parent directory */
 export async function writeVolumeData(path: string, data: VolumeData): Promise<void> {
   writeFileAtomic(join(dirname(path), fileName), JSON.stringify(data), { directoryMode: 0o750 });
 }
 
-/** Deletes a volume's folder. @throws Error when the driver has left something there: that may be the data itself */
+/**
+ * Removes a volume's mount point and `vol_data.json`.
+ * @throws Error if the mount point is not empty, since it may still hold the volume's data
+ */
 export async function removeVolumeFolder(path: string): Promise<void> {
   await rmdir(path).catch((error: NodeJS.ErrnoException) => {
-    if (error.code === 'ENOENT') return; // the driver has cleaned up, as it should
+    if (error.code === 'ENOENT') return; // the driver removed it, as CSI requires
     throw error;
   });
   await rm(join(dirname(path), fileName), { force: true });
-  await rmdir(dirname(path)).catch(() => {}); // whoever looks next sees no volume there
+  await rmdir(dirname(path)).catch(() => {}); // without vol_data.json it is ignored anyway
 }
 
-/** Volumes of one pod that a driver was asked to publish. */
+/** The volumes of one pod for which publishing was attempted. */
 export async function publishedIn(podDir: string): Promise<readonly PublishedVolume[]> {
   const folder = join(podDir, 'volumes', 'kubernetes.io~csi');
   const found = (await readNames(folder)).map(async (name) => {
@@ -50,7 +56,7 @@ export async function publishedIn(podDir: string): Promise<readonly PublishedVol
   return (await Promise.all(found)).flat();
 }
 
-/** Of all pods of the node. */
+/** Like `publishedIn`, for all pods on the node. */
 export async function publishedOnNode(podsDir: string): Promise<readonly PublishedVolume[]> {
   return (await Promise.all((await readNames(podsDir)).map((uid) => publishedIn(join(podsDir, uid))))).flat();
 }

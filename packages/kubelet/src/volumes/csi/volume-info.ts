@@ -9,9 +9,9 @@ interface SecretRef {
   readonly name: string;
 }
 
-/** What a driver is told of a volume, whether it is a PersistentVolume or a pod's own. */
+/** The parameters of a CSI volume, from a PersistentVolume or an inline ephemeral volume. */
 export interface VolumeFacts {
-  /** Names the volume's folder below its pod's. */
+  /** The name of the volume's directory under the pod's directory. */
   readonly specName: string;
   readonly driver: string;
   readonly handle: string;
@@ -52,7 +52,7 @@ export function factsOf(pod: Pod, { name, csi, persistent, persistentVolumeClaim
   };
 }
 
-/** @param isFineGrained whether the driver tells one pod from one node */
+/** @param isFineGrained whether the driver has the `SINGLE_NODE_MULTI_WRITER` capability */
 export function accessModeOf([mode]: readonly string[], isFineGrained: boolean): AccessMode {
   switch (mode) {
     case 'ReadOnlyMany':

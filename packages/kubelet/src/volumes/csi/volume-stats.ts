@@ -1,7 +1,7 @@
 import type { CsiDriver } from './drivers.js';
 import { node } from './protocol.js';
 
-/** A volume in Kubernetes' stats summary: bytes and inodes, as far as the driver tells. */
+/** A volume in the Summary API. Figures that the driver does not report are omitted. */
 export interface VolumeStats {
   readonly time: string;
   readonly name: string;
@@ -14,7 +14,7 @@ export interface VolumeStats {
   readonly inodesUsed?: number;
 }
 
-/** @returns undefined when the driver keeps no count */
+/** @returns undefined if the driver lacks the `GET_VOLUME_STATS` capability */
 export async function readVolumeStats(
   driver: CsiDriver,
   volumeId: string,

@@ -19,7 +19,7 @@ export const emptyDir: VolumePlugin = {
       await mountPodTmpfs(dir, context, sizeLimit);
     }
     if (existsSync(marker)) return dir;
-    // One that has files was set up by a release that wrote no marker.
+    // A non-empty directory was set up by an older release that wrote no marker.
     if ((await readdir(dir)).length === 0) {
       if (((await stat(dir)).mode & 0o777) !== 0o777) await chmod(dir, 0o777); // regardless of the umask
       if (context.fsGroup !== undefined) await applyFsGroup(dir, context.fsGroup);

@@ -9,7 +9,7 @@ import type { SetUpContext, VolumePlugin } from './plugin.js';
 
 const modeDefault = 0o644;
 
-/** A volume whose files come from the API: they are replaced all at once when they change. */
+/** Creates a plugin for a volume whose files come from the API and are updated atomically. */
 function filesPlugin(
   name: string,
   filesOf: (volume: Volume) => ((context: PayloadContext) => Promise<VolumeFile[]> | VolumeFile[]) | undefined,
@@ -25,7 +25,7 @@ function filesPlugin(
         if (volume.configMap === undefined && context.canMount) await keepInMemory(dir, context);
         await writeAtomically(dir, files, context.version, context.fsGroup);
       } catch (error) {
-        // A refresh that fails takes nothing away from what the pod has: its containers can be started again without the API.
+        // After a failed refresh the old files stay, so containers can restart without the API.
         if (!(await isWritten(dir))) throw error;
         context.refreshFailed(volume.name, error);
       }
@@ -34,7 +34,10 @@ function filesPlugin(
   };
 }
 
-/** Secrets and tokens must not reach the disk. A volume that is already there moves once no container has it mounted. */
+/**
+ * Secrets and tokens must not reach the disk. An existing on-disk volume moves to tmpfs once no
+ * container has it mounted.
+ */
 async function keepInMemory(dir: string, context: SetUpContext): Promise<void> {
   if ((await hasTmpfs(dir)) || (context.isRunning && (await isWritten(dir)))) return;
   for (const name of await readdir(dir)) await removeTree(join(dir, name));

@@ -7,7 +7,7 @@ import type { VolumePlugin } from './plugin.js';
 
 type Entry = Awaited<ReturnType<typeof stat>> | undefined;
 
-/** What each `type` wants to find, in Kubernetes' words. */
+/** The check for each hostPath `type`, and its description in Kubernetes' error message. */
 const wanted: Readonly<Record<string, { readonly is: (entry: NonNullable<Entry>) => boolean; readonly what: string }>> = {
   Directory: { is: (entry) => entry.isDirectory(), what: 'a directory' },
   DirectoryOrCreate: { is: (entry) => entry.isDirectory(), what: 'a directory' },
@@ -18,7 +18,7 @@ const wanted: Readonly<Record<string, { readonly is: (entry: NonNullable<Entry>)
   BlockDevice: { is: (entry) => entry.isBlockDevice(), what: 'a block device' },
 };
 
-/** A path of the node itself. */
+/** A file or directory of the host. */
 export const hostPath: VolumePlugin = {
   name: 'host-path',
   ownedByPod: false,
@@ -28,22 +28,30 @@ export const hostPath: VolumePlugin = {
     try {
       return await prepareHostPath(source);
     } catch (error) {
-      // A node of an ordinary user has its own idea of /var/lib: what he may not make there lies in a folder of his, for as long as the node lives.
+      // A rootless node cannot create paths such as those under /var/lib. They are created under
+      // `hostFolder` instead, where they last as long as the node.
       if (!canMount || !(error instanceof Error && 'code' in error && error.code === 'EACCES')) throw error;
       return prepareHostPath({ ...source, path: join(hostFolder, source.path) });
     }
   },
 };
 
-/** Plugins and those who watch pods mean the folder of this kubelet, wherever that is: there may be several on a machine. */
+/**
+ * Redirects paths under `/var/lib/kubelet`, which CSI drivers and monitoring agents assume, to this
+ * kubelet's root directory. A machine may run several kubelets.
+ */
 function ownFolder(path: string, rootDir: string): string {
   return path === standardRootDir || path.startsWith(`${standardRootDir}/`) ? rootDir + path.slice(standardRootDir.length) : path;
 }
 
-/** Checks or makes what `type` asks for. @throws VolumeError */
+/**
+ * Checks or creates the path according to `type`.
+ * @throws VolumeError
+ */
 async function prepareHostPath({ path, type = '' }: HostPathVolumeSource): Promise<string> {
   let found: Entry = await stat(path).catch(() => undefined);
-  // Without a type nothing is checked: container runtimes make a folder of what is not there.
+  // Without a type nothing is checked, and a missing path becomes a directory, as container
+  // runtimes would create one.
   if (found === undefined && (type === 'DirectoryOrCreate' || type === '')) {
     await mkdir(path, { recursive: true, mode: 0o755 });
     found = await stat(path);

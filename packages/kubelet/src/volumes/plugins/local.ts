@@ -5,8 +5,8 @@ import { VolumeError } from '../payload.js';
 import type { VolumePlugin } from './plugin.js';
 
 /**
- * A folder of this node behind a PersistentVolume, or a disk of its own with a file system, ext4 if nothing else is said. It has to be there: one that is
- * made anew would hide that its disk is missing.
+ * A local PersistentVolume: a directory, or a block device with a file system (ext4 by default).
+ * The path must exist, because creating it would hide a missing disk.
  */
 export const local: VolumePlugin = {
   name: 'local-volume',

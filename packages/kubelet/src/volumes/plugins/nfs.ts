@@ -2,7 +2,7 @@ import { mountNfs, readMounts } from '@flotilla/runtimes';
 import { VolumeError } from '../payload.js';
 import type { VolumePlugin } from './plugin.js';
 
-/** A folder that a server shares. It needs the node's own NFS client, and the right to mount. */
+/** An NFS export. Needs the host's NFS client and the privilege to mount. */
 export const nfs: VolumePlugin = {
   name: 'nfs',
   ownedByPod: false,

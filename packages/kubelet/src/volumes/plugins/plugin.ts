@@ -5,11 +5,11 @@ import type { PayloadContext } from '../payload.js';
 export interface SetUpContext extends PayloadContext {
   /** Unique for each write of a volume's files. */
   readonly version: string;
-  /** Whether this process may mount. Where it may not, a folder has to do. */
+  /** Whether this process may mount. If not, a plain directory replaces a tmpfs. */
   readonly canMount: boolean;
-  /** Where paths of the node lie that its user may not make in their place. */
+  /** The fallback root for host paths that a rootless node may not create. */
   readonly hostFolder: string;
-  /** The kubelet's own folder. */
+  /** The kubelet's root directory. */
   readonly rootDir: string;
   readonly logs: PodLogs;
   /** Containers of the pod may be using the volume. */
@@ -20,18 +20,19 @@ export interface SetUpContext extends PayloadContext {
   refreshFailed(volume: string, error: unknown): void;
 }
 
-/** One kind of volume: how it gets its folder, and how the folder is taken away again. */
+/** Sets up one type of volume. */
 export interface VolumePlugin {
-  /** As in Kubernetes' names of volume folders: `kubernetes.io~empty-dir`. */
+  /** The suffix of Kubernetes' plugin directory name, as in `kubernetes.io~empty-dir`. */
   readonly name: string;
   handles(volume: SourcedVolume): boolean;
   /**
-   * Creates or checks the volume. It is called before each start of a container that uses it.
-   * @param dir the volume's own folder, which is there
-   * @returns the path to give to containers @throws VolumeError
+   * Creates or checks the volume. Called before each start of a container that uses it.
+   * @param dir the volume's directory, which already exists
+   * @returns the path to mount into containers
+   * @throws VolumeError
    */
   setUp(volume: SourcedVolume, dir: string, context: SetUpContext): Promise<string>;
-  /** Whether the pod writes the volume's files, so that they are given to its `fsGroup` before it starts. */
+  /** Whether the volume manager applies the pod's `fsGroup` to the volume before the pod starts. */
   readonly ownedByPod: boolean;
   /** Whether its content comes from the API, so that `setUp` is also called periodically. */
   readonly isRefreshed?: boolean;

@@ -1,10 +1,13 @@
 import { Duplex } from 'node:stream';
 import type { RawData, WebSocket } from 'ws';
 
-/** How channels are told apart in the messages of a WebSocket: the first byte, or the first digit where messages are text. */
+/**
+ * Encodes the channel number in a WebSocket message: as the first byte, or the first digit of a
+ * text message.
+ */
 export interface ChannelCodec {
   encode(channel: number, data: Buffer): Buffer | string;
-  /** @returns undefined for a message that names no channel */
+  /** @returns undefined if the message has no valid channel number */
   decode(message: Buffer): { readonly channel: number; readonly data: Buffer } | undefined;
 }
 
@@ -13,7 +16,7 @@ export const binaryChannels: ChannelCodec = {
   decode: (message) => (message.length === 0 ? undefined : { channel: message.readUInt8(0), data: message.subarray(1) }),
 };
 
-/** `base64.channel.k8s.io`: for browsers of old, which could send text alone. */
+/** `base64.channel.k8s.io`, for old browsers that can send only text messages. */
 export const base64Channels: ChannelCodec = {
   encode: (channel, data) => `${channel}${data.toString('base64')}`,
   decode(message) {
@@ -33,7 +36,7 @@ export function codecOf(protocol: string): ChannelCodec {
   return protocol.includes('base64') ? base64Channels : binaryChannels;
 }
 
-/** In `v5.channel.k8s.io`: `[255, n]` says that nothing more comes on channel n. */
+/** In `v5.channel.k8s.io`, the message `[255, n]` half-closes channel n. */
 const closeChannel = 255;
 const normalClosure = 1000;
 
@@ -51,7 +54,7 @@ export class ChannelSocket {
   /** The socket is paused while any channel's buffer is full. */
   readonly #full = new Set<number>();
 
-  /** @param connection the stream below `socket` */
+  /** @param connection the underlying stream of `socket` */
   constructor(socket: WebSocket, connection: Duplex, codec: ChannelCodec) {
     this.#socket = socket;
     this.#connection = connection;
@@ -100,7 +103,7 @@ export class ChannelSocket {
 interface ChannelTransport {
   /** Reports no errors, because they would destroy unread input. `disconnect` follows them. */
   send(data: Buffer, sent: () => void): void;
-  /** The channel accepts input again, or will never block it again. */
+  /** Releases backpressure: the channel accepts input again, or has closed. */
   wanted(): void;
 }
 
