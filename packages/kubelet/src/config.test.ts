@@ -29,7 +29,7 @@ const flags: KubeletFlags = {
   evictionHard: ['memory.available<100Mi'],
 };
 
-test('flags become a configuration', () => {
+test('converts flags to a kubelet configuration', () => {
   const config = readConfig(flags);
   assert.equal(config.nodeName, 'node-1');
   assert.equal(config.address, '127.10.1.1');
@@ -40,7 +40,7 @@ test('flags become a configuration', () => {
   assert.deepEqual([runtime, criSocket], ['cri', '/run/crio/crio.sock']);
 });
 
-test('folders are known by their real paths, also before they are made', (t) => {
+test('resolves symlinks in --root-dir, even if the directory does not exist yet', (t) => {
   const dir = realpathSync(mkdtempSync(join(tmpdir(), 'flotilla-config-')));
   t.after(() => rmSync(dir, { recursive: true }));
   symlinkSync(dir, join(dir, 'link'));
@@ -48,7 +48,7 @@ test('folders are known by their real paths, also before they are made', (t) => 
   assert.deepEqual([rootDir, imageDir], [join(dir, 'not', 'there'), join(dir, 'not', 'there', 'images')]);
 });
 
-test('a flag that makes no sense is refused by its name', () => {
+test('rejects an invalid flag with an error that names it', () => {
   const { kubeconfig: _kubeconfig, ...withoutKubeconfig } = flags;
   for (const [bad, message] of [
     [withoutKubeconfig, '--kubeconfig is required'],
@@ -69,7 +69,7 @@ test('a flag that makes no sense is refused by its name', () => {
   }
 });
 
-test('taints', () => {
+test('parses taints with a missing or empty value', () => {
   assert.deepEqual(parseTaint('key:NoExecute'), { key: 'key', effect: 'NoExecute' });
   assert.deepEqual(parseTaint('key=:PreferNoSchedule'), { key: 'key', effect: 'PreferNoSchedule' });
 });

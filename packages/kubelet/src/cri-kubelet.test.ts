@@ -43,7 +43,7 @@ function script(text: string): PodSpec {
 
 const main = (pod: Pod | undefined) => pod?.status?.containerStatuses?.[0];
 
-test('a pod runs in containerd, is shown and logged, and ends', options, async (t) => {
+test('runs a pod in containerd and reports its status, exit code and logs', options, async (t) => {
   const { subject, start } = await startNode(t);
   await start();
   assert.match(subject.node()?.status?.nodeInfo?.containerRuntimeVersion ?? '', /^containerd:\/\/\d/);
@@ -66,7 +66,7 @@ test('a pod runs in containerd, is shown and logged, and ends', options, async (
   assert.deepEqual(await subject.get('/containerLogs/default/short/main', 'admin'), { code: 200, body: 'value' });
 });
 
-test('a subPath is bound for containerd, and unmounted by a later kubelet', options, async (t) => {
+test('bind-mounts a subPath for containerd, and unmounts it after a kubelet restart', options, async (t) => {
   const { subject, start } = await startNode(t);
   const stop = await start();
   const volume = join(subject.rootDir, 'data');
@@ -86,7 +86,7 @@ test('a subPath is bound for containerd, and unmounted by a later kubelet', opti
   assert.equal(await readFile(join(volume, 'part/file'), 'utf8'), 'written\n');
 });
 
-test('an image that has no possible name is told from one that is not there', options, async (t) => {
+test('distinguishes an invalid image name from a missing image', options, async (t) => {
   const { subject, start } = await startNode(t);
   await start();
   const [container] = script('').containers;
@@ -98,7 +98,7 @@ test('an image that has no possible name is told from one that is not there', op
   await subject.untilPod('missing', waits('ErrImageNeverPull'));
 });
 
-test('neither a new kubelet nor a new containerd ends a pod or starts one twice', options, async (t) => {
+test('restarting the kubelet or containerd neither stops nor duplicates a pod', options, async (t) => {
   const { subject, start } = await startNode(t);
   const stop = await start();
   subject.addPod('long', script('echo up; while [ ! -e /go ]; do sleep 0.05; done; exit 5'));
@@ -121,7 +121,7 @@ test('neither a new kubelet nor a new containerd ends a pod or starts one twice'
   await stopAgain();
 });
 
-test('a pod whose sandbox has died begins again in another one', options, async (t) => {
+test('restarts a pod in a new sandbox when its sandbox dies', options, async (t) => {
   const { subject, start } = await startNode(t);
   const stop = await start();
   subject.addPod('unlucky', { ...script('sleep 600'), restartPolicy: 'Always' });
@@ -136,14 +136,14 @@ test('a pod whose sandbox has died begins again in another one', options, async 
   await stop();
 });
 
-/** The processes whose group is named after a container or sandbox. */
+/** The PIDs whose cgroup path contains a container or sandbox ID. */
 async function pidsOf(id: string): Promise<number[]> {
   const pids = (await readdir('/proc')).filter((name) => /^\d+$/.test(name));
   const groups = await Promise.all(pids.map((pid) => readFile(`/proc/${pid}/cgroup`, 'utf8').catch(() => '')));
   return pids.filter((_pid, index) => groups[index]?.includes(id)).map(Number);
 }
 
-test('what a kubelet has left running can be ended without it', options, async (t) => {
+test('stop-pods stops the containers that a stopped kubelet left running', options, async (t) => {
   const { subject, start } = await startNode(t);
   const stop = await start();
   subject.addPod('left', script('sleep 600'));

@@ -37,7 +37,7 @@ async function started(subject: TestNode): Promise<() => Promise<void>> {
   return stop;
 }
 
-test('a node registers, is ready once it has a pod range, and renews its lease', { timeout }, async (t) => {
+test('registers the node, reports Ready once it has a pod CIDR, and creates its Lease', { timeout }, async (t) => {
   const subject = await testNode(t);
   await subject.start();
   await until(() => subject.node() !== undefined);
@@ -58,7 +58,7 @@ test('a node registers, is ready once it has a pod range, and renews its lease',
   await until(() => subject.api.storage.find(kinds.leases, 'kube-node-lease', nodeName)?.spec.holderIdentity === nodeName);
 });
 
-test('a pod runs, is shown, logged and taken down again', { timeout }, async (t) => {
+test('runs a pod, reports its status and logs, and terminates it on deletion', { timeout }, async (t) => {
   const subject = await testNode(t);
   await started(subject);
   const [container] = script(`${forever}`).containers;
@@ -93,7 +93,7 @@ test('a pod runs, is shown, logged and taken down again', { timeout }, async (t)
   assert.equal((await subject.get('/endedLogs/default', 'nobody')).code, 401);
 });
 
-test('dashboards find what they are drawn from', { timeout }, async (t) => {
+test('serves container and machine metrics at /metrics/cadvisor', { timeout }, async (t) => {
   const subject = await testNode(t);
   await started(subject);
   const limited = script(forever).containers.map((one) => ({ ...one, resources: { limits: { cpu: '500m', memory: '64Mi' } } }));
@@ -113,7 +113,7 @@ test('dashboards find what they are drawn from', { timeout }, async (t) => {
   assert.match(body, /^machine_memory_bytes\{boot_id="[^"]+",/m);
 });
 
-test('metrics tell what the runtime did, how long pods took, what probes found, and how full volumes are', {
+test('exposes metrics for runtime operations, pod durations, probes and volume usage', {
   timeout,
 }, async (t) => {
   const subject = await testNode(t);
@@ -152,7 +152,7 @@ test('metrics tell what the runtime did, how long pods took, what probes found, 
   await until(async () => !(await subject.get('/metrics/probes', 'admin')).body.includes('pod="web"'));
 });
 
-test('a container that ends is restarted, and waits longer each time', { timeout }, async (t) => {
+test('restarts a crashing container and reports CrashLoopBackOff', { timeout }, async (t) => {
   const subject = await testNode(t);
   await started(subject);
   subject.addPod('crash', script('echo oh; exit 3'));
@@ -168,7 +168,7 @@ test('a container that ends is restarted, and waits longer each time', { timeout
   assert.deepEqual(previous, { code: 200, body: 'oh\n' });
 });
 
-test('pods that are to end do: Succeeded and Failed, init containers first', { timeout }, async (t) => {
+test('with restartPolicy Never, init and app container exit codes decide the final phase', { timeout }, async (t) => {
   const subject = await testNode(t);
   await started(subject);
   const init = (exit: number) => [{ name: 'first', image: 'x', command: ['/bin/sh', '-c', `exit ${exit}`] }];
@@ -188,7 +188,7 @@ test('pods that are to end do: Succeeded and Failed, init containers first', { t
   assert.equal(subject.pod('stuck')?.status?.initContainerStatuses?.[0]?.ready, false);
 });
 
-test('an image that nobody knows says what to do', { timeout }, async (t) => {
+test('an unknown image causes ImagePullBackOff with a message that explains the fix', { timeout }, async (t) => {
   const subject = await testNode(t);
   await started(subject);
   subject.addPod('unknown', { containers: [{ name: 'main', image: 'nginx:1.27' }] });
@@ -202,7 +202,7 @@ test('an image that nobody knows says what to do', { timeout }, async (t) => {
   );
 });
 
-test('a kubelet that comes back adopts its pods, and removes those deleted meanwhile', { timeout }, async (t) => {
+test('a restarted kubelet adopts running pods and removes those deleted while it was down', { timeout }, async (t) => {
   const subject = await testNode(t);
   const stop = await started(subject);
   subject.addPod('stays', script(forever));
@@ -220,14 +220,14 @@ test('a kubelet that comes back adopts its pods, and removes those deleted meanw
     ['stays'],
   );
   assert.deepEqual(subject.pod('stays')?.status, before.status);
-  // Neither pod nor node was unready for a moment, which would have emptied Services.
+  // Neither the pod nor the node was ever unready, which would have removed Service endpoints.
   for (const { object } of subject.api.storage.eventsAfter(revision)) {
     if (object.kind === 'Pod' || object.kind === 'Node')
       assert.ok(isReady(object as Pod), `${object.kind} ${object.metadata.name}`);
   }
 });
 
-test('without an API pods go on, crashed containers too; afterwards the API hears of it', { timeout }, async (t) => {
+test('restarts a crashed container during an API outage, and reports it afterwards', { timeout }, async (t) => {
   const subject = await testNode(t);
   await started(subject);
   subject.addPod('web', script('exec sleep 600'));
@@ -243,7 +243,7 @@ test('without an API pods go on, crashed containers too; afterwards the API hear
   assert.equal(after.status?.podIP, before.status?.podIP);
 });
 
-test('what a container is configured with is there again without an API', { timeout }, async (t) => {
+test('restarts a container with its cached ConfigMap during an API outage', { timeout }, async (t) => {
   const subject = await testNode(t);
   await started(subject);
   subject.api.storage.put(kinds.configMaps, {
@@ -267,7 +267,7 @@ test('what a container is configured with is there again without an API', { time
   assert.equal((await subject.get(firstLine, 'admin')).body, 'blue blue\n');
 });
 
-test('a pod that wants a port which another one has is refused, until that one is gone', { timeout }, async (t) => {
+test('rejects a pod whose hostPort is in use, and frees the port when its pod is gone', { timeout }, async (t) => {
   const subject = await testNode(t);
   await started(subject);
   const ports = [{ containerPort: 80, hostPort: 8_000 }];
@@ -285,7 +285,7 @@ test('a pod that wants a port which another one has is refused, until that one i
   await subject.untilPod('fourth', isReady);
 });
 
-test('a mount that leads out of its volume is a fault of the configuration', { timeout }, async (t) => {
+test('a subPathExpr that escapes its volume causes CreateContainerConfigError', { timeout }, async (t) => {
   const subject = await testNode(t);
   await started(subject);
   const volumeMounts = [{ name: 'v', mountPath: '/v', subPathExpr: '$(WHERE)' }];
@@ -296,7 +296,7 @@ test('a mount that leads out of its volume is a fault of the configuration', { t
   await subject.untilPod('web', (pod) => main(pod)?.state?.waiting?.reason === 'CreateContainerConfigError');
 });
 
-test('a pod whose configuration is missing waits for it, and says so', { timeout }, async (t) => {
+test('a pod waits with CreateContainerConfigError until its ConfigMap exists', { timeout }, async (t) => {
   const subject = await testNode(t);
   await started(subject);
   const env = [{ name: 'COLOR', valueFrom: { configMapKeyRef: { name: 'late', key: 'color' } } }];
@@ -312,7 +312,7 @@ test('a pod whose configuration is missing waits for it, and says so', { timeout
   await subject.untilPod('web', isReady);
 });
 
-test('the server lets anybody ask for its health, and only the trusted for more', { timeout }, async (t) => {
+test('serves health checks anonymously and requires authentication for other paths', { timeout }, async (t) => {
   const subject = await testNode(t);
   await started(subject);
   for (const path of ['/healthz', '/livez', '/readyz']) {
@@ -333,7 +333,7 @@ test('the server lets anybody ask for its health, and only the trusted for more'
   assert.equal((await subject.get('/nowhere', 'admin')).code, 404);
 });
 
-test('a machine that goes down ends its pods in order, and takes no others', { timeout }, async (t) => {
+test('graceful node shutdown terminates running pods and rejects new ones', { timeout }, async (t) => {
   const subject = await testNode(t, {}, { shutdownGracePeriod: '10s', shutdownGracePeriodCriticalPods: '5s' });
   await started(subject);
   subject.addPod('web', script(forever));
@@ -349,12 +349,12 @@ test('a machine that goes down ends its pods in order, and takes no others', { t
   assert.equal((await subject.untilPod('late', ({ status }) => status?.phase === 'Failed')).status?.reason, 'NodeShutdown');
 });
 
-/** The processes of a pod, by the name that all of its environment carries. */
+/** A pod's PIDs, found by the `POD_UID` variable in their environment. */
 function processes(pod: Pod): number[] {
   return pidsWithEnvironment(`POD_UID=${pod.metadata.uid}`);
 }
 
-test('a node that runs short of something says so, ends a pod and takes no others', { timeout }, async (t) => {
+test('under memory pressure sets the condition, evicts a pod and rejects a BestEffort pod', { timeout }, async (t) => {
   const members: Record<string, unknown> = {};
   const subject = await testNode(t, {}, members);
   const stop = await started(subject);

@@ -25,7 +25,7 @@ const pod: Pod = {
   spec: { containers: [] },
 };
 
-test('log shippers find the last two logs of a container under /var/log, also after a move', async (t) => {
+test('log shippers find the last two logs of a container under /var/log, even after the root directory moves', async (t) => {
   const dir = await scratch(t);
   const logs = new PodLogs(join(dir, 'old'));
   for (const attempt of [0, 1, 2]) {

@@ -28,7 +28,7 @@ const flags: KubeletFlags = {
   evictionHard: [],
 };
 
-test('a file as kubeadm writes it: zero values mean the defaults, and need no warning', () => {
+test('treats the zero values in a kubeadm-style file as defaults, without warnings', () => {
   const { settings, effective, ineffective } = resolve({
     authentication: {
       anonymous: { enabled: false },
@@ -54,7 +54,7 @@ test('a file as kubeadm writes it: zero values mean the defaults, and need no wa
   assert.equal(effective['staticPodPath'], '/etc/kubernetes/manifests');
 });
 
-test('what changes nothing is named, what nobody knows and what makes no sense is refused', () => {
+test('reports ignored fields, and rejects unknown fields and invalid values', () => {
   const { ineffective } = resolve({
     cpuManagerPolicy: 'static',
     authentication: { anonymous: { enabled: true } },
@@ -75,7 +75,7 @@ test('what changes nothing is named, what nobody knows and what makes no sense i
     assert.throws(() => resolve(given), { message });
 });
 
-test('flags that were given win over the file', () => {
+test('explicitly set flags override the configuration file', () => {
   const isGiven = (flag: string) => ['maxPods', 'tlsCertFile', 'tlsPrivateKeyFile'].includes(flag);
   const members = { maxPods: 50, clusterDomain: 'cluster.test', authentication: { webhook: { cacheTTL: '1m' } }, podsPerCore: 0 };
   const { maxPods, dns, settings, tls } = readConfig({ ...flags, maxPods: 7, clientCaFile: '/ca' }, { members, isGiven });

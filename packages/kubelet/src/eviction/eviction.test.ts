@@ -33,7 +33,7 @@ function use(memory: number): PodUse {
   return { total, containers: [{ name: 'main', use: total }] };
 }
 
-test('thresholds are read as Kubernetes reads them', () => {
+test('parses and validates eviction thresholds as Kubernetes does', () => {
   const read = thresholds({
     evictionHard: { 'memory.available': '100Mi', 'nodefs.inodesFree': '0%' },
     evictionSoft: { 'memory.available': '5%' },
@@ -55,7 +55,7 @@ test('thresholds are read as Kubernetes reads them', () => {
   assert.throws(() => thresholds({ evictionSoft: { 'memory.available': '1Gi' } }), /grace period must be specified/);
 });
 
-test('pressure: hard at once, soft after its time, over when enough is reclaimed; the condition stays a while longer', () => {
+test('honors soft grace periods, the minimum reclaim and the pressure transition period', () => {
   const all = thresholds({
     evictionHard: { 'memory.available': '10%', 'nodefs.available': '10%' },
     evictionSoft: { 'pid.available': '20%' },
@@ -97,7 +97,7 @@ test('pressure: hard at once, soft after its time, over when enough is reclaimed
   }
 });
 
-test('who uses more than he asked for goes first, then who is less important, then who is larger', () => {
+test('ranks pods by usage above requests, then lowest priority, then highest usage', () => {
   const pods = [
     pod('modest', {}, { memory: '100Mi' }),
     pod('important', { priority: 1_000 }),
@@ -113,7 +113,7 @@ test('who uses more than he asked for goes first, then who is less important, th
   assert.equal(rankForEviction(pods, 'pids', uses).at(-1)?.metadata.name, 'important');
 });
 
-test('the message says what was short, and which containers took more than they asked for', () => {
+test('the eviction message names the resource and the containers that exceed their requests', () => {
   const [threshold] = thresholds({ evictionHard: { 'memory.available': '100Mi' } });
   assert.ok(threshold !== undefined);
   const seen = { available: 60 * mebi, capacity: 1_000 * mebi };
@@ -124,7 +124,7 @@ test('the message says what was short, and which containers took more than they 
   );
 });
 
-test('under pressure the node takes critical pods, and under that of memory those that say what they need', () => {
+test('under pressure admits only critical pods, and under memory pressure also non-BestEffort or tolerating pods', () => {
   const refused = (subject: Pod, ...conditions: PressureCondition[]) =>
     pressureRefusal(subject, new Set(conditions)) !== undefined;
   const bestEffort: Pod = { ...pod('web'), status: { qosClass: 'BestEffort' } };
@@ -142,7 +142,7 @@ test('under pressure the node takes critical pods, and under that of memory thos
   });
 });
 
-test('a pod may write as much as its limits say', () => {
+test('detects pods that exceed an emptyDir, container or pod ephemeral storage limit', () => {
   const limited = (storage: string) => ({ resources: { limits: { 'ephemeral-storage': storage } } });
   const volumes = [
     { name: 'cache', emptyDir: { sizeLimit: '10Mi' } },
@@ -169,7 +169,7 @@ test('a pod may write as much as its limits say', () => {
   assert.equal(hasStorageLimit(pod('web', { volumes })), true);
 });
 
-test('a full disk costs unused images first, then one pod after the other, and never a critical one', async () => {
+test('under disk pressure deletes unused images first, then evicts non-critical pods one at a time', async () => {
   const clock = new ManualClock();
   let full = '';
   const done: string[] = [];

@@ -25,7 +25,7 @@ async function open(t: TestContext, bytesMax = 1_000_000) {
     logs.close();
     await rm(root, { recursive: true });
   });
-  /** A log whose lines were written one a second, the last one so long ago. */
+  /** Writes a log with one line per second, the last of them `agoMs` ago. */
   const write = async (name: string, file: string, agoMs: number, ...lines: readonly string[]) => {
     const path = join(root, 'logs', name, file);
     await mkdir(dirname(path), { recursive: true });
@@ -43,7 +43,7 @@ async function open(t: TestContext, bytesMax = 1_000_000) {
   return { root, clock, logs, write, search, folder: (name: string) => join(root, 'logs', name) };
 }
 
-test('what a pod wrote is found after it is gone: by labels, time, text and name', async (t) => {
+test('searches the logs of deleted pods by namespace, name, container, labels and text', async (t) => {
   const { logs, write, search, folder } = await open(t);
   await write('web-1', 'c/1.log', 60_000, 'one', 'Two');
   await write('web-1', 'side/0.log', 30_000, 'three');
@@ -63,14 +63,14 @@ test('what a pod wrote is found after it is gone: by labels, time, text and name
   assert.deepEqual(await search({ namespace: 'other' }), []);
 });
 
-test('only what is young enough is answered', async (t) => {
+test('a search omits lines older than sinceMs', async (t) => {
   const { clock, logs, write, search, folder } = await open(t);
   await write('web-1', 'c/0.log', 0, ...Array.from({ length: 10 }, (_, i) => `line ${i}`));
   await logs.keepPod(pod('web-1', 'web'), folder('web-1'));
   assert.deepEqual(await search({ sinceMs: clock.wallMs() - 1_000 }), ['web-1/c line 8', 'web-1/c line 9']);
 });
 
-test('old logs go, then the oldest of too many, with their folders', async (t) => {
+test('trim deletes expired logs, then the oldest over the size limit, and their directories', async (t) => {
   const { root, logs, write, search, folder } = await open(t, 250);
   for (const [name, agoMs] of [
     ['old', dayMs + 1_000],
@@ -86,7 +86,7 @@ test('old logs go, then the oldest of too many, with their folders', async (t) =
   assert.equal((await search()).length, 2);
 });
 
-test('nothing is kept where nothing may be, and no failure holds a pod up', async (t) => {
+test('archives nothing when the size limit is 0, and tolerates a missing log directory', async (t) => {
   const { root, logs, write, folder } = await open(t, 0);
   await write('web-1', 'c/0.log', 0, 'line');
   await logs.keepPod(pod('web-1', 'web'), folder('web-1'));

@@ -36,7 +36,7 @@ async function collect(pieces: AsyncIterable<Buffer>): Promise<string> {
   return Buffer.concat(chunks).toString();
 }
 
-test('what is written is read back, byte by byte', async (t) => {
+test('reads back interleaved stdout and stderr, including a last line without a newline', async (t) => {
   const { writer, read } = await open(t);
   const [out, err] = [writer.stream('stdout'), writer.stream('stderr')];
   out.push(Buffer.from('one\ntw'));
@@ -46,7 +46,7 @@ test('what is written is read back, byte by byte', async (t) => {
   assert.equal(await read({}), 'one\noops\ntwo\n\nend without newline');
 });
 
-test('long lines are cut into records and put together again', async (t) => {
+test('reassembles long lines that were split into partial records', async (t) => {
   const { writer, read } = await open(t);
   const long = 'x'.repeat(2 * lineBytesMax + 5);
   const out = writer.stream('stdout');
@@ -58,7 +58,7 @@ test('long lines are cut into records and put together again', async (t) => {
   assert.match(stamped[0] ?? '', /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{9}Z x+$/);
 });
 
-test('tail, limit and since', async (t) => {
+test('applies tailLines, limitBytes and sinceMs', async (t) => {
   const { writer, read } = await open(t);
   const out = writer.stream('stdout');
   for (let i = 1; i <= 20_000; i++) out.push(Buffer.from(`line ${i}\n`));
@@ -71,7 +71,7 @@ test('tail, limit and since', async (t) => {
   assert.equal(await read({ sinceMs: Date.now() - 60_000, tailLines: 1 }), 'line 20000\n');
 });
 
-test('the last lines stay so many though more are written meanwhile', async (t) => {
+test('tailLines is not exceeded when lines are appended during the read', async (t) => {
   const { path, writer } = await open(t);
   const out = writer.stream('stdout');
   out.push(Buffer.from('one\ntwo\nthree\n'));
@@ -90,7 +90,7 @@ test('a log that does not exist yet is empty', async (t) => {
   assert.equal(await collect(readLog(source, all, new AbortController().signal)), '');
 });
 
-test('following sees what comes, across rotation, and ends with the container', { timeout: 10_000 }, async (t) => {
+test('follow streams new lines across rotation and ends when the container exits', { timeout: 10_000 }, async (t) => {
   const { writer, path } = await open(t, 2_000);
   const out = writer.stream('stdout');
   out.push(Buffer.from('line 1\n'));
@@ -118,7 +118,7 @@ test('following sees what comes, across rotation, and ends with the container', 
   assert.deepEqual(seen, expected);
 });
 
-test('following stops when nobody listens any more', { timeout: 10_000 }, async (t) => {
+test('follow stops when the signal aborts', { timeout: 10_000 }, async (t) => {
   const { path } = await open(t);
   const gone = new AbortController();
   const source = { path, isRunning: async () => true, onChange: () => () => {} };
@@ -127,7 +127,7 @@ test('following stops when nobody listens any more', { timeout: 10_000 }, async 
   assert.equal(await reading, '');
 });
 
-test('records of the CRI format', () => {
+test('parses CRI log records and rejects malformed lines', () => {
   for (const [line, expected] of [
     ['2026-01-01T00:00:00.000000000Z stdout F hello world', { stream: 'stdout', partial: false, text: 'hello world' }],
     ['2026-01-01T00:00:00Z stderr P:x ', { stream: 'stderr', partial: true, text: '' }],

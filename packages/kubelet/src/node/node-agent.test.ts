@@ -25,7 +25,7 @@ const facts = {
 
 const readyOf = (status: NodeStatus | undefined) => status?.conditions?.find(({ type }) => type === 'Ready')?.status;
 
-test('a heartbeat that nobody answers is given up, and the node then sees for itself what the cluster thinks of it', {
+test('times out a hung Lease renewal, then rereads the Node and restores its Ready condition', {
   timeout: 10_000,
 }, async () => {
   const clock = new ManualClock();
@@ -57,7 +57,8 @@ test('a heartbeat that nobody answers is given up, and the node then sees for it
     },
   } as unknown as ResourceClient<Node>;
   let seen: Node | undefined;
-  const informer = { get: () => seen, hasSynced: true } as unknown as Informer<Node>; // its watch has died without a word
+  // Stale, as if its watch had died silently.
+  const informer = { get: () => seen, hasSynced: true } as unknown as Informer<Node>;
   const agent = new NodeAgent({
     ...{
       facts,

@@ -5,7 +5,7 @@ import type { Image } from '@flotilla/runtimes';
 import { nodeImagesMs } from '../limits.js';
 import { NodeImages } from './node-images.js';
 
-test('a node tells of its largest images, and asks for them now and then', async () => {
+test('lists the largest images, caches them, and keeps the cache while the runtime is down', async () => {
   const clock = new ManualClock();
   let images: readonly Image[] = [
     { ref: 'a', sizeBytes: 10, names: ['a:1'] },

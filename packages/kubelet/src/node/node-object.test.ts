@@ -25,7 +25,7 @@ const machine: Machine = {
 const statusAfter = (old: NodeStatus | undefined, more: Partial<NodeFacts> = {}) =>
   nodeStatus({ ...facts, ...more }, machine, { ready: true, message: '', pressures: new Set(), images: [] }, old, 0);
 
-test('extended resources that somebody adds to a node may be used, until they are taken away', () => {
+test('extended resources in capacity are allocatable until they are removed', () => {
   const plain = statusAfter(undefined);
   const seen = { ...plain, capacity: { ...plain.capacity, 'example.com/dongle': '4', 'kubernetes.io/mine': '1' } };
   const status = statusAfter(seen);
@@ -38,7 +38,7 @@ test('extended resources that somebody adds to a node may be used, until they ar
   assert.deepEqual(nodeStatusPatch(status, after)['allocatable'], { ...plain.allocatable, 'example.com/dongle': null });
 });
 
-test("a cloud's controller says when the node may be used, and where it is", () => {
+test("with an external cloud provider, registers with the uninitialized taint and keeps the cloud's addresses", () => {
   const registered = (givenIp: string | undefined) => {
     const more = { cloud: { givenIp }, taints: [], labels: {}, providerId: '', info: {} } as unknown as Partial<NodeFacts>;
     const status = statusAfter(undefined, more);

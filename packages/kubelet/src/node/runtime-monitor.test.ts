@@ -7,7 +7,7 @@ import { RuntimeMonitor } from './runtime-monitor.js';
 
 const well: RuntimeStatus = { runtimeReady: true, networkReady: true, message: '' };
 
-test('a node is ready as long as its runtime answers and is well, in the words of Kubernetes', async (t) => {
+test("node readiness follows the runtime's status and responsiveness, with Kubernetes' messages", async (t) => {
   const clock = new ManualClock();
   let answer: () => Promise<RuntimeStatus> = async () => ({
     ...well,
@@ -42,7 +42,7 @@ test('a node is ready as long as its runtime answers and is well, in the words o
   answer = async () => well;
   await pass(runtimeCheckMs);
   await ready;
-  answer = () => new Promise(() => {}); // it hangs
+  answer = () => new Promise(() => {}); // the status call hangs
   await pass(25_000);
   assert.equal(monitor.readiness.ready, true);
   await pass(15_000);
@@ -54,7 +54,7 @@ test('a node is ready as long as its runtime answers and is well, in the words o
   assert.deepEqual(told, ['10.244.1.0/24']);
 });
 
-test('a runtime that refuses is down after a while, and back with its first answer', async (t) => {
+test('a runtime is down after 30 s of errors, and ready again after one successful check', async (t) => {
   const clock = new ManualClock();
   let isUp = true;
   const runtime = {
@@ -85,8 +85,8 @@ test('a runtime that refuses is down after a while, and back with its first answ
   assert.equal(monitor.readiness.ready, true);
 });
 
-test('who stops while it starts does not wait for the runtime', { timeout: 5_000 }, async () => {
-  const runtime = {} as ContainerRuntime; // is not asked
+test('untilReady rejects immediately if the signal has already aborted', { timeout: 5_000 }, async () => {
+  const runtime = {} as ContainerRuntime; // never called
   const monitor = new RuntimeMonitor({ runtime, clock: new ManualClock(), log: silentLogger, onChange: () => {} });
   const reason = new Error('stopped');
   await assert.rejects(monitor.untilReady(AbortSignal.abort(reason)), reason);

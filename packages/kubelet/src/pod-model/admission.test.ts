@@ -25,7 +25,7 @@ const asking = (requests: Record<string, string>) => pod({ containers: [{ name: 
 const listening = (hostPort: number, hostIP?: string) =>
   pod({ containers: [{ name: 'main', ports: [{ containerPort: 80, hostPort, ...(hostIP !== undefined && { hostIP }) }] }] });
 
-test('a node refuses what it cannot have, in the words of Kubernetes', () => {
+test("rejects pods that do not fit the node, with Kubernetes' reasons and messages", () => {
   for (const [name, wanted, others, expected] of [
     ['nothing special', pod({}), [pod({})], undefined],
     ['fits', asking({ cpu: '400m' }), [asking({ cpu: '600m' })], undefined],

@@ -79,7 +79,7 @@ function summary({ kill, start, waiting, finished }: Plan): string {
   return parts.join(' ');
 }
 
-test('what a pod wants, given what runs', () => {
+test('plans container starts, kills and the final phase from the spec and the runtime state', () => {
   const never = { restartPolicy: 'Never' };
   const onFailure = { restartPolicy: 'OnFailure' };
   const both = { containers: [app, other] };
@@ -120,7 +120,7 @@ test('what a pod wants, given what runs', () => {
   for (const [name, spec, containers, expected] of table) assert.equal(summary(decide(spec, containers)), expected, name);
 });
 
-test('a sandbox is made when something is to start and none is ready', () => {
+test('creates a sandbox only when a container must start and no sandbox is ready', () => {
   assert.equal(decide({}, [], { runtime: { sandbox: undefined, containers: [] } }).createSandbox, true);
   assert.equal(
     decide({}, [], { runtime: { sandbox: { ...sandbox, state: 'SANDBOX_NOTREADY' }, containers: [] } }).createSandbox,
@@ -143,7 +143,7 @@ test('a container in backoff waits, with the message that kubectl shows', () => 
   });
 });
 
-test('a failed probe kills the container, and its restart policy decides on the rest', () => {
+test('a failed probe kills the container, with a message that depends on the restart policy', () => {
   const decided = decide({}, [status(app, 'running')], { failedProbe: () => 'liveness' });
   assert.equal(decided.kill[0]?.message, 'Container app failed liveness probe, will be restarted');
   const last = decide({ restartPolicy: 'Never' }, [status(app, 'running')], { failedProbe: () => 'startup' });
@@ -151,7 +151,7 @@ test('a failed probe kills the container, and its restart policy decides on the 
   assert.equal(summary(decided), '-app');
 });
 
-test('containers do not outlive the sandbox of their pod', () => {
+test('kills the containers of a dead sandbox, then restarts them in a new one', () => {
   const spec = { containers: [app, other] };
   const lost = (containers: readonly ContainerStatus[]) =>
     decide(spec, containers, { runtime: { sandbox: { ...sandbox, state: 'SANDBOX_NOTREADY' }, containers } });
@@ -161,12 +161,12 @@ test('containers do not outlive the sandbox of their pod', () => {
   assert.deepEqual([second.start.length, second.createSandbox], [2, true]);
 });
 
-test('a sidecar that has not started holds back what comes after it', () => {
+test('a sidecar that has not started blocks the next init container', () => {
   const spec = { initContainers: [sidecar, init] };
   assert.equal(summary(decide(spec, [status(sidecar, 'running')], { isStarted: () => false })), '');
 });
 
-test('a pod past its deadline fails; one that nears it is looked at in time', () => {
+test('fails a pod past activeDeadlineSeconds, and otherwise schedules a sync for the deadline', () => {
   const late = decide({ activeDeadlineSeconds: 10 }, [status(app, 'running')]);
   assert.equal(late.finished?.reason, 'DeadlineExceeded');
   assert.equal(decide({ activeDeadlineSeconds: 15 }, [status(app, 'running')]).wakeInMs, 5_000);
@@ -184,7 +184,7 @@ test('a pod without init containers is initialized from the start', () => {
   );
 });
 
-test('durations are written as Go writes them', () => {
+test('formats durations as Go does', () => {
   for (const [ms, text] of [
     [10_000, '10s'],
     [80_000, '1m20s'],
@@ -194,7 +194,7 @@ test('durations are written as Go writes them', () => {
   }
 });
 
-test('ephemeral containers start once the pod has its sandbox, run once, and keep no pod from ending', () => {
+test('ephemeral containers start in a ready sandbox, never restart, and do not block pod completion', () => {
   const debug = { name: 'debug', image: 'd' };
   const spec: Partial<PodSpec> = { ephemeralContainers: [debug], restartPolicy: 'Never' };
   const started = (plan: Plan) => plan.start.map(({ container }) => container.name);

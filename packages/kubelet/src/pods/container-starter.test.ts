@@ -9,10 +9,11 @@ import { ContainerStarter } from './container-starter.js';
 
 const clock = new ManualClock();
 
-/** Has `here:1`, can pull `there:1` in 1.5 s, and will not run a container that is to be no root. */
+/** A fake runtime that has `here:1`, pulls `there:1` in 1.5 s, and rejects `runAsNonRoot`. */
 class Runtime extends HollowRuntime {
   override async imageStatus({ image }: ImageSpec) {
-    return (image === 'here:1' ? { ref: image, sizeBytes: 1, names: [image] } : undefined) as never; // what the hollow one has always
+    // HollowRuntime's return type excludes undefined.
+    return (image === 'here:1' ? { ref: image, sizeBytes: 1, names: [image] } : undefined) as never;
   }
 
   override async pullImage({ image }: ImageSpec) {
@@ -27,7 +28,10 @@ class Runtime extends HollowRuntime {
   }
 }
 
-/** Tries to start a container so many times. @returns the events, and why the last one did not start */
+/**
+ * Tries to start a container `times` times.
+ * @returns the events and start errors, in order
+ */
 async function start(more: Partial<Container>, times = 1): Promise<readonly string[]> {
   const told: string[] = [];
   const runtime = new Runtime(() => {});
@@ -43,7 +47,8 @@ async function start(more: Partial<Container>, times = 1): Promise<readonly stri
     ...{ nodeAllocatable: () => ({}), serviceEnv: () => [], mounts: async () => [], credentials: async () => [] },
     logPath: () => '',
   });
-  const sandbox = await runtime.runPodSandbox({ podUid: 'u', namespace: 'default', name: 'web' } as never); // it asks for no more
+  // No other fields are read.
+  const sandbox = await runtime.runPodSandbox({ podUid: 'u', namespace: 'default', name: 'web' } as never);
   const next = { container, attempt: 0, createdId: undefined, previousFinishedAtMs: undefined };
   for (let i = 0; i < times; i++) {
     const started = starter.pull(pod, container).then(() => starter.start(pod, sandbox, next, new Map(), { isolation: true }));
@@ -52,7 +57,7 @@ async function start(more: Partial<Container>, times = 1): Promise<readonly stri
   return told;
 }
 
-test('events tell how a container came to its image, in the words of Kubernetes', async () => {
+test("records Kubernetes' events for present, pulled, failing and never-pulled images", async () => {
   const started = ['Normal Created: Created container: main', 'Normal Started: Started container main'];
   assert.deepEqual(await start({}), ['Normal Pulled: Container image "here:1" already present on machine', ...started]);
   assert.deepEqual(await start({ image: 'there:1' }), [
@@ -77,7 +82,7 @@ test('events tell how a container came to its image, in the words of Kubernetes'
   ]);
 });
 
-test('who may not run as root is told where', async () => {
+test('a runAsNonRoot violation names the pod and the container', async () => {
   const why = 'it would be root (pod: "web_default(u)", container: main)';
   const told = await start({ securityContext: { runAsNonRoot: true } });
   assert.deepEqual(told.slice(1), [`Warning Failed: Error: ${why}`, `StartError: ${why}`]);

@@ -64,7 +64,7 @@ function input(container: Partial<Container>): EnvironmentInput {
   };
 }
 
-test('variables come from everywhere that a Pod may name', async () => {
+test('builds the environment from Services, envFrom, values and every valueFrom source', async () => {
   const env = await containerEnv(
     input({
       envFrom: [
@@ -108,7 +108,7 @@ test('variables come from everywhere that a Pod may name', async () => {
   });
 });
 
-test('what is missing and not optional is an error in the words of Kubernetes', async () => {
+test("a missing required ConfigMap, Secret, key or field fails with Kubernetes' message", async () => {
   for (const [container, message] of [
     [{ envFrom: [{ configMapRef: { name: 'none' } }] }, 'configmap "none" not found'],
     [{ envFrom: [{ secretRef: { name: 'none' } }] }, 'secret "none" not found'],
@@ -123,7 +123,7 @@ test('what is missing and not optional is an error in the words of Kubernetes', 
   }
 });
 
-test('fields of the downward API', () => {
+test('resolves downward API field paths', () => {
   const addresses = { podIp: '10.0.0.1', hostIp: '10.1.0.1' };
   for (const [path, expected] of [
     ['metadata.namespace', 'shop'],
@@ -141,7 +141,7 @@ test('fields of the downward API', () => {
   }
 });
 
-test('services become variables: those of the namespace, and the API itself', () => {
+test("sets Service variables for the pod's namespace and the kubernetes Service", () => {
   const service = (
     namespace: string,
     name: string,

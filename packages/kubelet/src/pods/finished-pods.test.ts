@@ -41,7 +41,7 @@ test('a pod past its deadline is not Failed until its last container has stopped
   assert.deepEqual([statesOf(failed), failed.status?.reason], ['terminated,terminated', 'DeadlineExceeded']);
 });
 
-test('a failed stop does not take the preStop hook from a later deletion', { timeout }, async (t) => {
+test('a deletion still runs the preStop hook after an earlier container stop failed', { timeout }, async (t) => {
   const { node } = await startNode(t);
   const hooks = join(node.rootDir, 'hooks');
   const lifecycle = { preStop: { exec: { command: ['/bin/sh', '-c', `echo hook >>${hooks}`] } } };
@@ -65,7 +65,7 @@ test('a failed stop does not take the preStop hook from a later deletion', { tim
   assert.equal(await readFile(hooks, 'utf8'), 'hook\n');
 });
 
-test('disk pressure deletes finished containers and all of an evicted pod, and both keep their status', {
+test('disk pressure deletes the files of finished and evicted pods, and both keep their status', {
   timeout,
 }, async (t) => {
   const { node, stop } = await startNode(t);
@@ -98,7 +98,7 @@ test('disk pressure deletes finished containers and all of an evicted pod, and b
   assert.equal(status?.conditions?.find(({ type }) => type === 'Initialized')?.status, 'True');
 });
 
-test('a deleted Node stays away until its kubelet restarts', { timeout }, async (t) => {
+test('a deleted Node is not registered again until its kubelet restarts', { timeout }, async (t) => {
   const { node, stop } = await startNode(t);
   let requests = 0;
   node.api.storage.delete(kinds.nodes, '', nodeName, {});

@@ -8,7 +8,7 @@ import type { PodSandbox } from '@flotilla/runtimes';
 import { terminationMessageFile } from '../status/termination-messages.js';
 import { kubeletMounts } from './kubelet-mounts.js';
 
-test('anybody may write the termination message, wherever the container wants it', async (t) => {
+test('mounts a world-writable termination message file at terminationMessagePath', async (t) => {
   const dir = await mkdtemp(join(tmpdir(), 'flotilla-mounts-'));
   t.after(() => rm(dir, { recursive: true }));
   const pod: Pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'web' }, spec: { containers: [] } };

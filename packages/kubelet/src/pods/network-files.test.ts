@@ -16,7 +16,7 @@ const host = parseResolvConf(
   '# by hand\nnameserver 192.0.2.1 ; first\ndomain old.example\nsearch corp.example .\noptions rotate\n',
 );
 
-test('resolv.conf follows the policy, and dnsConfig adds to it', () => {
+test('resolv.conf follows dnsPolicy, and dnsConfig is merged into it', () => {
   assert.deepEqual(host, { servers: ['192.0.2.1'], searches: ['corp.example'], options: ['rotate'] });
   const text = (spec: Partial<PodSpec>, of = cluster) => formatResolvConf(podDns(pod(spec), of, host));
   const own =
@@ -36,7 +36,7 @@ test('resolv.conf follows the policy, and dnsConfig adds to it', () => {
   assert.match(text({ dnsConfig }), /nameserver 10\.96\.0\.10\nnameserver 198\.51\.100\.1\noptions ndots:2 edns0\n$/);
 });
 
-test('/etc/hosts has the pod under its names, and the aliases that it asks for', () => {
+test("/etc/hosts contains the pod's hostname, FQDN and hostAliases", () => {
   const plain = hostsFile(pod({}), ['10.244.1.5'], 'cluster.local', '');
   assert.match(plain, /^# Kubernetes-managed hosts file\.\n127\.0\.0\.1\tlocalhost\n/);
   assert.match(plain, /\n10\.244\.1\.5\tweb-1\n$/);
@@ -51,7 +51,7 @@ test('/etc/hosts has the pod under its names, and the aliases that it asks for',
   );
 });
 
-test('a pod may have its full name as host name, if that is not too long', () => {
+test('setHostnameAsFQDN uses the FQDN as the hostname, and fails if it is too long', () => {
   const name = (spec: Partial<PodSpec>) => kernelHostname(pod({ subdomain: 'db', ...spec }), 'cluster.local');
   assert.equal(name({}), 'web-1');
   assert.equal(name({ setHostnameAsFQDN: true }), 'web-1.db.shop.svc.cluster.local');
@@ -59,7 +59,7 @@ test('a pod may have its full name as host name, if that is not too long', () =>
   assert.throws(() => name({ setHostnameAsFQDN: true, hostname: 'a'.repeat(50) }), /is too long: 76 characters/);
 });
 
-test('a long name is cut to what a host name may have', () => {
+test('truncates a long pod name to a valid hostname', () => {
   const long = { ...pod({}), metadata: { name: `${'a'.repeat(62)}-${'b'.repeat(20)}`, namespace: 'shop' } };
   assert.equal(podHostname(long, 'cluster.local').hostname, 'a'.repeat(62));
 });

@@ -36,22 +36,22 @@ function isReady(pod: Pod): boolean {
   return pod.status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
 }
 
-/** Asks for the pod's deletion as the API server would note it down. */
+/** Marks the pod as terminating, as the API server does for a graceful deletion. */
 function requestDeletion({ api }: TestNode, pod: Pod, deletionGracePeriodSeconds: number): void {
   const metadata = { ...pod.metadata, deletionTimestamp: '2026-01-01T00:00:00Z', deletionGracePeriodSeconds };
   api.storage.put(kinds.pods, { ...(api.storage.find(kinds.pods, 'default', pod.metadata.name ?? '') ?? pod), metadata } as Pod);
 }
 
-/** Its last state that the API has seen. */
+/** The last version of the pod that the API stored. */
 function lastOf({ api }: TestNode, { metadata: { uid } }: Pod): Pod {
   const states = api.storage.eventsAfter(0).filter(({ object }) => object.metadata.uid === uid);
-  return states.at(-1)?.object as Pod; // the uid says what it is
+  return states.at(-1)?.object as Pod; // the UID identifies a Pod
 }
 
 async function eventOf({ api }: TestNode, reason: string): Promise<Event> {
   const find = () => api.storage.list(kinds.events).find((event) => event.reason === reason);
   await until(() => find() !== undefined);
-  return find() as Event; // it is there by now
+  return find() as Event; // found by the wait above
 }
 
 function isGone(pod: Pod): boolean {
@@ -60,7 +60,7 @@ function isGone(pod: Pod): boolean {
 
 const stubborn = "trap '' TERM; echo up; while :; do sleep 0.05; done";
 
-test('a deletion takes its time, and less when a later one says so', { timeout }, async (t) => {
+test('a second delete shortens the grace period', { timeout }, async (t) => {
   const subject = await testNode(t);
   await nodeWithRange(subject);
   subject.addPod('slow', spec([container('main', stubborn)]));
@@ -73,7 +73,7 @@ test('a deletion takes its time, and less when a later one says so', { timeout }
   assert.ok(isGone(pod));
 });
 
-test('the last status is in the API before the pod leaves it', { timeout }, async (t) => {
+test('writes the final status before deleting the pod from the API', { timeout }, async (t) => {
   const subject = await testNode(t);
   await nodeWithRange(subject);
   subject.addPod('web', spec([container('main', "trap 'exit 3' TERM; while :; do sleep 0.05; done")]));
@@ -86,7 +86,7 @@ test('the last status is in the API before the pod leaves it', { timeout }, asyn
   assert.equal(isReady(last), false);
 });
 
-test('a container is asked to end before it is killed, even when nobody wants to wait', { timeout }, async (t) => {
+test('sends SIGTERM before SIGKILL even with a grace period of 0', { timeout }, async (t) => {
   const subject = await testNode(t);
   await nodeWithRange(subject);
   const asked = join(subject.rootDir, 'asked');
@@ -98,7 +98,7 @@ test('a container is asked to end before it is killed, even when nobody wants to
   assert.ok(existsSync(asked));
 });
 
-test('a pod that vanishes from the API is taken down', { timeout }, async (t) => {
+test('stops a pod that is force-deleted from the API', { timeout }, async (t) => {
   const subject = await testNode(t);
   await nodeWithRange(subject);
   subject.addPod('web', spec([container('main', 'sleep 600')]));
@@ -107,7 +107,7 @@ test('a pod that vanishes from the API is taken down', { timeout }, async (t) =>
   await until(() => isGone(pod));
 });
 
-test('a pod of the same name as one that is still ending is a pod of its own', { timeout }, async (t) => {
+test('a new pod runs independently of a terminating pod with the same name', { timeout }, async (t) => {
   const subject = await testNode(t);
   await nodeWithRange(subject);
   subject.addPod('web', spec([container('main', stubborn)], { terminationGracePeriodSeconds: 2 }));
@@ -122,14 +122,14 @@ test('a pod of the same name as one that is still ending is a pod of its own', {
   assert.ok(!isGone(second));
 });
 
-test('preStop runs before the container is asked to end, postStart once it runs', { timeout }, async (t) => {
+test('runs postStart after the container starts, and preStop before SIGTERM', { timeout }, async (t) => {
   const subject = await testNode(t);
   await nodeWithRange(subject);
   const file = join(subject.rootDir, 'hooks');
   const note = (text: string) => ({ exec: { command: ['/bin/sh', '-c', `echo ${text} >> ${file}`] } });
   const lifecycle = { postStart: note('postStart'), preStop: note('preStop') };
   const script = `trap 'echo TERM >> ${file}; exit 0' TERM; while :; do sleep 0.05; done`;
-  const terminationGracePeriodSeconds = 60 * 24 * 3_600; // more than a timer can count
+  const terminationGracePeriodSeconds = 60 * 24 * 3_600; // overflows a 32-bit timer
   subject.addPod('web', { ...spec([container('main', script, { lifecycle })]), terminationGracePeriodSeconds });
   const pod = await subject.untilPod('web', isReady);
   requestDeletion(subject, pod, 5);
@@ -159,7 +159,7 @@ test('a failed liveness probe restarts the container', { timeout }, async (t) =>
   assert.equal(killing?.involvedObject.fieldPath, 'spec.containers{main}');
 });
 
-test('a sidecar starts before the rest, and goes when the rest has ended', { timeout }, async (t) => {
+test('a sidecar starts before later containers, and stops when they have completed', { timeout }, async (t) => {
   const subject = await testNode(t);
   await nodeWithRange(subject);
   const file = join(subject.rootDir, 'order');
@@ -173,7 +173,7 @@ test('a sidecar starts before the rest, and goes when the rest has ended', { tim
   await subject.untilPod('job', (seen) => statusOf(seen, 'side')?.state?.terminated !== undefined);
 });
 
-test('sidecars end after the containers that they serve, the last to start first', { timeout }, async (t) => {
+test('sidecars stop after the app containers, in reverse start order', { timeout }, async (t) => {
   const subject = await testNode(t);
   await nodeWithRange(subject);
   const file = join(subject.rootDir, 'order');
@@ -187,7 +187,7 @@ test('sidecars end after the containers that they serve, the last to start first
   assert.deepEqual((await readFile(file, 'utf8')).trim().split('\n'), ['main', 'second', 'first']);
 });
 
-test('a container that a probe gave up on has as long to end as the probe says', { timeout }, async (t) => {
+test("a probe's terminationGracePeriodSeconds overrides the pod's", { timeout }, async (t) => {
   const subject = await testNode(t);
   await nodeWithRange(subject);
   const livenessProbe = { exec: { command: ['false'] }, periodSeconds: 1, failureThreshold: 1, terminationGracePeriodSeconds: 1 };
@@ -196,7 +196,7 @@ test('a container that a probe gave up on has as long to end as the probe says',
   assert.equal(statusOf(pod, 'main')?.lastState?.terminated?.exitCode, 137);
 });
 
-test('a volume of the downward API follows the labels of its pod at once', { timeout }, async (t) => {
+test('a downward API volume is updated as soon as the pod labels change', { timeout }, async (t) => {
   const subject = await testNode(t);
   await nodeWithRange(subject);
   const volumes = [{ name: 'about', downwardAPI: { items: [{ path: 'labels', fieldRef: { fieldPath: 'metadata.labels' } }] } }];
@@ -208,7 +208,7 @@ test('a volume of the downward API follows the labels of its pod at once', { tim
   await subject.untilPod('web', ({ status }) => status?.phase === 'Succeeded');
 });
 
-test('who looks into a container that is not there is told so', { timeout }, async (t) => {
+test('an ephemeral container with an unknown target gets CreateContainerConfigError', { timeout }, async (t) => {
   const subject = await testNode(t);
   await nodeWithRange(subject);
   const look = { ...container('look', 'exit 0'), targetContainerName: 'nobody' };
@@ -220,7 +220,7 @@ test('who looks into a container that is not there is told so', { timeout }, asy
   assert.equal(event.involvedObject.fieldPath, 'spec.ephemeralContainers{look}');
 });
 
-test('a pod past its deadline is ended and failed', { timeout }, async (t) => {
+test('stops and fails a pod that exceeds activeDeadlineSeconds', { timeout }, async (t) => {
   const subject = await testNode(t);
   await nodeWithRange(subject);
   subject.addPod('late', spec([container('main', 'sleep 600')], { activeDeadlineSeconds: 1, restartPolicy: 'Never' }));
@@ -231,7 +231,7 @@ test('a pod past its deadline is ended and failed', { timeout }, async (t) => {
   assert.deepEqual([type, message], ['Normal', 'Pod was active on the node longer than the specified deadline']);
 });
 
-test('a pod says that it is starting, if that takes long', { timeout }, async (t) => {
+test('a slow postStart hook reports ContainerCreating and does not block other pods', { timeout }, async (t) => {
   const subject = await testNode(t);
   await nodeWithRange(subject);
   const file = join(subject.rootDir, 'go');
@@ -280,7 +280,7 @@ test('a pod that claims to be static does not preempt others', { timeout }, asyn
   assert.equal(second.status?.reason, 'OutOfpods');
 });
 
-test('a running container gets other resources, if the node has them', { timeout }, async (t) => {
+test('resizes a container in place or by restart, and reports an infeasible resize', { timeout }, async (t) => {
   const subject = await testNode(t);
   await nodeWithRange(subject);
   const resources = (cpu: string) => ({ requests: { cpu }, limits: { cpu } });
@@ -315,7 +315,7 @@ test('a running container gets other resources, if the node has them', { timeout
   await until(() => ends().length === 2);
 });
 
-test('a pod that wants users of its own does not run as root of the node instead', { timeout }, async (t) => {
+test('a pod with hostUsers: false does not start on a runtime without user namespaces', { timeout }, async (t) => {
   const subject = await testNode(t);
   await nodeWithRange(subject);
   const { metadata } = subject.addPod('web', spec([container('main', 'sleep 600')], { hostUsers: false }));
@@ -325,7 +325,7 @@ test('a pod that wants users of its own does not run as root of the node instead
   assert.deepEqual(pidsWithEnvironment(`POD_UID=${metadata.uid}`), []);
 });
 
-test('a pod that writes more than it may is evicted', { timeout }, async (t) => {
+test('evicts a pod that exceeds its emptyDir sizeLimit', { timeout }, async (t) => {
   const subject = await testNode(t);
   const stop = await nodeWithRange(subject);
   const script = 'head -c 3000000 /dev/zero > "$FLOTILLA_ROOT/cache/file"; echo done; exec sleep 600';
@@ -337,7 +337,7 @@ test('a pod that writes more than it may is evicted', { timeout }, async (t) => 
   await subject.untilPod('web', isReady);
   while (!(await subject.get('/containerLogs/default/web/main', 'admin')).body.includes('done'));
   await stop();
-  await subject.start(); // it looks at once
+  await subject.start(); // checks for eviction on startup
   const evicted = await subject.untilPod('web', ({ status }) => status?.phase === 'Failed');
   assert.deepEqual(
     [evicted.status?.reason, evicted.status?.message],
@@ -347,7 +347,7 @@ test('a pod that writes more than it may is evicted', { timeout }, async (t) => 
   assert.equal(isDisrupted, false, 'controllers would forgive it');
 });
 
-test('a pod whose volume stays mounted has ended all the same, and leaves the API only when it is unmounted', {
+test('a pod whose unmount fails still completes, but is deleted from the API only after the unmount', {
   timeout,
 }, async (t) => {
   const subject = await testNode(t);

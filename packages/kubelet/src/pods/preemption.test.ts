@@ -10,7 +10,7 @@ function pod(name: string, cpu: string, priority = 0): Pod {
   return { apiVersion: 'v1', kind: 'Pod', metadata: { name, uid: name }, spec: { containers, priority } };
 }
 
-test('a critical pod makes room for itself, with as few as possible and the least important first', () => {
+test('a critical pod preempts a minimal set of non-critical pods, lowest priority first', () => {
   const system = 2_000_000_000;
   const others = [pod('small', '500m'), pod('large', '2'), pod('important', '1', 100), pod('dns', '500m', system)];
   const names = (cpu: string, priority = system) =>

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Pod } from '@flotilla/api';
 import { pullCredentials } from './pull-credentials.js';
 
-test('a missing Secret does not keep an image from being pulled, but is told', async () => {
+test('skips a missing image pull Secret with a Warning event', async () => {
   const pod: Pod = {
     ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'web', namespace: 'shop' } },
     spec: { containers: [], imagePullSecrets: [{ name: 'mine' }, { name: 'none' }] },

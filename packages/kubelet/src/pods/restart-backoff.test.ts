@@ -4,7 +4,7 @@ import { ManualClock } from '@flotilla/base';
 import { crashLoopBackoff } from '../limits.js';
 import { RestartBackoff } from './restart-backoff.js';
 
-test('the first restart is at once, then 10 s doubling to 5 minutes, and after 10 good minutes it starts over', () => {
+test('backoff is 0, then 10 s doubling to 5 minutes, and resets after 10 minutes without a failure', () => {
   const clock = new ManualClock();
   const backoff = new RestartBackoff(clock, crashLoopBackoff);
   const waits: number[] = [];
@@ -23,7 +23,7 @@ test('the first restart is at once, then 10 s doubling to 5 minutes, and after 1
   assert.equal(backoff.currentMs('pod/app'), 10_000);
 });
 
-test('a wait counts from the failure, and is forgotten with the pod', () => {
+test('backoff is measured from the failure, per container, and is cleared with the pod', () => {
   const clock = new ManualClock();
   const backoff = new RestartBackoff(clock, crashLoopBackoff);
   const failedAtMs = clock.wallMs();

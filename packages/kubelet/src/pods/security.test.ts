@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Container, Pod } from '@flotilla/api';
 import { containerSecurity } from './security.js';
 
-test("the container's seccomp profile counts before the pod's, and that before the node's default", () => {
+test("a container's seccomp profile overrides the pod's, which overrides the node's default", () => {
   const profileOf = (seccompDefault: boolean, ofPod: object, own: object) => {
     const container: Container = { name: 'main', securityContext: own };
     const pod: Pod = {

@@ -13,7 +13,7 @@ export function serviceEnv(services: Iterable<Service>, pod: Pod): EnvEntry[] {
     if (metadata.namespace === 'default' && metadata.name === 'kubernetes') return true;
     return links && metadata.namespace === pod.metadata.namespace;
   });
-  // A namespace's own service called kubernetes wins over the API's.
+  // A Service named kubernetes in the pod's namespace overrides the default one.
   const isOwn = (service: Service) => Number(service.metadata.namespace === pod.metadata.namespace);
   visible.sort((a, b) => isOwn(a) - isOwn(b) || compare(a.metadata.name ?? '', b.metadata.name ?? ''));
   return visible.flatMap(variablesOf);

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Pod } from '@flotilla/api';
 import { sysctlRefusal } from './sysctls.js';
 
-test('a pod may set what harms nobody, and what the node allows besides', () => {
+test('allows safe and allowlisted sysctls, but no network sysctls with hostNetwork', () => {
   const refusal = (name: string, allowed: string[] = [], more = {}) => {
     const spec = { containers: [], securityContext: { sysctls: [{ name, value: '1' }] }, ...more };
     return sysctlRefusal({ spec, metadata: {} } as unknown as Pod, allowed);

@@ -10,7 +10,7 @@ import type { ContainerRuntime } from '@flotilla/runtimes';
 import { runHook } from '../pods/lifecycle-hooks.js';
 import { check } from './check.js';
 
-const runtime = undefined as unknown as ContainerRuntime; // only for probes that run a command
+const runtime = undefined as unknown as ContainerRuntime; // only exec probes use it
 const ports = [{ name: 'web', containerPort: 1 }];
 
 async function listen(t: TestContext, server: Server): Promise<number> {
@@ -32,7 +32,7 @@ function ask(probe: Probe) {
   return check(probe, { runtime, containerId: 'c', podIp: '127.0.0.1', ports }, 5_000);
 }
 
-test('a probe follows redirects on its host; one that leads elsewhere is healthy, with a warning', async (t) => {
+test('an HTTP probe follows same-host redirects, and succeeds with a warning on others', async (t) => {
   const { port, seen } = await serve(t, (request, response) => {
     const [, kind, to = ''] = (request.url ?? '').split('/');
     if (kind === 'to') response.writeHead(302, { location: decodeURIComponent(to) });
@@ -55,20 +55,20 @@ test('a probe follows redirects on its host; one that leads elsewhere is healthy
   assert.match(seen[0]?.headers['user-agent'] ?? '', /^kube-probe\//);
 });
 
-test('a probe gives up on redirects that never end', async (t) => {
+test('an HTTP probe fails after 10 redirects', async (t) => {
   const { port, seen } = await serve(t, (_, response) => response.writeHead(307, { location: '/again' }).end());
   const verdict = await ask({ httpGet: { port, path: '/' } });
   assert.deepEqual(verdict, { healthy: false, output: 'Get "/again": stopped after 10 redirects' });
   assert.equal(seen.length, 10);
 });
 
-test('a question that cannot be put says nothing of the container', async () => {
+test('a probe with an unknown port name has an unknown result', async () => {
   const verdict = await ask({ httpGet: { port: 'none' } });
   assert.deepEqual([verdict.healthy, verdict.isVoid], [false, true]);
   assert.match(verdict.output, /couldn't find port: "none"/);
 });
 
-test('headers reach the server, those that come twice as well', async (t) => {
+test('an HTTP probe sends custom headers, including repeated ones', async (t) => {
   const { port, seen } = await serve(t, (_, response) => response.end());
   const httpHeaders = [
     { name: 'X-One', value: 'a' },
@@ -80,11 +80,11 @@ test('headers reach the server, those that come twice as well', async (t) => {
   assert.equal(seen[0]?.headers['user-agent'], 'own');
 });
 
-test('a hook is content with any answer, and with plain HTTP where HTTPS was to be', async (t) => {
+test('an HTTP hook accepts any status code and falls back from HTTPS to HTTP', async (t) => {
   const { port, seen } = await serve(t, (_, response) => response.writeHead(500).end());
   const target = { runtime, clock: systemClock, container: { name: 'main' }, containerId: 'c', podIp: '127.0.0.1' };
-  await runHook({ httpGet: { port, path: '/stop' } }, target, 4_999.5); // what is left of a grace period is no whole number
-  await runHook({ httpGet: { port, path: '/stop' } }, target, 60 * 24 * 3_600_000); // nor one that a timer could count
+  await runHook({ httpGet: { port, path: '/stop' } }, target, 4_999.5); // the remaining grace period may be fractional
+  await runHook({ httpGet: { port, path: '/stop' } }, target, 60 * 24 * 3_600_000); // or overflow a 32-bit timer
   await runHook({ httpGet: { port, path: '/stop', scheme: 'HTTPS' } }, target, 5_000);
   assert.deepEqual(
     seen.map(({ url }) => url),
@@ -93,7 +93,7 @@ test('a hook is content with any answer, and with plain HTTP where HTTPS was to 
   await assert.rejects(runHook({ httpGet: { port: 1 } }, target, 5_000), /connection refused/);
 });
 
-test('a gRPC probe names its service, however long', async (t) => {
+test('a gRPC probe encodes service names of any length', async (t) => {
   const asked: Buffer[] = [];
   const server = createHttp2Server();
   server.on('stream', async (stream) => {

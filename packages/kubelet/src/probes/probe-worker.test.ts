@@ -7,11 +7,11 @@ import { type ProbeKind, ProbeWorker } from './probe-worker.js';
 interface Run {
   readonly clock: ManualClock;
   readonly worker: ProbeWorker;
-  /** Instants of attempts, in seconds. */
+  /** The times of the attempts, in seconds. */
   readonly attempts: number[];
   readonly results: string[];
   readonly failures: string[];
-  /** Moves time on in small steps, letting attempts finish in between. */
+  /** Advances the clock in small steps, letting attempts finish in between. */
   advance(seconds: number): Promise<void>;
 }
 
@@ -55,7 +55,7 @@ function start(
 
 const exec = { exec: { command: ['true'] } };
 
-test('initial delay, period and thresholds', async () => {
+test('honors initialDelaySeconds, periodSeconds and the success and failure thresholds', async () => {
   const probe = { ...exec, initialDelaySeconds: 5, periodSeconds: 10, successThreshold: 2, failureThreshold: 3 };
   const run = start('readiness', probe, (second) => second < 40 || second > 70);
   await run.advance(110);
@@ -66,7 +66,7 @@ test('initial delay, period and thresholds', async () => {
   assert.equal(run.clock.pending, 0);
 });
 
-test('liveness gives up after its threshold, once, and then rests', async () => {
+test('a liveness probe reports failure once at its threshold, then stops', async () => {
   const run = start('liveness', { ...exec, periodSeconds: 2, failureThreshold: 2 }, (second) => second < 3);
   await run.advance(30);
   assert.deepEqual(run.results, ['down@6']);
@@ -74,7 +74,7 @@ test('liveness gives up after its threshold, once, and then rests', async () => 
   assert.equal(run.clock.pending, 0);
 });
 
-test('a startup probe ends with its first success, or for good with its last failure', async () => {
+test('a startup probe stops at its first success or at its failure threshold', async () => {
   const good = start('startup', { ...exec, periodSeconds: 1, failureThreshold: 5 }, (second) => second >= 3);
   await good.advance(10);
   assert.deepEqual(good.results, ['up@3']);
@@ -85,7 +85,7 @@ test('a startup probe ends with its first success, or for good with its last fai
   assert.equal(bad.clock.pending, 0);
 });
 
-test('a probe that is held back makes no attempt, and the first one when it is released', async () => {
+test('a probe waits for the startup probe, then runs immediately', async () => {
   let held = true;
   const run = start('readiness', { ...exec, periodSeconds: 10 }, () => true, { held: () => held });
   await run.advance(13);
@@ -98,14 +98,14 @@ test('a probe that is held back makes no attempt, and the first one when it is r
   run.worker.stop();
 });
 
-test('containers that a kubelet found running are probed spread over the period', async () => {
+test('the first probe of an adopted container is delayed by a random part of the period', async () => {
   const run = start('liveness', { ...exec, periodSeconds: 10 }, () => true, { adopted: true });
   await run.advance(6);
   assert.deepEqual(run.attempts, [5]);
   run.worker.stop();
 });
 
-test('a server that has just started gets more chances to become ready, which count towards nothing', async () => {
+test("a new container's readiness probe is retried early, without failure events", async () => {
   const probe = { httpGet: { port: 80 }, periodSeconds: 1, failureThreshold: 1 };
   const run = start('readiness', probe, (second) => second > 0.25);
   await run.advance(3);

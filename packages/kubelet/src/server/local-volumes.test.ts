@@ -7,7 +7,7 @@ import { fastify } from 'fastify';
 import type { HttpError } from './http-error.js';
 import { addLocalVolumeRoutes } from './local-volumes.js';
 
-test('folders are made and deleted by name, and no name leads elsewhere', async (context) => {
+test('creates and deletes volume directories idempotently, and rejects path traversal', async (context) => {
   const root = mkdtempSync(join(tmpdir(), 'flotilla-local-'));
   context.after(() => rmSync(root, { recursive: true }));
   const app = fastify();

@@ -20,8 +20,10 @@ test('enableDebuggingHandlers: false refuses logs and exec, and keeps metrics', 
 });
 
 test('authentication.webhook.enabled: false refuses bearer tokens', async () => {
-  const client = { request: async <T>() => ({ status: { authenticated: true, user: { username: 'ann' }, allowed: true } }) as T }; // a review
-  const request = { method: 'GET', socket: {}, headers: { authorization: 'Bearer a' } } as IncomingMessage; // all that is read
+  // Serves as both TokenReview and SubjectAccessReview.
+  const client = { request: async <T>() => ({ status: { authenticated: true, user: { username: 'ann' }, allowed: true } }) as T };
+  // No other fields are read.
+  const request = { method: 'GET', socket: {}, headers: { authorization: 'Bearer a' } } as IncomingMessage;
   const access = (acceptsTokens: boolean) =>
     new Access(client, 'a', new ManualClock(), { tokenMs: 0, allowedMs: 0, deniedMs: 0 }, acceptsTokens);
   await access(true).check(request, '/pods');

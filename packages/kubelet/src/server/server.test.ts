@@ -15,7 +15,7 @@ const ca = new TestAuthority();
 const pair = ca.issue({ commonName: 'kubelet', hosts: [host] });
 const upgrade = { connection: 'Upgrade', upgrade: 'SPDY/3.1' };
 
-/** A token names the one subresource that its user may use. */
+/** A fake TokenReview and SubjectAccessReview. Each token grants the subresource of that name. */
 async function review({
   body: { spec },
 }: {
@@ -32,7 +32,7 @@ async function serve(t: TestContext) {
   const routes: Partial<RouteDeps> = { debuggingHandlers: true, clock, pods: () => [], configuration: {} };
   const server = await startServer({
     ...{ address: host, port: 0, tls, log: silentLogger },
-    routes: routes as RouteDeps, // no request gets further than the list of pods
+    routes: routes as RouteDeps, // the tested requests need only these
     access: new Access({ request: review as never }, 'a', clock, { tokenMs: 0, allowedMs: 0, deniedMs: 0 }),
   });
   t.after(() => {

@@ -21,7 +21,7 @@ async function serve(t: TestContext, dir: string | undefined) {
   };
 }
 
-test('the logs of the machine are read by path, and folders list them', async (t) => {
+test('/logs serves files and directory listings, and nothing outside the log directory', async (t) => {
   const root = mkdtempSync(join(tmpdir(), 'flotilla-logs-'));
   t.after(() => rmSync(root, { recursive: true }));
   const dir = join(root, 'log');
@@ -47,7 +47,7 @@ test('the logs of the machine are read by path, and folders list them', async (t
     assert.equal((await get(path)).code, 404, path);
 });
 
-test('a kubelet that shall not serve them says so', async (t) => {
+test('/logs responds with 405 when enableSystemLogHandler is off', async (t) => {
   const get = await serve(t, undefined);
   assert.deepEqual(await get('/logs/'), { code: 405, location: null, text: 'logs endpoint is disabled.' });
 });

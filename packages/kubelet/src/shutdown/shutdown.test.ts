@@ -14,7 +14,7 @@ const pod = (name: string, spec = {}): Pod => ({
 const pods = [pod('web'), pod('dns', { priority: 2_000_000_000 }), pod('api', { priorityClassName: 'system-node-critical' })];
 const none = { shutdownGracePeriod: 0, shutdownGracePeriodCriticalPods: 0, shutdownGracePeriodByPodPriority: [] };
 
-test('critical pods end last, in the time that is kept for them', () => {
+test('groups pods by priority for shutdown, with critical pods last in their own grace period', () => {
   const named = (settings: Partial<Parameters<typeof planShutdown>[0]>) =>
     planShutdown({ ...none, ...settings }, pods).map((group) => [
       group.graceSeconds,
@@ -35,7 +35,7 @@ test('critical pods end last, in the time that is kept for them', () => {
   ]);
 });
 
-test('a pod that does not end holds up nobody for longer than its group has', async () => {
+test("a pod that does not stop delays the next group by at most its group's grace period", async () => {
   const clock = new ManualClock();
   const done: string[] = [];
   const terminate = async ({ metadata: { name = '' } }: Pod, { graceSeconds }: { graceSeconds: number }) => {

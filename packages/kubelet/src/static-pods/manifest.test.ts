@@ -11,7 +11,7 @@ spec:
   containers: [{name: main, image: nginx}]
 `;
 
-test('a manifest becomes a pod of its node: complete, bound, and known by a hash of what it says', () => {
+test('a manifest becomes a defaulted pod, bound to the node, with a content hash as its UID', () => {
   const { pod } = readManifest(web, origin);
   const { name, namespace, uid, annotations, labels } = pod.metadata;
   assert.deepEqual([name, namespace, labels], ['web-node-1', 'default', { app: 'web' }]);
@@ -31,7 +31,7 @@ test('a manifest becomes a pod of its node: complete, bound, and known by a hash
   assert.notEqual(uidOf(web, { nodeName: 'node-2' }), uid);
 });
 
-test('a manifest that no node can run says why', () => {
+test('rejects a malformed or invalid manifest, and one that references API objects', () => {
   const spec = (more: string) => `${web}  ${more}\n`;
   const cases: [string, RegExp][] = [
     ['kind: Pod\nspec: {containers: [', /within a flow collection/],

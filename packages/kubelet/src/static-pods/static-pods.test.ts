@@ -17,7 +17,7 @@ function manifest(command: string, name = 'web'): string {
 const forever = 'echo up; exec sleep 600';
 const isRunning = (pod: Pod) => pod.status?.containerStatuses?.[0]?.state?.running !== undefined;
 
-/** Writes as editors do: readers see the old file or the new one. */
+/** Writes a manifest atomically, as editors do. */
 function put(subject: TestNode, file: string, text: string): void {
   const path = join(subject.rootDir, 'manifests', file);
   mkdirSync(join(subject.rootDir, 'manifests'), { recursive: true });
@@ -32,7 +32,7 @@ async function started(subject: TestNode): Promise<() => Promise<void>> {
   return stop;
 }
 
-test('pods of files run, are shown by mirrors, and follow their files', { timeout }, async (t) => {
+test('static pods run, get mirror pods, and follow changes to their manifests', { timeout }, async (t) => {
   const subject = await testNode(t);
   put(subject, 'broken.yaml', 'kind: Pod\nmetadata: {');
   put(subject, 'web.json', manifest(forever));
@@ -69,7 +69,7 @@ test('pods of files run, are shown by mirrors, and follow their files', { timeou
   assert.notEqual(subject.pod('more-node-t'), undefined);
 });
 
-test('without an API pods of files start, change and stay what they are over a restart', { timeout }, async (t) => {
+test('static pods survive a kubelet restart, and start and stop during an API outage', { timeout }, async (t) => {
   const subject = await testNode(t);
   put(subject, 'web.json', manifest(forever));
   const stop = await started(subject);
@@ -80,7 +80,7 @@ test('without an API pods of files start, change and stay what they are over a r
   await subject.untilPod('more-node-t', isRunning);
   assert.deepEqual(subject.pod('web-node-t')?.status, before.status);
   const shown = async () => JSON.parse((await subject.get('/pods', 'admin')).body) as { items: Pod[] };
-  assert.equal((await shown()).items.length, 2); // and the API's word that we may ask is remembered
+  assert.equal((await shown()).items.length, 2); // also caches the authorization for the outage
   const comeBack = loseStore(subject);
   rmSync(join(subject.rootDir, 'manifests', 'web.json'));
   put(subject, 'late.json', manifest(forever, 'late'));

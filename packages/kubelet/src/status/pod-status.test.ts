@@ -5,7 +5,7 @@ import type { PodSandbox } from '@flotilla/runtimes';
 import type { Finish } from '../pod-model/plan.js';
 import { podStatus } from './pod-status.js';
 
-/** What a kubelet says of a pod of which its runtime knows nothing. */
+/** Computes the status of a pod that has no containers in the runtime. */
 function statusOf(status: PodStatus, finished?: Finish, sandbox?: PodSandbox): PodStatus {
   const pod: Pod = {
     ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'web', generation: 3 }, status },
@@ -20,7 +20,7 @@ function statusOf(status: PodStatus, finished?: Finish, sandbox?: PodSandbox): P
   });
 }
 
-test('a pod that the node refused says nothing of containers, not even to the next kubelet', () => {
+test('a rejected pod has no container statuses, even after a kubelet restart', () => {
   const told = { reason: 'OutOfcpu', message: 'Pod was rejected: too much' };
   const refused = statusOf({ qosClass: 'Burstable' }, { phase: 'Failed', ...told, refused: true });
   const startTime = '1970-01-01T00:00:00Z';
@@ -28,14 +28,14 @@ test('a pod that the node refused says nothing of containers, not even to the ne
   assert.deepEqual(statusOf(refused), refused);
 });
 
-test('a container that has ended stays so when its runtime has forgotten it', () => {
+test('a container stays terminated after it is removed from the runtime', () => {
   const state = { terminated: { exitCode: 0, reason: 'Completed' } };
   const ended = { name: 'main', image: 'a', imageID: 'b', ready: false, restartCount: 2, state };
   const status = statusOf({ phase: 'Succeeded', containerStatuses: [ended] });
   assert.deepEqual(status.containerStatuses, [ended]);
 });
 
-test('every condition of the kubelet says which generation it is about', () => {
+test('sets observedGeneration on every kubelet-owned condition', () => {
   const { conditions = [] } = statusOf({ conditions: [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable' }] });
   const scheduled = conditions.find(({ type }) => type === 'PodScheduled');
   assert.deepEqual([scheduled?.status, scheduled?.reason], ['True', undefined]);

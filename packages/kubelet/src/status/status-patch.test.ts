@@ -9,7 +9,7 @@ const patched = (old: PodStatus, wanted: PodStatus): PodStatus | undefined => {
   return (answer as unknown as Pod).status;
 };
 
-test('a pod whose node was restarted has its new addresses alone', () => {
+test('the status patch replaces pod and host IPs instead of merging them', () => {
   const addresses = (last: number): PodStatus => ({
     podIP: `10.244.0.${last}`,
     podIPs: [{ ip: `10.244.0.${last}` }],
@@ -19,7 +19,7 @@ test('a pod whose node was restarted has its new addresses alone', () => {
   assert.deepEqual(patched(addresses(2), addresses(7)), addresses(7));
 });
 
-test('what is no longer so goes, and what others wrote stays', () => {
+test("the status patch removes stale fields and keeps other writers' conditions", () => {
   const mine = { type: 'Ready', status: 'False', reason: 'ContainersNotReady' };
   const others = { type: 'example.com/checked', status: 'True' };
   const old: PodStatus = { reason: 'Evicted', conditions: [mine, others], podIP: '10.244.0.2', podIPs: [{ ip: '10.244.0.2' }] };

@@ -9,7 +9,7 @@ import { terminationMessageFile, withTerminationMessages } from './termination-m
 
 const logged = Array.from({ length: 100 }, (_, i) => `line ${i}`);
 
-test('the last word of a container, or the end of its log', async (t) => {
+test('reads the termination message from its file, or from the log with FallbackToLogsOnError', async (t) => {
   const dir = await mkdtemp(join(tmpdir(), 'flotilla-messages-'));
   t.after(() => rm(dir, { recursive: true }));
   const logPath = join(dir, 'log');
@@ -43,7 +43,7 @@ test('the last word of a container, or the end of its log', async (t) => {
     assert.equal(await messageOf(written, container, status), expected, name);
 });
 
-test('the containers of a pod share the room that its status has for messages', async (t) => {
+test("divides the termination message size limit equally among a pod's containers", async (t) => {
   const dir = await mkdtemp(join(tmpdir(), 'flotilla-messages-'));
   t.after(() => rm(dir, { recursive: true }));
   const containers = ['a', 'b', 'c', 'd'].map((name) => ({ name }));

@@ -22,14 +22,14 @@ const status = (phase: string, ready = false): PodStatus => ({
   conditions: [{ type: 'Ready', status: ready ? 'True' : 'False' }],
 });
 
-test('what the runtime does for a pod is in its trace; looking alone is not', async () => {
+test('traces mutating runtime calls within a pod sync, but not read-only ones', async () => {
   const { tracer, spans } = recordingTracer();
   const runtime = tracedRuntime(
     {
       podStatus: async () => ({ sandboxes: [], containers: [] }),
       createContainer: async () => 'c1',
       startContainer: async () => Promise.reject(new Error('no such program')),
-    } as unknown as ContainerRuntime, // all that is called
+    } as unknown as ContainerRuntime, // no other methods are called
     tracer,
   );
   const traces = new PodTraces(tracer);
@@ -53,7 +53,7 @@ test('what the runtime does for a pod is in its trace; looking alone is not', as
   assert.ok([created, started].every((span) => span?.parentSpanId === sync?.context.spanId));
 });
 
-test('the first look at a pod is told of, whatever it finds; that of a kubelet which was started again is not', async () => {
+test('always traces the first sync of a new pod, but not of one adopted after a kubelet restart', async () => {
   const { tracer, spans } = recordingTracer();
   const traces = new PodTraces(tracer);
   await traces.sync({ ...pod, status: { ...status('Running'), startTime: '2026-01-01T00:00:00Z' } }, 'create', async () => {});
@@ -65,7 +65,7 @@ test('the first look at a pod is told of, whatever it finds; that of a kubelet w
   );
 });
 
-test('a pod that runs is told of once it is ready, and again when it has not been', () => {
+test('records a waitUntilReady span each time a running pod becomes ready', () => {
   const clock = new ManualClock();
   const { tracer, spans } = recordingTracer(1_000_000, clock);
   const traces = new PodTraces(tracer);
@@ -88,7 +88,7 @@ test('a pod that runs is told of once it is ready, and again when it has not bee
   assert.deepEqual(times().slice(1), [['waitUntilReady', 100]]);
 });
 
-test('a configuration that says nothing of tracing has no tracer; one that makes no sense says where', async () => {
+test('creates no tracer without a tracing field, and rejects an invalid one by name', async () => {
   const tools = { clock: new ManualClock(), random: seededRandom(1), log: silentLogger };
   const open = (members: Readonly<Record<string, unknown>>) =>
     tracerOf({ settings: resolveConfiguration(kubeletConfiguration, members).settings, nodeName: 'node-1' }, tools);

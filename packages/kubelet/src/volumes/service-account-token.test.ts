@@ -7,7 +7,7 @@ import { TokenCache } from './service-account-token.js';
 
 const pod: Pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'web', uid: 'u' }, spec: { containers: [] } };
 
-/** An API that grants tokens of its own lifetime, whatever was asked for. */
+/** A fake API that issues tokens with a fixed lifetime, regardless of the requested one. */
 function open(lifeSeconds: number) {
   const clock = new ManualClock();
   const api = { asked: 0, down: false };
@@ -20,7 +20,7 @@ function open(lifeSeconds: number) {
   return { api, clock, cache, get: () => cache.get(pod, undefined, 3_607) };
 }
 
-test('a token is renewed by the life that the API has given it, not by the one asked for', async () => {
+test('renews a token at 80% of the granted lifetime, not of the requested one', async () => {
   const { clock, get } = open(600);
   assert.equal(await get(), 'token-1');
   clock.advance(479_000);
@@ -29,7 +29,7 @@ test('a token is renewed by the life that the API has given it, not by the one a
   assert.equal(await get(), 'token-2');
 });
 
-test('a token that lives for long is renewed after a day', async () => {
+test('renews a long-lived token after 24 hours', async () => {
   const { clock, get } = open(365 * 86_400);
   await get();
   clock.advance(86_000_000);
@@ -38,7 +38,7 @@ test('a token that lives for long is renewed after a day', async () => {
   assert.equal(await get(), 'token-2');
 });
 
-test('without an API the old token is used as long as it is good', async () => {
+test('uses the cached token until it expires while the API is down', async () => {
   const { api, clock, get } = open(600);
   await get();
   api.down = true;
@@ -48,7 +48,7 @@ test('without an API the old token is used as long as it is good', async () => {
   await assert.rejects(get(), /no API/);
 });
 
-test('a pod that is gone leaves no token behind; others keep theirs', async () => {
+test("forget evicts only that pod's tokens", async () => {
   const { cache, get } = open(600);
   const other = { ...pod, metadata: { name: 'web', uid: 'u2' } };
   await get();

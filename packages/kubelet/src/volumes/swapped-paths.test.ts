@@ -28,7 +28,7 @@ async function setUp(t: TestContext, canMount: boolean) {
   return { dir, manager, pod, volume, outside, mount, mounted };
 }
 
-test('a subPath stays what it was when it is replaced with a symlink', requires(privileged), async (t) => {
+test('a subPath mount keeps its source when the directory is replaced with a symlink', requires(privileged), async (t) => {
   const { volume, outside, mount } = await setUp(t, true);
   const source = await mount('a/part');
   await writeFile(join(volume, 'a/part/own'), '');
@@ -68,7 +68,9 @@ test("the error for a symlink does not reveal whether the node's file exists", a
   }
 });
 
-/** Runs the work once for each of its first turns of the event loop, with `part` replaced at that turn. */
+/**
+ * Runs the work repeatedly, replacing `part` with a symlink one event loop turn later each time.
+ */
 async function swapAtEachTurn(volume: string, outside: string, work: () => Promise<unknown>): Promise<void> {
   for (let turns = 0; turns < 150; turns++) {
     await rm(volume, { recursive: true, force: true });
@@ -86,7 +88,7 @@ async function swapAtEachTurn(volume: string, outside: string, work: () => Promi
   }
 }
 
-test('fsGroup, deletion and new subPaths reach nothing outside of a volume that changes', requires(rootUser), async (t) => {
+test('fsGroup, deletion and subPath creation stay inside a volume during a symlink swap', requires(rootUser), async (t) => {
   const { volume, outside, mount } = await setUp(t, false);
   for (const work of [() => applyFsGroup(volume, 4321), () => removeTree(volume), () => mount('part/new/dir')]) {
     await swapAtEachTurn(volume, outside, work);

@@ -8,7 +8,7 @@ import { feature, requires, rootUser } from '@flotilla/testing';
 import { open, podWith } from '../testing/test-volumes.js';
 import { VolumeError } from './volume-manager.js';
 
-test('every kind of volume becomes a folder', async (t) => {
+test('sets up emptyDir, ConfigMap, Secret, downward API, projected and hostPath volumes', async (t) => {
   const { dir, manager, tokensGone } = await open(t);
   const pod = podWith([
     { name: 'scratch', emptyDir: {} },
@@ -49,13 +49,13 @@ test('every kind of volume becomes a folder', async (t) => {
   assert.ok((await stat(join(dir, 'made'))).isDirectory());
 });
 
-test("a hostPath that means the kubelet's folder leads to this kubelet's, wherever that is", async (t) => {
+test('redirects a hostPath under /var/lib/kubelet to the root directory', async (t) => {
   const { dir, manager } = await open(t);
   const paths = await manager.prepare(podWith([{ name: 'v', hostPath: { path: '/var/lib/kubelet/plugins_registry' } }]));
   assert.equal(paths.get('v'), join(dir, 'plugins_registry'));
 });
 
-test('a change arrives at once for all files, and keys that are gone disappear', async (t) => {
+test('updates a ConfigMap volume only when it changes, and removes deleted keys', async (t) => {
   const { manager, settings, clock } = await open(t);
   const pod = podWith([{ name: 'config', configMap: { name: 'settings' } }]);
   const path = (await manager.prepare(pod)).get('config') ?? '';
@@ -74,7 +74,7 @@ test('a change arrives at once for all files, and keys that are gone disappear',
   assert.equal((await readdir(path)).filter((name) => name.startsWith('..2')).length, 1);
 });
 
-test('what cannot be set up says which volume and why', async (t) => {
+test('a setup failure names the volume and the cause', async (t) => {
   const { dir, manager } = await open(t);
   await mkdir(join(dir, 'folder'));
   await writeFile(join(dir, 'file'), '');
@@ -103,7 +103,7 @@ test('what cannot be set up says which volume and why', async (t) => {
   }
 });
 
-test('a volume that no container uses is not looked for', async (t) => {
+test('does not set up a volume that no container uses', async (t) => {
   const { manager } = await open(t);
   const pod = podWith([{ name: 'missing', secret: { secretName: 'none' } }]);
   await assert.rejects(manager.prepare(pod), VolumeError);
@@ -111,7 +111,7 @@ test('a volume that no container uses is not looked for', async (t) => {
   assert.deepEqual(await manager.prepare(unused), new Map());
 });
 
-test('mounts may be a part of a volume, but nothing outside of it', async (t) => {
+test('resolves subPath and subPathExpr within the volume, and rejects paths that escape it', async (t) => {
   const { dir, manager } = await open(t);
   const pod = podWith([{ name: 'v', emptyDir: {} }]);
   const volumes = await manager.prepare(pod);
@@ -155,7 +155,7 @@ const volume = (spec: PersistentVolume['spec'], uid = 'c'): PersistentVolume => 
 });
 const user = podWith([{ name: 'v', persistentVolumeClaim: { claimName: 'data', readOnly: true } }]);
 
-test('a claim leads to what it has got, which outlives the pod', async (t) => {
+test('mounts the PV of a bound PVC, rejects unusable claims, and keeps the data after pod removal', async (t) => {
   const storage: Record<string, PersistentVolume | PersistentVolumeClaim> = {};
   const { dir, manager } = await open(t, storage);
   const path = join(dir, 'disk');
@@ -187,7 +187,7 @@ test('a claim leads to what it has got, which outlives the pod', async (t) => {
   assert.equal(await readFile(join(path, 'file'), 'utf8'), 'kept');
 });
 
-test('a volume of a pod alone is not taken from a claim that somebody else made', async (t) => {
+test('rejects a generic ephemeral volume whose PVC the pod does not own', async (t) => {
   const { manager } = await open(t, { 'web-v': claim('disk') });
   await assert.rejects(
     manager.prepare(podWith([{ name: 'v', ephemeral: {} }])),
@@ -195,7 +195,7 @@ test('a volume of a pod alone is not taken from a claim that somebody else made'
   );
 });
 
-test('a folder of an NFS server is mounted with the options of its volume', async (t) => {
+test("mounts an NFS volume with the PV's mount options", async (t) => {
   const nfs = volume({ nfs: { server: 'files', path: '/a b', readOnly: true }, mountOptions: ['nfsvers=4.1'] });
   const { dir, manager } = await open(t, { data: claim('disk'), disk: nfs }, true);
   await writeFile(join(dir, 'mount'), `#!/bin/sh\nprintf '%s|' "$@" > ${dir}/called`, { mode: 0o755 });
@@ -210,7 +210,7 @@ test('a folder of an NFS server is mounted with the options of its volume', asyn
 
 const disk = ['/dev/loop0', '/dev/vda', '/dev/sda'].find((path) => existsSync(path));
 
-test("a pod's own disk gets a file system when it has none, and is mounted", {
+test('formats a local block device only if it has no file system, then mounts it', {
   ...requires(feature('a block device', disk !== undefined)),
 }, async (t) => {
   const local = volume({ local: { path: disk ?? '' }, mountOptions: ['noatime'] });
@@ -234,7 +234,7 @@ test("a pod's own disk gets a file system when it has none, and is mounted", {
   assert.deepEqual(await calls(), [look, `fsck -a ${disk}`, mount], 'what is there is kept');
 });
 
-test('a disk without a file system is a device in containers, and nothing else', {
+test('a Block volume is passed as a device, and rejected in volumeMounts or if it is no device', {
   ...requires(feature('a block device', disk !== undefined)),
 }, async (t) => {
   const block = (path: string) => volume({ local: { path }, volumeMode: 'Block' });
@@ -252,7 +252,7 @@ test('a disk without a file system is a device in containers, and nothing else',
   await assert.rejects(another.prepare(using), /is not a block device/);
 });
 
-test("a service account's token is for those who run in the pod", async (t) => {
+test("a token file's owner and mode follow runAsUser and fsGroup", async (t) => {
   const { manager } = await open(t);
   const isRoot = process.getuid?.() === 0;
   const sources = [{ serviceAccountToken: { path: 'token' } }];
@@ -270,7 +270,7 @@ test("a service account's token is for those who run in the pod", async (t) => {
   }
 });
 
-test('new files of a volume belong to the group of the pod for as long as it lives', {
+test('an emptyDir gets the fsGroup and the setgid bit, and keeps them on a repeated setup', {
   ...requires(rootUser),
 }, async (t) => {
   const { manager } = await open(t, {}, true);

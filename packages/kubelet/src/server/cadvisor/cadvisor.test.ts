@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { cgroupCounters } from './cgroup-counters.js';
 import { parseNetDev } from './network-counters.js';
 
-test('interfaces count what comes and what goes', () => {
+test('parses receive and transmit counters from /proc/net/dev, without loopback', () => {
   const text = `Inter-|   Receive                                                |  Transmit
  face |bytes    packets errs drop fifo frame compressed multicast|bytes    packets errs drop fifo colls carrier compressed
     lo:     100       1    0    0    0     0          0         0      100       1    0    0    0     0       0          0
@@ -18,7 +18,7 @@ test('interfaces count what comes and what goes', () => {
   ]);
 });
 
-test("groups of processes are read in both of their versions, and only where they are the container's own", (t) => {
+test("reads cgroup v1 and v2 statistics, only from the container's own cgroup", (t) => {
   const dir = mkdtempSync(join(tmpdir(), 'flotilla-cgroups-'));
   t.after(() => rmSync(dir, { recursive: true }));
   const files = { proc: join(dir, 'proc'), cgroup: join(dir, 'cgroup') };

@@ -166,7 +166,7 @@ for (const protocol of spdyProtocols) {
   });
 }
 
-test('exec: a process that does not read holds back the client', async (t) => {
+test('exec: a process that does not read stdin applies backpressure to the client', async (t) => {
   const command = await serveCommand(t);
   const { socket, send } = await openWebSocket(command.port, 'v5.channel.k8s.io');
   for (let i = 0; i < 20; i++) send(0, payload);

@@ -8,11 +8,11 @@ import { SpdyConnection } from '@flotilla/http/spdy';
 import { WebSocket } from 'ws';
 import { forwardPorts } from './port-forward.js';
 
-/** More than connections hold. */
+/** Larger than the socket buffers. */
 const much = Buffer.alloc(16_000_000, 'much');
 const address = '127.22.8.1';
 
-/** In a pod: what says much and then leaves. */
+/** The pod's server: sends the payload and closes. */
 const pod = createTcpServer((socket: Socket) => socket.end(much));
 const kubelet = createServer();
 kubelet.on('upgrade', (upgrade: IncomingMessage, socket: Duplex, head: Buffer) => {
@@ -35,7 +35,7 @@ after(() => {
   kubelet.close();
 });
 
-/** @returns what came on each channel until the connection was closed, without the ports' numbers */
+/** @returns each channel's data until the connection closed, without the port number prefix */
 async function forwarded(query: string): Promise<readonly string[]> {
   const { port } = kubelet.address() as AddressInfo;
   const socket = new WebSocket(`ws://${address}:${port}/?${query}`, 'v4.channel.k8s.io');
@@ -51,13 +51,13 @@ async function forwarded(query: string): Promise<readonly string[]> {
   return channels.map((chunks) => Buffer.concat(chunks).toString('latin1', 2));
 }
 
-test('the connection is closed once all forwarded ones have ended, and everything got through', async () => {
+test('closes the WebSocket after all forwarded connections have ended and their data is delivered', async () => {
   const [data = '', error, otherData, otherError] = await forwarded('port=80&port=1');
   assert.equal(data.length, much.length);
   assert.deepEqual([error, otherData, otherError], ['', '', 'error forwarding port 1 to pod p: connection refused']);
 });
 
-test('kubectl hears that it is over while it still holds its side open', async () => {
+test('ends the SPDY data and error streams when the pod closes, while the client keeps its side open', async () => {
   const { port } = kubelet.address() as AddressInfo;
   const headers = { connection: 'Upgrade', upgrade: 'SPDY/3.1', 'x-stream-protocol-version': 'portforward.k8s.io' };
   const [, socket] = (await once(request({ host: address, port, headers }).end(), 'upgrade')) as [unknown, Duplex];

@@ -9,7 +9,7 @@ import { terminalSizes } from './terminal-size.js';
 import { negotiate } from './upgrade.js';
 import { base64Channels, binaryChannels } from './websocket/channels.js';
 
-test('channels, in bytes and in text', () => {
+test('encodes and decodes binary and base64 channel messages', () => {
   assert.deepEqual(binaryChannels.encode(1, Buffer.from('hi')), Buffer.from('\x01hi'));
   assert.equal(base64Channels.encode(1, Buffer.from('hi')), '1aGk=');
   for (const [codec, message, wanted] of [
@@ -23,7 +23,7 @@ test('channels, in bytes and in text', () => {
     assert.deepEqual(codec.decode(Buffer.from(message)), wanted, message);
 });
 
-test('how a command ended: a Status from v4 on, text before', () => {
+test('reports the exit status as a Status object from v4 on, and as text in older protocols', () => {
   const message = 'command terminated with non-zero exit code: exit status 7';
   assert.deepEqual(JSON.parse(endText('v4.channel.k8s.io', { exitCode: 0 })), { metadata: {}, status: 'Success' });
   assert.deepEqual(JSON.parse(endText('v5.channel.k8s.io', { exitCode: 7 })), {
@@ -39,7 +39,7 @@ test('how a command ended: a Status from v4 on, text before', () => {
   assert.deepEqual([failure.reason, failure.message], ['InternalError', 'Internal error occurred: error: why']);
 });
 
-test('sizes of a terminal, however they are cut; what is no size is passed over', async () => {
+test('parses terminal sizes across chunk boundaries and skips invalid ones', async () => {
   const stream = new PassThrough();
   const sizes: object[] = [];
   terminalSizes(stream, (size) => sizes.push(size));
@@ -59,8 +59,9 @@ test('sizes of a terminal, however they are cut; what is no size is passed over'
   ]);
 });
 
-test('the first protocol that both know', () => {
-  const request = (headers: object) => ({ headers }) as IncomingMessage; // all that is looked at
+test("negotiates the client's first supported subprotocol, or rejects with 403", () => {
+  // Only the headers are read.
+  const request = (headers: object) => ({ headers }) as IncomingMessage;
   const known = ['v4', 'v3', ''];
   for (const [wanted, chosen] of [
     ['v5, v4', 'v4'],
@@ -77,7 +78,7 @@ test('the first protocol that both know', () => {
   );
 });
 
-test('what has to be allowed for a request', () => {
+test('maps each method and path to an authorization verb and Node subresources', () => {
   for (const [method, path, verb, subresources] of [
     ['POST', '/exec/default/web/main', 'create', ['proxy']],
     ['GET', '/exec/default/web/main', 'get', ['proxy']],

@@ -19,7 +19,7 @@ import { type Csi, openCsi } from './open-csi.js';
 const name = 'folders.example.com';
 const nodeName = 'n1';
 
-/** A node whose driver's volumes are folders, and a cluster that knows of it. */
+/** A test node with a FolderDriver, and a fake cluster that has its Node and CSIDriver. */
 class Storage {
   readonly rootDir: string;
   readonly cluster: FakeCluster;
@@ -53,7 +53,7 @@ class Storage {
     return storage;
   }
 
-  /** As a kubelet does when it starts. */
+  /** Starts the CSI components, as a kubelet does on startup. */
   async kubelet(): Promise<Csi> {
     const client = this.cluster.client();
     const csi: Csi = openCsi({
@@ -69,7 +69,7 @@ class Storage {
     return csi;
   }
 
-  /** A volume and the claim that has it. */
+  /** Creates a PV and a PVC bound to it. */
   async claim(claimName: string, source: Partial<CSIPersistentVolumeSource> = {}): Promise<Volume> {
     const client = this.cluster.client();
     const capacity = { storage: '1Gi' };
@@ -95,7 +95,7 @@ class Storage {
     return { name: 'data', persistentVolumeClaim: { claimName } };
   }
 
-  /** As the volume manager does it for a pod's first volume. */
+  /** Sets up a pod's first volume, as the volume manager does. */
   async setUp(csi: Csi, pod: Pod): Promise<string> {
     const client = this.cluster.client();
     const claims = new ClaimedVolumes({
@@ -127,7 +127,7 @@ function podWith(volume: Volume, uid = 'a', spec: Partial<PodSpec> = {}): Pod {
   return { apiVersion: 'v1', kind: 'Pod', metadata, spec: { containers: [], volumes: [volume], ...spec } };
 }
 
-test('a driver is registered while its socket is there, and its node says so', async (t) => {
+test('a driver is registered in the CSINode and the Node while its socket exists', async (t) => {
   const storage = await Storage.start(t, { topology: { 'folders.example.com/rack': 'r1' }, maxVolumes: 5 });
   const client = storage.cluster.client();
   const drivers = async () => (await client.resource(kinds.csiNodes).get(nodeName)).spec.drivers ?? [];
@@ -144,7 +144,7 @@ test('a driver is registered while its socket is there, and its node says so', a
   await eventually('it is back', async () => (await drivers()).length === 1);
 });
 
-test('a driver that contradicts the node is told so', async (t) => {
+test("rejects a driver whose topology conflicts with the node's labels", async (t) => {
   const storage = await Storage.start(t, { topology: { zone: 'b' } });
   await storage.cluster
     .client()
@@ -154,7 +154,7 @@ test('a driver that contradicts the node is told so', async (t) => {
   assert.match(storage.driver.told[0] ?? '', /topology value collision/);
 });
 
-test('a volume is staged once a node and published for each pod, and leaves in reverse order', async (t) => {
+test('stages and publishes a volume for each pod, and unstages it after the last unpublish', async (t) => {
   const storage = await Storage.start(t, {}, { attachRequired: false, podInfoOnMount: true });
   const csi = await storage.kubelet();
   const secret = (of: string) => ({ name: of, namespace: 'default' });
@@ -167,7 +167,7 @@ test('a volume is staged once a node and published for each pod, and leaves in r
   assert.equal(path, join(storage.podDir(a), 'volumes/kubernetes.io~csi/pv-data/mount'));
   await writeFile(join(path, 'file'), 'written by a');
   assert.equal(await readFile(join(await storage.setUp(csi, b), 'file'), 'utf8'), 'written by a');
-  await storage.setUp(csi, a); // the pod is looked at again
+  await storage.setUp(csi, a); // a resync must not call the driver again
   const [stage, publish] = storage.driver.calls;
   assert.equal(stage?.request['volumeId'], 'vol-data');
   assert.deepEqual(stage?.request['secrets'], { key: 'key of stage' });
@@ -192,7 +192,7 @@ test('a volume is staged once a node and published for each pod, and leaves in r
   assert.equal(await readFile(join(storage.rootDir, 'data/vol-data/file'), 'utf8'), 'written by a');
 });
 
-test('a kubelet takes away what an earlier one has mounted', async (t) => {
+test('tears down volumes that were mounted before a kubelet restart', async (t) => {
   const storage = await Storage.start(t);
   const pod = podWith(await storage.claim('data'));
   const before = await storage.kubelet();
@@ -203,7 +203,7 @@ test('a kubelet takes away what an earlier one has mounted', async (t) => {
   assert.deepEqual(storage.methods, ['stage', 'publish', 'unpublish', 'unstage']);
 });
 
-test('what cannot be taken away stays known, and is tried again', async (t) => {
+test('a failed unpublish can be retried', async (t) => {
   const storage = await Storage.start(t, { capabilities: [] });
   const csi = await storage.kubelet();
   const pod = podWith(await storage.claim('data'));
@@ -215,7 +215,7 @@ test('what cannot be taken away stays known, and is tried again', async (t) => {
   assert.deepEqual(storage.methods, ['publish', 'unpublish', 'unpublish']);
 });
 
-test('a volume that has to be attached is waited for, and in use as long as its pod has it', async (t) => {
+test('waits for a volume to be attached, and reports it in volumesInUse until teardown', async (t) => {
   const storage = await Storage.start(t, {}, {});
   const client = storage.cluster.client();
   const csi = await storage.kubelet();
@@ -245,7 +245,7 @@ test('a volume that has to be attached is waited for, and in use as long as its 
   assert.deepEqual(await inUse(), []);
 });
 
-test('a pod may bring a volume of its own, if the driver says so', async (t) => {
+test('mounts an inline ephemeral volume only if the driver supports that mode', async (t) => {
   const own: Volume = { name: 'own', csi: { driver: name, volumeAttributes: { size: 'small' } } };
   const refusing = await Storage.start(t);
   await assert.rejects(
@@ -265,7 +265,7 @@ test('a pod may bring a volume of its own, if the driver says so', async (t) => 
   await csi.volumes.tearDown(storage.podDir(pod));
 });
 
-test('the file system of a claim that has grown follows', async (t) => {
+test("expands the file system after the PV grows, and updates the PVC's status", async (t) => {
   const storage = await Storage.start(t, { capabilities: ['EXPAND_VOLUME'] });
   const client = storage.cluster.client();
   const csi = await storage.kubelet();
@@ -282,7 +282,7 @@ test('the file system of a claim that has grown follows', async (t) => {
   assert.deepEqual(status?.conditions ?? [], []);
 });
 
-test('the driver says how full a volume is', async (t) => {
+test('reports volume statistics from the driver', async (t) => {
   const storage = await Storage.start(t, { capabilities: ['GET_VOLUME_STATS'] });
   const csi = await storage.kubelet();
   await storage.setUp(csi, podWith(await storage.claim('data')));
@@ -293,7 +293,7 @@ test('the driver says how full a volume is', async (t) => {
   });
 });
 
-test('drivers that are made for the standard folder hear of paths below it', () => {
+test('translates paths for a driver that assumes /var/lib/kubelet', () => {
   const driver = new CsiDriver({ name, endpoint: '/var/lib/kubelet/plugins/x/csi.sock', rootDir: '/srv/node' });
   assert.equal(driver.seen('/srv/node/pods/a'), '/var/lib/kubelet/pods/a');
   const other = new CsiDriver({ name, endpoint: '/srv/node/plugins/x/csi.sock', rootDir: '/srv/node' });
