@@ -65,9 +65,13 @@ export const hardEvictionGraceSeconds = 1;
 export const requestHeaderBytesMax = 128 * 1024;
 /** The largest WebSocket message, as in Kubernetes. */
 export const webSocketMessageBytesMax = 32 * 1024 * 1024;
-/** Ours: how long a slow client may take to read the last output and acknowledge the close. */
+/**
+ * Flotilla's: how long a slow client may take to read the last output and acknowledge the close.
+ */
 export const webSocketCloseTimeoutMs = 4 * 3_600_000;
-/** Ours: how long a process may take to read its buffered input after the client has disconnected. */
+/**
+ * Flotilla's: how long a process may take to read its buffered input after the client disconnects.
+ */
 export const lastInputMs = { pipe: 300_000, terminal: 1_000 } as const;
 /** How long a client may take to open the streams of its exec or attach: Kubernetes' default. */
 export const streamCreationTimeoutMs = 30_000;
@@ -81,7 +85,7 @@ export const forwardPairTimeoutMs = 30_000;
 export const runCommandTimeoutMs = 60_000;
 /** How long a client may be idle after the pod has closed a forwarded connection: containerd's value. */
 export const forwardedLeaveMs = 1_000;
-/** Ours: how long a pod may keep a forwarded connection open after the client has disconnected. */
+/** Flotilla's: how long a pod may keep a forwarded connection open after the client disconnects. */
 export const forwardedLingerMs = 30_000;
 
 /** Flotilla's: Kubernetes has no timeout for `postStart` hooks. */
@@ -101,7 +105,10 @@ export const attachWaitMs = 123_000;
 /** Flotilla's: polling interval while a pod waits for its volumes to be attached. */
 export const attachLookMs = 500;
 
-/** How long a kubelet that has terminated all pods tries to report their status: the API may be down already. */
+/**
+ * Flotilla's: how long the kubelet tries to report pod statuses after terminating all pods. The API
+ * server may already be down.
+ */
 export const lastStatusTimeoutMs = 2_000;
 
 /** How long an eviction waits for a stopped pod's files to be deleted before it checks the node again; as in Kubernetes. */

@@ -43,7 +43,7 @@ function formatOf(resource: StarvedResource) {
 }
 
 function requestOf({ spec }: Pod, resource: StarvedResource): number {
-  // PodAmounts only reads the draft.
+  // podAmounts only reads the draft.
   const amount = podAmounts(spec as Draft<PodSpec>, 'requests')[resource];
   return amount === undefined ? 0 : quantityValue(amount);
 }

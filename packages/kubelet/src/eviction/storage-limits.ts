@@ -20,7 +20,7 @@ export function storageExcess({ spec }: Pod, { volumes, containers }: StorageUse
   for (const { name, limit } of limitedVolumes(spec))
     if ((volumes.get(name) ?? 0) > quantityValue(limit))
       return `Usage of EmptyDir volume "${name}" exceeds the limit "${limit}". `;
-  // PodAmounts only reads the draft.
+  // podAmounts only reads the draft.
   const ofPod = podAmounts(spec as Draft<PodSpec>, 'limits')[resource];
   const total = [...volumes.values(), ...containers.values()].reduce((sum, bytes) => sum + bytes, 0);
   const everyoneHasOne = spec.containers.every(({ resources }) => resources?.limits?.[resource] !== undefined);

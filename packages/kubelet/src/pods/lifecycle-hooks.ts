@@ -34,7 +34,7 @@ async function ask(target: HttpTarget, timeoutMs: number): Promise<void> {
   try {
     await httpGet(target, 'kube-lifecycle', timeoutMs);
   } catch (error) {
-    // HttpGet sets the socket error as the cause.
+    // httpGet sets the socket error as the cause.
     const cause = (error as Error).cause as NodeJS.ErrnoException | undefined;
     if (!target.https || cause?.code !== 'EPROTO') throw error;
     await httpGet({ ...target, https: false }, 'kube-lifecycle', timeoutMs);

@@ -37,9 +37,9 @@ export function tracedRuntime(runtime: ContainerRuntime, tracer: Tracer): Contai
 }
 
 function subjectOf(method: string, args: readonly unknown[]): Attributes {
-  // Per the method's signature.
+  // The cast follows the runtime method's signature.
   if (method === 'CreateContainer') return { 'k8s.container.name': (args[1] as ContainerConfig).name };
-  // Per the method's signature.
+  // The cast follows the runtime method's signature.
   if (method === 'PullImage') return { 'container.image.name': (args[0] as ImageSpec).image };
   return {};
 }

@@ -131,7 +131,7 @@ export class VolumeManager {
   /** Unmounts the volumes of a pod that has terminated, and deletes those that are not persistent. Idempotent. */
   async release(pod: Pod): Promise<void> {
     const podDir = this.podDir(pod);
-    // SubPath mounts keep their volumes busy.
+    // subPath mounts keep their volumes busy.
     await this.#reportingFailure(pod, releaseSubPaths(podDir));
     for (const dir of volumePlugins.map((plugin) => pluginDir(podDir, plugin)).filter(existsSync)) {
       if (this.#options.canMount) await this.#reportingFailure(pod, unmountBelow(dir));
