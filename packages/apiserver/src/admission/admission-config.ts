@@ -11,8 +11,10 @@ export interface AdmissionConfig {
 }
 
 /**
- * Reads `--admission-control-config-file`. A plugin's settings are inline, or in a file whose path is relative to this one.
- * @throws ConfigError, also for a plugin whose settings are not implemented: they restrict requests
+ * Reads `--admission-control-config-file`. A plugin's settings are inline, or in a file whose path
+ * is relative to this one.
+ * @throws ConfigError if the file is invalid, or configures a plugin whose settings are not
+ *   implemented (ignoring them would admit requests that they restrict)
  */
 export function readAdmissionConfig(path: string | undefined): AdmissionConfig {
   if (!path) return {};
@@ -38,7 +40,7 @@ export function readAdmissionConfig(path: string | undefined): AdmissionConfig {
   return config;
 }
 
-/** Settings for plugins that are not enabled. */
+/** Returns the settings that are ignored because their plugin is not enabled. */
 export function unusedAdmissionConfig(
   config: AdmissionConfig,
   enabled: readonly { readonly name: string }[],

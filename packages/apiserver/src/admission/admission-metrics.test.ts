@@ -5,13 +5,13 @@ import { createMetrics } from '@flotilla/process';
 import { AdmissionChain, type AdmissionPlugin, type AdmissionReads, type AdmissionRequest } from './admission.js';
 import { admissionMetrics } from './admission-metrics.js';
 
-/** A clock that a plugin can set forward. */
+/** A clock that a plugin can advance. */
 function steppedClock() {
   let nowMs = 0;
   return { monotonicMs: () => nowMs, wallMs: () => nowMs, after: () => () => {}, pass: (ms: number) => (nowMs += ms) };
 }
 
-test('plugins, steps and refusals are counted with how long they took', async () => {
+test('records the duration and rejection of each plugin and admission phase', async () => {
   const metrics = createMetrics();
   const clock = steppedClock();
   const plugins: readonly AdmissionPlugin[] = [
@@ -44,7 +44,7 @@ test('plugins, steps and refusals are counted with how long they took', async ()
   assert.match(text, /controller_admission_duration_seconds_bucket\{le="0.5",name="Slow",[^}]*type="admit"[^}]*\} 1/);
 });
 
-test('webhooks are counted by what they answered, and why a request was refused', async () => {
+test('counts webhook calls by status code, rejection type and fail-open', async () => {
   const metrics = createMetrics();
   const counted = admissionMetrics(metrics);
   const call = { name: 'a.example', phase: 'validate', operation: 'UPDATE', seconds: 0.2 } as const;

@@ -1,18 +1,21 @@
 import { Buckets, type Metrics, readHistogram } from '@flotilla/process';
 import { Counter } from 'prom-client';
 
-/** Kubernetes' words for the two phases: `admit` changes, `validate` judges. */
+/** Kubernetes' metric labels for the mutating (`admit`) and validating (`validate`) phases. */
 export type AdmissionPhase = 'admit' | 'validate';
 
-/** What is counted of admission; all durations in seconds. */
+/** Admission metrics. All durations are in seconds. */
 export interface AdmissionMetrics {
-  /** One plugin has looked at a request. */
+  /** Records one plugin's run on a request. */
   plugin(name: string, phase: AdmissionPhase, operation: string, seconds: number, rejected: boolean): void;
-  /** All plugins of a phase have. */
+  /** Records one phase, across all its plugins. */
   step(phase: AdmissionPhase, operation: string, seconds: number, rejected: boolean): void;
-  /** A webhook has answered, or could not be asked. @param code of the answer to the client, as far as it is this webhook's to say */
+  /**
+   * Records a webhook call, successful or not. `call.code` is the HTTP status that it implies for
+   * the client.
+   */
   webhook(call: WebhookCall): void;
-  /** A webhook could not be asked, and that did not matter. */
+  /** Records a failed webhook call that `failurePolicy: Ignore` let pass. */
   failedOpen(name: string, phase: AdmissionPhase): void;
 }
 
@@ -22,7 +25,7 @@ export interface WebhookCall {
   readonly operation: string;
   readonly seconds: number;
   readonly code: number;
-  /** Why the request was refused; undefined: it was not. */
+  /** The `error_type` label of a rejection; undefined if the request was admitted. */
   readonly refusal: 'calling_webhook_error' | 'apiserver_internal_error' | 'no_error' | undefined;
 }
 
@@ -31,7 +34,7 @@ const webhookSecondsBuckets = [0.005, 0.025, 0.1, 0.5, 1, 2.5, 10, 25];
 
 type Labels = Readonly<Record<string, string>>;
 
-/** Series by their labels, found by a text of them: no label is sorted while a request waits. */
+/** Histogram series keyed by their joined label values, which avoids sorting labels per request. */
 class SeriesOf {
   readonly all = new Map<string, { readonly labels: Labels; readonly seconds: Buckets }>();
   readonly #buckets: readonly number[];
@@ -56,7 +59,7 @@ class SeriesOf {
   }
 }
 
-/** Registers them under Kubernetes' names. */
+/** Registers the admission metrics under Kubernetes' names. */
 export function admissionMetrics({ registry }: Metrics): AdmissionMetrics {
   const [plugins, steps] = [new SeriesOf(secondsBuckets), new SeriesOf(secondsBuckets)];
   const webhooks = new SeriesOf(webhookSecondsBuckets);
@@ -96,7 +99,7 @@ export function admissionMetrics({ registry }: Metrics): AdmissionMetrics {
       webhooks.observe(seconds, name, type, operation, rejected);
       requests.inc({ name, type, operation, code: String(code), rejected: String(rejected) });
       if (refusal === undefined) return;
-      // A webhook that could not be asked has said no code.
+      // A failed call has no status code from the webhook, so it is reported as 0.
       const rejectionCode = refusal === 'no_error' ? Math.min(code, 600) : 0;
       rejections.inc({ name, type, operation, error_type: refusal, rejection_code: String(rejectionCode) });
     },
@@ -104,5 +107,5 @@ export function admissionMetrics({ registry }: Metrics): AdmissionMetrics {
   };
 }
 
-/** What webhooks' metrics call the phases. */
+/** The `type` label of each phase in the webhook metrics. */
 const webhookTypes = { admit: 'admit', validate: 'validating' } as const;

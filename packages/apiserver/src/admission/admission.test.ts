@@ -42,7 +42,7 @@ describe('admission', () => {
     );
   });
 
-  test('who sends again what a pod was made of takes nothing away that plugins have added', async () => {
+  test('an update that omits the added tolerations and priority keeps them', async () => {
     const tolerations = [{ key: 'a', operator: 'Exists' }];
     const made = await client.create(
       kinds.pods,
@@ -69,7 +69,7 @@ describe('admission', () => {
       globalDefault: true,
       preemptionPolicy: 'Never',
     });
-    await client.list(kinds.priorityClasses); // the cache knows it now
+    await client.list(kinds.priorityClasses); // waits for the cache
     const usual = await client.create(kinds.pods, pod('usual'));
     assert.deepEqual([usual.spec.priorityClassName, usual.spec.priority, usual.spec.preemptionPolicy], ['usual', 7, 'Never']);
     assert.equal(
@@ -80,13 +80,13 @@ describe('admission', () => {
     await client.list(kinds.priorityClasses);
   });
 
-  test('a namespace that another API server has just made is there', async () => {
+  test('admits a create in a namespace that another API server has just created', async () => {
     await client.create(kinds.configMaps, configMap('warm-up'));
     await registries.at(1).namespace('fresh');
     await client.create(kinds.configMaps, configMap('x'), { namespace: 'fresh' });
   });
 
-  test('a new node takes no pods yet', async () => {
+  test('a new node gets the not-ready taint exactly once', async () => {
     const taint = { key: 'node.kubernetes.io/not-ready', effect: 'NoSchedule' };
     const created = await client.create(kinds.nodes, { metadata: { name: 'new' } });
     assert.deepEqual(created.spec.taints, [taint]);
@@ -95,7 +95,7 @@ describe('admission', () => {
     ]);
   });
 
-  test('a kubelet writes to its own node, lease and pods alone', async () => {
+  test('a kubelet may write only its own node, lease and pods', async () => {
     const node1 = kubelet('node-1');
     await node1.create(kinds.nodes, { metadata: { name: 'node-1' } });
     await client.create(kinds.nodes, { metadata: { name: 'node-2' } });

@@ -7,46 +7,51 @@ import type { AdmissionMetrics, AdmissionPhase } from './admission-metrics.js';
 
 type Operation = 'CREATE' | 'UPDATE' | 'DELETE' | 'CONNECT';
 
-/** One request on its way to the store, or on to a pod. */
+/** The admission attributes of a write or a CONNECT request. */
 export interface AdmissionRequest {
   readonly operation: Operation;
   readonly definition: Definition;
-  /** Empty: the object itself. */
+  /** Empty for the main resource. */
   readonly subresource: string;
-  /** Of `object`, where that is not the definition's own: a Scale, a Binding, the options of an exec. */
+  /**
+   * The kind of `object` if it differs from the resource's, such as Scale, Binding or
+   * PodExecOptions.
+   */
   readonly kind?: GroupVersionKind | undefined;
-  /** Empty: cluster-scoped. */
+  /** Empty for cluster-scoped resources. */
   readonly namespace: string;
   /** Empty on a create whose name is still to be generated. */
   readonly name: string;
   readonly user: UserInfo;
-  /** What is to be written, after defaults; absent on delete. Plugins that mutate write to it. */
+  /**
+   * The incoming object, after defaulting; absent on delete. Mutating plugins modify it in place.
+   */
   readonly object: Draft<KubernetesObject> | undefined;
-  /** What is there now; absent on create. */
+  /** The stored object; absent on create. */
   readonly old: KubernetesObject | undefined;
   readonly dryRun: boolean;
   /** CreateOptions, UpdateOptions or DeleteOptions, as a webhook sees them. */
   readonly options?: object | undefined;
-  /** Aborts when nobody waits for the answer any more. */
+  /** Aborts when the request is canceled or times out. */
   readonly signal: AbortSignal;
-  /** Where warnings and audit annotations go; absent: nobody will read them. */
+  /** Collects warnings and audit annotations. If absent, they are discarded. */
   readonly notes?: RequestNotes | undefined;
 }
 
-/** What plugins may look at, and write, beyond the request. */
+/** The plugins' access to other objects in storage. */
 export interface AdmissionReads {
-  /** From the cache, which may be a moment behind. */
+  /** Reads from the watch cache, which may be slightly stale. */
   cached(resource: Resource): CachedReader | Promise<CachedReader>;
-  /** From the store by quorum: for decisions that a stale cache would get wrong. */
+  /** A quorum read from the store, for decisions that a stale cache would get wrong. */
   live(resource: Resource, namespace: string, name: string): Promise<KubernetesObject | undefined>;
   /** Waits until the cache has every write that was acknowledged before the call. */
   synchronize(resource: Resource, signal: AbortSignal): Promise<void>;
   /**
-   * Writes objects of one resource in one transaction, provided that each is still as it was seen.
-   * @returns them as written; undefined when one was not, and nothing is written
+   * Updates objects of one resource in one transaction, if none has changed since it was read.
+   * @returns the written objects, or undefined on a conflict, in which case nothing is written
    */
   replace(resource: Resource, changes: readonly Replacement[]): Promise<readonly KubernetesObject[] | undefined>;
-  /** What is served right now. */
+  /** The resources that are currently served. */
   readonly catalogue: Catalogue;
 }
 
@@ -60,14 +65,14 @@ interface Resource {
   readonly plural: string;
 }
 
-/** One pass of a request through the plugins that mutate. There are at most two. */
+/** One pass of a request through the mutating plugins. There are at most two. */
 export interface MutationPass {
   readonly number: 0 | 1;
-  /** Somebody changed the object, so plugins that saw it before want to see it again. No effect in the second pass. */
+  /** Requests reinvocation because the object was changed. Has no effect in the second pass. */
   requireAnother(): void;
 }
 
-/** One step between a decoded request and the store. It rejects by throwing a StatusError. */
+/** An admission controller. It rejects a request by throwing a StatusError. */
 export interface AdmissionPlugin {
   /** As in --enable-admission-plugins. */
   readonly name: string;
@@ -78,10 +83,10 @@ export interface AdmissionPlugin {
   validate?(request: AdmissionRequest, reads: AdmissionReads): Promise<void> | void;
 }
 
-/** Nothing comes after the judges. */
+/** Validating plugins cannot request reinvocation. */
 const lastPass: MutationPass = { number: 1, requireAnother() {} };
 
-/** The plugins one after the other, in the order of the list. */
+/** Runs the admission plugins sequentially, in list order. */
 export class AdmissionChain {
   readonly #plugins: readonly AdmissionPlugin[];
   readonly #reads: AdmissionReads;
@@ -108,7 +113,7 @@ export class AdmissionChain {
     return this.#pass('validate', request, lastPass);
   }
 
-  /** Both, where nothing happens in between. */
+  /** Runs both phases, for requests that need no object validation between them. */
   async admit(request: AdmissionRequest): Promise<void> {
     await this.mutate(request);
     await this.validate(request);
@@ -119,7 +124,10 @@ export class AdmissionChain {
     const startMs = this.#clock.monotonicMs();
     let [doneMs, current] = [startMs, ''];
     let rejected = true;
-    /** What was measured last ends where the next begins: the clock is read once for each plugin. */
+    /**
+     * Returns the seconds since `sinceMs`. Each plugin's end time is the next one's start time, so
+     * the clock is read once per plugin.
+     */
     const took = (sinceMs: number) => {
       doneMs = this.#clock.monotonicMs();
       return (doneMs - sinceMs) / 1_000;

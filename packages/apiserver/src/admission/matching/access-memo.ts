@@ -3,12 +3,12 @@ import type { Attributes, Decision } from '../../auth/authorizers/authorizer.js'
 import { noResource } from '../../http/request-info.js';
 import { authenticatedGroup, serviceAccountsGroup, serviceAccountUserPrefix, type UserInfo } from '../../requests/user-info.js';
 
-/** Who decides what a user may do: the server's chain of authorizers. */
+/** The server's authorizer chain. */
 export interface Access {
   authorize(attributes: Attributes): Decision | Promise<Decision>;
 }
 
-/** An answer that is not there yet. The evaluation starts again when it is. */
+/** Thrown to abandon an evaluation until a pending authorization decision arrives. */
 class PendingAnswer {
   readonly arrival: Promise<void>;
   constructor(arrival: Promise<void>) {
@@ -19,8 +19,8 @@ class PendingAnswer {
 type Answer = ReturnType<AccessCheck>;
 
 /**
- * The answers to an expression's questions about access. Evaluation is synchronous and an authorizer may not be, so that an
- * evaluation that meets an open question is abandoned, and repeated once the answer is known.
+ * Caches the decisions of CEL `authorizer` checks. Evaluation is synchronous but an authorizer may
+ * not be, so an evaluation that needs a pending decision is abandoned and retried once it arrives.
  */
 export class AccessMemo {
   readonly #access: Access;
@@ -45,7 +45,7 @@ export class AccessMemo {
     );
   };
 
-  /** Runs an evaluation, as often as it takes to know all answers. */
+  /** Runs `evaluate`, and retries it until every decision that it needs is cached. */
   async settle<T>(evaluate: () => T): Promise<T> {
     for (;;) {
       try {

@@ -66,7 +66,10 @@ const namespaceType = objectType('kubernetes.Namespace', {
   status: objectType('kubernetes.NamespaceStatus', { conditions: listOf(condition), phase: string }),
 });
 
-/** What an expression about a request may name. Types of the object and the parameters are known to type checking alone. */
+/**
+ * Declares the CEL variables of admission expressions. Only type checking passes concrete types for
+ * `object` and `params`.
+ */
 export function admissionVariables(options: {
   readonly object?: CelType | undefined;
   readonly params?: CelType | undefined;
@@ -88,7 +91,7 @@ export function admissionVariables(options: {
   ]);
 }
 
-/** Where the variables' values come from, for one request. Each is made when an expression first asks for it. */
+/** Binds the CEL variables for one request. Each value is computed on first use. */
 export function admissionActivation(
   request: AdmissionRequest,
   shown: Definition,

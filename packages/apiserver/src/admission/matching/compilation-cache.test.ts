@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { compiledObjectsMax } from '../../limits.js';
 import { CompiledOnce } from './compilation-cache.js';
 
-test('an object is compiled once for each of its versions, however often it is decoded', () => {
+test('compiles an object once per UID and resourceVersion, and evicts the oldest entries', () => {
   let compilations = 0;
   const compiled = new CompiledOnce(({ metadata: { name } }) => `${name} ${++compilations}`);
   const decoded = (uid: string, resourceVersion: string) => ({

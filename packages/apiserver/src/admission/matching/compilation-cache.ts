@@ -2,8 +2,8 @@ import type { KubernetesObject } from '@flotilla/api';
 import { compiledObjectsMax } from '../../limits.js';
 
 /**
- * What is compiled of objects, once for each of their versions. It goes by their uid: what a watch cache has decoded it may
- * forget at any time, and decode anew.
+ * Compiles each resourceVersion of an object once. Keyed by UID rather than object identity,
+ * because the watch cache may evict a decoded object at any time and decode it again.
  */
 export class CompiledOnce<Compiled> {
   readonly #compile: (object: KubernetesObject) => Compiled;
@@ -13,13 +13,13 @@ export class CompiledOnce<Compiled> {
     this.#compile = compile;
   }
 
-  /** @param object as it was stored */
+  /** @param object a stored object, with its UID and resourceVersion */
   of(object: KubernetesObject): Compiled {
     const { uid = '', resourceVersion = '' } = object.metadata;
     const known = this.#byUid.get(uid);
     if (known?.resourceVersion === resourceVersion) return known.compiled;
     const compiled = this.#compile(object);
-    this.#byUid.delete(uid); // so that it counts as the newest
+    this.#byUid.delete(uid); // moves the entry to the end of the eviction order
     this.#byUid.set(uid, { resourceVersion, compiled });
     if (this.#byUid.size > compiledObjectsMax) {
       const [oldest = ''] = this.#byUid.keys();

@@ -11,24 +11,24 @@ import {
 } from '@flotilla/cel';
 import type { AccessMemo } from './access-memo.js';
 
-/** An expression as it stands in a configuration: compiled, or with what is wrong with it. */
+/** A CEL expression with its compiled program or its compilation error. */
 export type Compiled =
   | { readonly source: string; readonly program: Program }
   | {
       readonly source: string;
       readonly problem: string;
-      /** Its types are right, and yet it can never have a value. */
+      /** The expression type-checks, but program instantiation failed. */
       readonly valueless?: true;
     };
 
-/** The common budget is spent: nothing more is evaluated. */
+/** The shared cost budget is exhausted, so no further expression is evaluated. */
 export class OutOfBudgetError extends Error {
   constructor() {
     super('validation failed due to running out of cost budget, no further validation rules will be run');
   }
 }
 
-/** @param results the types that the result may have; none: any */
+/** @param results the allowed result types; if empty, any type is allowed */
 export function compileExpression(
   source: string,
   variables: ReadonlyMap<string, CelType>,
@@ -48,13 +48,13 @@ export function compileExpression(
 export type Outcome = { readonly value: Value } | { readonly error: string };
 
 /**
- * One evaluation, in Kubernetes' words when it fails.
+ * Evaluates an expression. A failure is returned with Kubernetes' error message.
  * @throws OutOfBudgetError
  */
 export function evaluate(compiled: Compiled, activation: Activation, budget: CostBudget, memo: AccessMemo): Promise<Outcome> {
   if ('problem' in compiled) return Promise.resolve({ error: `compilation error: ${compiled.problem}` });
   return memo.settle(() => {
-    // An evaluation that has to wait for an answer is repeated, and paid for once.
+    // An evaluation that is retried after a pending authorization check is charged only once.
     let cost = 0;
     const outcome = outcomeOf(compiled.program, activation, (units) => {
       cost = units;

@@ -13,9 +13,9 @@ export function compileConditions(
 }
 
 /**
- * Whether a request meets all conditions. One that is false decides, whatever the others are; else errors count as the
- * failure policy says.
- * @returns `error`: what to refuse the request with
+ * Evaluates `matchConditions`. Any false condition means no match, even if others fail with errors.
+ * Otherwise the failure policy decides how errors are handled.
+ * @returns whether the request matches, or the `error` to reject it with
  */
 export async function conditionsHold(
   conditions: Conditions,
@@ -40,7 +40,7 @@ export async function conditionsHold(
   return { error: aggregate(errors) };
 }
 
-/** As Kubernetes lists several errors. */
+/** Formats errors like a Kubernetes aggregate error. */
 function aggregate(errors: readonly string[]): string {
   const distinct = [...new Set(errors)];
   return distinct.length === 1 ? (distinct[0] ?? '') : `[${distinct.join(', ')}]`;

@@ -30,7 +30,9 @@ interface ReviewResource {
   readonly resource: string;
 }
 
-/** @param shown the version in which the object is looked at; the request's own, or an equivalent one */
+/**
+ * @param shown the version that the webhook or policy matched: the request's, or an equivalent one
+ */
 export function reviewRequest(request: AdmissionRequest, shown: Definition): ReviewRequest {
   const { definition, subresource, name, operation, user, dryRun } = request;
   const namespace = definition.storagePath === 'namespaces' ? name : request.namespace;
@@ -55,7 +57,7 @@ export function reviewRequest(request: AdmissionRequest, shown: Definition): Rev
   };
 }
 
-/** The object as it will be and as it was, each in the version asked for; null where there is none. */
+/** The new and old objects, converted to the matched version; null if absent. */
 export interface ShownObjects {
   readonly object: KubernetesObject | null;
   readonly oldObject: KubernetesObject | null;
@@ -65,7 +67,8 @@ export interface ShownObjects {
 export async function shownObjects(request: AdmissionRequest, shown: Definition): Promise<ShownObjects> {
   const show = async (object: KubernetesObject | undefined) =>
     object === undefined ? null : request.kind === undefined ? convertObject(object, request.definition, shown) : object;
-  const [object, oldObject] = await Promise.all([show(request.object as KubernetesObject | undefined), show(request.old)]); // complete enough to be shown
+  // The draft is complete enough to convert.
+  const [object, oldObject] = await Promise.all([show(request.object as KubernetesObject | undefined), show(request.old)]);
   return { object, oldObject };
 }
 

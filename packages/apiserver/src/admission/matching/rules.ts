@@ -7,8 +7,9 @@ export interface MatchRule extends RuleWithOperations {
 }
 
 /**
- * Whether a rule is about the request.
- * @returns the definition under which the rule knows the resource: the request's own, or under `Equivalent` another version of it
+ * Matches a request against rules.
+ * @returns the matched definition, which with `matchPolicy: Equivalent` may be another version of
+ *   the requested resource; undefined if no rule matches
  */
 export function matchRules(
   rules: readonly MatchRule[],
@@ -48,7 +49,9 @@ function inScope(scope: string | undefined, { namespaced }: Definition): boolean
   return scope === 'Cluster' ? !namespaced : true;
 }
 
-/** `pods`, `pods/status`, `pods/*`, `*`, `*` + `/status`. */
+/**
+ * Matches a resource pattern: `pods`, `pods/status`, `pods/*`, `*`, or `*` followed by `/status`.
+ */
 function isResource(text: string, plural: string, subresource: string): boolean {
   const slash = text.indexOf('/');
   const resource = slash < 0 ? text : text.slice(0, slash);
@@ -56,7 +59,7 @@ function isResource(text: string, plural: string, subresource: string): boolean 
   return (resource === '*' || resource === plural) && (sub === '*' || sub === subresource);
 }
 
-/** Webhooks and policies do not guard themselves: a mistake in one could not be taken back. */
+/** Webhook and policy configurations bypass webhooks and policies, so a broken one can be fixed. */
 export function isExempt({ definition }: AdmissionRequest): boolean {
   return definition.group === 'admissionregistration.k8s.io';
 }

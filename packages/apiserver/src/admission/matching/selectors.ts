@@ -3,13 +3,13 @@ import type { AdmissionReads, AdmissionRequest } from '../admission.js';
 
 const namespaces = { group: '', plural: 'namespaces' } as const;
 
-/** An API object's labels, whatever else it has. */
+/** Any object that may have labels. */
 type Labelled = { readonly metadata?: { readonly labels?: unknown } | undefined };
 
 /**
- * Whether the request's namespace is among the selected. Requests for cluster-scoped resources always are, but for those for
- * namespaces themselves.
- * @throws StatusError NotFound when there is no such namespace
+ * Whether the request's namespace matches `namespaceSelector`. Cluster-scoped resources other than
+ * namespaces always match.
+ * @throws StatusError NotFound if the namespace does not exist
  */
 export async function namespaceMatches(
   selector: LabelSelector | undefined,
@@ -20,7 +20,7 @@ export async function namespaceMatches(
   const { definition, namespace, operation, subresource } = request;
   const isNamespace = definition.storagePath === 'namespaces';
   if (!isNamespace && namespace === '') return true;
-  // The cache cannot know yet what this very request says of the namespace.
+  // A request that writes a namespace is matched by its new labels, which are not cached yet.
   const own = isNamespace && subresource === '' && (operation === 'CREATE' || operation === 'UPDATE');
   const found = own ? request.object : await namespaceOf(request, reads);
   return matchesLabelSelector(selector, labelsOf(found));
@@ -35,10 +35,10 @@ export async function namespaceOf(request: AdmissionRequest, reads: AdmissionRea
   return found;
 }
 
-/** Whether the object is selected as it was or as it will be. */
+/** Whether the old or the new object matches `objectSelector`. */
 export function objectMatches(selector: LabelSelector | undefined, { object, old, operation }: AdmissionRequest): boolean {
   if (isEmpty(selector)) return true;
-  // Options cannot have labels, so they do not even match `NotIn` or `DoesNotExist`.
+  // CONNECT options cannot have labels, so they do not even match `NotIn` or `DoesNotExist`.
   if (operation === 'CONNECT') return false;
   return [object, old].some((one) => one !== undefined && matchesLabelSelector(selector, labelsOf(one)));
 }
@@ -48,5 +48,6 @@ function isEmpty(selector: LabelSelector | undefined): boolean {
 }
 
 function labelsOf(object: Labelled | undefined): Readonly<Record<string, string>> {
-  return (object?.metadata?.labels ?? {}) as Readonly<Record<string, string>>; // labels were decoded as texts
+  // Decoding checked that labels are strings.
+  return (object?.metadata?.labels ?? {}) as Readonly<Record<string, string>>;
 }

@@ -3,7 +3,7 @@ import { after, before, describe, test } from 'node:test';
 import { kinds } from '@flotilla/api';
 import { failure, type Loose, pod, Registries } from '../../testing/registries.js';
 
-/** What objects get from the class that they name, or from the default one. */
+/** Admission plugins for storage, ingress and runtime classes. */
 describe('classes', () => {
   const registries = new Registries();
   const client = registries.at();
@@ -29,12 +29,13 @@ describe('classes', () => {
     await client.list(kinds.storageClasses);
     const classOf = async (name: string, spec: Loose) =>
       (await client.create(kinds.persistentVolumeClaims, claim(name, spec))).spec.storageClassName;
-    assert.match(await classOf('some', {}), /^(usual|zed)$/); // the younger one, when they were made in different seconds
+    // The newer default wins; if both were created in the same second, the first by name.
+    assert.match(await classOf('some', {}), /^(usual|zed)$/);
     assert.equal(await classOf('own', { storageClassName: 'plain' }), 'plain');
     assert.equal(await classOf('without', { storageClassName: '' }), '');
   });
 
-  test('claims and volumes that are in use are protected', async () => {
+  test('new PVCs and PVs get the protection finalizer', async () => {
     const made = await client.create(kinds.persistentVolumeClaims, claim('guarded'));
     assert.deepEqual(made.metadata.finalizers, ['kubernetes.io/pvc-protection']);
     const volume = {
@@ -60,7 +61,7 @@ describe('classes', () => {
     assert.equal(await classOf('c', { metadata: { annotations: { 'kubernetes.io/ingress.class': 'old' } } }), undefined);
   });
 
-  test('claims grow where their class allows it', async () => {
+  test('a PVC can be expanded only if its StorageClass allows it', async () => {
     await client.create(kinds.storageClasses, {
       metadata: { name: 'elastic' },
       provisioner: 'x.io/p',
@@ -84,7 +85,7 @@ describe('classes', () => {
     );
   });
 
-  test('pods of a runtime class', async () => {
+  test('a RuntimeClass adds its overhead and scheduling to a pod, and conflicts are rejected', async () => {
     const toleration = { key: 'sandbox', operator: 'Exists', effect: 'NoSchedule' };
     await client.create(kinds.runtimeClasses, {
       metadata: { name: 'kata' },

@@ -1,6 +1,9 @@
 import type { KubernetesObject } from '@flotilla/api';
 
-/** Of the objects one of whose annotations says that they are the default, the one that was made last; of several, the first by name. */
+/**
+ * Returns the newest object that one of the annotations marks as the default. Ties go to the first
+ * name in alphabetical order.
+ */
 export function newestDefault(
   objects: Iterable<KubernetesObject>,
   ...annotations: readonly string[]
@@ -13,7 +16,7 @@ export function newestDefault(
   return newest;
 }
 
-/** Times of one format compare as text. */
+/** Orders newest first. Timestamps share one format, so they compare as strings. */
 function compareAge(a: KubernetesObject, b: KubernetesObject): number {
   const [made, other] = [a.metadata.creationTimestamp ?? '', b.metadata.creationTimestamp ?? ''];
   if (made !== other) return made > other ? -1 : 1;

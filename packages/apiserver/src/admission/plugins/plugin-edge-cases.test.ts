@@ -12,7 +12,7 @@ import { admissionPlugins } from './plugins.js';
 import { podSecurity } from './pod-security/index.js';
 import { runtimeClass } from './runtime-class/index.js';
 
-/** A cache with these objects, whatever the resource. */
+/** A cache that returns these objects for every resource. */
 const cacheOf = (objects: readonly Loose[], more: object = {}): Loose => ({
   cached: () => ({ get: () => objects[0], list: () => objects }),
   ...more,
@@ -62,7 +62,7 @@ test('AlwaysPullImages covers image volumes', async () => {
   assert.equal(object.spec.volumes[0].image.pullPolicy, 'Always');
 });
 
-test("RuntimeClass replaces the tolerations that the class's cover", async () => {
+test("RuntimeClass drops a pod's tolerations that the class's tolerations make redundant", async () => {
   const unreachable = { key: 'node.kubernetes.io/unreachable', operator: 'Exists', effect: 'NoExecute' };
   const own = { key: 'a', value: 'b' };
   const tolerations = [own, { ...unreachable, tolerationSeconds: 300 }];

@@ -39,7 +39,7 @@ import { unsupportedFeatures } from './unsupported-features/index.js';
 import { persistentVolumeClaimResize } from './volume-resize/index.js';
 
 export interface PluginOptions {
-  /** For plugins that ask whether the user may do something more than the request itself. */
+  /** For plugins that check permissions beyond those of the request itself. */
   readonly authorizer: Authorizer;
   readonly defaultNotReadyTolerationSeconds: number;
   readonly defaultUnreachableTolerationSeconds: number;
@@ -50,14 +50,14 @@ export interface PluginOptions {
   /** From --allow-privileged. */
   readonly allowPrivileged: boolean;
   readonly webhooks: WebhookClient;
-  /** Absent: nobody counts. */
+  /** If absent, no metrics are recorded. */
   readonly admissionMetrics?: AdmissionMetrics | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
 }
 
-/** All plugins that there are, in kube-apiserver's order, which is the one in which they see a request. This is the list to add one to. */
+/** Returns all implemented plugins, in kube-apiserver's execution order. Add new plugins here. */
 export function allPlugins(options: PluginOptions): readonly AdmissionPlugin[] {
   const { webhooks: client, authorizer: access, clock, random, log } = options;
   const webhooks = { client, access, clock, log, metrics: options.admissionMetrics };
@@ -91,7 +91,10 @@ export function allPlugins(options: PluginOptions): readonly AdmissionPlugin[] {
   ];
 }
 
-/** Those that run unless --disable-admission-plugins says otherwise. NodeRestriction does not in Kubernetes; here kubelets are always held to it. */
+/**
+ * Plugins that run unless listed in --disable-admission-plugins. Unlike in Kubernetes, they include
+ * NodeRestriction.
+ */
 export const onByDefault: ReadonlySet<string> = new Set([
   'NamespaceLifecycle',
   'LimitRanger',
@@ -118,15 +121,15 @@ export const onByDefault: ReadonlySet<string> = new Set([
 /** Plugins of Kubernetes 1.34 that do nothing with its default feature gates. */
 export const inactive = ['AlwaysAdmit', 'ClusterTrustBundleAttest', 'MutatingAdmissionPolicy', 'PodTopologyLabels'];
 
-/** Its plugins that are not implemented. They can be disabled, but not enabled. */
+/** Kubernetes plugins that are not implemented. They can be disabled, but not enabled. */
 export const missing = [
   ...['AlwaysDeny', 'DenyServiceExternalIPs', 'EventRateLimit', 'ExtendedResourceToleration', 'ImagePolicyWebhook'],
   ...['LimitPodHardAntiAffinityTopology', 'NamespaceAutoProvision', 'NamespaceExists', 'PodTolerationRestriction'],
 ];
 
 /**
- * The plugins that are switched on, in the order in which they see a request.
- * @throws RangeError for names that there are not, or that are in both lists, in kube-apiserver's words
+ * Returns the enabled plugins, in execution order.
+ * @throws RangeError if a name is unknown, is in both lists, or enables an unimplemented plugin
  */
 export function admissionPlugins(options: PluginOptions): readonly AdmissionPlugin[] {
   const { enableAdmissionPlugins: enabled, disableAdmissionPlugins: disabled } = options;
@@ -148,7 +151,7 @@ export function admissionPlugins(options: PluginOptions): readonly AdmissionPlug
       `admission plugin ${unavailable} is not implemented; remove it, and use an admission policy or webhook instead`,
     );
   const chosen = all.filter(({ name }) => enabled.includes(name) || (onByDefault.has(name) && !disabled.includes(name)));
-  // Not plugins to Kubernetes, which has them in its storage of these kinds: no flag turns them off.
+  // Kubernetes does this in the CSR registry rather than in plugins, so no flag disables them.
   const certificates = [
     certificateRequester(),
     certificateSignedRequest(),

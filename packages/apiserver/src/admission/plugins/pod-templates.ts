@@ -15,7 +15,7 @@ interface TemplatePlace {
 
 const inSpec: TemplatePlace = { path: 'spec.template', read: ({ spec }) => spec?.template };
 
-/** Where kinds keep the template of their pods, by storage path. */
+/** The location of the pod template in each workload kind, by storage path. */
 const templatePlaces: Readonly<Record<string, TemplatePlace>> = {
   controllers: inSpec,
   podtemplates: { path: 'template', read: ({ template }) => template },
@@ -29,13 +29,14 @@ const templatePlaces: Readonly<Record<string, TemplatePlace>> = {
 
 export const templateHolders: ReadonlySet<string> = new Set(Object.keys(templatePlaces));
 
-/** The pod, or the template, that an object of this kind consists of or holds. */
+/** Returns the pod itself, or the pod template of a workload. */
 export function podPartsOf(storagePath: string, object: object | undefined): PodParts | undefined {
   if (object === undefined) return undefined;
-  return storagePath === 'pods' ? (object as PodParts) : templatePlaces[storagePath]?.read(object as Templated); // by their definition
+  // The storage path determines the type.
+  return storagePath === 'pods' ? (object as PodParts) : templatePlaces[storagePath]?.read(object as Templated);
 }
 
-/** Where the pod's spec stands in such an object. */
+/** Returns the field path of the pod spec in a pod or workload. */
 export function podSpecPath(storagePath: string): string {
   const place = templatePlaces[storagePath];
   return place === undefined ? 'spec' : `${place.path}.spec`;

@@ -25,7 +25,7 @@ const checkers: ReadonlyMap<string, Checker> = new Map([
   ['mutatingwebhookconfigurations', checkWebhooks],
 ]);
 
-/** Policies and webhooks whose expressions do not compile are not stored: a mistake shows to whoever makes it. */
+/** Rejects policies and webhook configurations whose CEL expressions do not compile. */
 export function checkExpressions(): AdmissionPlugin {
   return {
     name: 'ExpressionValidation',
@@ -44,7 +44,8 @@ function checkerOf({ group, plural }: Definition): Checker | undefined {
 }
 
 function checkPolicy(object: Draft<KubernetesObject>): readonly FieldError[] {
-  const { spec = {} } = object as unknown as ValidatingAdmissionPolicy; // validated as one
+  // The object has passed validation.
+  const { spec = {} } = object as unknown as ValidatingAdmissionPolicy;
   const compiled = compileSpec(spec);
   return [
     ...problems(compiled.conditions, (index) => `spec.matchConditions[${index}].expression`),
@@ -64,7 +65,7 @@ function checkVariables(spec: ValidatingAdmissionPolicySpec): readonly FieldErro
 }
 
 function checkWebhooks(object: Draft<KubernetesObject>): readonly FieldError[] {
-  // Validated as a configuration of webhooks.
+  // The object has passed validation as a webhook configuration.
   const { webhooks = [] } = object as { readonly webhooks?: readonly { readonly matchConditions?: readonly MatchCondition[] }[] };
   return webhooks.flatMap(({ matchConditions }, at) => {
     const conditions = compileConditions(matchConditions, admissionVariables({ authorizer: true }));

@@ -4,32 +4,33 @@ import { admissionVariables } from '../matching/admission-variables.js';
 import { type Compiled, compileExpression } from '../matching/evaluation.js';
 import { type Conditions, compileConditions } from '../matching/match-conditions.js';
 
-/** A policy ready to be evaluated. What does not compile is found when it is evaluated. */
+/** A compiled ValidatingAdmissionPolicy. Compilation errors are reported at evaluation time. */
 export interface CompiledPolicy {
   readonly name: string;
   readonly spec: ValidatingAdmissionPolicySpec;
   readonly conditions: Conditions;
-  /** By name; each sees those before it. */
+  /** By name. Each variable can refer to the earlier ones. */
   readonly variables: ReadonlyMap<string, Compiled>;
   readonly variablesType: CelType;
   readonly validations: readonly Compiled[];
-  /** Beside each validation; absent where it has none. */
+  /** The `messageExpression` of each validation, at the same index; undefined if it has none. */
   readonly messages: readonly (Compiled | undefined)[];
   readonly auditAnnotations: readonly Compiled[];
 }
 
 export function compilePolicy(object: KubernetesObject): CompiledPolicy {
-  const { metadata, spec = {} } = object as ValidatingAdmissionPolicy; // read as one
+  // The queried resource determines the type.
+  const { metadata, spec = {} } = object as ValidatingAdmissionPolicy;
   return { name: metadata?.name ?? '', spec, ...compileSpec(spec) };
 }
 
-/** What does not compile is kept with what is wrong with it. */
+/** Compiles a policy's expressions. One that does not compile is returned with its error. */
 export function compileSpec(spec: ValidatingAdmissionPolicySpec): Omit<CompiledPolicy, 'name' | 'spec'> {
   const params = spec.paramKind === undefined ? undefined : celTypes.dyn;
   const withAuthorizer = admissionVariables({ params, authorizer: true });
   const composed = composeVariables(spec, withAuthorizer);
   const full = new Map([...withAuthorizer, ['variables', composed.type] as const]);
-  // Messages and annotations are shown to people, who are not to learn from them what others may do.
+  // Messages and annotations cannot use `authorizer`, so that they do not disclose permissions.
   const shown = new Map([...admissionVariables({ params, authorizer: false }), ['variables', composed.type] as const]);
   const { string, bool } = celTypes;
   return {

@@ -17,24 +17,24 @@ import { conditionsHold } from '../matching/match-conditions.js';
 import { shownObjects } from '../matching/review-request.js';
 import type { CompiledPolicy } from './compiled-policy.js';
 
-/** Longer messages of a messageExpression are not shown: Kubernetes' limit. */
+/** A longer `messageExpression` result is discarded, as in Kubernetes. */
 const messageBytesMax = 5 * 1024;
 const annotationCharactersMax = 10 * 1024;
 
-/** One reason to refuse a request. */
+/** A failed validation, or an evaluation error that counts as one. */
 interface Denial {
   readonly message: string;
-  /** Of a Status; absent: Invalid. */
+  /** The Status reason; defaults to Invalid. */
   readonly reason?: string | undefined;
-  /** Which validation it was. */
+  /** The index in `spec.validations`. */
   readonly index: number;
 }
 
-/** What a policy has to say of a request, with one set of parameters. */
+/** The result of evaluating a policy for one request and one params object. */
 export interface Findings {
   readonly denials: readonly Denial[];
   readonly annotations: readonly { readonly key: string; readonly value: string }[];
-  /** Annotations that could not be made, which refuse the request too. */
+  /** Errors from audit annotation expressions, which also reject the request. */
   readonly annotationErrors: readonly string[];
 }
 
@@ -68,7 +68,7 @@ export async function findingsOf(policy: CompiledPolicy, subject: Subject, acces
   }
 }
 
-/** `variables.x` is evaluated when it is first read, at the expense of whoever reads it. */
+/** Adds `variables` to the activation. Each is evaluated on first use and charged to `budget`. */
 function withVariables(policy: CompiledPolicy, activation: Activation, budget: CostBudget): Activation {
   const variables: LazyObject = new LazyObject(policy.variablesType, (name) => {
     const variable = policy.variables.get(name);
@@ -108,7 +108,9 @@ async function denialsOf(
   return denials;
 }
 
-/** Empty when it is no message that can be shown. */
+/**
+ * Returns the result of a `messageExpression`, or '' if it failed, is multi-line or is too long.
+ */
 function messageText(outcome: Outcome): string {
   if ('error' in outcome || typeof outcome.value !== 'string') return '';
   const text = outcome.value.trim();

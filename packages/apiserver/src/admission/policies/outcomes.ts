@@ -1,7 +1,7 @@
 import { StatusError, statusErrors } from '@flotilla/api';
 import type { AdmissionRequest } from '../admission.js';
 
-/** As many failures as one audit annotation lists: Kubernetes' bound. */
+/** The maximum number of failures in the audit annotation, as in Kubernetes. */
 const auditedFailuresMax = 50;
 
 const codes: Readonly<Record<string, number>> = { Forbidden: 403, Unauthorized: 401, RequestEntityTooLarge: 413, Invalid: 422 };
@@ -14,11 +14,11 @@ interface Failure {
   readonly validationActions: readonly string[];
 }
 
-/** What all policies together have to say of a request. The first denial is the one that the client hears of. */
+/** Collects the results of all policies for one request. The client gets only the first denial. */
 export class Outcomes {
   readonly #request: AdmissionRequest;
   readonly #failures: Failure[] = [];
-  /** Of the policy that is being applied. */
+  /** The audit annotations of the policy being evaluated. */
   #annotations = new Map<string, Set<string>>();
   #denial: { readonly message: string; readonly reason: string } | undefined;
 
@@ -58,13 +58,13 @@ export class Outcomes {
     else known.add(value);
   }
 
-  /** Several bindings may have given one annotation several values. */
+  /** Records the policy's audit annotations, joining the distinct values from its bindings. */
   publishAnnotations(policy: string): void {
     for (const [key, values] of this.#annotations) this.#request.notes?.annotate(`${policy}/${key}`, [...values].join(', '));
     this.#annotations = new Map();
   }
 
-  /** @throws StatusError when somebody said no */
+  /** @throws StatusError if a policy denied the request */
   conclude(): void {
     if (this.#failures.length > 0) {
       this.#request.notes?.annotate('validation.policy.admission.k8s.io/validation_failure', JSON.stringify(this.#failures));

@@ -10,10 +10,15 @@ import {
 } from '@flotilla/api';
 import type { AdmissionReads, AdmissionRequest } from '../admission.js';
 
-/** A policy or binding that is set up in a way that cannot work. Its failure policy decides what becomes of the request. */
+/**
+ * A misconfigured policy or binding. The failure policy decides whether the request is rejected.
+ */
 export class ConfigurationError extends Error {}
 
-/** What a policy's parameters are. @throws ConfigurationError when there is no such kind */
+/**
+ * Resolves a policy's `paramKind`.
+ * @throws ConfigurationError if the kind is not served
+ */
 export function paramDefinition({ apiVersion = '', kind = '' }: ParamKind, { catalogue }: AdmissionReads): Definition {
   const found = catalogue.ofKind({ ...parseApiVersion(apiVersion), kind });
   if (found !== undefined) return found;
@@ -22,8 +27,8 @@ export function paramDefinition({ apiVersion = '', kind = '' }: ParamKind, { cat
 }
 
 /**
- * The objects with which a binding evaluates its policy, once each.
- * @returns `undefined` in the list: once, without parameters; an empty list: not at all
+ * Returns the params objects of a binding. The policy is evaluated once for each.
+ * @returns `[undefined]` to evaluate once without params, or `[]` to skip the evaluation
  * @throws ConfigurationError
  */
 export async function collectParams(
@@ -61,7 +66,7 @@ async function findParams(
   const cache = await reads.cached(definition);
   if (name === '')
     return [...cache.list(definition.namespaced ? namespace : undefined)].filter((object) => selects(selector, object));
-  // The cache may not have heard yet of what was created just before the request.
+  // An object that was created just before the request may not be cached yet.
   const found = cache.get(namespace, name) ?? (await reads.live(definition, namespace, name));
   return found === undefined ? [] : [found];
 }

@@ -35,7 +35,7 @@ describe('ValidatingAdmissionPolicy', () => {
     }
   }
 
-  /** A list waits until the cache, which admission reads, knows of every write. */
+  /** A list waits until the cache that admission reads has every earlier write. */
   async function settled(): Promise<void> {
     for (const plural of ['validatingadmissionpolicies', 'validatingadmissionpolicybindings'])
       await server.call(`${base}/${plural}`);
@@ -89,7 +89,7 @@ describe('ValidatingAdmissionPolicy', () => {
     ],
   ];
   for (const [name, validation, code, reason, message] of denials) {
-    test(`a denial tells ${name}`, async () => {
+    test(`a denial has the expected code, reason and message: ${name}`, async () => {
       await withPolicy({ validations: [validation] }, {}, async () => {
         const denied = await dryRun('x');
         assert.deepEqual([denied.code, denied.json.reason, denied.json.message], [code, reason, refused(message)]);
@@ -110,7 +110,7 @@ describe('ValidatingAdmissionPolicy', () => {
     "request.options.fieldManager == 'policy-test'",
   ];
   for (const expression of truths) {
-    test(`an expression knows: ${expression}`, async () => {
+    test(`admits a request for which this is true: ${expression}`, async () => {
       const variables = [
         { name: 'keys', expression: 'size(object.data)' },
         { name: 'more', expression: 'variables.keys + 1' },
@@ -122,7 +122,7 @@ describe('ValidatingAdmissionPolicy', () => {
     });
   }
 
-  test('failures are ignored where the policy says so, denials are not', async () => {
+  test('failurePolicy Ignore ignores evaluation errors, but not denials', async () => {
     const failing = { failurePolicy: 'Ignore', validations: [{ expression: 'object.nothing == 1' }] };
     await withPolicy(failing, {}, async () => assert.equal((await dryRun('x')).code, 201));
     await withPolicy({ ...failing, validations: [{ expression: 'false' }] }, {}, async () =>
@@ -130,7 +130,7 @@ describe('ValidatingAdmissionPolicy', () => {
     );
   });
 
-  test('a variable that fails takes with it what reads it', async () => {
+  test('an error in a variable fails only the expressions that evaluate it', async () => {
     const variables = [{ name: 'v', expression: 'object.nothing' }];
     await withPolicy({ variables, validations: [{ expression: 'variables.v == 1' }] }, {}, async () => {
       const why = 'composited variable "v" fails to evaluate: no such key: nothing';
@@ -141,7 +141,7 @@ describe('ValidatingAdmissionPolicy', () => {
     });
   });
 
-  test('a policy without binding, and bindings and conditions that do not match, do nothing', async () => {
+  test('skips a policy that has no binding, or whose resources or conditions do not match', async () => {
     const validations = [{ expression: 'false' }];
     await withPolicy({ validations }, { policyName: 'other' }, async () => assert.equal((await dryRun('x')).code, 201));
     const elsewhere: readonly (readonly [object, object])[] = [
@@ -160,7 +160,7 @@ describe('ValidatingAdmissionPolicy', () => {
     }
   });
 
-  test('a binding can warn instead', async () => {
+  test('a binding with the Warn action admits the request with a warning', async () => {
     await withPolicy(
       { validations: [{ expression: 'false', message: 'careful' }] },
       { validationActions: ['Warn', 'Audit'] },
@@ -175,7 +175,7 @@ describe('ValidatingAdmissionPolicy', () => {
     );
   });
 
-  test('parameters: by name, by label, and what happens when there are none', async () => {
+  test('resolves params by name or selector, and handles missing params and an unknown paramKind', async () => {
     const spec = {
       paramKind: { apiVersion: 'v1', kind: 'ConfigMap' },
       validations: [
@@ -209,7 +209,7 @@ describe('ValidatingAdmissionPolicy', () => {
     });
   });
 
-  test('the audit log hears of annotations and of failures', async () => {
+  test('records audit annotations and the failures of a binding with the Audit action', async () => {
     const spec = {
       validations: [{ expression: 'true' }, { expression: 'false', message: 'no' }],
       auditAnnotations: [
@@ -233,7 +233,7 @@ describe('ValidatingAdmissionPolicy', () => {
     });
   });
 
-  test('what does not compile is not stored', async () => {
+  test('rejects policies and webhook match conditions that do not compile', async () => {
     const cases: readonly (readonly [object, string])[] = [
       [
         { validations: [{ expression: '1 + 1' }] },
@@ -272,7 +272,7 @@ describe('ValidatingAdmissionPolicy', () => {
     );
   });
 
-  test('the status tells what type checking found', async () => {
+  test('writes type checking warnings to the policy status', async () => {
     const deployments = { operations: ['*'], apiGroups: ['apps'], apiVersions: ['v1'], resources: ['deployments'] };
     const spec = {
       matchConstraints: { resourceRules: [deployments] },

@@ -11,15 +11,17 @@ export interface PolicyStatusOptions extends StatusWriterContext {
 const definition = kinds.validatingAdmissionPolicies as unknown as Definition; // declared with its own object type
 
 /**
- * Writes to the status of every policy what type checking says of it. Kubernetes has a controller for it; here it is where the
- * types are. Several API servers come to the same result, and the first to write it is the one that does.
- * @returns resolves once all policies are known
+ * Writes type checking results to each policy's status. Kubernetes does this in a controller; it
+ * runs here because the API server has the schemas. All API servers compute the same result, and
+ * the first write wins.
+ * @returns a promise that resolves after the initial list of policies
  */
 export function keepPolicyStatuses(context: PolicyStatusOptions): Promise<void> {
   let tail: Promise<void> = Promise.resolve();
   const follower = {
     set(object: KubernetesObject) {
-      const policy = object as ValidatingAdmissionPolicy; // the definition's own kind
+      // The request's resource determines the type.
+      const policy = object as ValidatingAdmissionPolicy;
       if (policy.status?.observedGeneration === policy.metadata?.generation) return;
       tail = tail.then(() =>
         writeStatus(context, definition, 'kube-apiserver', () => withTypeChecking(policy, context.catalogue)),
@@ -34,5 +36,5 @@ function withTypeChecking(policy: ValidatingAdmissionPolicy, catalogue: Catalogu
   const expressionWarnings = typeWarnings(policy.spec ?? {}, catalogue);
   const typeChecking = expressionWarnings.length === 0 ? {} : { expressionWarnings };
   const status = { ...policy.status, observedGeneration: policy.metadata?.generation, typeChecking };
-  return { ...policy, status } as KubernetesObject; // what is stored is whole
+  return { ...policy, status } as KubernetesObject; // a stored policy has its metadata
 }

@@ -12,12 +12,12 @@ import { admissionVariables } from '../matching/admission-variables.js';
 import { compileExpression } from '../matching/evaluation.js';
 import { composeVariables } from './compiled-policy.js';
 
-/** As many types as a policy is checked against: Kubernetes' number. */
+/** The maximum number of kinds that a policy is type-checked against, as in Kubernetes. */
 const typesMax = 10;
 
 /**
- * What would go wrong with a policy's expressions, given the types of what it is about. At the time of a request nothing is
- * typed, so that this is advice: a policy works all the same.
+ * Type-checks a policy's expressions against the kinds that it matches. The results are only
+ * warnings, because objects are dynamically typed during admission.
  */
 export function typeWarnings(spec: ValidatingAdmissionPolicySpec, catalogue: Catalogue): readonly ExpressionWarning[] {
   const types = typesToCheck(spec.matchConstraints?.resourceRules ?? [], catalogue);
@@ -58,7 +58,10 @@ function paramsType({ paramKind }: ValidatingAdmissionPolicySpec, catalogue: Cat
   return (definition === undefined ? undefined : typeOfKind(definition)) ?? celTypes.dyn;
 }
 
-/** The kinds that rules name outright; what a wildcard stands for may change with every new kind. */
+/**
+ * Returns the kinds that the rules name. Rules with wildcards are skipped, because any new kind may
+ * match them.
+ */
 function typesToCheck(rules: readonly RuleWithOperations[], { definitions }: Catalogue): readonly Definition[] {
   const named = definitions.filter((definition) => rules.some((rule) => names(rule, definition)));
   const key = (definition: Definition) => `${definition.group} ${definition.version} ${definition.kind}`;

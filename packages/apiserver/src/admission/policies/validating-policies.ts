@@ -22,7 +22,7 @@ interface Binding extends ValidatingAdmissionPolicyBindingSpec {
   readonly name: string;
 }
 
-/** Holds requests to ValidatingAdmissionPolicies, as their bindings say. */
+/** Evaluates ValidatingAdmissionPolicies according to their bindings. */
 export function validatingPolicies(access: Access): AdmissionPlugin {
   const compiled = new CompiledOnce(compilePolicy);
   return {
@@ -47,7 +47,8 @@ export function validatingPolicies(access: Access): AdmissionPlugin {
 function groupByPolicy(bindings: Iterable<KubernetesObject>): ReadonlyMap<string, readonly Binding[]> {
   const byPolicy = new Map<string, Binding[]>();
   for (const object of bindings) {
-    const { metadata, spec = {} } = object as ValidatingAdmissionPolicyBinding; // read as one
+    // The queried resource determines the type.
+    const { metadata, spec = {} } = object as ValidatingAdmissionPolicyBinding;
     const binding = { ...spec, name: metadata?.name ?? '' };
     const known = byPolicy.get(spec.policyName ?? '');
     if (known === undefined) byPolicy.set(spec.policyName ?? '', [binding]);
@@ -119,8 +120,9 @@ function report(policy: CompiledPolicy, binding: Binding, findings: Findings, ou
 }
 
 /**
- * Whether these resources are matched, and in which version they want to see the object. What is not said matches.
- * @throws StatusError NotFound when the namespace is not there
+ * Matches a request against `matchConstraints` or `matchResources`. Unset fields match everything.
+ * @returns the matched version of the resource, or undefined if the request does not match
+ * @throws StatusError NotFound if the namespace does not exist
  */
 async function matchResources(
   resources: MatchResources | undefined,

@@ -18,16 +18,20 @@ export interface WebhookTools {
   readonly access: Access;
   readonly clock: Clock;
   readonly log: Logger;
-  /** Absent: nobody counts. */
+  /** If absent, no metrics are recorded. */
   readonly metrics?: AdmissionMetrics | undefined;
 }
 
-/** A webhook that could not be asked, or whose answer was none. Its failure policy decides what becomes of the request. */
+/**
+ * A failed webhook call or an invalid response. The failure policy decides whether the request is
+ * rejected.
+ */
 class CallError extends Error {}
 
 /**
- * Whether the webhook is to be asked, and in which version it wants to see the object.
- * @throws StatusError when that cannot be told
+ * Matches a request against a webhook's selectors, rules and match conditions.
+ * @returns the version of the resource to send, or undefined if the webhook does not match
+ * @throws StatusError if the namespace is missing or a match condition fails to evaluate
  */
 export async function matchHook(
   { webhook, conditions }: Hook,
@@ -37,7 +41,7 @@ export async function matchHook(
 ): Promise<Definition | undefined> {
   if (!objectMatches(webhook.objectSelector, request)) return undefined;
   const shown = matchRules(webhook.rules ?? [], request, reads.catalogue.definitions, webhook.matchPolicy);
-  // Rules first: a request that no rule is about must not fail because its namespace is not there.
+  // Rules come first, so that an unmatched request cannot fail because its namespace is missing.
   if (shown === undefined || !(await namespaceMatches(webhook.namespaceSelector, request, reads))) return undefined;
   if (conditions.length === 0) return shown;
   const memo = new AccessMemo(access, request.user);
@@ -51,9 +55,10 @@ export async function matchHook(
 }
 
 /**
- * Asks the webhook.
- * @returns undefined when it could not be asked and that does not matter
- * @throws StatusError when it says no, or could not be asked and that does matter
+ * Calls the webhook.
+ * @returns undefined if the call failed and `failurePolicy` is Ignore
+ * @throws StatusError if the webhook denies the request, or the call failed and `failurePolicy` is
+ *   Fail
  */
 export async function askHook(
   hook: Hook,

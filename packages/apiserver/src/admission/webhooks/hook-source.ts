@@ -6,7 +6,7 @@ import { type Conditions, compileConditions } from '../matching/match-conditions
 
 /** One webhook of a configuration, ready to be matched. */
 export interface Hook {
-  /** Tells it from every other, as long as nobody changes its configuration's name. */
+  /** Unique across the configurations of one kind: `<configuration>/<webhook>/<index>`. */
   readonly id: string;
   readonly configuration: string;
   readonly webhook: MutatingWebhook & ValidatingWebhook;
@@ -35,7 +35,8 @@ export class HookSource {
 }
 
 function hooksOf(object: KubernetesObject): readonly Hook[] {
-  const { webhooks = [], metadata } = object as Configuration; // read as one
+  // The queried resource determines the type.
+  const { webhooks = [], metadata } = object as Configuration;
   const configuration = metadata.name ?? '';
   return webhooks.map((webhook, index) => ({
     id: `${configuration}/${webhook.name}/${index}`,

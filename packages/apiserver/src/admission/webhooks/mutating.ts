@@ -20,16 +20,16 @@ import { askHook, matchHook, type WebhookTools } from './caller.js';
 import { type Hook, HookSource } from './hook-source.js';
 import type { Verdict } from './review.js';
 
-/** What the first pass leaves behind for the second. */
+/** Reinvocation state that the first pass hands to the second. */
 interface History {
-  /** Webhooks that want to see the object again, should somebody change it after them. */
+  /** Webhooks with `reinvocationPolicy: IfNeeded` that were called since the last mutation. */
   readonly willing: Set<string>;
-  /** Those of them after which somebody did. */
+  /** Webhooks to reinvoke, because the object changed after their call. */
   readonly due: Set<string>;
   lastOutput: unknown;
 }
 
-/** Asks the webhooks of MutatingWebhookConfigurations, one after the other, each shown what the one before made of the object. */
+/** Calls the mutating webhooks sequentially. Each receives the previous one's output. */
 export function mutatingWebhooks(tools: WebhookTools): AdmissionPlugin {
   const source = new HookSource('mutatingwebhookconfigurations');
   const histories = new WeakMap<AdmissionRequest, History>();
@@ -42,7 +42,7 @@ export function mutatingWebhooks(tools: WebhookTools): AdmissionPlugin {
       if (hooks.length === 0) return;
       const history = histories.get(request) ?? { willing: new Set(), due: new Set(), lastOutput: undefined };
       histories.set(request, history);
-      // Other plugins ran in between, and may have changed what the webhooks had made.
+      // Built-in plugins have run again since the first pass and may have changed the object.
       if (pass.number === 1 && !equalJson(history.lastOutput, request.object)) requireAll(history);
       for (const [index, hook] of hooks.entries()) await runHook(hook, index, request, reads, pass, history, tools);
       history.lastOutput = cloneJson(request.object);
@@ -91,7 +91,7 @@ function requireAll(history: History): void {
   history.willing.clear();
 }
 
-/** @returns whether the object is another now */
+/** @returns whether the patch changed the object */
 async function patchObject(
   { webhook }: Hook,
   { patch }: Verdict,
@@ -103,25 +103,28 @@ async function patchObject(
     const why = 'attempted to modify the object, which is not supported for this operation';
     throw statusErrors.internalError(`admission webhook ${JSON.stringify(webhook.name)} ${why}`);
   }
-  const before = cloneJson(object) as KubernetesObject; // complete but for what the server fills in later
+  // The draft lacks only fields that the server sets later.
+  const before = cloneJson(object) as KubernetesObject;
   try {
     const target = request.kind === undefined ? await convertObject(before, definition, shown) : before;
     const patched = applyPatch(shown, patchTypes.json, target, patch);
     const own = request.kind === undefined ? shown : { ...request.kind, model: request.kind.kind };
-    // The options of a connection have no schema. Their handler checks them.
+    // CONNECT options have no schema. Their handler validates them.
     const decoded = request.operation === 'CONNECT' ? patched : decodeObject(own, patched, { fieldValidation: 'Ignore' }).object;
-    const changed = request.kind === undefined ? await convertObject(decoded as KubernetesObject, shown, definition) : decoded; // decoded as one
+    // `decoded` has the kind of `shown`.
+    const changed = request.kind === undefined ? await convertObject(decoded as KubernetesObject, shown, definition) : decoded;
     if (equalJson(changed, before)) return false;
-    replaceMembers(object, changed as Draft<KubernetesObject>); // made for this request
+    replaceMembers(object, changed as Draft<KubernetesObject>); // not shared, so it may be mutated
     if (request.kind === undefined && request.subresource === '') applyDefaults(definition, object);
     return true;
   } catch (error) {
-    // Nothing that the client could have done about it; who wrote the webhook wants to know which operation it was.
+    // A bad patch is not the client's fault, so return 500. The cause tells the webhook's author
+    // which operation failed.
     throw statusErrors.internalError(errorMessage(error instanceof Error && error.cause !== undefined ? error.cause : error));
   }
 }
 
-/** The object stays the same one, since those who called hold on to it. */
+/** Replaces the fields in place, because callers hold a reference to the object. */
 function replaceMembers(target: Draft<KubernetesObject>, source: object): void {
   for (const key of Object.keys(target)) Reflect.deleteProperty(target, key);
   for (const [key, value] of Object.entries(source)) setMember(target as Record<string, unknown>, key, value); // a JSON object

@@ -14,14 +14,14 @@ import { reviewRequest, shownObjects } from '../matching/review-request.js';
 
 const versions: readonly string[] = ['v1', 'v1beta1'];
 
-/** An `admission.k8s.io` AdmissionReview on its way to a webhook. */
+/** An `admission.k8s.io` AdmissionReview to send to a webhook. */
 export interface Review {
   readonly apiVersion: string;
   readonly kind: 'AdmissionReview';
   readonly request: { readonly uid: string };
 }
 
-/** @returns undefined when the webhook takes no version that we speak */
+/** @returns undefined if the webhook accepts no supported AdmissionReview version */
 export async function createReview(
   request: AdmissionRequest,
   shown: Definition,
@@ -36,7 +36,7 @@ export async function createReview(
   };
 }
 
-/** What a webhook has answered, once it is known to be an answer to the review. */
+/** A webhook's validated AdmissionResponse. */
 export interface Verdict {
   readonly allowed: boolean;
   readonly status: Rejection | undefined;
@@ -54,7 +54,7 @@ interface Rejection {
   readonly details: StatusDetails | undefined;
 }
 
-/** @throws TypeError with what is wrong with the answer */
+/** @throws TypeError if the response is invalid */
 export function readVerdict(review: Review, answer: unknown, mutating: boolean): Verdict {
   const { apiVersion, kind, response: sent } = isRecord(answer) ? answer : {};
   if (!isRecord(sent)) throw new TypeError('webhook response was absent');
@@ -138,14 +138,14 @@ function decodePatch({ type, base64 }: EncodedPatch): readonly unknown[] {
   return operations;
 }
 
-/** A patch that the answer is right to have, and that cannot be read. */
+/** A patch that is permitted in the response, but cannot be decoded or has an unknown type. */
 export class UnsupportedPatchError extends Error {}
 
 function gvkText(apiVersion: unknown, kind: unknown): string {
   return groupVersionKindText({ ...parseApiVersion(String(apiVersion ?? '')), kind: String(kind ?? '') });
 }
 
-/** What the client hears when a webhook says no. */
+/** Returns the error that the client gets when a webhook denies its request. */
 export function rejection(name: string, status: Rejection | undefined): StatusError {
   const deniedBy = `admission webhook ${JSON.stringify(name)} denied the request`;
   const { code, message, reason, details } = status ?? { code: 0, message: '', reason: '', details: undefined };

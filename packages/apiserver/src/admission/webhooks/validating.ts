@@ -3,7 +3,7 @@ import { isExempt } from '../matching/rules.js';
 import { askHook, matchHook, type WebhookTools } from './caller.js';
 import { HookSource } from './hook-source.js';
 
-/** Asks the webhooks of ValidatingWebhookConfigurations, all at once; the first in order that says no is heard. */
+/** Calls the validating webhooks concurrently. The first rejection in configuration order wins. */
 export function validatingWebhooks(tools: WebhookTools): AdmissionPlugin {
   const source = new HookSource('validatingwebhookconfigurations');
   return {

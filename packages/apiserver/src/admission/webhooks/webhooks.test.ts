@@ -28,7 +28,7 @@ describe('admission webhooks', () => {
   };
   const maps = '/api/v1/namespaces/default/configmaps';
 
-  /** Runs with one configuration in force, and without it afterwards. */
+  /** Creates a webhook configuration, calls `run`, and deletes the configuration. */
   async function withHooks(
     kind: 'validating' | 'mutating',
     webhooks: readonly object[],
@@ -54,13 +54,13 @@ describe('admission webhooks', () => {
     }
   }
 
-  /** A list waits until the cache, which admission reads, knows of every write. */
+  /** A list waits until the cache that admission reads has every earlier write. */
   async function settled(kind: 'validating' | 'mutating', count: number): Promise<void> {
     const list = await server.call(`/apis/admissionregistration.k8s.io/v1/${kind}webhookconfigurations`);
     assert.equal(list.json.items.length, count);
   }
 
-  test('a review has everything that Kubernetes tells a webhook', async () => {
+  test('the AdmissionReview of a create, update and delete has the same fields as in Kubernetes', async () => {
     await withHooks('validating', [{}], async () => {
       await call('POST', maps, configMap('told'), { as: alicePair });
       await call('PATCH', `${maps}/told?fieldManager=me&dryRun=All`, { data: { a: 'b' } });
@@ -119,7 +119,7 @@ describe('admission webhooks', () => {
     ],
   ];
   for (const [response, code, message, reason] of denials) {
-    test(`a denial: ${JSON.stringify(response)}`, async () => {
+    test(`maps the denial ${JSON.stringify(response)} to a Status`, async () => {
       hook.reset(() => response);
       await withHooks('validating', [{}], async () => {
         const denied = await call('POST', maps, configMap('denied'));
@@ -128,7 +128,7 @@ describe('admission webhooks', () => {
     });
   }
 
-  test('warnings reach the client, also with a denial, and each once', async () => {
+  test('returns deduplicated warnings to the client, even with a denial', async () => {
     hook.reset(() => ({ allowed: false, warnings: ['mind the gap', 'mind the gap', 'twice'], status: { message: 'no' } }));
     await withHooks('validating', [{}, {}], async () => {
       const denied = await call('POST', maps, configMap('denied'));
@@ -172,7 +172,7 @@ describe('admission webhooks', () => {
     ],
   ];
   for (const [name, response, webhook, expected] of failures) {
-    test(`a failure is a 500, or nothing: ${name}`, async () => {
+    test(`a failed call returns 500 unless failurePolicy is Ignore: ${name}`, async () => {
       hook.reset(() => response);
       await withHooks('validating', [webhook], async () => {
         const failed = await call('POST', maps, configMap('failed'));
@@ -187,7 +187,7 @@ describe('admission webhooks', () => {
     });
   }
 
-  test('an authority that nobody trusts, and a webhook that takes its time', async () => {
+  test('a call fails if the certificate is untrusted or the webhook exceeds its timeout', async () => {
     const { url } = hook.client() as { url: string };
     await withHooks('validating', [{ clientConfig: { url } }], async () => {
       const failed = await call('POST', maps, configMap('failed'));
@@ -202,7 +202,7 @@ describe('admission webhooks', () => {
     release();
   });
 
-  test('side effects and dry runs', async () => {
+  test('a webhook with sideEffects NoneOnDryRun is called for a dry run', async () => {
     const path = `${maps}?dryRun=All`;
     await withHooks('validating', [{ sideEffects: 'NoneOnDryRun' }], async () => {
       assert.equal((await call('POST', path, configMap('dry'))).code, 201);
@@ -210,7 +210,7 @@ describe('admission webhooks', () => {
     });
   });
 
-  test('selectors, scope, operations and conditions decide who is asked', async () => {
+  test('selectors, rules and match conditions decide whether a webhook is called', async () => {
     await call('POST', '/api/v1/namespaces', { metadata: { name: 'loud', labels: { volume: '11' } } });
     const cases: readonly (readonly [object, boolean])[] = [
       [{ namespaceSelector: { matchLabels: { volume: '11' } } }, false],
@@ -246,7 +246,7 @@ describe('admission webhooks', () => {
     }
   });
 
-  test('conditions that fail refuse the request, or are ignored', async () => {
+  test('an error in a match condition rejects the request, or skips the webhook under failurePolicy Ignore', async () => {
     const matchConditions = [{ name: 'broken', expression: 'object.nothing == 1' }];
     await withHooks('validating', [{ matchConditions }], async () => {
       const refused = await call('POST', maps, configMap('refused'));
@@ -262,7 +262,7 @@ describe('admission webhooks', () => {
     assert.equal(hook.reviews.length, 0);
   });
 
-  test('another version of the resource matches, and the object is shown in it', async () => {
+  test('matchPolicy Equivalent matches another version of the resource and converts the object', async () => {
     const events = { operations: ['CREATE'], apiGroups: ['events.k8s.io'], apiVersions: ['v1'], resources: ['events'] };
     const event = {
       metadata: { name: 'e' },
@@ -280,7 +280,7 @@ describe('admission webhooks', () => {
     assert.deepEqual([request.kind.group, request.requestKind.group, request.object.note], ['events.k8s.io', '', 'm']);
   });
 
-  test('patches are applied one after the other, and again where that was asked for', async () => {
+  test('applies patches in order and reinvokes webhooks with reinvocationPolicy IfNeeded', async () => {
     hook.reset((review, path) => {
       const data = review.request.object.data ?? {};
       if (path.startsWith('/count')) {
@@ -298,7 +298,7 @@ describe('admission webhooks', () => {
     await call('DELETE', `${maps}/patched`);
   });
 
-  test('an object that a webhook changed has what the server gives every object', async () => {
+  test('a patch cannot forge or remove uid, creationTimestamp, namespace or managedFields', async () => {
     const touch = { op: 'add', path: '/metadata/labels', value: { touched: 'yes' } };
     const forged = { op: 'add', path: '/metadata/uid', value: 'mine' };
     const nameless = { op: 'remove', path: '/metadata/namespace' };
@@ -352,7 +352,7 @@ describe('admission webhooks', () => {
     ],
   ];
   for (const [name, response, expected] of badPatches)
-    test(`a patch that is none: ${name}`, async () => {
+    test(`an invalid patch returns 500: ${name}`, async () => {
       hook.reset(() => response);
       await withHooks('mutating', [{}], async () => {
         const failed = await call('POST', maps, configMap('failed'));
@@ -363,7 +363,7 @@ describe('admission webhooks', () => {
 
   const nulls = { patch: null, patchType: null, status: null, warnings: null, auditAnnotations: null };
 
-  test('null is absent in a response', async () => {
+  test('treats null fields in a response as absent', async () => {
     await withHooks('mutating', [{}], async () => {
       for (const response of [nulls, { patchType: 'JSONPatch', patch: btoa('null'), warnings: [null] }]) {
         hook.reset(() => ({ allowed: true, ...response }));
@@ -457,7 +457,7 @@ describe('admission webhooks', () => {
     });
   });
 
-  test('what a webhook adds is defaulted, validated and kept to the schema', async () => {
+  test('a patched object is defaulted, validated and pruned of unknown fields', async () => {
     const rules = [{ ...configMapRule, resources: ['pods'], operations: ['CREATE'] }];
     hook.reset(() => patchOf({ op: 'add', path: '/spec/containers/-', value: { name: 'side', image: 'x', unknown: 1 } }));
     await withHooks('mutating', [{ rules }], async () => {
@@ -470,7 +470,7 @@ describe('admission webhooks', () => {
     });
   });
 
-  test('subresources: status, scale, binding, eviction, and connections', async () => {
+  test('calls webhooks for the status, scale, binding, eviction and proxy subresources', async () => {
     const resources = ['pods/*', 'deployments/scale', 'configmaps'];
     const rules = [{ operations: ['*'], apiGroups: ['*'], apiVersions: ['*'], resources }];
     const pods = '/api/v1/namespaces/default/pods';
@@ -497,7 +497,7 @@ describe('admission webhooks', () => {
     ]);
   });
 
-  test('a Service leads to one of its ready endpoints', async () => {
+  test('resolves a Service reference to one of its ready endpoints', async () => {
     const slices = '/apis/discovery.k8s.io/v1/namespaces/default/endpointslices';
     await call('POST', '/api/v1/namespaces/default/services', {
       metadata: { name: 'hook' },
@@ -526,7 +526,7 @@ describe('admission webhooks', () => {
     assert.equal(path, '/in/service?timeout=10s');
   });
 
-  test('webhooks do not guard themselves', async () => {
+  test('does not call webhooks for requests on webhook configurations', async () => {
     const rules = [{ operations: ['*'], apiGroups: ['*'], apiVersions: ['*'], resources: ['*'] }];
     hook.reset(() => ({ allowed: false }));
     await withHooks('validating', [{ rules }], async () => undefined);

@@ -32,13 +32,16 @@ export function alwaysPullImages(): AdmissionPlugin {
   };
 }
 
-/** Of an update, only containers with an image that the pod did not have: older pods must remain editable. */
+/**
+ * Returns the containers to check. On update, these are only the ones with a new image, so that
+ * older pods remain editable.
+ */
 function governed({ object, old }: AdmissionRequest) {
   const before = new Set(containersOf(old).map(({ container }) => container.image));
   return containersOf(object).filter(({ container }) => !before.has(container.image));
 }
 
-/** Only of a new pod, because volumes are immutable. */
+/** Returns the image volumes on create, and none on update because volumes are immutable. */
 function imageVolumes({ object, old }: AdmissionRequest) {
   const volumes = old === undefined ? ((object as Draft<Pod>).spec?.volumes ?? []) : []; // handles() admits only pods
   return volumes.flatMap(({ image }, i) => (image === undefined ? [] : [{ image, path: `spec.volumes[${i}].image` }]));

@@ -3,7 +3,9 @@ import type { AdmissionPlugin } from '../../admission.js';
 import { refused } from '../rejection.js';
 import { isSigningRequest, maySigner, signerOf } from './signing-request.js';
 
-/** Who approves a certificate has to have `approve` on its signer, beside the right to the subresource. */
+/**
+ * Approving a CSR requires `approve` on its signer, besides access to the `approval` subresource.
+ */
 export function certificateApproval(authorizer: Authorizer): AdmissionPlugin {
   return {
     name: 'CertificateApproval',

@@ -61,13 +61,14 @@ const organizationTable: readonly (readonly [string, readonly string[]])[] = [
   ['/C=DE/O=system:masters/O=ops/OU=x/CN=zoe', ['system:masters', 'ops']],
 ];
 for (const [subject, expected] of organizationTable) {
-  test(`organizations of ${subject}`, () => assert.deepEqual(parsePkcs10(pem(subject)).organizations, expected));
+  test(`parses the organizations of subject ${subject}`, () =>
+    assert.deepEqual(parsePkcs10(pem(subject)).organizations, expected));
 }
 
 const wrapped = (der: Buffer) =>
   `-----BEGIN CERTIFICATE REQUEST-----\n${der.toString('base64')}\n-----END CERTIFICATE REQUEST-----\n`;
 
-/** The request of another subject under the signature of the first. */
+/** Returns a CSR whose subject was altered after signing. */
 function forged(): string {
   const der = Buffer.from(pem('/CN=zoe').replace(/-----[^-]+-----/g, ''), 'base64');
   der.write('amy', der.indexOf('zoe'));
@@ -75,7 +76,7 @@ function forged(): string {
 }
 
 for (const key of ['rsa:2048', 'ec -pkeyopt ec_paramgen_curve:secp384r1', 'ed25519']) {
-  test(`the signature of a key of ${key}`, () => assert.equal(parsePkcs10(pem('/CN=zoe', key)).signatureProblem(), undefined));
+  test(`verifies a CSR signed with ${key}`, () => assert.equal(parsePkcs10(pem('/CN=zoe', key)).signatureProblem(), undefined));
 }
 
 const unsignedTable: readonly (readonly [string, () => string, string])[] = [
@@ -89,7 +90,7 @@ const unsignedTable: readonly (readonly [string, () => string, string])[] = [
   ],
 ];
 for (const [what, text, problem] of unsignedTable) {
-  test(`a request that is ${what} is refused`, async () => {
+  test(`rejects a CSR that is ${what} with 422`, async () => {
     const request = Buffer.from(text()).toString('base64');
     const spec = { request, signerName: 'example.org/one', usages: ['client auth'] };
     const body = { apiVersion: 'certificates.k8s.io/v1', kind: 'CertificateSigningRequest', metadata: { name: 'bad' }, spec };
@@ -99,7 +100,7 @@ for (const [what, text, problem] of unsignedTable) {
   });
 }
 
-test('conditions say since when, and keep it', async () => {
+test('defaults the timestamps of CSR conditions and keeps lastTransitionTime while the status is unchanged', async () => {
   const made = await server.call(signers, { method: 'POST', body: signingRequest('timed', 'example.org/one') });
   const write = async (body: object, subresource: string, conditions: readonly object[]) =>
     (await server.call(`${signers}/timed/${subresource}`, { method: 'PUT', body: { ...body, status: { conditions } } })).json;
@@ -115,13 +116,13 @@ test('conditions say since when, and keep it', async () => {
   assert.notEqual(again.status.conditions[0].lastUpdateTime, since.lastUpdateTime);
 });
 
-test('a request says who made it, not who it says', async () => {
+test('overwrites the username and groups of a CSR with the authenticated user', async () => {
   const reply = await server.call(signers, { ...as('ann'), method: 'POST', body: signingRequest('mine', 'example.org/one') });
   assert.equal(reply.code, 201, reply.text);
   assert.deepEqual([reply.json.spec.username, reply.json.spec.groups], ['ann', ['system:authenticated']]);
 });
 
-test('nobody becomes an administrator by certificate', async () => {
+test('rejects a kube-apiserver-client CSR for the group system:masters', async () => {
   const signer = 'kubernetes.io/kube-apiserver-client';
   const create = (name: string, subject: string) =>
     server.call(signers, { method: 'POST', body: signingRequest(name, signer, subject) });
@@ -134,7 +135,7 @@ test('nobody becomes an administrator by certificate', async () => {
   assert.equal((await create('dev', '/O=devs/CN=zoe')).code, 201);
 });
 
-/** Who does what to a request for which signer. */
+/** User, signer, subresource, new status, and the expected code and message. */
 const table: readonly (readonly [string, string, 'approval' | 'status', object, number, string?])[] = [
   ['ann', 'example.org/one', 'approval', { conditions: [approved] }, 200],
   [
@@ -158,7 +159,7 @@ const table: readonly (readonly [string, string, 'approval' | 'status', object, 
   ],
 ];
 for (const [i, [user, signer, subresource, status, code, message]] of table.entries()) {
-  test(`${user} writes the ${subresource} of a request for ${signer}: ${code}`, async () => {
+  test(`${user} updating the ${subresource} of a CSR for ${signer} gets ${code}`, async () => {
     const name = `csr-${i}`;
     const made = await server.call(signers, { method: 'POST', body: signingRequest(name, signer) });
     assert.equal(made.code, 201, made.text);
@@ -183,5 +184,5 @@ const certificateTable: readonly (readonly [string, string, string | undefined])
   ['cut off', `${issued.slice(0, 200)}\n-----END CERTIFICATE-----\n`, 'x509: malformed certificate'],
 ];
 for (const [what, pemText, problem] of certificateTable) {
-  test(`what a signer issues: ${what}`, () => assert.equal(certificatesProblem(pemText), problem));
+  test(`validates status.certificate: ${what}`, () => assert.equal(certificatesProblem(pemText), problem));
 }

@@ -6,8 +6,8 @@ import { isSigningRequest } from './signing-request.js';
 const writesConditions = ['approval', 'status'];
 
 /**
- * Says when each condition was written and when it began to hold, where the client does not: `kubectl certificate approve`
- * leaves it to the server. Always on.
+ * Defaults `lastUpdateTime` and `lastTransitionTime` of CSR conditions, which
+ * `kubectl certificate approve` leaves to the server. Always enabled.
  */
 export function certificateConditionTimes(clock: Clock): AdmissionPlugin {
   return {
@@ -15,8 +15,9 @@ export function certificateConditionTimes(clock: Clock): AdmissionPlugin {
     handles: (request) =>
       isSigningRequest(request) && request.operation === 'UPDATE' && writesConditions.includes(request.subresource),
     mutate({ object, old }) {
-      const draft = object as Draft<CertificateSigningRequest>; // the definition says so
-      const before = (old as CertificateSigningRequest).status?.conditions ?? []; // likewise
+      const draft = object as Draft<CertificateSigningRequest>; // handles() admits only CSRs
+      // The request's resource determines the type.
+      const before = (old as CertificateSigningRequest).status?.conditions ?? [];
       const now = timeText(clock.wallMs());
       for (const condition of draft.status?.conditions ?? []) {
         condition.lastUpdateTime ??= now;

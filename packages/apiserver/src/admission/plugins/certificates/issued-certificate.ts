@@ -3,7 +3,10 @@ import { type CertificateSigningRequest, invalid, statusErrors } from '@flotilla
 import type { AdmissionPlugin } from '../../admission.js';
 import { isSigningRequest } from './signing-request.js';
 
-/** What a signer issues has to be certificates. Always on: it is validation, with cryptography. */
+/**
+ * Checks that a CSR's `status.certificate` holds X.509 certificates. Always enabled: this is API
+ * validation that needs cryptography.
+ */
 export function issuedCertificate(): AdmissionPlugin {
   return {
     name: 'IssuedCertificate',
@@ -19,12 +22,16 @@ export function issuedCertificate(): AdmissionPlugin {
 }
 
 function certificateOf(object: unknown): string | undefined {
-  return (object as CertificateSigningRequest | undefined)?.status?.certificate; // the definition says so
+  // handles() admits only CSRs.
+  return (object as CertificateSigningRequest | undefined)?.status?.certificate;
 }
 
 const blockStart = '-----BEGIN ';
 
-/** What stands between PEM blocks is passed over. @returns undefined when there is nothing wrong */
+/**
+ * Validates a PEM certificate bundle, ignoring text between the blocks.
+ * @returns an error message, or undefined if the bundle is valid
+ */
 export function certificatesProblem(pem: string): string | undefined {
   const blocks = pem.split(blockStart).slice(1);
   if (blocks.length === 0) return 'must contain at least one CERTIFICATE PEM block';

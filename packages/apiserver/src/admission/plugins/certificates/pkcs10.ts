@@ -8,7 +8,7 @@ const organizationName = '55040a';
 /** 2.5.4.3, commonName. */
 const commonName = '550403';
 
-/** By object identifier: the digest under a signature. RSA-PSS, which hardly a request is signed with, is not among them. */
+/** The digest of each signature algorithm, by OID. RSA-PSS, rare in CSRs, is not supported. */
 const signatureDigests: ReadonlyMap<string, string | null> = new Map([
   ['2a864886f70d01010b', 'sha256'], // sha256WithRSAEncryption
   ['2a864886f70d01010c', 'sha384'],
@@ -16,29 +16,29 @@ const signatureDigests: ReadonlyMap<string, string | null> = new Map([
   ['2a8648ce3d040302', 'sha256'], // ecdsa-with-SHA256
   ['2a8648ce3d040303', 'sha384'],
   ['2a8648ce3d040304', 'sha512'],
-  ['2b6570', null], // Ed25519, which hashes by itself
+  ['2b6570', null], // Ed25519 takes no separate digest
 ]);
 
 interface Element {
   readonly tag: number;
-  /** With tag and length. */
+  /** The full encoding, including tag and length. */
   readonly whole: Buffer;
   readonly content: Buffer;
 }
 
-/** What a certificate is asked with. */
+/** A parsed PKCS #10 certificate request. */
 export interface Pkcs10 {
-  /** Of the subject: Kubernetes' groups. */
+  /** The subject's organizations, which Kubernetes treats as groups. */
   readonly organizations: readonly string[];
   /** The subject's common names; a well-formed request has one. */
   readonly commonNames: readonly string[];
-  /** What is wrong with the signature, which shows that the sender has the key; undefined when it is right. */
+  /** Verifies the signature, which proves possession of the key. Returns the error, if any. */
   signatureProblem(): string | undefined;
 }
 
 /**
- * @param pem a PKCS #10 request, RFC 2986
- * @throws RangeError that says why it cannot be read
+ * @param pem a PKCS #10 request (RFC 2986)
+ * @throws RangeError if it cannot be parsed
  */
 export function parsePkcs10(pem: string): Pkcs10 {
   const body = /-----BEGIN CERTIFICATE REQUEST-----([^-]+)-----END CERTIFICATE REQUEST-----/.exec(pem)?.[1];
@@ -66,7 +66,7 @@ function verifies(digest: string | null, data: Buffer, publicKey: Buffer, signat
   try {
     return verify(digest, data, createPublicKey({ key: publicKey, format: 'der', type: 'spki' }), signature);
   } catch {
-    return false; // the key cannot be read, or is not of the algorithm
+    return false; // the key is malformed or does not match the algorithm
   }
 }
 
@@ -85,7 +85,10 @@ function contentOf(element: Element | undefined, tag: number): Buffer {
   return element.content;
 }
 
-/** The elements of DER, one after the other. @throws RangeError when one reaches beyond the end */
+/**
+ * Splits bytes into consecutive DER elements.
+ * @throws RangeError if an element is truncated
+ */
 function elements(bytes: Buffer): readonly Element[] {
   const truncated = 'asn1: syntax error: data truncated';
   const found: Element[] = [];

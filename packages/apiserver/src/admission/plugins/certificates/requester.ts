@@ -2,13 +2,16 @@ import type { CertificateSigningRequest, Draft } from '@flotilla/api';
 import type { AdmissionPlugin } from '../../admission.js';
 import { isSigningRequest } from './signing-request.js';
 
-/** Says in every CertificateSigningRequest who asks for it, whatever the request says: approvers and signers rely on it. Always on. */
+/**
+ * Overwrites the user fields of a new CSR with the authenticated user, because approvers and
+ * signers trust them. Always enabled.
+ */
 export function certificateRequester(): AdmissionPlugin {
   return {
     name: 'CertificateRequester',
     handles: (request) => isSigningRequest(request) && request.operation === 'CREATE',
     mutate({ object, user }) {
-      const draft = object as Draft<CertificateSigningRequest>; // the definition says so
+      const draft = object as Draft<CertificateSigningRequest>; // handles() admits only CSRs
       draft.spec ??= {};
       const { username, uid, groups, extra } = user;
       const { username: _name, uid: _uid, groups: _groups, extra: _extra, ...asked } = draft.spec;

@@ -3,13 +3,16 @@ import type { AdmissionPlugin } from '../../admission.js';
 import { parsePkcs10 } from './pkcs10.js';
 import { isSigningRequest } from './signing-request.js';
 
-/** Refuses what is no PKCS #10 request, or not signed by the key that it is about. Always on: it is validation, with cryptography. */
+/**
+ * Rejects a CSR whose `spec.request` is not a PKCS #10 request signed by its own key. Always
+ * enabled: this is API validation that needs cryptography.
+ */
 export function certificateSignedRequest(): AdmissionPlugin {
   return {
     name: 'CertificateSignedRequest',
     handles: (request) => isSigningRequest(request) && request.operation === 'CREATE' && request.subresource === '',
     validate({ object, definition, name }) {
-      const { request } = (object as unknown as CertificateSigningRequest).spec; // the definition says so, and it has been validated
+      const { request } = (object as unknown as CertificateSigningRequest).spec; // a validated CSR
       const problem = problemOf(Buffer.from(request, 'base64').toString('latin1'));
       if (problem === undefined) return;
       throw statusErrors.invalid(definition, name, [invalid('spec.request', request, problem)]);

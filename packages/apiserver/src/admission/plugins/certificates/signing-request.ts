@@ -10,10 +10,13 @@ export function isSigningRequest({ definition }: AdmissionRequest): boolean {
 }
 
 export function signerOf(object: unknown): string {
-  return (object as CertificateSigningRequest).spec.signerName; // the definition says so, and it has been validated
+  return (object as CertificateSigningRequest).spec.signerName; // callers pass a validated CSR
 }
 
-/** Whether the user has the verb on the signer itself, or on all of its domain: `example.org/*`. */
+/**
+ * Whether the user is authorized for `verb` on the signer, or on its domain's wildcard, such as
+ * `example.org/*`.
+ */
 export async function maySigner(
   user: UserInfo,
   verb: 'approve' | 'sign',

@@ -11,7 +11,8 @@ export function certificateSigning(authorizer: Authorizer): AdmissionPlugin {
     handles: (request) => isSigningRequest(request) && request.operation === 'UPDATE' && request.subresource === 'status',
     async validate(request) {
       const { user, object, old } = request;
-      if (sameOutcome(object as unknown as CertificateSigningRequest, old as CertificateSigningRequest)) return; // the definition says so
+      // handles() admits only CSRs.
+      if (sameOutcome(object as unknown as CertificateSigningRequest, old as CertificateSigningRequest)) return;
       const signer = signerOf(old);
       if (await maySigner(user, 'sign', signer, authorizer)) return;
       const why = `user not permitted to sign requests with signerName ${JSON.stringify(signer)}`;

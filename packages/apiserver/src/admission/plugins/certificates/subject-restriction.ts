@@ -7,7 +7,10 @@ import { isSigningRequest, signerOf } from './signing-request.js';
 
 const apiServerClient = 'kubernetes.io/kube-apiserver-client';
 
-/** No approver, however hasty, makes an administrator whom nothing can hold back. */
+/**
+ * Rejects CSRs for API server client certificates in `system:masters`, which bypasses
+ * authorization.
+ */
 export function certificateSubjectRestriction(): AdmissionPlugin {
   return {
     name: 'CertificateSubjectRestriction',
@@ -15,8 +18,10 @@ export function certificateSubjectRestriction(): AdmissionPlugin {
     validate(request) {
       const { object } = request;
       if (signerOf(object) !== apiServerClient) return;
-      const { request: pem } = (object as unknown as CertificateSigningRequest).spec; // the definition says so, and it has been validated
-      const { organizations } = parsePkcs10(Buffer.from(pem, 'base64').toString('latin1')); // it has been parsed once already
+      // The object is a CSR that has passed validation.
+      const { request: pem } = (object as unknown as CertificateSigningRequest).spec;
+      // Cannot throw: CertificateSignedRequest has already parsed it.
+      const { organizations } = parsePkcs10(Buffer.from(pem, 'base64').toString('latin1'));
       if (!organizations.includes(systemMasters)) return;
       throw refused(request, `use of ${apiServerClient} signer with ${systemMasters} group is not allowed`);
     },

@@ -4,7 +4,7 @@ import { newestDefault } from '../newest-default.js';
 
 const ingressClasses = { group: 'networking.k8s.io', plural: 'ingressclasses' } as const;
 const defaultAnnotation = 'ingressclass.kubernetes.io/is-default-class';
-/** How ingresses named their class before there was a field for it. */
+/** The deprecated predecessor of `spec.ingressClassName`. */
 const classAnnotation = 'kubernetes.io/ingress.class';
 
 /** An ingress that names no class gets the default one, if there is one. */

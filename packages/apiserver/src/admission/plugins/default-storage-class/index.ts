@@ -5,7 +5,10 @@ import { newestDefault } from '../newest-default.js';
 const storageClasses = { group: 'storage.k8s.io', plural: 'storageclasses' } as const;
 const defaultAnnotations = ['storageclass.kubernetes.io/is-default-class', 'storageclass.beta.kubernetes.io/is-default-class'];
 
-/** A claim that names no storage class gets the default one, if there is one. An empty name is a name: no class is wanted. */
+/**
+ * Sets the default StorageClass, if any, on a PVC without one. An empty `storageClassName`
+ * explicitly requests no class.
+ */
 export function defaultStorageClass(): AdmissionPlugin {
   return {
     name: 'DefaultStorageClass',

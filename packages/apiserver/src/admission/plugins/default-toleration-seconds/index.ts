@@ -4,14 +4,16 @@ import type { AdmissionPlugin } from '../../admission.js';
 const notReady = 'node.kubernetes.io/not-ready';
 const unreachable = 'node.kubernetes.io/unreachable';
 
-/** How long a pod stays on a node that has gone, unless it says so itself. */
+/**
+ * Adds time-limited tolerations for the not-ready and unreachable taints to pods that lack them.
+ */
 export function defaultTolerationSeconds(seconds: { readonly notReady: number; readonly unreachable: number }): AdmissionPlugin {
   return {
     name: 'DefaultTolerationSeconds',
     handles: ({ operation, definition, subresource }) =>
       operation !== 'DELETE' && subresource === '' && definition.storagePath === 'pods',
 
-    /** On updates too: who sends again what a pod was made of does not mean to take its tolerations away. */
+    /** Also runs on update, so that resubmitting the original manifest keeps the tolerations. */
     mutate({ object }) {
       const pod = object as Draft<Pod>; // handles() lets only pods through
       pod.spec ??= {};

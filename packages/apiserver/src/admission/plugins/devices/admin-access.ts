@@ -15,7 +15,10 @@ interface Request {
   readonly exactly?: { readonly adminAccess?: boolean | undefined } | undefined;
 }
 
-/** Devices that others use may be looked into, for monitoring, from namespaces alone that are labelled for it (KEP-5018). */
+/**
+ * Allows admin access to devices, such as for monitoring those in use, only in namespaces with the
+ * admin-access label (KEP-5018).
+ */
 export function deviceAdminAccess(): AdmissionPlugin {
   return {
     name: 'DeviceAdminAccess',
@@ -40,14 +43,16 @@ function refused(field: string): FieldError {
 }
 
 function wantedAt(object: KubernetesObject): string | undefined {
-  const { spec } = object as ResourceClaim | ResourceClaimTemplate; // that the plugin handles
+  // handles() admits only these kinds.
+  const { spec } = object as ResourceClaim | ResourceClaimTemplate;
   const requests: readonly Request[] = ('spec' in spec ? spec.spec.devices : spec.devices)?.requests ?? [];
   const index = requests.findIndex(({ exactly }) => exactly?.adminAccess === true);
   return index < 0 ? undefined : `spec.devices.requests[${index}].adminAccess`;
 }
 
 function grantedAt(object: KubernetesObject): string | undefined {
-  const results = (object as ResourceClaim).status?.allocation?.devices?.results ?? []; // that the plugin handles
+  // Only claims are updated.
+  const results = (object as ResourceClaim).status?.allocation?.devices?.results ?? [];
   const index = results.findIndex(({ adminAccess }) => adminAccess === true);
   return index < 0 ? undefined : `status.allocation.devices.results[${index}].adminAccess`;
 }

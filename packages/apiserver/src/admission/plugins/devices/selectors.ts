@@ -27,7 +27,7 @@ import {
 } from '@flotilla/cel';
 import type { AdmissionPlugin } from '../../admission.js';
 
-/** A selector, with where it stands in its object. */
+/** A selector and its field path. */
 type Placed = readonly [selector: DeviceSelector, field: string];
 type Reader = (object: KubernetesObject) => readonly Placed[];
 
@@ -37,7 +37,10 @@ const readers: ReadonlyMap<string, Reader> = new Map([
   ['resourceclaimtemplates', (object) => ofClaim((object as ResourceClaimTemplate).spec.spec.devices, 'spec.spec.devices')],
 ]);
 
-/** Selectors of devices that do not compile, or could take too long, are not stored: no scheduler could do anything with them. */
+/**
+ * Rejects CEL device selectors that do not compile or exceed the cost limit, because no scheduler
+ * could evaluate them.
+ */
 export function deviceSelectors(): AdmissionPlugin {
   return {
     name: 'DeviceSelectors',
@@ -45,7 +48,7 @@ export function deviceSelectors(): AdmissionPlugin {
       (operation === 'CREATE' || operation === 'UPDATE') && subresource === '' && readerOf(definition) !== undefined,
 
     validate({ definition, object, old, name }) {
-      // Validated as one of its kind.
+      // The object has passed validation.
       const selectors = readerOf(definition)?.(object as KubernetesObject) ?? [];
       if (old !== undefined && equalJson(selectors, readerOf(definition)?.(old))) return;
       const errors = selectors.flatMap(([selector, field]) => problemsOf(selector, `${field}.cel.expression`));
@@ -72,7 +75,9 @@ function placed(selectors: readonly DeviceSelector[] = [], field: string): Place
   return selectors.map((selector, index) => [selector, `${field}[${index}]`]);
 }
 
-/** The first key of both maps is a domain, the second the name that the driver gives there. */
+/**
+ * `attributes` and `capacity` are keyed by domain, then by the driver's name within that domain.
+ */
 const device = objectType('kubernetes.DRADevice', {
   driver: celTypes.string,
   attributes: mapOf(celTypes.string, mapOf(celTypes.string, celTypes.dyn)),
@@ -80,7 +85,7 @@ const device = objectType('kubernetes.DRADevice', {
 });
 const variables = new Map([['device', device]]);
 
-/** What one evaluation may cost; a scheduler makes one for every device. */
+/** The cost limit of one evaluation. A scheduler evaluates a selector once per device. */
 const costMax = 1_000_000;
 
 function problemsOf({ cel }: DeviceSelector, field: string): FieldError[] {
@@ -106,7 +111,7 @@ const domainMax = upTo(63);
 const nameMax = upTo(32);
 const valueMax = upTo(64);
 
-/** From what a ResourceSlice may hold. */
+/** Size bounds for cost estimation, taken from the limits of a ResourceSlice. */
 const sizeOfDevice: DeclaredSize = ([, member, first, second]) => {
   if (member === 'driver') return domainMax;
   if (member !== 'attributes' && member !== 'capacity') return undefined;

@@ -2,7 +2,10 @@ import type { Amounts, Draft, LimitRange, Pod } from '@flotilla/api';
 
 const annotation = 'kubernetes.io/limit-ranger';
 
-/** Gives every container what it lacks of the range's default requests and limits, and notes on the pod what that was. */
+/**
+ * Fills in the containers' missing requests and limits from the LimitRange's defaults, and lists
+ * them in a pod annotation.
+ */
 export function applyLimitDefaults(pod: Draft<Pod>, range: LimitRange): void {
   const items = range.spec?.limits.filter(({ type }) => type === 'Container') ?? [];
   const requests: Amounts = Object.assign({}, ...items.map(({ defaultRequest }) => defaultRequest));

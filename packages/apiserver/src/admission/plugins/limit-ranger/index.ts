@@ -8,13 +8,19 @@ import { claimLimitProblems, podLimitProblems } from './problems.js';
 
 const limitRanges = { group: '', plural: 'limitranges' } as const;
 
-/** Containers get the namespace's usual requests and limits; what is asked for stays within its bounds. */
+/**
+ * Applies a namespace's LimitRanges: sets container defaults and enforces bounds on pods and PVCs.
+ */
 export function limitRanger(clock: Clock): AdmissionPlugin {
   const confirmedEmpty = new RecentNames(clock);
 
-  /** A manifest often creates a namespace, its LimitRange and pods in a row, faster than the cache follows. */
+  /**
+   * Lists the namespace's LimitRanges. An empty result is confirmed against the store, because a
+   * manifest often creates a namespace, its LimitRange and pods before the cache catches up.
+   */
   async function rangesOf({ namespace, signal }: AdmissionRequest, reads: AdmissionReads): Promise<readonly LimitRange[]> {
-    const cached = async () => [...(await reads.cached(limitRanges)).list(namespace)] as LimitRange[]; // read as such
+    // The queried resource determines the type.
+    const cached = async () => [...(await reads.cached(limitRanges)).list(namespace)] as LimitRange[];
     const ranges = await cached();
     if (ranges.length > 0 || confirmedEmpty.has(namespace)) return ranges;
     await reads.synchronize(limitRanges, signal);
@@ -26,7 +32,7 @@ export function limitRanger(clock: Clock): AdmissionPlugin {
     name: 'LimitRanger',
     handles({ operation, definition, subresource }) {
       if (definition.storagePath === 'pods') {
-        // The resources of a pod that exists change by resizing alone.
+        // An existing pod's resources change only through the `resize` subresource.
         return operation === 'CREATE' ? subresource === '' : operation === 'UPDATE' && subresource === 'resize';
       }
       const written = operation === 'CREATE' || operation === 'UPDATE';
@@ -35,7 +41,7 @@ export function limitRanger(clock: Clock): AdmissionPlugin {
 
     async mutate(request, reads) {
       if (request.definition.storagePath !== 'pods' || request.operation !== 'CREATE') return;
-      const pod = request.object as Draft<Pod>; // the definition says so
+      const pod = request.object as Draft<Pod>; // checked above
       for (const range of await rangesOf(request, reads)) applyLimitDefaults(pod, range);
     },
 
@@ -52,6 +58,6 @@ export function limitRanger(clock: Clock): AdmissionPlugin {
 
 function problemsOf(object: Draft<KubernetesObject> | undefined, storagePath: string, range: LimitRange): readonly string[] {
   return storagePath === 'pods'
-    ? podLimitProblems((object as Draft<Pod>).spec ?? {}, range) // the definition says so
-    : claimLimitProblems((object as Draft<PersistentVolumeClaim>).spec ?? {}, range); // there are only these two
+    ? podLimitProblems((object as Draft<Pod>).spec ?? {}, range) // the request's resource determines the type
+    : claimLimitProblems((object as Draft<PersistentVolumeClaim>).spec ?? {}, range); // handles() admits only pods and PVCs
 }

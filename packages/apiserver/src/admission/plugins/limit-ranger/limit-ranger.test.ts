@@ -10,12 +10,12 @@ describe('LimitRanger', () => {
   after(() => registries.close());
 
   let last = 0;
-  /** Makes something under one range alone, in a namespace of its own. */
+  /** Creates an object in a new namespace that has a single LimitRange. */
   async function under(limits: Loose[], create: (namespace: string) => Promise<Loose>): Promise<Loose> {
     const namespace = `n${++last}`;
     await client.namespace(namespace);
     await client.create(kinds.limitRanges, { metadata: { name: 'range' }, spec: { limits } }, { namespace });
-    await client.list(kinds.limitRanges); // the cache knows it now
+    await client.list(kinds.limitRanges); // waits for the cache
     return create(namespace);
   }
   const withContainers = (containers: Loose[], initContainers: Loose[] = []) =>
@@ -27,7 +27,7 @@ describe('LimitRanger', () => {
     });
   const create = (body: Loose) => (namespace: string) => client.create(kinds.pods, body, { namespace });
 
-  test('containers get what they lack', async () => {
+  test('containers get the default requests and limits that they omit', async () => {
     const limits = [{ type: 'Container', default: { cpu: '500m' }, defaultRequest: { cpu: '100m', memory: '64Mi' } }];
     const { spec, metadata } = await under(limits, create(withContainers([{}, { requests: { cpu: '200m' } }], [{}])));
     assert.deepEqual(
@@ -94,7 +94,7 @@ describe('LimitRanger', () => {
     });
   }
 
-  test('claims', async () => {
+  test('rejects a PVC whose storage request is outside the min and max', async () => {
     const item = { type: 'PersistentVolumeClaim', min: { storage: '1Gi' }, max: { storage: '4Gi' } };
     const claim = (storage: string) => (namespace: string) =>
       client.create(

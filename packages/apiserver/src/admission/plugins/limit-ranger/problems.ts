@@ -10,19 +10,19 @@ import {
   podAmounts,
 } from '@flotilla/api';
 
-/** What something asks for, and what it is limited to. */
+/** The requests and limits of a container, pod or PVC. */
 interface Asked {
   readonly requests: Amounts;
   readonly limits: Amounts;
 }
 
-/** How a pod goes beyond a range, a sentence each. */
+/** Returns one message per violation of the LimitRange by the pod. */
 export function podLimitProblems(spec: Draft<PodSpec>, range: LimitRange): readonly string[] {
   const containers = [...(spec.containers ?? []), ...(spec.initContainers ?? [])];
   return (range.spec?.limits ?? []).flatMap((item) => {
     if (item.type === 'Container') {
       return containers.flatMap(({ resources }) =>
-        // Decoded as quantities by now.
+        // Decoding has checked that the values are quantities.
         itemProblems(item, { requests: (resources?.requests ?? {}) as Amounts, limits: (resources?.limits ?? {}) as Amounts }),
       );
     }
@@ -31,9 +31,9 @@ export function podLimitProblems(spec: Draft<PodSpec>, range: LimitRange): reado
   });
 }
 
-/** Of claims only what they request counts. */
+/** Returns a PVC's violations of the LimitRange. Only its requests are checked, not its limits. */
 export function claimLimitProblems(spec: Draft<PersistentVolumeClaimSpec>, range: LimitRange): readonly string[] {
-  const requests = (spec.resources?.requests ?? {}) as Amounts; // decoded as quantities by now
+  const requests = (spec.resources?.requests ?? {}) as Amounts; // decoding checked the quantities
   const items = (range.spec?.limits ?? []).filter(({ type }) => type === 'PersistentVolumeClaim');
   return items.flatMap((item) => [
     ...entries(item.min).flatMap(([name, bound]) => minProblem(item.type, name, bound, { requests, limits: {} })),
@@ -54,7 +54,7 @@ function itemProblems(item: LimitRangeItem, asked: Asked): readonly string[] {
   ];
 }
 
-/** By name, so that messages do not depend on how the range was written. */
+/** Sorts by resource name, so that messages do not depend on the LimitRange's key order. */
 function entries(amounts: Amounts | undefined): readonly (readonly [string, string])[] {
   return Object.entries(amounts ?? {}).sort(([a], [b]) => (a < b ? -1 : 1));
 }

@@ -4,13 +4,13 @@ import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../../ad
 import { RecentNames } from '../recent-names.js';
 import { refused } from '../rejection.js';
 
-/** Namespaces without which no cluster works. */
+/** System namespaces that cannot be deleted. */
 const immortal: ReadonlySet<string> = new Set(['default', 'kube-system', 'kube-public']);
 const namespaces = { group: '', plural: 'namespaces' } as const;
 
-/** Nothing is created in a namespace that does not exist or is going away, and some namespaces never go. */
+/** Rejects creates in missing or terminating namespaces, and the deletion of system namespaces. */
 export function namespaceLifecycle(clock: Clock): AdmissionPlugin {
-  /** Deleted through this server, whose cache may not show that yet. */
+  /** Namespaces recently deleted through this server, for which the cache may be stale. */
   const deleted = new RecentNames(clock);
   return {
     name: 'NamespaceLifecycle',
@@ -32,8 +32,8 @@ export function namespaceLifecycle(clock: Clock): AdmissionPlugin {
 async function checkExists(request: AdmissionRequest, reads: AdmissionReads, isCacheStale: boolean): Promise<void> {
   const { namespace: name } = request;
   const cached = isCacheStale ? undefined : (await reads.cached(namespaces)).get('', name);
-  // A namespace that this server has not heard of may just have been created through another.
-  const found = (cached ?? (await reads.live(namespaces, '', name))) as Namespace | undefined; // read as one
+  // On a cache miss, read the store: another API server may have just created the namespace.
+  const found = (cached ?? (await reads.live(namespaces, '', name))) as Namespace | undefined; // the queried resource determines the type
   if (found === undefined) throw statusErrors.notFound({ group: '', resource: 'namespaces' }, name);
   if (found.metadata.deletionTimestamp === undefined && found.status?.phase !== 'Terminating') return;
   const refusal = refused(request, `unable to create new content in namespace ${name} because it is being terminated`);

@@ -2,15 +2,15 @@ import { type Draft, equalJson, type Node } from '@flotilla/api';
 import type { AdmissionRequest } from '../../admission.js';
 import { refused } from '../rejection.js';
 
-/** Labels of Kubernetes' own that a kubelet sets by itself. */
+/** Labels in the `kubernetes.io` domain that a kubelet may set on its node. */
 const kubeletLabels: ReadonlySet<string> = new Set([
   ...['kubernetes.io/hostname', 'kubernetes.io/os', 'kubernetes.io/arch', 'beta.kubernetes.io/os', 'beta.kubernetes.io/arch'],
   ...['topology.kubernetes.io/zone', 'topology.kubernetes.io/region', 'node.kubernetes.io/instance-type'],
   ...['failure-domain.beta.kubernetes.io/zone', 'failure-domain.beta.kubernetes.io/region', 'beta.kubernetes.io/instance-type'],
 ]);
-/** And domains in which it may set any. */
+/** Domains in which a kubelet may set any label. */
 const kubeletDomains = ['kubelet.kubernetes.io', 'node.kubernetes.io'];
-/** Labels by which administrators keep workloads apart: no node gives them to itself. */
+/** The label domain that administrators use for workload isolation. A kubelet may not set it. */
 const restrictedDomain = 'node-restriction.kubernetes.io';
 
 export function checkNode(request: AdmissionRequest, node: string): void {
@@ -19,7 +19,8 @@ export function checkNode(request: AdmissionRequest, node: string): void {
   const shown = `node ${JSON.stringify(node)}`;
   if (name !== node) throw refused(request, `${shown} is not allowed to modify node ${JSON.stringify(name)}`);
   if (operation === 'DELETE') return;
-  const [now, old] = [request.object as Draft<Node>, request.old as Node | undefined]; // the definition says so
+  // The request's resource determines the type.
+  const [now, old] = [request.object as Draft<Node>, request.old as Node | undefined];
   checkConfigSource(request, shown, now, old);
   if (old !== undefined && !equalJson(now.spec?.taints ?? [], old.spec?.taints ?? [])) {
     throw refused(request, `${shown} is not allowed to modify taints`);
@@ -34,7 +35,7 @@ export function checkNode(request: AdmissionRequest, node: string): void {
   throw refused(request, `is not allowed to modify labels: ${labels}`);
 }
 
-/** What a node may read follows from what its object names, so that it must not name more. */
+/** A node may read the ConfigMap in its `configSource`, so it must not set that field itself. */
 function checkConfigSource(request: AdmissionRequest, shown: string, now: Draft<Node>, old: Node | undefined): void {
   const source = now.spec?.configSource;
   if (source === undefined || equalJson(source, old?.spec?.configSource)) return;

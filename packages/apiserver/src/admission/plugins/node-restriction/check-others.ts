@@ -12,7 +12,7 @@ import { refused } from '../rejection.js';
 
 const leaseNamespace = 'kube-node-lease';
 
-/** How far the expansion of a volume has come is all that a kubelet has to say of a claim. */
+/** A kubelet may update only the PVC status fields that report volume expansion. */
 export function checkClaim(request: AdmissionRequest, node: string): void {
   if (request.subresource !== 'status') throw refused(request, 'may only update PVC status');
   if (request.operation !== 'UPDATE') throw refused(request, `unexpected operation "${request.operation}"`);
@@ -24,7 +24,8 @@ export function checkClaim(request: AdmissionRequest, node: string): void {
 }
 
 function fixed(object: AdmissionRequest['object'] | AdmissionRequest['old']): object {
-  const { metadata, status, ...rest } = object as Draft<PersistentVolumeClaim>; // the definition says so
+  // Only called for PVCs.
+  const { metadata, status, ...rest } = object as Draft<PersistentVolumeClaim>;
   const { resourceVersion: _version, managedFields: _owners, ...meta } = metadata ?? {};
   const { capacity: _1, conditions: _2, allocatedResources: _3, allocatedResourceStatuses: _4, ...told } = status ?? {};
   return { ...rest, metadata: meta, status: told };
@@ -41,11 +42,15 @@ export function checkCsiNode(request: AdmissionRequest, node: string): void {
   if (nameOf(request) !== node) throw refused(request, 'can only access CSINode with the same name as the requesting node');
 }
 
-/** The Node authorizer covers updates. It sees neither a new object nor the members of a deleted collection. */
+/**
+ * Checks creates and deletes. The Node authorizer covers updates, but sees neither a new object nor
+ * the items of a `deletecollection`.
+ */
 export function checkResourceSlice(request: AdmissionRequest, node: string): void {
   const { operation, object, old } = request;
   if (operation === 'UPDATE') return;
-  const slice = (operation === 'CREATE' ? object : old) as Draft<ResourceSlice> | undefined; // the definition says so
+  // The request's resource determines the type.
+  const slice = (operation === 'CREATE' ? object : old) as Draft<ResourceSlice> | undefined;
   if (slice?.spec?.nodeName === node) return;
   throw refused(request, `can only ${operation.toLowerCase()} ResourceSlice with the same NodeName as the requesting node`);
 }
@@ -55,7 +60,8 @@ const kubeletSigners = ['kubernetes.io/kubelet-serving', 'kubernetes.io/kube-api
 /** A node requests kubelet certificates only in its own name. */
 export function checkSigningRequest(request: AdmissionRequest, node: string): void {
   if (request.operation !== 'CREATE') return;
-  const { spec } = request.object as Draft<CertificateSigningRequest>; // the definition says so
+  // The request's resource determines the type.
+  const { spec } = request.object as Draft<CertificateSigningRequest>;
   if (!kubeletSigners.includes(spec?.signerName ?? '')) return;
   let commonNames: readonly string[];
   try {

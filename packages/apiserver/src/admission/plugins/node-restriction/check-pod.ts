@@ -32,16 +32,19 @@ async function checkObject(request: AdmissionRequest, node: string, reads: Admis
   if (nodeOf(old) !== node) throw refused(request, `node ${shown} can only delete pods with spec.nodeName set to itself`);
 }
 
-/** A pod of which the kubelet knows before the API server does: it runs there anyway, and must not open other doors. */
+/**
+ * A kubelet may create only mirror pods that are bound to its node. They must not reference API
+ * objects, because the Node authorizer would then grant access to them.
+ */
 async function checkMirrorPod(request: AdmissionRequest, node: string, reads: AdmissionReads): Promise<void> {
-  const pod = request.object as Draft<Pod>; // the definition says so
+  const pod = request.object as Draft<Pod>; // the request's resource determines the type
   const shown = `node ${JSON.stringify(node)}`;
   if (!isMirror(pod)) {
     throw refused(request, `pod does not have "${mirrorAnnotation}" annotation, ${shown} can only create mirror pods`);
   }
   if (pod.spec?.nodeName !== node) throw refused(request, `${shown} can only create pods with spec.nodeName set to itself`);
   await checkOwner(request, pod, node, reads);
-  const reference = apiReferenceOf(pod as Pod); // reads only what is there
+  const reference = apiReferenceOf(pod as Pod); // the cast is safe: missing fields are tolerated
   if (reference !== undefined) throw refused(request, `${shown} can not create pods that reference ${reference}`);
 }
 

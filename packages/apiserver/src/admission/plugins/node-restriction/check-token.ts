@@ -18,7 +18,7 @@ interface BoundToken {
   };
 }
 
-/** Kubelets get tokens for the pods of their node, which die with the pod, and no others. */
+/** A kubelet may request only tokens that are bound to a pod on its node. */
 export async function checkToken(
   request: AdmissionRequest,
   node: string,
@@ -38,7 +38,7 @@ export async function checkToken(
     const why = 'The object might have been deleted and then recreated';
     throw refused(request, `the UID in the bound object reference (${uid}) does not match the UID in record. ${why}`);
   }
-  const pod = found as Pod; // read as one
+  const pod = found as Pod; // the queried resource determines the type
   if (pod.spec.nodeName !== node) throw refused(request, 'node requested token bound to a pod scheduled on a different node');
   await checkAudience(request, { pod, audiences: spec?.audiences ?? [], reads, authorizer });
 }

@@ -130,13 +130,13 @@ describe('NodeRestriction', () => {
     ],
   ];
   for (const [name, call, expected] of refusals) {
-    test(`refused: ${name}`, async () => {
+    test(`rejects a kubelet's write: ${name}`, async () => {
       const message = await failure(call());
       assert.equal(message.slice(0, '403 Forbidden: '.length + expected.length), `403 Forbidden: ${expected}`);
     });
   }
 
-  test('allowed: what a kubelet does', async () => {
+  test('allows a kubelet to write its own labels, status, CSINode, mirror pods, PVC status and evictions', async () => {
     await relabel({
       own: 'z',
       'node.kubernetes.io/instance-type': 'm',
@@ -151,7 +151,7 @@ describe('NodeRestriction', () => {
   });
 });
 
-test('kubelets get tokens for pods of their node alone', async () => {
+test('a kubelet gets only tokens that are bound to a pod on its node', async () => {
   const server = await TestServer.start();
   const { registries } = server;
   const client: Client = registries.at();

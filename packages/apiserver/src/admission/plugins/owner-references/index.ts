@@ -4,8 +4,8 @@ import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../../ad
 import { refused } from '../rejection.js';
 
 /**
- * Who changes the owners of an object could as well delete it, so they must be allowed to; and who makes an owner wait
- * for the object must be allowed to set the owner's finalizers.
+ * Changing `ownerReferences` can get an object garbage collected, so it requires `delete` on the
+ * object. Setting `blockOwnerDeletion` requires `update` on the owner's `finalizers` subresource.
  */
 export function ownerReferencesPermissionEnforcement(authorizer: Authorizer): AdmissionPlugin {
   return {
@@ -36,7 +36,7 @@ function ownersOf(object: AdmissionRequest['object'] | AdmissionRequest['old']):
   return (object?.metadata?.ownerReferences ?? []) as readonly OwnerReference[]; // validated by now
 }
 
-/** References that make their owner wait, and did not before. */
+/** Returns the references that newly set `blockOwnerDeletion`. */
 function newBlocking(owners: readonly OwnerReference[], before: readonly OwnerReference[]): readonly OwnerReference[] {
   const blocked = new Set(before.filter(isBlocking).map(({ uid }) => uid));
   return owners.filter((owner) => isBlocking(owner) && !blocked.has(owner.uid));
@@ -77,7 +77,7 @@ const anyFinalizers: Target = {
   verb: 'update',
 };
 
-/** @returns undefined when the user may, else why not */
+/** @returns the reason for the denial, or undefined if the user is authorized */
 async function denial(
   authorizer: Authorizer,
   { user }: AdmissionRequest,

@@ -12,7 +12,7 @@ import { ownerReferencesPermissionEnforcement } from './index.js';
 const owner = { apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'rs', uid: 'u1' };
 const blocking = { ...owner, blockOwnerDeletion: true };
 
-/** Only the catalogue is asked. */
+/** The plugin uses only the catalogue. */
 const reads: AdmissionReads = {
   catalogue: new LiveCatalogue(servedDefinitions),
   cached: () => Promise.reject(new Error('nothing is read')),
@@ -21,7 +21,7 @@ const reads: AdmissionReads = {
   replace: () => Promise.reject(new Error('nothing is written')),
 };
 
-/** @param may what the user may do, as `verb resource/subresource name` */
+/** @param may the user's permissions, each as `verb resource/subresource name` */
 async function outcome(now: Loose[], before: Loose[] | undefined, may: readonly string[]): Promise<string> {
   const plugin = ownerReferencesPermissionEnforcement({
     name: 'list',

@@ -5,7 +5,10 @@ export type Labels = ReadonlyMap<string, string>;
 /** The labels that pods may select, by namespace. The key `clusterDefaultNodeSelector` holds the default selector. */
 export type NodeSelectorConfig = ReadonlyMap<string, Labels>;
 
-/** `a=b, c=d`. @returns undefined for any other text */
+/**
+ * Parses labels such as `a=b, c=d`.
+ * @returns undefined if the text is malformed
+ */
 export function parseLabels(text: string): Labels | undefined {
   const pairs = text.trim() === '' ? [] : text.split(',').map((pair) => /^\s*([\w./-]+)\s*=\s*([\w.-]*)\s*$/.exec(pair));
   return pairs.includes(null) ? undefined : new Map(pairs.map((pair) => [pair?.[1] ?? '', pair?.[2] ?? '']));

@@ -3,7 +3,7 @@ import type { ConfigNode } from '../../../config-document.js';
 
 /** A `PodSecurityConfiguration`. */
 export interface PodSecurityConfig {
-  /** For modes that a namespace has no label for. */
+  /** Applied to each mode for which a namespace has no label. */
   readonly defaults: PodSecurityPolicy;
   readonly exemptUsernames: readonly string[];
   readonly exemptRuntimeClasses: readonly string[];

@@ -6,16 +6,17 @@ import {
   violationReasons,
 } from '@flotilla/api';
 
-/** As many pods as one change of a namespace's labels looks at; Kubernetes' bound. */
+/** The maximum number of pods checked when a namespace's labels change, as in Kubernetes. */
 const checkedPodsMax = 3_000;
 
-/** What is wrong with the pods of a namespace under a level that is new to it; nobody ends them for that. */
+/** Returns warnings about existing pods that violate a new enforce level. They are not evicted. */
 export function warningsOnPods(namespace: string, level: LevelVersion, found: Iterable<KubernetesObject>): readonly string[] {
   const pods = oneOfEachControllerFirst(found);
   const checked = pods.slice(0, checkedPodsMax);
   const namesByReason = new Map<string, string[]>();
   for (const pod of checked) {
-    const reason = violationReasons(podSecurityViolations(level, pod as object)); // the caller says that they are pods
+    // The caller passes pods.
+    const reason = violationReasons(podSecurityViolations(level, pod as object));
     if (reason !== '') namesByReason.set(reason, [...(namesByReason.get(reason) ?? []), pod.metadata.name ?? '']);
   }
   const shown = JSON.stringify(levelVersionText(level));
@@ -36,7 +37,9 @@ function whoOf(names: readonly string[]): string {
   return names.length === 2 ? `${first} (and 1 other pod)` : `${first} (and ${names.length - 1} other pods)`;
 }
 
-/** Pods of one controller are alike, so that more is learnt from one of each. */
+/**
+ * Puts one pod per controller first. Replicas are alike, so a truncated check covers more this way.
+ */
 function oneOfEachControllerFirst(pods: Iterable<KubernetesObject>): readonly KubernetesObject[] {
   const seen = new Set<string>();
   const [first, rest]: [KubernetesObject[], KubernetesObject[]] = [[], []];

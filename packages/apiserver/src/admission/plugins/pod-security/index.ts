@@ -26,12 +26,15 @@ const pods = { group: '', plural: 'pods' } as const;
 const annotationPrefix = 'pod-security.kubernetes.io/';
 const enforcedPolicy = `${annotationPrefix}enforce-policy`;
 
-/** Paths of a pod that show no spec. */
+/** Pod subresources that cannot change security-relevant fields. */
 const otherSubresources: ReadonlySet<string> = new Set([
   ...['exec', 'attach', 'binding', 'eviction', 'log', 'portforward', 'proxy', 'status'],
 ]);
 
-/** Holds pods to the Pod Security Standards that their namespace's labels name, and tells of templates whose pods would not pass. */
+/**
+ * Enforces the Pod Security Standards that a namespace's labels select, and warns about workloads
+ * whose pod templates violate them.
+ */
 export function podSecurity(config?: PodSecurityConfig): AdmissionPlugin {
   return {
     name: 'PodSecurity',
@@ -63,7 +66,8 @@ function hasExemptRuntimeClass(storagePath: string, object: object | undefined, 
 
 async function checkNamespace(request: AdmissionRequest, reads: AdmissionReads, config?: PodSecurityConfig): Promise<void> {
   const { object, old, notes } = request;
-  const labels = (object as Draft<Namespace>).metadata?.labels ?? {}; // the definition says so
+  // The request's resource determines the type.
+  const labels = (object as Draft<Namespace>).metadata?.labels ?? {};
   const { policy, errors } = podSecurityPolicyOf(labels, config?.defaults);
   const before = podSecurityPolicyOf(old?.metadata.labels, config?.defaults);
   const text = (list: typeof errors) => JSON.stringify(list);
@@ -91,7 +95,8 @@ async function checkNamespace(request: AdmissionRequest, reads: AdmissionReads, 
 async function checkPod(request: AdmissionRequest, reads: AdmissionReads, defaults?: PodSecurityPolicy): Promise<void> {
   const enforces = request.definition.storagePath === 'pods';
   const namespace = (await reads.cached(namespaces)).get('', request.namespace);
-  // One that has just been made through another server; the labels of one that cannot be found are those of one that has none.
+  // On a cache miss, read the store: another API server may have just created the namespace. A
+  // missing namespace is treated as unlabeled.
   const found = namespace ?? (await reads.live(namespaces, '', request.namespace));
   const { policy, errors } = podSecurityPolicyOf(found?.metadata.labels, defaults);
   const modes = enforces ? [policy.enforce, policy.audit, policy.warn] : [policy.audit, policy.warn];

@@ -13,11 +13,11 @@ describe('PodSecurity', () => {
     await client.namespace();
     const labels = { [label('enforce')]: 'baseline', [label('audit')]: 'baseline', [label('warn')]: 'baseline' };
     await client.create(kinds.namespaces, { metadata: { name: 'safe', labels } });
-    await client.list(kinds.namespaces); // the cache knows them now
+    await client.list(kinds.namespaces); // waits for the cache
   });
   after(() => registries.close());
 
-  /** What is said of a request beside its answer. */
+  /** Collects a request's warnings and audit annotations. */
   function notes() {
     const warnings: string[] = [];
     const annotations: Record<string, string> = {};
@@ -30,7 +30,7 @@ describe('PodSecurity', () => {
     return { warnings, annotations, notes: taker };
   }
 
-  test('pods that violate what is enforced are refused', async () => {
+  test('rejects a pod that violates the enforce level', async () => {
     const said = notes();
     const bad = pod('bad', { spec: { hostPID: true } });
     assert.equal(
@@ -46,7 +46,7 @@ describe('PodSecurity', () => {
     await client.create(kinds.pods, bad);
   });
 
-  test('templates are warned of', async () => {
+  test('warns about a workload whose pod template violates the warn level', async () => {
     const said = notes();
     const labels = { a: 'b' };
     const spec = { ...pod('x').spec, hostPID: true };
@@ -56,7 +56,7 @@ describe('PodSecurity', () => {
     assert.deepEqual(said.warnings, [`would violate PodSecurity "baseline:latest": ${hostPid}`]);
   });
 
-  test('labels that become stricter tell of pods that are there', async () => {
+  test('warns about existing pods when the enforce level becomes stricter', async () => {
     await client.namespace('old');
     const in_old = { namespace: 'old' };
     await client.create(kinds.pods, pod('b', { spec: { hostPID: true } }), in_old);
@@ -76,7 +76,7 @@ describe('PodSecurity', () => {
     assert.deepEqual(await relabel({ [label('enforce')]: 'privileged' }), []);
   });
 
-  test('labels must be right, unless they were wrong before', async () => {
+  test('rejects a new namespace with an invalid level label', async () => {
     const labels = { [label('enforce')]: 'strict' };
     assert.equal(
       await failure(client.create(kinds.namespaces, { metadata: { name: 'odd', labels } })),
@@ -84,7 +84,7 @@ describe('PodSecurity', () => {
     );
   });
 
-  test('of a pod that exists only what can change counts', async () => {
+  test('checks an existing pod again when its image changes, but not when its labels do', async () => {
     await client.namespace('later');
     const there = { namespace: 'later' };
     await client.create(kinds.pods, pod('p', { spec: { hostPID: true } }), there);

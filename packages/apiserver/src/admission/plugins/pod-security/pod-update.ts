@@ -3,9 +3,12 @@ import type { Container, Draft, KubernetesObject, Pod } from '@flotilla/api';
 const seccompPod = 'seccomp.security.alpha.kubernetes.io/pod';
 const seccompContainerPrefix = 'container.seccomp.security.alpha.kubernetes.io/';
 
-/** Whether an update changes something that a level looks at: of a pod that exists, little can change. */
+/**
+ * Whether a pod update changes an image, a container list or a seccomp annotation, and so needs a
+ * new check.
+ */
 export function isSignificantUpdate(object: Draft<KubernetesObject>, before: KubernetesObject): boolean {
-  const [pod, old] = [object as Draft<Pod>, before as Pod]; // the caller says so
+  const [pod, old] = [object as Draft<Pod>, before as Pod]; // callers pass pods
   const now = pod.metadata?.annotations ?? {};
   const then = old.metadata.annotations ?? {};
   if (now[seccompPod] !== then[seccompPod]) return true;

@@ -4,7 +4,7 @@ import { refused } from '../rejection.js';
 
 const priorityClasses = { group: 'scheduling.k8s.io', plural: 'priorityclasses' } as const;
 
-/** What a class says of its pods. */
+/** The PriorityClass fields that are copied to pods. */
 type Class = Pick<PriorityClass, 'value' | 'preemptionPolicy'>;
 
 /** Resolves a pod's priority class to the number that the scheduler compares. */
@@ -16,17 +16,21 @@ export function priority(): AdmissionPlugin {
       return definition.storagePath === 'priorityclasses' || (definition.storagePath === 'pods' && operation !== 'DELETE');
     },
 
-    /** There is one default at most, as far as one can tell: two servers may each let one through at the same time. */
+    /**
+     * Protects the system classes and rejects a second global default. The latter is best effort:
+     * concurrent requests may each create one.
+     */
     async validate(request, reads) {
       if (request.definition.storagePath !== 'priorityclasses') return;
       if (request.operation === 'DELETE') {
         if (!systemPriorityClasses.has(request.name)) return;
         throw refused(request, 'this is a system priority class and cannot be deleted');
       }
-      const wanted = request.object as Draft<PriorityClass>; // the definition says so
+      const wanted = request.object as Draft<PriorityClass>; // checked above
       if (wanted.globalDefault !== true) return;
       for (const object of (await reads.cached(priorityClasses)).list()) {
-        const { metadata, globalDefault } = object as PriorityClass; // read as one
+        // The queried resource determines the type.
+        const { metadata, globalDefault } = object as PriorityClass;
         if (globalDefault !== true || metadata.name === wanted.metadata?.name) continue;
         throw refused(request, `PriorityClass ${metadata.name} is already marked as default. Only one default can exist`);
       }
@@ -35,7 +39,7 @@ export function priority(): AdmissionPlugin {
     async mutate(request, reads) {
       const { object, old, definition } = request;
       if (definition.storagePath !== 'pods') return;
-      const pod = object as Draft<Pod>; // the definition says so
+      const pod = object as Draft<Pod>; // checked above
       pod.spec ??= {};
       const { spec } = pod;
       if (old !== undefined) return keepPriority(spec, (old as Pod).spec);
@@ -61,7 +65,7 @@ export function priority(): AdmissionPlugin {
   };
 }
 
-/** An update that leaves it out keeps what the pod was given when it was created. */
+/** Keeps the stored priority and preemption policy when an update omits them. */
 function keepPriority(spec: Draft<PodSpec>, { priority, preemptionPolicy }: PodSpec): void {
   spec.priority ??= priority;
   spec.preemptionPolicy ??= preemptionPolicy;
@@ -71,17 +75,21 @@ type Resolved = Class & { readonly className: string };
 
 async function classOf(className: string, reads: AdmissionReads): Promise<Resolved | undefined> {
   const cached = (await reads.cached(priorityClasses)).get('', className);
-  const found = (cached ?? (await reads.live(priorityClasses, '', className))) as PriorityClass | undefined; // read as one
-  // Those of the system count from the start, before there are objects for them.
+  // The queried resource determines the type.
+  const found = (cached ?? (await reads.live(priorityClasses, '', className))) as PriorityClass | undefined;
+  // System priority classes resolve even before their objects have been bootstrapped.
   const { value = systemPriorityClasses.get(className), preemptionPolicy } = found ?? {};
   return value === undefined ? undefined : { className, value, ...(preemptionPolicy === undefined ? {} : { preemptionPolicy }) };
 }
 
-/** Of several global defaults the lowest counts; without one the priority is 0. */
+/**
+ * Returns the global default class, the lowest if there are several. Without one, priority is 0.
+ */
 async function defaultClass(reads: AdmissionReads): Promise<Resolved> {
   let lowest: Resolved = { className: '', value: 0 };
   for (const object of (await reads.cached(priorityClasses)).list()) {
-    const { metadata, value, globalDefault, preemptionPolicy } = object as PriorityClass; // read as one
+    // The queried resource determines the type.
+    const { metadata, value, globalDefault, preemptionPolicy } = object as PriorityClass;
     if (globalDefault !== true || (lowest.className !== '' && value >= lowest.value)) continue;
     lowest = { className: metadata.name ?? '', value, ...(preemptionPolicy === undefined ? {} : { preemptionPolicy }) };
   }

@@ -4,7 +4,9 @@ import { podPartsOf, podSpecPath, templateHolders } from '../pod-templates.js';
 
 const lists = ['containers', 'initContainers', 'ephemeralContainers'] as const;
 
-/** With `--allow-privileged=false`, nobody gets a container that may do to its node what it wants, nor a template of one. */
+/**
+ * Implements `--allow-privileged=false`: rejects privileged containers in pods and pod templates.
+ */
 export function privilegedContainers(): AdmissionPlugin {
   return {
     name: 'PrivilegedContainers',

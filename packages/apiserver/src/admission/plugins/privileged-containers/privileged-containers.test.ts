@@ -23,10 +23,10 @@ const rows: readonly (readonly [group: string, plural: string, object: object, r
 ];
 
 for (const [group, plural, object, refused] of rows) {
-  test(`privileged containers of ${plural}: ${refused.length}`, () => {
+  test(`rejects ${refused.length} privileged containers in ${plural}`, () => {
     const definition = definitionOf({ group, resource: plural }) as Definition; // it is built in
     const plugin = privilegedContainers();
-    // What the plugin does not look at is left out.
+    // Fields that the plugin does not read are omitted.
     const request = {
       ...{ operation: 'CREATE', subresource: '', definition, name: 'x' },
       object: object as Draft<KubernetesObject>,

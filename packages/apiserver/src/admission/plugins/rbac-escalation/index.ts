@@ -21,8 +21,8 @@ const everything: readonly PolicyRule[] = [
 ];
 
 /**
- * Nobody gives what they do not have: who writes a role has to hold its rules, and who binds one has to hold what it
- * grants, unless they may `escalate` or `bind`. Always on, whatever the plugins that are enabled.
+ * Prevents privilege escalation: a user who writes or binds a role must hold all its permissions,
+ * or have the `escalate` or `bind` verb. Always enabled.
  */
 export function rbacEscalation(authorizer: Authorizer): AdmissionPlugin {
   return {
@@ -39,7 +39,7 @@ export function rbacEscalation(authorizer: Authorizer): AdmissionPlugin {
 }
 
 async function checkRole(request: AdmissionRequest, authorizer: Authorizer): Promise<void> {
-  const role = request.object as RoleLike; // the definition says so, and it has been validated
+  const role = request.object as RoleLike; // a validated Role or ClusterRole
   if (await may(request, 'escalate', request.definition.plural, request.name, authorizer)) return;
   confirmNoEscalation(request, role.rules ?? [], authorizer);
   if (!aggregates(role) && !aggregates(request.old as RoleLike | undefined)) return;
@@ -49,17 +49,18 @@ async function checkRole(request: AdmissionRequest, authorizer: Authorizer): Pro
 }
 
 async function checkBinding(request: AdmissionRequest, reads: AdmissionReads, authorizer: Authorizer): Promise<void> {
-  const { roleRef } = request.object as unknown as BindingLike; // the definition says so, and it has been validated
+  const { roleRef } = request.object as unknown as BindingLike; // a validated binding
   const plural = roleRef.kind === 'ClusterRole' ? 'clusterroles' : 'roles';
   if (await may(request, 'bind', plural, roleRef.name, authorizer)) return;
   const namespace = plural === 'roles' ? request.namespace : '';
-  const role = (await readRole(reads, plural, namespace, roleRef.name)) as RoleLike | undefined; // the definition says so
-  // Kubernetes names the role, and the resource that was asked for.
+  // The queried resource determines the type.
+  const role = (await readRole(reads, plural, namespace, roleRef.name)) as RoleLike | undefined;
+  // As in Kubernetes, the error has the binding's resource but the role's name.
   if (role === undefined) throw statusErrors.notFound({ group, resource: request.definition.plural }, roleRef.name);
   confirmNoEscalation(request, role.rules ?? [], authorizer);
 }
 
-/** A role that was made a moment ago may not have reached the cache. */
+/** Falls back to the store, because a role that was just created may not be cached yet. */
 async function readRole(reads: AdmissionReads, plural: string, namespace: string, name: string) {
   const resource = { group, plural };
   return (await reads.cached(resource)).get(namespace, name) ?? (await reads.live(resource, namespace, name));
@@ -92,7 +93,10 @@ async function may(
   return decision.verdict === 'allow';
 }
 
-/** Finalizers and owners may be taken off whatever the rules are: the object has to be able to go. */
+/**
+ * Whether an update changes only finalizers or owner references. Such updates skip the escalation
+ * check, so that garbage collection can proceed.
+ */
 function onlyForDeletion(draft: unknown, old: KubernetesObject): boolean {
   const bare = (object: unknown) => {
     const { metadata, ...rest } = object as KubernetesObject; // any object has metadata

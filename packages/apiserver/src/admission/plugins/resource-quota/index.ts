@@ -3,10 +3,15 @@ import type { Clock } from '@flotilla/base';
 import type { AdmissionPlugin } from '../../admission.js';
 import { QuotaLedger } from './ledger.js';
 
-/** Kinds whose updates can take more of a quota, with the path on which they do; all others count only by being there. */
+/**
+ * Resources whose updates can increase quota usage, with the subresource that does so. Other
+ * resources are charged only on create.
+ */
 const growing: Readonly<Record<string, string>> = { pods: 'resize', 'services/specs': '', persistentvolumeclaims: '' };
 
-/** What a namespace has is counted when it is made, and nothing is made beyond the namespace's quotas. */
+/**
+ * Charges creates and updates to the namespace's ResourceQuotas, and rejects any that exceed one.
+ */
 export function resourceQuota(clock: Clock): AdmissionPlugin {
   const ledger = new QuotaLedger(clock);
   return {
@@ -22,12 +27,12 @@ export function resourceQuota(clock: Clock): AdmissionPlugin {
   };
 }
 
-/** A pod that is given a deadline comes under other quotas. */
+/** Setting `activeDeadlineSeconds` moves a pod into the Terminating quota scope. */
 function isTerminating(object: unknown): boolean {
-  return (object as Draft<Pod>).spec?.activeDeadlineSeconds !== undefined; // the definition says so
+  return (object as Draft<Pod>).spec?.activeDeadlineSeconds !== undefined; // only called for pods
 }
 
-/** There are too many of them, and they vanish by themselves. */
+/** Events are exempt from quota: they are numerous and expire automatically. */
 function isEvent({ storagePath }: Definition): boolean {
   return storagePath === 'events';
 }

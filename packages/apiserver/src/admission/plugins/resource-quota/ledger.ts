@@ -13,26 +13,28 @@ interface Waiting {
 }
 
 /**
- * Charges the quotas of a namespace for what is about to be written.
+ * Charges a namespace's quotas before an object is written.
  *
- * One batch of requests a namespace is judged at a time, and all quotas that it changes are written in one transaction,
- * if none has changed since it was read. So however many requests come at once, on however many servers, what they are
- * granted never exceeds a quota. A request that fails after it was granted stays charged until the quota is recounted.
+ * Requests are evaluated in batches, one batch per namespace at a time. All quotas that a batch
+ * changes are written in one transaction, provided that none has changed since it was read. So
+ * concurrent requests never exceed a quota, even across API servers. A request that fails after
+ * admission stays charged until the quota controller recalculates usage.
  */
 export class QuotaLedger {
   readonly #clock: Clock;
   readonly #waiting = new Map<string, Waiting[]>();
-  /** What this server has written last, until the cache has it too; by namespace, then by uid. */
+  /** Quotas that this server wrote and the cache may not have yet, by namespace and then UID. */
   readonly #written = new Map<string, Map<string, ResourceQuota>>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  /** @throws StatusError when a quota does not allow it */
+  /** @throws StatusError if a quota rejects the request */
   async charge(request: AdmissionRequest, reads: AdmissionReads): Promise<void> {
     const cached = await reads.cached(resourceQuotas);
-    for (const _quota of cached.list(request.namespace)) return this.#enqueue(request, reads); // one is enough
+    // Runs only if the namespace has a quota.
+    for (const _quota of cached.list(request.namespace)) return this.#enqueue(request, reads);
   }
 
   #enqueue(request: AdmissionRequest, reads: AdmissionReads): Promise<void> {
@@ -59,7 +61,10 @@ export class QuotaLedger {
     this.#waiting.delete(namespace);
   }
 
-  /** A refusal is only believed when the store agrees: what the cache shows may have been freed already. */
+  /**
+   * Evaluates a batch. Rejections are confirmed against the store, because cached usage may have
+   * been freed already.
+   */
   async #settle(namespace: string, batch: readonly Waiting[], reads: AdmissionReads): Promise<void> {
     let quotas = await this.#known(namespace, reads);
     let certain = false;
@@ -91,7 +96,7 @@ export class QuotaLedger {
     return { refusals, charged };
   }
 
-  /** @returns whether the quotas are as charged now */
+  /** @returns false if a quota was modified concurrently and nothing was written */
   async #write(before: readonly ResourceQuota[], charged: readonly ResourceQuota[], reads: AdmissionReads): Promise<boolean> {
     const changes = charged.flatMap((wanted, index) => {
       const seen = before[index];
@@ -99,13 +104,17 @@ export class QuotaLedger {
     });
     if (changes.length === 0) return true;
     const written = await reads.replace(resourceQuotas, changes);
-    for (const object of written ?? []) this.#remember(object as ResourceQuota); // replaced as one
+    // The queried resource determines the type.
+    for (const object of written ?? []) this.#remember(object as ResourceQuota);
     return written !== undefined;
   }
 
-  /** The newest that is known without asking. */
+  /**
+   * Returns the newest quotas known without a store read: the cached ones or this server's writes.
+   */
   async #known(namespace: string, reads: AdmissionReads): Promise<readonly ResourceQuota[]> {
-    const cached = [...(await reads.cached(resourceQuotas)).list(namespace)] as ResourceQuota[]; // read as such
+    // The queried resource determines the type.
+    const cached = [...(await reads.cached(resourceQuotas)).list(namespace)] as ResourceQuota[];
     const written = this.#written.get(namespace);
     if (written === undefined) return cached;
     this.#written.delete(namespace);
@@ -123,12 +132,13 @@ export class QuotaLedger {
     this.#written.set(namespace, known.set(uid, quota));
   }
 
-  /** One that was deleted meanwhile limits nothing any more. */
+  /** Reads the quotas again from the store, dropping any that have been deleted. */
   async #stored(quotas: readonly ResourceQuota[], reads: AdmissionReads): Promise<readonly ResourceQuota[]> {
     const stored = await Promise.all(
       quotas.map(({ metadata }) => reads.live(resourceQuotas, metadata.namespace ?? '', metadata.name ?? '')),
     );
-    return stored.filter((quota) => quota !== undefined) as ResourceQuota[]; // read as such
+    // The queried resource determines the type.
+    return stored.filter((quota) => quota !== undefined) as ResourceQuota[];
   }
 }
 

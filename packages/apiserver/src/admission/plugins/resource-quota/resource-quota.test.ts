@@ -11,7 +11,7 @@ describe('ResourceQuota', () => {
   after(() => registries.close());
 
   let last = 0;
-  /** A namespace with one quota of which nothing is used yet, as the controller writes it. */
+  /** Creates a namespace with one quota, whose status shows zero usage as the controller would. */
   async function limited(hard: Record<string, string>, more: Loose = {}): Promise<string> {
     const namespace = `n${++last}`;
     await client.namespace(namespace);
@@ -24,14 +24,15 @@ describe('ResourceQuota', () => {
     const zero = Object.fromEntries(Object.keys(hard).map((key) => [key, '0']));
     const status = { hard, used: used ?? zero };
     await client.patch(kinds.resourceQuotas, name, { status }, { namespace, subresource: 'status' });
-    for (const server of [0, 1, 2]) await registries.at(server).list(kinds.resourceQuotas); // their caches know it now
+    // Waits for each server's cache.
+    for (const server of [0, 1, 2]) await registries.at(server).list(kinds.resourceQuotas);
   }
   const usedOf = async (namespace: string, name = 'q') =>
     (await client.get(kinds.resourceQuotas, name, { namespace })).status.used;
   const requesting = (cpu: string, more: Loose = {}) =>
     pod('p', { spec: { containers: [{ name: 'c', image: 'i', resources: { requests: { cpu } } }], ...more } });
 
-  test('what is created is charged, and refused beyond the limit', async () => {
+  test('charges a create, and rejects one that exceeds the quota', async () => {
     const namespace = await limited({ pods: '2', 'requests.cpu': '500m' });
     await client.create(kinds.pods, requesting('100m'), { namespace });
     assert.deepEqual(await usedOf(namespace), { pods: '1', 'requests.cpu': '100m' });
@@ -43,7 +44,7 @@ describe('ResourceQuota', () => {
     assert.deepEqual(await usedOf(namespace), { pods: '1', 'requests.cpu': '100m' });
   });
 
-  test('a dry run is judged and charged nothing', async () => {
+  test('checks a dry run against the quota without charging it', async () => {
     const namespace = await limited({ configmaps: '1', 'count/deployments.apps': '0' });
     const options = { dryRun: true, fieldValidation: 'Strict', fieldManager: 't' };
     await client.create(kinds.configMaps, { metadata: { name: 'a' } }, { namespace, options });
@@ -57,7 +58,7 @@ describe('ResourceQuota', () => {
     );
   });
 
-  test('pods must say what is limited', async () => {
+  test('rejects a pod that omits a request or limit that the quota covers', async () => {
     const namespace = await limited({ 'limits.cpu': '1', memory: '1Gi' });
     assert.equal(
       await failure(client.create(kinds.pods, requesting('1'), { namespace })),
@@ -65,7 +66,7 @@ describe('ResourceQuota', () => {
     );
   });
 
-  test('a quota that nobody has counted yet', async () => {
+  test('rejects a create while the usage of the quota has not been calculated', async () => {
     const namespace = await limited({ pods: '2' }, { used: {} });
     assert.equal(
       await failure(client.create(kinds.pods, pod('p'), { namespace })),
@@ -73,7 +74,7 @@ describe('ResourceQuota', () => {
     );
   });
 
-  test('several quotas are charged all or none', async () => {
+  test('charges no quota if one of several rejects the request', async () => {
     const namespace = await limited({ secrets: '5' });
     await add(namespace, 'r', { secrets: '1' });
     const create = (name: string) => client.create(kinds.secrets, { metadata: { name } }, { namespace });
@@ -82,7 +83,7 @@ describe('ResourceQuota', () => {
     assert.deepEqual([await usedOf(namespace), await usedOf(namespace, 'r')], [{ secrets: '1' }, { secrets: '1' }]);
   });
 
-  test('scopes', async () => {
+  test('applies a scoped quota only to pods in its scope', async () => {
     const matchExpressions = [{ scopeName: 'PriorityClass', operator: 'In', values: ['system-node-critical'] }];
     const namespace = await limited({ pods: '0' }, { scopeSelector: { matchExpressions } });
     await client.create(kinds.pods, pod('usual'), { namespace });
@@ -93,7 +94,7 @@ describe('ResourceQuota', () => {
     assert.match(await failure(client.create(kinds.pods, pod('x'), { namespace: effort })), /exceeded quota: q/);
   });
 
-  test('an update is charged for what it adds', async () => {
+  test('charges an update only for the usage that it adds', async () => {
     const namespace = await limited({ services: '1', 'services.nodeports': '1', 'services.loadbalancers': '0' });
     const ports = [{ name: 'a', port: 80 }];
     await client.create(kinds.services, { metadata: { name: 's' }, spec: { ports } }, { namespace });
@@ -107,7 +108,7 @@ describe('ResourceQuota', () => {
     );
   });
 
-  test('a pod that is given a deadline comes under other quotas', async () => {
+  test('charges a pod to the Terminating scope when activeDeadlineSeconds is set', async () => {
     const namespace = await limited({ pods: '5' }, { scopes: ['Terminating'] });
     await client.create(kinds.pods, pod('p'), { namespace });
     assert.deepEqual(await usedOf(namespace), { pods: '0' });
@@ -115,7 +116,7 @@ describe('ResourceQuota', () => {
     assert.deepEqual(await usedOf(namespace), { pods: '1' });
   });
 
-  test('what was freed counts, though the cache may not know it yet', async () => {
+  test('admits a create right after another API server has freed quota', async () => {
     const namespace = await limited({ configmaps: '1' }, { used: { configmaps: '1' } });
     const freed = registries
       .at(1)
@@ -124,7 +125,7 @@ describe('ResourceQuota', () => {
     await client.create(kinds.configMaps, { metadata: { name: 'a' } }, { namespace });
   });
 
-  test('creates at the same time, through several servers, never exceed it', async () => {
+  test('concurrent creates through several API servers never exceed the quota', async () => {
     const namespace = await limited({ configmaps: '25', 'count/configmaps': '40' });
     const outcomes = await Promise.all(
       Array.from({ length: 120 }, (_, i) =>
@@ -146,7 +147,7 @@ describe('ResourceQuota', () => {
   });
 });
 
-test('over HTTPS: of many creates at once as many succeed as the quota allows', async () => {
+test('concurrent pod creates over HTTPS succeed exactly up to the quota', async () => {
   const server = await TestServer.start();
   const base = '/api/v1/namespaces/default';
   const post = (path: string, body: object) => server.call(`${base}/${path}`, { method: 'POST', body });

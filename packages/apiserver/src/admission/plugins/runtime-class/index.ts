@@ -4,7 +4,7 @@ import { refused } from '../rejection.js';
 
 const runtimeClasses = { group: 'node.k8s.io', plural: 'runtimeclasses' } as const;
 
-/** A pod of a runtime class costs the class's overhead, and runs where the class says. */
+/** Applies a RuntimeClass's overhead, node selector and tolerations to new pods. */
 export function runtimeClass(): AdmissionPlugin {
   return {
     name: 'RuntimeClass',
@@ -38,7 +38,7 @@ async function classOf(request: AdmissionRequest, reads: AdmissionReads): Promis
   if (name === undefined) return undefined;
   const found = (await reads.cached(runtimeClasses)).get('', name) ?? (await reads.live(runtimeClasses, '', name));
   if (found === undefined) throw refused(request, `pod rejected: RuntimeClass ${JSON.stringify(name)} not found`);
-  return found as RuntimeClass; // read as one
+  return found as RuntimeClass; // the queried resource determines the type
 }
 
 type Amounts = Readonly<Record<string, string | undefined>>;

@@ -15,7 +15,10 @@ interface Tools {
   readonly random: Random;
 }
 
-/** Every pod runs as some ServiceAccount that exists: `default`, unless it names one. It gets a token of the account to show to the API server. */
+/**
+ * Defaults a pod's ServiceAccount to `default`, checks that it exists, and adds its token volume
+ * and image pull secrets.
+ */
 export function serviceAccount({ clock, random }: Tools): AdmissionPlugin {
   return {
     name: 'ServiceAccount',
@@ -58,7 +61,9 @@ function checkMirror(request: AdmissionRequest, pod: Draft<Pod>): void {
   if (problem !== undefined) throw refused(request, problem);
 }
 
-/** The account `default` is waited for: it is made a moment after its namespace. */
+/**
+ * Looks up a ServiceAccount. Retries for `default`, which is created shortly after its namespace.
+ */
 async function accountOf(
   request: AdmissionRequest,
   name: string,
@@ -67,12 +72,14 @@ async function accountOf(
 ): Promise<ServiceAccount> {
   const { namespace, signal } = request;
   const cached = (await reads.cached(serviceAccounts)).get(namespace, name);
-  if (cached !== undefined) return cached as ServiceAccount; // read as one
+  // The queried resource determines the type.
+  if (cached !== undefined) return cached as ServiceAccount;
   const attempts = name === defaultName ? defaultAccountAttempts : 1;
   const delayMs = defaultAccountRetryMinMs + random.next() * (defaultAccountRetryMaxMs - defaultAccountRetryMinMs);
   for (let attempt = 1; ; attempt++) {
     const stored = await reads.live(serviceAccounts, namespace, name);
-    if (stored !== undefined) return stored as ServiceAccount; // read as one
+    // The queried resource determines the type.
+    if (stored !== undefined) return stored as ServiceAccount;
     if (attempt === attempts) break;
     await sleep(clock, delayMs, signal);
   }

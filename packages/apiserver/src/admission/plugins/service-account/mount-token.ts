@@ -2,10 +2,13 @@ import type { Draft, PodSpec, Volume } from '@flotilla/api';
 
 const tokenPath = '/var/run/secrets/kubernetes.io/serviceaccount';
 export const tokenVolumePrefix = 'kube-api-access-';
-/** An hour, and seven seconds by which API servers know that nobody has asked for the time on purpose. */
+/**
+ * One hour plus 7 s. The odd value marks tokens of this injected volume, whose expiration the API
+ * server may extend.
+ */
 const tokenSeconds = 3_607;
 
-/** Where a client in a pod looks for its token, the authority of the API servers, and its namespace. */
+/** Returns the projected volume with the token, the API server's CA bundle and the namespace. */
 function tokenVolume(name: string): Draft<Volume> {
   return {
     name,
@@ -24,7 +27,7 @@ function tokenVolume(name: string): Draft<Volume> {
   };
 }
 
-/** Mounts a token into every container that has nothing of its own where tokens are looked for. */
+/** Mounts the token into every container that has no mount at the token path. */
 export function mountToken(spec: Draft<PodSpec>, newName: () => string): void {
   const volumes = spec.volumes ?? [];
   const existing = volumes.find(({ name = '' }) => name.startsWith(tokenVolumePrefix))?.name;

@@ -2,19 +2,19 @@ import type { Container, Draft, Pod, PodSpec, ServiceAccount } from '@flotilla/a
 import { referencesOfPod } from '../../../auth/authorizers/node/references.js';
 
 const enforceAnnotation = 'kubernetes.io/enforce-mountable-secrets';
-/** What Go reads as true. */
+/** The strings that Go's `strconv.ParseBool` accepts as true. */
 const trueTexts: ReadonlySet<string> = new Set(['1', 't', 'T', 'true', 'TRUE', 'True']);
 
-/** The pod's word counts first, then the account's. */
+/** The pod's `automountServiceAccountToken` overrides the account's. The default is true. */
 export function wantsToken({ automountServiceAccountToken: ofAccount }: ServiceAccount, spec: Draft<PodSpec>): boolean {
   return spec.automountServiceAccountToken ?? ofAccount ?? true;
 }
 
-/** What a pod that a kubelet runs by itself may not refer to. */
+/** Returns an error message if a mirror pod references a service account, a secret or a token. */
 export function mirrorPodProblem(pod: Draft<Pod>): string | undefined {
   const { spec = {} } = pod;
   if ((spec.serviceAccountName ?? '') !== '') return 'a mirror pod may not reference service accounts';
-  const references = referencesOfPod(pod as Pod); // reads what is there
+  const references = referencesOfPod(pod as Pod); // the cast is safe: missing fields are tolerated
   if (references.some((key) => key.startsWith('secrets/'))) return 'a mirror pod may not reference secrets';
   const projects = (spec.volumes ?? []).some(({ projected }) =>
     (projected?.sources ?? []).some(({ serviceAccountToken }) => serviceAccountToken !== undefined),
@@ -23,8 +23,9 @@ export function mirrorPodProblem(pod: Draft<Pod>): string | undefined {
 }
 
 /**
- * For accounts that list the Secrets their pods may use: the first that a pod uses and the account does not list.
- * @param ephemeral only the ephemeral containers are new
+ * If the account enforces mountable secrets, returns an error message for the first Secret that the
+ * pod uses and the account does not list.
+ * @param ephemeral whether to check only the ephemeral containers
  */
 export function unlistedSecret(account: ServiceAccount, { spec = {} }: Draft<Pod>, ephemeral: boolean): string | undefined {
   if (!trueTexts.has(account.metadata.annotations?.[enforceAnnotation] ?? '')) return undefined;

@@ -42,7 +42,7 @@ describe('ServiceAccount', () => {
     }
   });
 
-  test('who wants no token gets none', async () => {
+  test('mounts no token if automounting is disabled or the container has its own mount at that path', async () => {
     const volumesOf = async (spec: Loose) => (await create(spec)).spec.volumes?.length ?? 0;
     assert.equal(await volumesOf({ serviceAccountName: 'quiet' }), 0);
     assert.equal(await volumesOf({ automountServiceAccountToken: false }), 0);
@@ -52,14 +52,14 @@ describe('ServiceAccount', () => {
     assert.equal(await volumesOf({ containers, volumes: [{ name: 'own', emptyDir: {} }] }), 1);
   });
 
-  test('the account must exist', async () => {
+  test('rejects a pod whose service account does not exist', async () => {
     assert.equal(
       await failure(client.create(kinds.pods, pod('p', { spec: { serviceAccountName: 'x' } }))),
       '403 Forbidden: pods "p" is forbidden: error looking up service account default/x: serviceaccount "x" not found',
     );
   });
 
-  test('the account of a new namespace is waited for', async () => {
+  test('waits for the default service account of a new namespace', async () => {
     await client.namespace('young');
     const created = client.create(kinds.pods, pod('early'), { namespace: 'young' });
     await client.create(kinds.serviceAccounts, { metadata: { name: 'default' } }, { namespace: 'young' });
@@ -91,17 +91,17 @@ describe('ServiceAccount', () => {
     ],
   ];
   for (const [name, spec, expected] of refusals) {
-    test(`accounts that list their secrets: ${name}`, async () => {
+    test(`enforce-mountable-secrets rejects an unlisted Secret in ${name}`, async () => {
       const call = client.create(kinds.pods, pod('p', { spec: { serviceAccountName: 'strict', ...spec } }));
       assert.equal(await failure(call), `403 Forbidden: pods "p" is forbidden: ${expected}`);
     });
   }
 
-  test('a listed secret may be used', async () => {
+  test('enforce-mountable-secrets allows a listed Secret', async () => {
     await create({ serviceAccountName: 'strict', volumes: [{ name: 'v', secret: { secretName: 'listed' } }] });
   });
 
-  test('mirror pods have no account', async () => {
+  test('a mirror pod gets no service account and may not reference one', async () => {
     const annotations = { 'kubernetes.io/config.mirror': 'x' };
     const { spec } = await create({ nodeName: 'n' }, { annotations });
     assert.deepEqual([spec.serviceAccountName, spec.volumes], [undefined, undefined]);

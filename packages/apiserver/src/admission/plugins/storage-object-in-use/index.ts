@@ -1,13 +1,18 @@
 import type { AdmissionPlugin } from '../../admission.js';
 
-/** What keeps an object that is in use from vanishing, by storage path. Controllers take it off when nothing uses the object. */
+/**
+ * The protection finalizers, by storage path. Controllers remove them once the object is unused.
+ */
 const finalizers: Readonly<Record<string, string>> = {
   persistentvolumeclaims: 'kubernetes.io/pvc-protection',
   persistentvolumes: 'kubernetes.io/pv-protection',
   volumeattributesclasses: 'kubernetes.io/vac-protection',
 };
 
-/** Claims that pods use, volumes that claims are bound to, and classes that either names do not go before their users. */
+/**
+ * Adds a finalizer to new PVCs, PVs and VolumeAttributesClasses, so that they are not removed while
+ * in use.
+ */
 export function storageObjectInUseProtection(): AdmissionPlugin {
   return {
     name: 'StorageObjectInUseProtection',

@@ -3,7 +3,10 @@ import type { AdmissionPlugin } from '../../admission.js';
 
 const notReady = 'node.kubernetes.io/not-ready';
 
-/** A new node takes no pods until the node controller has seen that it is ready. */
+/**
+ * Taints new nodes as not ready, so that no pod is scheduled before the node lifecycle controller
+ * sees them ready.
+ */
 export function taintNodesByCondition(): AdmissionPlugin {
   return {
     name: 'TaintNodesByCondition',

@@ -4,7 +4,7 @@ import { refused } from '../rejection.js';
 
 const storageClasses = { group: 'storage.k8s.io', plural: 'storageclasses' } as const;
 
-/** A claim grows only where its storage class allows it. */
+/** Allows expanding a PVC only if it is bound and its StorageClass sets `allowVolumeExpansion`. */
 export function persistentVolumeClaimResize(): AdmissionPlugin {
   return {
     name: 'PersistentVolumeClaimResize',
@@ -13,7 +13,7 @@ export function persistentVolumeClaimResize(): AdmissionPlugin {
 
     async validate(request, reads) {
       const claim = request.object as Draft<PersistentVolumeClaim>; // handles() lets only claims through
-      const old = request.old as PersistentVolumeClaim; // an update has one
+      const old = request.old as PersistentVolumeClaim; // always set on update
       const size = ({ spec }: typeof claim) => spec?.resources?.requests?.['storage'] ?? '0';
       if (compareQuantities(size(claim), old.spec?.resources?.requests?.['storage'] ?? '0') <= 0) return;
       if (old.status?.phase !== 'Bound') throw refused(request, 'Only bound persistent volume claims can be expanded');
@@ -35,5 +35,6 @@ async function allowsExpansion(
   const before = storageClassOf(old);
   if (name === '' || before === '') return false;
   const found = (await reads.cached(storageClasses)).get('', name) ?? (await reads.live(storageClasses, '', name));
-  return (found as StorageClass | undefined)?.allowVolumeExpansion === true; // read as one
+  // The queried resource determines the type.
+  return (found as StorageClass | undefined)?.allowVolumeExpansion === true;
 }
