@@ -78,7 +78,7 @@ function jsonOf(who: Call, body: object): Call {
   return { ...who, body: JSON.stringify(body), headers: { 'content-type': 'application/merge-patch+json' } };
 }
 
-/** Who, what, and the code; with the words when it is refused. */
+/** Client, method, path, expected code, and the expected message of a rejection. */
 const table: readonly (readonly [Call, string, string, number, string?])[] = [
   [anonymous, 'GET', '/healthz', 200],
   [anonymous, 'GET', '/readyz?verbose', 200],
@@ -177,7 +177,7 @@ for (const [who, method, path, code, message] of table) {
   });
 }
 
-test('the default roles: view reads, edit writes, neither touches what is not theirs', async () => {
+test('the view and edit roles grant only their permissions, and a binding to a missing role is reported', async () => {
   const bindings = '/apis/rbac.authorization.k8s.io/v1/namespaces/default/rolebindings';
   const rule = (name: string, role: string, user: string) => ({
     apiVersion: 'rbac.authorization.k8s.io/v1',
@@ -210,7 +210,7 @@ test('the default roles: view reads, edit writes, neither touches what is not th
   );
 });
 
-test('impersonation is a right of its own, and every part of it is checked', async () => {
+test('impersonation requires permission and adds the groups of an impersonated service account', async () => {
   const { code, json } = await server.call('/api', { ...bob, headers: { ...bob.headers, 'impersonate-user': 'alice' } });
   assert.equal(code, 403);
   assert.equal(
@@ -233,7 +233,7 @@ test('impersonation is a right of its own, and every part of it is checked', asy
   });
 });
 
-test('a service-account token authenticates until its account is gone', async () => {
+test('a service account token authenticates until its account is deleted', async () => {
   await made(`${inDefault}/serviceaccounts`, { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'robot' } });
   const request = { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenRequest', spec: {} };
   const reply = await server.call(`${inDefault}/serviceaccounts/robot/token`, { method: 'POST', body: request });
@@ -253,7 +253,7 @@ test('a service-account token authenticates until its account is gone', async ()
   await until(async () => (await review(token)).json.status.authenticated !== true);
 });
 
-test('answers that are no objects of a list have no table', async () => {
+test('reviews, tokens, evictions and bindings return 406 if only a Table is acceptable', async () => {
   const headers = { accept: 'application/json;as=Table;v=v1;g=meta.k8s.io' };
   const spec = { resourceAttributes: { verb: 'get', resource: 'pods' } };
   const post = (path: string, body: object, more = '') =>
@@ -270,7 +270,7 @@ test('answers that are no objects of a list have no table', async () => {
   assert.equal((await post(review, { spec }, ',application/json')).json.kind, 'SelfSubjectAccessReview');
 });
 
-test('reviews answer what may be done', async () => {
+test("SelfSubjectAccessReview and SelfSubjectRulesReview report the caller's permissions", async () => {
   const ask = (spec: object, as: Call = {}) =>
     server.call('/apis/authorization.k8s.io/v1/selfsubjectaccessreviews', {
       ...as,

@@ -6,14 +6,15 @@ import { signingAlgorithms } from './oidc-flags.js';
 
 export interface AuthenticationConfig {
   readonly jwt: readonly OidcOptions[];
-  /** Undefined: the file does not say. */
+  /** Undefined if the file has no `anonymous` field. */
   readonly anonymous: AnonymousAccess | undefined;
 }
 
 const versions = ['apiserver.config.k8s.io/v1', 'apiserver.config.k8s.io/v1beta1', 'apiserver.config.k8s.io/v1alpha1'];
 
 /**
- * `--authentication-config`: several JWT issuers, and where anonymous access is allowed. Mappings by CEL expression are refused.
+ * Reads `--authentication-config`: the JWT issuers and the paths that allow anonymous access. CEL
+ * claim mappings are rejected.
  * @throws ConfigError
  */
 export function readAuthenticationConfig(path: string): AuthenticationConfig {

@@ -93,7 +93,7 @@ const base = {
   'token-secret': '0123456789abcdef',
   'usage-bootstrap-authentication': 'true',
 };
-/** What the Secret says, and whether its token is then a credential. */
+/** Case, Secret data, token, and the expected groups (undefined if the token is rejected). */
 const bootstrapTable: readonly (readonly [string, Record<string, string>, string, readonly string[] | undefined])[] = [
   ['plain', base, 'abcdef.0123456789abcdef', ['system:bootstrappers']],
   [
@@ -163,7 +163,7 @@ test('OIDC: the clock of the provider may be five minutes ahead', async () => {
   assert.equal(await whoAmI(bearer(await issuer.sign({ tenant, nbf: nbf(310) }, '10m'))), 'Unauthorized');
 });
 
-test('OIDC: an expired token is refused, and a forged one; the issuer is not asked about each', async () => {
+test('OIDC: rejects expired and forged tokens, and does not fetch a known key again', async () => {
   assert.equal(await whoAmI(bearer(await issuer.sign({ tenant: 'ours' }, '-1s'))), 'Unauthorized');
   const [head = '', , signature = ''] = (await issuer.sign({ tenant: 'ours' })).split('.');
   const forged = Buffer.from(JSON.stringify({ iss: issuer.url, aud: 'flotilla', sub: 'root', tenant: 'ours', exp: 2 ** 32 }));
@@ -173,7 +173,7 @@ test('OIDC: an expired token is refused, and a forged one; the issuer is not ask
   assert.equal(issuer.requests, before, 'a known key is not fetched again');
 });
 
-test('a front proxy is believed, with its own certificate only, and its headers go no further', async () => {
+test('trusts front proxy headers only with a front proxy certificate that has an allowed name', async () => {
   const headers = {
     'x-remote-user': 'carol',
     'x-remote-uid': 'u',
@@ -192,14 +192,14 @@ test('a front proxy is believed, with its own certificate only, and its headers 
   assert.equal(await whoAmI({ as: null, headers }), 'Unauthorized');
 });
 
-test('extension API servers find out whom to trust', async () => {
+test('publishes the CAs and front proxy headers in extension-apiserver-authentication', async () => {
   const data = await authenticationInfo();
   assert.equal(data['requestheader-username-headers'], '["X-Remote-User"]');
   assert.equal(data['requestheader-client-ca-file'], frontProxy.pair.cert);
   assert.equal(data['client-ca-file'], testCa);
 });
 
-test('an authority of clients that comes to --client-ca-file is told to extension API servers, and its clients are let in', async () => {
+test('a CA added to --client-ca-file is published to extension API servers and trusted until removed', async () => {
   const next = new TestAuthority('next-client-ca');
   const carol = next.issue({ commonName: 'carol' });
   testFile('clients.crt', testCa + next.pair.cert);
@@ -209,7 +209,7 @@ test('an authority of clients that comes to --client-ca-file is told to extensio
   await until(async () => (await whoAmI({ as: carol })) === 'Unauthorized');
 });
 
-test('what somebody takes out of extension-apiserver-authentication comes back, and so does the whole', async () => {
+test('restores extension-apiserver-authentication after it is modified or deleted', async () => {
   const data = await authenticationInfo();
   const headers = { 'content-type': 'application/merge-patch+json' };
   const body = { data: { 'client-ca-file': 'nonsense', 'requestheader-allowed-names': '["other-proxy"]', more: 'x' } };
@@ -223,13 +223,13 @@ test('what somebody takes out of extension-apiserver-authentication comes back, 
   assert.deepEqual(await authenticationInfo(), own);
 });
 
-test("a front proxy's authority that is replaced is the one from then on, for extension API servers too", async () => {
+test('a rotated front proxy CA replaces the old one and is published to extension API servers', async () => {
   const next = new TestAuthority('next-front-proxy-ca');
   const nextPair = next.issue({ commonName: 'front-proxy-client' });
   const headers = { 'x-remote-user': 'carol' };
   assert.equal(await whoAmI({ as: nextPair, headers }), 'Unauthorized');
   testFile('front-proxy-ca.crt', next.pair.cert);
-  // Another API server may not have it yet: Kubernetes adds to what is there.
+  // The old CA stays published, as in Kubernetes: another API server may not have the new one yet.
   const told = async () => (await authenticationInfo())['requestheader-client-ca-file'] === frontProxy.pair.cert + next.pair.cert;
   await until(async () => (await told()) && (await whoAmI({ as: nextPair, headers })).username === 'carol');
   assert.equal(await whoAmI({ as: proxyPair, headers }), 'Unauthorized');
@@ -237,7 +237,7 @@ test("a front proxy's authority that is replaced is the one from then on, for ex
   await until(async () => (await whoAmI({ as: proxyPair, headers })).username === 'carol');
 });
 
-test('a token of a pod tells its pod and node, and dies with the pod', async () => {
+test('a pod-bound token carries the pod and node, and is invalid after the pod is deleted', async () => {
   await makeAccount('worker');
   const node = await made('/api/v1/nodes', { apiVersion: 'v1', kind: 'Node', metadata: { name: 'n-1' } });
   const pod = await makePod('p-1', 'worker', 'n-1');
@@ -260,7 +260,7 @@ test('a token of a pod tells its pod and node, and dies with the pod', async () 
   await until(async () => (await reviewed(token)).authenticated !== true);
 });
 
-test('a token bound to a node or a Secret dies with it', async () => {
+test('a token bound to a node or Secret is invalid after that object is deleted', async () => {
   await makeAccount('bound');
   await made('/api/v1/nodes', { apiVersion: 'v1', kind: 'Node', metadata: { name: 'n-2' } });
   await made(`${inDefault}/secrets`, { apiVersion: 'v1', kind: 'Secret', metadata: { name: 's-2' } });
@@ -275,7 +275,7 @@ test('a token bound to a node or a Secret dies with it', async () => {
   }
 });
 
-test('a token is for its audience', async () => {
+test('a token is valid only for its audiences', async () => {
   await makeAccount('aimed');
   const { token } = (await requestToken('aimed', { audiences: ['vault'] })).json.status;
   assert.equal(await whoAmI(bearer(token)), 'Unauthorized');
@@ -312,7 +312,7 @@ const requestTable: readonly (readonly [string, object, number, string])[] = [
   ],
   ['bound to nothing', { boundObjectRef: { apiVersion: 'v1', kind: 'Pod', name: 'gone' } }, 404, 'pods "gone" not found'],
 ];
-test('what cannot be asked of a token', async () => {
+test('rejects a TokenRequest with an invalid lifetime or bound object', async () => {
   await makeAccount('asker');
   await makeAccount('other');
   await makePod('of-other', 'other');
@@ -322,7 +322,7 @@ test('what cannot be asked of a token', async () => {
   }
 });
 
-test('a pod that reads its token once gets one that lives a year', async () => {
+test('extends a pod-bound token of 3607 s to one year and sets warnafter', async () => {
   await makeAccount('once');
   await makePod('p-3', 'once');
   const { status } = (
@@ -334,7 +334,7 @@ test('a pod that reads its token once gets one that lives a year', async () => {
   assert.equal(Date.parse(status.expirationTimestamp) / 1000 - iat, 3607);
 });
 
-test('the clocks of issuer and verifier may be a minute apart', async () => {
+test('allows one minute of clock skew in the nbf, iat and exp claims', async () => {
   await makeAccount('skewed');
   const { token } = (await requestToken('skewed', {})).json.status;
   const claims = decodeJwt<Loose>(token);
@@ -353,7 +353,7 @@ test('the clocks of issuer and verifier may be a minute apart', async () => {
   }
 });
 
-test('a token of the old sort has to lie in its Secret', async () => {
+test('a legacy token is valid only while it is stored in its Secret', async () => {
   const account = await makeAccount('old');
   const token = await new SignJWT({
     'kubernetes.io/serviceaccount/namespace': 'default',
@@ -378,7 +378,7 @@ test('a token of the old sort has to lie in its Secret', async () => {
   await until(async () => (await reviewed(token)).authenticated !== true);
 });
 
-test('anybody can verify service-account tokens with the documents of their issuer', async () => {
+test('a service account token can be verified with the OIDC discovery document and JWKS', async () => {
   await makeAccount('verified');
   const { token } = (await requestToken('verified', {})).json.status;
   const configuration = await server.call('/.well-known/openid-configuration', bearer(token));
@@ -398,7 +398,7 @@ const anonymousTable: readonly (readonly [readonly string[], string, number])[] 
   [['--anonymous-auth=true'], '/api/v1/pods', 403],
   [['--anonymous-auth=false'], '/readyz', 401],
 ];
-test('anonymous clients are let in on health endpoints, everywhere or nowhere', async () => {
+test('--anonymous-auth allows anonymous requests everywhere, nowhere, or by default on health and version paths', async () => {
   for (const [flags, path, code] of anonymousTable) {
     const own = await TestServer.start(...flags);
     assert.equal((await own.call(path, { as: null })).code, code, `${flags} ${path}`);
@@ -406,7 +406,7 @@ test('anonymous clients are let in on health endpoints, everywhere or nowhere', 
   }
 });
 
-test('an authentication configuration names issuers and where anonymous access is allowed', async () => {
+test('--authentication-config sets the JWT issuers and the paths that allow anonymous access', async () => {
   const config = (username: string) => `
 apiVersion: apiserver.config.k8s.io/v1
 kind: AuthenticationConfiguration
@@ -489,7 +489,7 @@ test('a TokenReview says why a service account token is rejected', async () => {
   assert.match((await reviewed(token, ['vault'])).error, /token has been invalidated/);
 });
 
-test('impersonation ignores empty and unknown headers, and takes an invalid account name for a user', async () => {
+test('impersonation ignores empty and unknown headers, and treats an invalid service account name as a user', async () => {
   const own = await whoAmI({});
   assert.deepEqual(await whoAmI({ headers: { 'impersonate-user': '', 'impersonate-uid': '', 'impersonate-other': 'x' } }), own);
   const invalid = await whoAmI({ headers: { 'impersonate-user': 'system:serviceaccount:Not_Valid:a' } });

@@ -28,15 +28,16 @@ import type { TokenIssuer } from './token-request.js';
 export interface Authentication {
   readonly anonymous: AnonymousAccess;
   readonly frontProxy: FrontProxyOptions | undefined;
-  /** What others verify the tokens of this issuer with; undefined: it signs none. */
+  /** The OIDC discovery document and JWKS; undefined if there are no service account keys. */
   readonly issuerDocuments: IssuerDocuments | undefined;
   /**
-   * For extension API servers: the authorities and headers as they are now, as the ConfigMap extension-apiserver-authentication has them.
-   * @param clientCa PEM of `--client-ca-file`
+   * Returns the current CAs and front proxy headers, as the data of the ConfigMap
+   * extension-apiserver-authentication.
+   * @param clientCa the PEM contents of `--client-ca-file`
    */
   info(clientCa: Buffer | undefined): Readonly<Record<string, string>>;
   close(): void;
-  /** Every sort of bearer token, in the order in which they are tried. */
+  /** Returns the bearer token authenticators, in the order in which they are tried. */
   tokens(registry: Registry): readonly TokenAuthenticator[];
 }
 
@@ -47,7 +48,8 @@ interface Tools {
 }
 
 /**
- * What the flags say about who is who. Reads every file now, so that a mistake shows at the start.
+ * Sets up authentication from the flags. Reads all files immediately, so that errors surface at
+ * startup.
  * @throws ConfigError
  */
 export function readAuthentication(flags: AuthenticationFlags, tools: Tools): Authentication {
@@ -91,7 +93,10 @@ export function readAuthentication(flags: AuthenticationFlags, tools: Tools): Au
   }
 }
 
-/** How this server signs service-account tokens; undefined: it does not. @throws ConfigError */
+/**
+ * Returns the service account token issuer, or undefined if there is no signing key.
+ * @throws ConfigError
+ */
 export function tokenIssuer(flags: AuthenticationFlags, registry: Registry, clock: Clock): TokenIssuer | undefined {
   const { serviceAccountSigningKeyFile: path, serviceAccountIssuer } = flags;
   const [issuer = ''] = serviceAccountIssuer;
@@ -152,7 +157,7 @@ function accountTokens(
 
 function ofBootstrap({ enableBootstrapTokenAuth }: AuthenticationFlags, registry: Registry, clock: Clock) {
   if (!enableBootstrapTokenAuth) return [];
-  const secrets = kinds.secrets as unknown as Definition; // declared with its own object type
+  const secrets = kinds.secrets as unknown as Definition; // the cast widens the kind's type
   const secret = async (name: string) => (await registry.cached(secrets)).get('kube-system', name);
   return [bootstrapTokenAuthenticator({ clock, secret })];
 }

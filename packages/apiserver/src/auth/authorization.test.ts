@@ -21,13 +21,13 @@ const registry = {
   watch: () => new Promise(() => {}),
 } as unknown as Registry;
 
-/** May somebody read the metrics? */
+/** The attributes of a request by this user for `/metrics`. */
 function question(username: string): Attributes {
   const user = { username, uid: '', groups: [], extra: {} };
   return { user, verb: 'get', isResourceRequest: false, path: '/metrics' } as unknown as Attributes;
 }
 
-test('nobody is refused by a policy that is not known yet', async (t) => {
+test('authorization waits for the RBAC policy to load instead of denying', async (t) => {
   const stop = new AbortController();
   t.after(() => stop.abort());
   const clock = new ManualClock();
@@ -39,7 +39,7 @@ test('nobody is refused by a policy that is not known yet', async (t) => {
   assert.equal((await bob)?.verdict, 'no-opinion');
 });
 
-test('without a store, who would be refused is to come again', async () => {
+test('returns ServiceUnavailable if the RBAC policy does not load in time', async () => {
   const clock = new ManualClock();
   const asked = Promise.resolve(authorization(['RBAC'], clock).authorizer.authorize(question('ann')));
   const refused = assert.rejects(asked, (error) => hasReason(error, 'ServiceUnavailable'));

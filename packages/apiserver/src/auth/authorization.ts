@@ -28,9 +28,12 @@ type Followed = Omit<FollowOptions, 'definition' | 'follower'>;
 
 export interface Authorization {
   readonly authorizer: Authorizer;
-  /** Starts to follow what decisions rest on; resolves once all of it is known. */
+  /** Starts watching the objects that the authorizers need. Resolves after the initial sync. */
   load(options: Followed): Promise<void>;
-  /** The roles that every cluster has are there, and loaded. Until then nobody is refused: who would be waits. */
+  /**
+   * Signals that the default roles are created and loaded. Until then, a request that would be
+   * denied waits instead.
+   */
   complete(): void;
 }
 
@@ -72,8 +75,9 @@ export function authorization(modes: readonly AuthorizationMode[], clock: Clock,
 }
 
 /**
- * A refusal that rests on half of the policy would be wrong, and kubelets remember it.
- * @throws StatusError ServiceUnavailable when the policy does not come in time
+ * Authorizes a request during startup. A denial waits for the full policy, because it could be
+ * wrong and kubelets cache it.
+ * @throws StatusError ServiceUnavailable if the policy is not loaded in time
  */
 async function authorizeEarly(chain: Authorizer, attributes: Attributes, policy: Startup, clock: Clock): Promise<Decision> {
   const decision = await chain.authorize(attributes);
@@ -84,7 +88,7 @@ async function authorizeEarly(chain: Authorizer, attributes: Attributes, policy:
 }
 
 async function followGraph(graph: NodeGraph, options: Followed): Promise<void> {
-  // The registry has decoded and validated what it hands out, so the objects are of these kinds.
+  // The casts are safe: the registry returns decoded and validated objects of each kind.
   const pods = {
     set: (object: KubernetesObject) => graph.setPod(object as Pod),
     delete: (gone: GoneObject) => graph.deletePod(gone),
@@ -105,6 +109,6 @@ async function followGraph(graph: NodeGraph, options: Followed): Promise<void> {
     { definition: kinds.persistentVolumes, follower: volumes },
   ];
   await Promise.all(
-    followed.map(({ definition, follower }) => follow({ ...options, follower, definition: definition as unknown as Definition })), // declared with their own object types
+    followed.map(({ definition, follower }) => follow({ ...options, follower, definition: definition as unknown as Definition })), // the cast widens the kinds' types
   );
 }

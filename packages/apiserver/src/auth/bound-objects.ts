@@ -3,7 +3,9 @@ import { requestTimeoutMs } from '../limits.js';
 import type { Registry } from '../requests/registry.js';
 import { apiServerUser } from '../requests/user-info.js';
 
-/** What tokens are bound to: from the cache, and from the store where that may be a moment behind. */
+/**
+ * Gets an object that a token is bound to. Reads the store on a cache miss, as the cache may lag.
+ */
 export async function boundObject(
   registry: Registry,
   resource: 'serviceaccounts' | 'pods' | 'secrets' | 'nodes',
@@ -11,7 +13,7 @@ export async function boundObject(
   name: string,
 ): Promise<KubernetesObject | undefined> {
   const bound = { serviceaccounts: kinds.serviceAccounts, pods: kinds.pods, secrets: kinds.secrets, nodes: kinds.nodes };
-  const definition = bound[resource] as unknown as Definition; // declared with its own object type
+  const definition = bound[resource] as unknown as Definition; // the cast widens the kind's type
   const cached = (await registry.cached(definition)).get(namespace, name);
   if (cached !== undefined) return cached;
   const context = { user: apiServerUser, signal: AbortSignal.timeout(requestTimeoutMs) };

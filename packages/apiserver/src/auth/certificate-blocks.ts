@@ -1,6 +1,6 @@
 const block = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
-/** The certificates of a bundle, each as PEM; what stands around them is passed over. */
+/** Returns the PEM certificates in a bundle, ignoring any text around them. */
 export function certificateBlocks(pem: string): readonly string[] {
   return pem.match(block) ?? [];
 }

@@ -10,7 +10,7 @@ export interface AuthenticationFlags {
   readonly authenticationTokenWebhookConfigFile?: string;
   readonly authenticationTokenWebhookVersion: string;
   readonly authenticationTokenWebhookCacheTtl: number;
-  /** Undefined: on health endpoints only. */
+  /** If undefined, anonymous access is allowed only on the health and version endpoints. */
   readonly anonymousAuth?: boolean;
   readonly authenticationConfig?: string;
   readonly enableBootstrapTokenAuth: boolean;

@@ -10,7 +10,10 @@ interface Follower {
   delete(gone: GoneObject): void;
 }
 
-/** What is remembered of every object: whole ones, decoded, would take more memory than everything else that is known of them. */
+/**
+ * The identity of an object, kept to report its deletion. Whole decoded objects would take too much
+ * memory.
+ */
 export interface GoneObject {
   readonly metadata: {
     readonly namespace?: string | undefined;
@@ -23,7 +26,7 @@ export interface FollowOptions {
   readonly registry: Registry;
   readonly definition: Definition;
   readonly follower: Follower;
-  /** Absent: every object. */
+  /** If absent, all objects are followed. */
   readonly selection?: Partial<Pick<ListRequest, 'namespace' | 'labelSelector' | 'fieldSelector'>>;
   readonly signal: AbortSignal;
   readonly clock: Clock;
@@ -31,14 +34,14 @@ export interface FollowOptions {
   readonly log: Logger;
 }
 
-/** Of a list, between two turns of the event loop. */
+/** How many listed objects are processed per event loop turn. */
 const turnObjects = 500;
 
 const retryLimits = { baseMs: 50, maxMs: 5_000 };
 
 /**
- * Tells the follower of every object that is selected, and of every change from then on, until the signal aborts.
- * @returns resolves once the follower has been told of everything that exists
+ * Lists and watches a resource like an informer, notifying the follower until the signal aborts.
+ * @returns a promise that resolves once the follower has received the initial list
  */
 export function follow(options: FollowOptions): Promise<void> {
   return new Promise((resolve) => {
@@ -69,7 +72,7 @@ async function listAndWatch(options: FollowOptions, known: Map<string, GoneObjec
   const list = await registry.list(definition, request);
   const gone = new Map(known);
   for (const [i, { object }] of list.items.entries()) {
-    // Others get their turn, and what has been decoded up to here can be forgotten.
+    // Yield to other work, and let the objects decoded so far be garbage collected.
     if (i % turnObjects === turnObjects - 1) await sleep(clock, 0, signal);
     const key = keyOf(object);
     gone.delete(key);

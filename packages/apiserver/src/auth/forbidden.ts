@@ -1,7 +1,10 @@
 import { type StatusError, statusErrors } from '@flotilla/api';
 import type { Attributes } from './authorizers/authorizer.js';
 
-/** `pods is forbidden: User "x" cannot list resource "pods" in API group "" in the namespace "default"`, word for word. */
+/**
+ * Returns the Forbidden error with Kubernetes' exact message, such as `pods is forbidden: User "x"
+ * cannot list resource "pods" in API group "" in the namespace "default"`.
+ */
 export function forbiddenError(attributes: Attributes, reason: string): StatusError {
   const message = reason === '' ? forbiddenText(attributes) : `${forbiddenText(attributes)}: ${reason}`;
   const resource = attributes.isResourceRequest ? { group: attributes.apiGroup, resource: attributes.resource } : undefined;

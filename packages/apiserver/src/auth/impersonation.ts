@@ -14,13 +14,14 @@ import { unescapeKey } from './unescape-key.js';
 const extraPrefix = 'impersonate-extra-';
 
 /**
- * The user that the request asks to be treated as (`Impersonate-User`, `-Group`, `-Uid`, `-Extra-…`), once the real one has
- * been found to have the right to impersonate each part; undefined when the request asks for nothing of the sort.
- * @throws StatusError Forbidden, BadRequest
+ * Resolves the `Impersonate-User`, `-Group`, `-Uid` and `-Extra-…` headers, and checks that the
+ * authenticated user may impersonate each value.
+ * @returns the impersonated user, or undefined if the request does not impersonate
+ * @throws StatusError Forbidden or BadRequest
  */
 export async function impersonate(exchange: Exchange, authorizer: Authorizer): Promise<UserInfo | undefined> {
   const { headers } = exchange.request;
-  // Of a repeated header the first value counts, and an empty one is absent.
+  // A repeated header uses its first value. An empty value counts as absent.
   const first = (name: string) => (headers[name] === undefined ? '' : (exchange.request.headersDistinct[name]?.[0] ?? ''));
   const username = first('impersonate-user');
   const uid = first('impersonate-uid');

@@ -81,7 +81,7 @@ test("a node may not read another node's VolumeAttachment", async () => {
   assert.equal(await codeOf(attachments), 403);
 });
 
-test('an escaped comma does not pass for a selector on the node', async () => {
+test('a node cannot fake a spec.nodeName field selector with an escaped comma', async () => {
   const selector = encodeURIComponent('metadata.name!=x\\,spec.nodeName=node-1');
   assert.equal(await codeOf(`/api/v1/pods?fieldSelector=${selector}`), 403);
 });

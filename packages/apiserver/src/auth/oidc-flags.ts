@@ -5,7 +5,10 @@ import type { AuthenticationFlags } from './flags.js';
 
 export const signingAlgorithms = ['RS256', 'RS384', 'RS512', 'ES256', 'ES384', 'ES512', 'PS256', 'PS384', 'PS512'];
 
-/** The issuer that the `--oidc-…` flags describe; none when they are not given. @throws ConfigError */
+/**
+ * Returns the issuer that the `--oidc-…` flags configure, or an empty list if they are not set.
+ * @throws ConfigError
+ */
 export function oidcFlags(flags: AuthenticationFlags): readonly OidcOptions[] {
   const { oidcIssuerUrl: issuerUrl, oidcClientId, oidcUsernameClaim: claim, oidcGroupsClaim, oidcCaFile } = flags;
   if (issuerUrl === undefined || oidcClientId === undefined) return [];
@@ -32,7 +35,9 @@ export function oidcFlags(flags: AuthenticationFlags): readonly OidcOptions[] {
   ];
 }
 
-/** Names of two issuers must not meet, except for addresses, which are unique by themselves. */
+/**
+ * Defaults to the issuer URL to avoid name clashes, except for emails, which are already unique.
+ */
 function usernamePrefix(
   { oidcUsernamePrefix: prefix, oidcUsernameClaim: claim }: AuthenticationFlags,
   issuerUrl: string,

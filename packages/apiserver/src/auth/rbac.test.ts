@@ -104,7 +104,7 @@ const table: readonly (readonly [string, string, string, object, number, string?
 ];
 
 for (const [what, user, path, body, code, message] of table) {
-  test(`who writes roles and bindings gives ${what} → ${code}`, async () => {
+  test(`escalation check: granting ${what} → ${code}`, async () => {
     const headers = { 'content-type': 'application/json' };
     const reply = await server.call(path, { ...as(user, headers), method: 'POST', body });
     assert.equal(reply.code, code, reply.text);
@@ -112,7 +112,7 @@ for (const [what, user, path, body, code, message] of table) {
   });
 }
 
-test('a role may be changed as far as one holds it, and let go whatever it says', async () => {
+test('a role update requires holding its rules, unless it changes only finalizers', async () => {
   await made(`${inDefault}/roles`, role('Role', 'powerful', [pods('*')], {}));
   const patch = (body: object) =>
     server.call(`${inDefault}/roles/powerful`, {
@@ -179,7 +179,7 @@ for (const [what, plural, spec, code, expected] of reviewTable) {
   });
 }
 
-test('a review within a namespace is for that namespace', async () => {
+test('a LocalSubjectAccessReview is limited to its own namespace', async () => {
   const ask = (namespace: string) =>
     server.call('/apis/authorization.k8s.io/v1/namespaces/default/localsubjectaccessreviews', {
       method: 'POST',
@@ -194,7 +194,7 @@ test('a review within a namespace is for that namespace', async () => {
   assert.equal((await ask('other')).code, 422);
 });
 
-test('what a node may cannot be listed, and the answer says so', async () => {
+test("a node's SelfSubjectRulesReview is marked incomplete", async () => {
   const { json } = await server.call('/apis/authorization.k8s.io/v1/selfsubjectrulesreviews', {
     ...as('system:node:n', { 'impersonate-group': 'system:nodes', 'content-type': 'application/json' }),
     method: 'POST',
@@ -204,7 +204,7 @@ test('what a node may cannot be listed, and the answer says so', async () => {
   assert.equal(json.status.evaluationError, 'node authorizer does not support user rule resolution');
 });
 
-test('an impersonator says the uid and the extra too, each by a right of its own', async () => {
+test('impersonates a UID and extras, but rejects a UID without a user', async () => {
   const whoAmI = (headers: Call['headers']) =>
     server.call('/apis/authentication.k8s.io/v1/selfsubjectreviews', {
       headers: { 'content-type': 'application/json', ...headers },

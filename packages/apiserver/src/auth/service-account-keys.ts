@@ -13,8 +13,8 @@ export interface TokenKey {
 const block = /-----BEGIN [A-Z ]+-----[^-]+-----END [A-Z ]+-----/g;
 
 /**
- * Every key of a PEM file: public keys, certificates, or private keys of which the public half is taken.
- * @throws ConfigError when there is none or one is of a sort that signs no tokens
+ * Reads the public keys from a PEM file of public keys, certificates or private keys.
+ * @throws ConfigError if there is no key, or one has an unsupported type
  */
 export function readPublicKeys(pem: string, path: string): readonly TokenKey[] {
   const blocks = pem.match(block) ?? [];

@@ -7,12 +7,12 @@ import { decodeBody as decodeObject, fitToTarget } from '../requests/decode-body
 
 export const tokenRequestKind = { group: 'authentication.k8s.io', version: 'v1', kind: 'TokenRequest' };
 
-/** A TokenRequest as it came. */
+/** A TokenRequest as the client sent it. */
 export interface AskedToken extends KubernetesObject {
   readonly spec?: Draft<TokenRequestSpec>;
 }
 
-/** @throws StatusError for what cannot be a request for a token of the account in the path */
+/** @throws StatusError if the body is not a TokenRequest for the service account in the URL */
 export async function readTokenRequest(exchange: Exchange): Promise<AskedToken> {
   const { name, namespace } = exchange.info;
   const { fieldValidation } = writeOptions(exchange);
@@ -26,7 +26,8 @@ export async function readTokenRequest(exchange: Exchange): Promise<AskedToken> 
   }
   draft.metadata = { ...draft.metadata, name };
   fitToTarget(draft, { namespaced: true }, { namespace, name });
-  const { spec, metadata } = draft as AskedToken; // decoded as one, and it has metadata now
+  // Decoded as a TokenRequest, and its metadata is set above.
+  const { spec, metadata } = draft as AskedToken;
   const typed = { apiVersion: 'authentication.k8s.io/v1', kind: tokenRequestKind.kind, metadata };
   return { ...typed, spec: { expirationSeconds: tokenLifetimeByDefaultSeconds, ...spec } };
 }
@@ -37,7 +38,7 @@ export function completeTokenRequest(
   account: KubernetesObject,
   apiAudiences: readonly string[],
 ): void {
-  const request = draft as AskedToken; // decoded as one
+  const request = draft as AskedToken; // decoded as a TokenRequest
   checkAccount(request, account);
   const { name, namespace, uid } = account.metadata;
   const { audiences = [], expirationSeconds } = request.spec ?? {};
@@ -58,7 +59,10 @@ function lifetimeSeconds(wanted: number | bigint = tokenLifetimeByDefaultSeconds
   return Number(wanted);
 }
 
-/** Who asks for a token of an account may say which one they mean: another may have been made under its name. */
+/**
+ * Checks the request's optional UID, which guards against a service account that was recreated
+ * under the same name.
+ */
 function checkAccount({ metadata = {} }: AskedToken, account: KubernetesObject): void {
   const { uid = '', name = '' } = metadata;
   const own = account.metadata.uid ?? '';

@@ -26,11 +26,13 @@ import { type AskedToken, completeTokenRequest, readTokenRequest, tokenRequestKi
 export interface TokenIssuer {
   readonly key: TokenKey;
   readonly issuer: string;
-  /** Of tokens whose request names none. */
+  /** The default audiences, for requests that specify none. */
   readonly audiences: readonly string[];
-  /** Longer requests are cut to it; 0: no limit. */
+  /** The cap on a requested lifetime; 0 means no limit. */
   readonly lifetimeMaxSeconds: number;
-  /** Pods' tokens live on after the time that kubelets ask for, for clients that never read them again. */
+  /**
+   * Whether pod tokens stay valid beyond the requested expiry, for clients that never reload them.
+   */
   readonly extend: boolean;
   readonly registry: Registry;
   readonly clock: Clock;
@@ -50,7 +52,8 @@ export function tokenRequestHandler(issuer: TokenIssuer | undefined): Subresourc
     const rendering = negotiateObject(exchange.header('accept'));
     const sent = await readTokenRequest(exchange);
     const context = { user, signal, namespace: info.namespace };
-    const accounts = kinds.serviceAccounts as unknown as Definition; // declared with its own object type
+    // The cast widens the kind's type.
+    const accounts = kinds.serviceAccounts as unknown as Definition;
     const { object: account } = await issuer.registry.get(accounts, { ...context, name: info.name, resourceVersion: '' });
     const request: AskedToken = await issuer.registry.admitConnection(accounts, {
       ...context,
@@ -109,7 +112,7 @@ async function boundClaims(
   }
   const bound = { [kind.toLowerCase()]: boundTo(object) };
   if (kind !== 'Pod') return bound;
-  const { spec } = object as Pod; // the definition says so
+  const { spec } = object as Pod; // `kind` is Pod
   if (spec.serviceAccountName !== account) {
     throw statusErrors.badRequest(
       `cannot bind token for serviceaccount ${JSON.stringify(account)} to pod running with different serviceaccount name.`,
@@ -118,7 +121,7 @@ async function boundClaims(
   return spec.nodeName === undefined || spec.nodeName === '' ? bound : { ...bound, node: await nodeOf(registry, spec.nodeName) };
 }
 
-/** A node that has not registered yet has no uid, and the token says just its name. */
+/** A node that has not registered yet has no UID, so the token carries only its name. */
 async function nodeOf(registry: Registry, name: string): Promise<Bound> {
   const node = await boundObject(registry, 'nodes', '', name);
   return { name, uid: node?.metadata.uid ?? '' };
@@ -133,7 +136,7 @@ function timeOf(seconds: number): string {
 }
 
 interface Terms {
-  /** By which audit logs know the token. */
+  /** The `jti` claim, which identifies the token in audit logs. */
   readonly id: string;
   readonly audiences: readonly string[];
   readonly nowSeconds: number;
@@ -146,7 +149,7 @@ async function sign(
   bound: Readonly<Record<string, Bound>>,
   { id, audiences, nowSeconds, seconds }: Terms,
 ): Promise<string> {
-  const { SignJWT } = await import('jose'); // only clusters that use tokens pay for loading it
+  const { SignJWT } = await import('jose'); // loaded on first use, as many clusters never need it
   const forUs = audiences.every((audience) => own.includes(audience));
   const extended = extend && seconds === extendableTokenSeconds && 'pod' in bound && forUs;
   const { namespace = '' } = account.metadata;

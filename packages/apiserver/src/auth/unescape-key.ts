@@ -1,4 +1,7 @@
-/** Header names cannot carry every key of an extra, so keys come percent-encoded; what is not is taken as it is. */
+/**
+ * Decodes the key of a user's extra, which is percent-encoded to fit in a header name. A malformed
+ * key is returned unchanged.
+ */
 export function unescapeKey(text: string): string {
   try {
     return decodeURIComponent(text);

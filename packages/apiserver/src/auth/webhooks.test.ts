@@ -26,7 +26,7 @@ const kubeconfig = testFile(
 );
 const respond = (status: object) => hook.reset(() => JSON.stringify({ status }));
 
-test('a token webhook names the user, for the right audience only, and its failure is no identity', async () => {
+test('a token webhook authenticates only for matching audiences, and a failed call is rejected and not cached', async () => {
   const clock = new ManualClock();
   const options = { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenReview', timeoutMs: 60_000, ttlMs: () => 1_000, clock };
   const client = new ReviewClient({ ...options, server: readRemoteServer(kubeconfig) });
@@ -76,7 +76,7 @@ for (const [failure, retryAfter, delays] of [
   });
 }
 
-test('null is absent in the response to a review', async () => {
+test('treats null fields in a review response as absent', async () => {
   const verdict = authorizerOf('--authorization-mode=Webhook', `--authorization-webhook-config-file=${kubeconfig}`);
   respond({ allowed: true, denied: null, reason: null, evaluationError: null });
   assert.equal(await verdict('one'), 'allow');

@@ -1,6 +1,9 @@
 import type { TokenAuthenticator } from './authenticator.js';
 
-/** For tokens that know no audiences: they count as addressed to the API server, and to nobody else. */
+/**
+ * Wraps an authenticator whose tokens have no audience, making them valid only for the API server's
+ * audiences.
+ */
 export function audienceAgnostic(sort: TokenAuthenticator, apiAudiences: readonly string[]): TokenAuthenticator {
   return {
     name: sort.name,

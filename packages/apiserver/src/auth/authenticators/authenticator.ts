@@ -1,22 +1,22 @@
 import type { Exchange } from '../../http/exchange.js';
 import type { UserInfo } from '../../requests/user-info.js';
 
-/** Finds out from a request who makes it. */
+/** Determines the user of a request. */
 export interface Authenticator {
   readonly name: string;
   /**
-   * @returns undefined when the request carries no credential of this sort
-   * @throws StatusError Unauthorized when it carries one that is not valid
+   * @returns undefined if the request has no credential of this type
+   * @throws StatusError Unauthorized if the credential is invalid
    */
   authenticate(exchange: Exchange): Promise<UserInfo | undefined> | UserInfo | undefined;
 }
 
-/** What a valid token stands for. */
+/** The result of authenticating a token. */
 export interface TokenIdentity {
   readonly user: UserInfo;
-  /** Those of the wanted audiences that the token is meant for; empty: the token knows no audiences. */
+  /** The requested audiences that the token is valid for; empty if it is audience-agnostic. */
   readonly audiences: readonly string[];
-  /** For the audit record of each request with this token. */
+  /** Audit annotations for each request that uses this token. */
   readonly annotations?: Readonly<Record<string, string>>;
   /** Sent with each response. */
   readonly warning?: string;
@@ -27,12 +27,12 @@ export class TokenRejectedError extends Error {
   override readonly name = 'TokenRejectedError';
 }
 
-/** One sort of bearer token. */
+/** Authenticates one type of bearer token. */
 export interface TokenAuthenticator {
   readonly name: string;
   /**
-   * @param audiences that may be addressed; empty: those of the API server
-   * @returns undefined when the token is not one of this sort, or not a valid one
+   * @param audiences the acceptable audiences; if empty, those of the API server
+   * @returns undefined if the token is of another type or is invalid
    * @throws TokenRejectedError
    */
   authenticateToken(token: string, audiences: readonly string[]): Promise<TokenIdentity | undefined> | TokenIdentity | undefined;

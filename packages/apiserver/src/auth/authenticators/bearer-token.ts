@@ -6,7 +6,10 @@ import { tokenCacheEntriesMax, tokenCacheTtlMs } from '../../limits.js';
 import type { UserInfo } from '../../requests/user-info.js';
 import { type Authenticator, type TokenAuthenticator, type TokenIdentity, TokenRejectedError } from './authenticator.js';
 
-/** Tokens in the Authorization header, or for browsers in a WebSocket's subprotocol. Valid ones are remembered for a while. */
+/**
+ * Authenticates a token in the Authorization header or, for browsers, in a WebSocket subprotocol.
+ * Valid tokens are cached for `tokenCacheTtlMs`.
+ */
 export function bearerTokenAuthenticator(sorts: readonly TokenAuthenticator[], clock: Clock): Authenticator {
   const remembered = new Map<string, { readonly identity: TokenIdentity; readonly untilMs: number }>();
   return {

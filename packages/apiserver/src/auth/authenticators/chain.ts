@@ -4,8 +4,9 @@ import type { UserInfo } from '../../requests/user-info.js';
 import type { Authenticator } from './authenticator.js';
 
 /**
- * Asks each authenticator in order; the first that knows the client wins. A credential that is not valid counts only
- * when no other one is, and then outweighs anonymous access, which is why that has to be the last.
+ * Tries each authenticator in order and returns the first user found. An invalid credential fails
+ * the request only if no other one is valid. It never falls back to anonymous access, so the
+ * anonymous authenticator must be last.
  * @throws StatusError Unauthorized
  */
 export async function authenticate(authenticators: readonly Authenticator[], exchange: Exchange): Promise<UserInfo> {

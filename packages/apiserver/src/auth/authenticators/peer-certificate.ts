@@ -9,15 +9,18 @@ export interface PeerCertificate {
   /** Empty if the subject has none. */
   readonly uid: string;
   readonly organizations: readonly string[];
-  /** Until when it is valid, in milliseconds. */
+  /** The expiry time, in milliseconds since the epoch. */
   readonly notAfterMs: number;
   /** SHA-256, hexadecimal. */
   readonly fingerprint: string;
-  /** Fingerprints of those who vouch for it, up to the root. */
+  /** Fingerprints of the issuer chain, up to the root. */
   readonly authorities: readonly string[];
 }
 
-/** The handshake verifies against all authorities together; this tells whose certificate a verified one is. */
+/**
+ * Whether a certificate chains to one particular CA bundle. The TLS handshake cannot tell, because
+ * it verifies against all bundles together.
+ */
 export type Authorities = (certificate: PeerCertificate) => boolean;
 
 /** The subject attribute in which Kubernetes expects a user's UID. */
@@ -35,7 +38,7 @@ export function peerCertificate(socket: Socket): PeerCertificate | 'none' | 'inv
   return found;
 }
 
-/** @param pem the bundle as it is now; it is parsed again only when it is another one */
+/** @param pem returns the current CA bundle, which is parsed again only when the Buffer changes */
 export function authoritiesOf(pem: () => Buffer | undefined): Authorities {
   let parsed: Buffer | undefined;
   let fingerprints: ReadonlySet<string> = new Set();
@@ -56,7 +59,7 @@ function certificatesIn(pem: Buffer | undefined): readonly X509Certificate[] {
 function read(socket: TLSSocket): PeerCertificate | 'none' | 'invalid' {
   const certificate = socket.getPeerCertificate?.(true);
   if (certificate === undefined || certificate === null || Object.keys(certificate).length === 0) return 'none';
-  // Two common names come as a list, against the types.
+  // Contrary to the declared types, a repeated attribute is an array.
   const { CN, O } = certificate.subject as { readonly CN?: unknown; readonly O?: string | readonly string[] };
   if (!socket.authorized || typeof CN !== 'string' || CN === '') return 'invalid';
   const uid: unknown = Reflect.get(certificate.subject, uidAttribute);

@@ -1,7 +1,7 @@
 import type { RequestInfo } from '../../http/request-info.js';
 import type { UserInfo } from '../../requests/user-info.js';
 
-/** What is to be decided: who wants to do what. `RequestInfo` has every field but the user. */
+/** The authorization attributes of a request. `RequestInfo` has every field but the user. */
 export interface Attributes
   extends Pick<
     RequestInfo,
@@ -23,7 +23,7 @@ type Verdict = 'allow' | 'deny' | 'no-opinion';
 
 export interface Decision {
   readonly verdict: Verdict;
-  /** For people: why. Goes into the Forbidden message and into SubjectAccessReviews. */
+  /** A human-readable reason, shown in the Forbidden message and in SubjectAccessReviews. */
   readonly reason: string;
 }
 
@@ -49,7 +49,7 @@ export interface RuleSet {
   readonly rules: readonly PolicyRule[];
   /** There may be more that this authorizer allows and cannot enumerate. */
   readonly incomplete: boolean;
-  /** What went wrong on the way; empty: nothing. */
+  /** The evaluation error; empty if there is none. */
   readonly error: string;
 }
 

@@ -4,8 +4,9 @@ import { type Attributes, type Authorizer, type Decision, noOpinion, type RuleSe
 const mastersDecision: Decision = { verdict: 'allow', reason: '' };
 
 /**
- * Asks each authorizer in order; the first that allows or denies decides. When none has an opinion, the request
- * is not allowed and the reasons are joined. Members of system:masters may do everything, whatever is stored.
+ * Calls each authorizer in order; the first that allows or denies decides. If none has an opinion,
+ * the request is not allowed and the reasons are joined. Members of system:masters are always
+ * allowed.
  */
 export function authorizerChain(authorizers: readonly Authorizer[]): Authorizer {
   return {

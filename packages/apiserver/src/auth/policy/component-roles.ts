@@ -12,7 +12,7 @@ const networkPolicyRules = [
   allow('list watch', networkPods.group, networkPods.plural),
 ];
 
-/** What the components may do that are not controllers. */
+/** The default ClusterRoles of components other than controllers. */
 export const componentRoles: readonly RoleSpec[] = [
   { name: 'system:auth-delegator', rules: delegatedAuth },
   {

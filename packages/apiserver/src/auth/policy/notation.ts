@@ -1,6 +1,6 @@
 import type { PolicyRule } from '../authorizers/authorizer.js';
 
-/** A role or cluster role as the tables write it. */
+/** A Role or ClusterRole in the default policy tables. */
 export interface RoleSpec {
   readonly name: string;
   readonly rules: readonly PolicyRule[];
@@ -9,7 +9,10 @@ export interface RoleSpec {
   readonly aggregates?: readonly Readonly<Record<string, string>>[];
 }
 
-/** A rule in one line: `allow('get list watch', 'apps', 'deployments replicasets')`; `core` is the group without a name. */
+/**
+ * Builds a rule, as in `allow('get list watch', 'apps', 'deployments replicasets')`. `core` stands
+ * for the core API group.
+ */
 export function allow(verbs: string, groups: string, resources: string, resourceNames?: string): PolicyRule {
   return {
     apiGroups: groups.split(' ').map((group) => (group === 'core' ? '' : group)),
@@ -26,5 +29,5 @@ export function allowPaths(verbs: string, paths: string): PolicyRule {
 export const read = 'get list watch';
 export const readWrite = 'create delete deletecollection get list patch update watch';
 export const write = 'create delete deletecollection patch update';
-/** Both homes of events. */
+/** Write access to events in both API groups. */
 export const events = allow('create patch update', 'core events.k8s.io', 'events');

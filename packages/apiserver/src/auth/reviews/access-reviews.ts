@@ -6,7 +6,7 @@ import { readSelectors, selectorProblems } from './selector-attributes.js';
 
 const group = 'authorization.k8s.io';
 
-/** `kubectl auth can-i`: may I do this? */
+/** Checks the caller's own access, as `kubectl auth can-i` does. */
 export const selfSubjectAccessReview: Review = {
   group,
   version: 'v1',
@@ -16,7 +16,7 @@ export const selfSubjectAccessReview: Review = {
   answer: async (asked, context) => accessStatus(questionOf(asked, context.user, { self: true }), context),
 };
 
-/** May somebody else do this? */
+/** Checks the access of any user or group. */
 export const subjectAccessReview: Review = {
   group,
   version: 'v1',
@@ -26,7 +26,7 @@ export const subjectAccessReview: Review = {
   answer: async (asked, context) => accessStatus(questionOf(asked, subjectOf(asked.spec), { self: false }), context),
 };
 
-/** The same within one namespace, for those who may ask about that alone. */
+/** A SubjectAccessReview limited to one namespace, so that it can be granted per namespace. */
 export const localSubjectAccessReview: Review = {
   group,
   version: 'v1',
@@ -37,7 +37,7 @@ export const localSubjectAccessReview: Review = {
     accessStatus(questionOf(asked, subjectOf(asked.spec), { self: false, namespace: context.namespace }), context),
 };
 
-/** `kubectl auth can-i --list`: everything that I may do in a namespace. */
+/** Lists the caller's permissions in a namespace, as `kubectl auth can-i --list` does. */
 export const selfSubjectRulesReview: Review = {
   group,
   version: 'v1',
@@ -67,7 +67,7 @@ export const selfSubjectRulesReview: Review = {
   },
 };
 
-/** What is to be decided, and what of the question could not be told to those who decide. */
+/** The attributes to authorize, and messages about selectors that had to be ignored. */
 interface Question {
   readonly attributes: Attributes;
   readonly ignored: readonly string[];
@@ -85,7 +85,7 @@ function questionOf({ metadata, spec }: Asked, user: UserInfo, scope: Scope): Qu
     ...metadataProblems(metadata, scope),
     ...(scope.namespace === undefined ? [] : localProblems(resource, nonResource, scope.namespace)),
   ];
-  // Kubernetes leaves the kind out.
+  // Kubernetes' message omits the kind.
   if (problems.length > 0) throw statusErrors.invalid({ group, kind: '' }, '', problems);
   const source: Record<string, unknown> = resource ?? nonResource ?? {};
   const { fieldSelector, ignored } = readSelectors(source);
@@ -105,10 +105,10 @@ function questionOf({ metadata, spec }: Asked, user: UserInfo, scope: Scope): Qu
   return { attributes, ignored };
 }
 
-/** Whom and what a kind of review may ask about. */
+/** The subject and namespace restrictions of a review kind. */
 interface Scope {
   readonly self: boolean;
-  /** Undefined: every namespace. */
+  /** If undefined, the review may be about any namespace. */
   readonly namespace?: string;
 }
 
@@ -125,7 +125,9 @@ function attributesProblems(resource: Json | undefined, nonResource: Json | unde
   ];
 }
 
-/** A question is no object that anybody could find again. */
+/**
+ * Reviews are not stored, so their metadata must be empty, except for a local review's namespace.
+ */
 function metadataProblems({ creationTimestamp: _, ...metadata }: Json, { namespace }: Scope): FieldError[] {
   const { namespace: _own, ...others } = metadata;
   if (Object.keys(namespace === undefined ? metadata : others).length === 0) return [];
@@ -145,7 +147,7 @@ function localProblems(resource: Json | undefined, nonResource: Json | undefined
   ];
 }
 
-/** By the names of Kubernetes' internal type, as its messages have them. */
+/** Uses the field names of Kubernetes' internal type, as its error messages do. */
 function shownPath({ path, verb }: Json): object {
   return { Path: text(path), Verb: text(verb) };
 }

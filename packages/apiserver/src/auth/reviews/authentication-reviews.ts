@@ -16,7 +16,7 @@ export const selfSubjectReview: Review = {
   answer: async (_asked, { user }) => ({ userInfo: publicUser(user) }),
 };
 
-/** Asks whose token this is; a kubelet does, for instance, when one is shown to it. */
+/** Authenticates a token for another component, such as a kubelet. */
 export const tokenReview: Review = {
   group,
   version: 'v1',

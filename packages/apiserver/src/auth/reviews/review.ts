@@ -3,32 +3,32 @@ import type { UserInfo } from '../../requests/user-info.js';
 import type { TokenIdentity } from '../authenticators/authenticator.js';
 import type { Authorizer } from '../authorizers/authorizer.js';
 
-/** What a review may ask. */
+/** The request context and services available to a review. */
 export interface ReviewContext {
   readonly user: UserInfo;
-  /** Of the URL; empty on cluster-scoped reviews. */
+  /** The namespace in the URL; empty for cluster-scoped reviews. */
   readonly namespace: string;
   readonly authorizer: Authorizer;
   /** Milliseconds since the epoch. */
   readonly nowMs: number;
-  /** @param audiences empty: those of the API server */
+  /** @param audiences if empty, those of the API server */
   authenticateToken(token: string, audiences: readonly string[]): Promise<TokenIdentity | undefined>;
 }
 
-/** A kind that is never stored: its create is a question, and the answer is the object with its status filled in. */
+/** A review kind. It is never stored: a create returns the object with its status filled in. */
 export interface Review {
   readonly group: string;
   readonly version: string;
   readonly kind: string;
   readonly plural: string;
   readonly namespaced: boolean;
-  /** Whether the answer is an object of its own instead of the question with its status filled in. */
+  /** Whether the response is a new object instead of an echo of the request's metadata and spec. */
   readonly answersAnew?: boolean;
   /** @returns the status */
   answer(asked: Asked, context: ReviewContext): Promise<object>;
 }
 
-/** The parts of a question; empty when there are none. */
+/** The metadata and spec of a submitted review. Each is empty if omitted. */
 export interface Asked {
   readonly metadata: Readonly<Record<string, unknown>>;
   readonly spec: Readonly<Record<string, unknown>>;
@@ -36,7 +36,10 @@ export interface Asked {
 
 export const reviewVerbs: readonly Verb[] = ['create'];
 
-/** Answers a posted review. @returns the object with its status */
+/**
+ * Evaluates a submitted review.
+ * @returns the object with its status
+ */
 export async function createReview(review: Review, object: Draft<KubernetesObject>, context: ReviewContext): Promise<object> {
   const { metadata = {}, spec } = object as Partial<Asked>; // decoded as its kind
   const status = await review.answer({ metadata, spec: spec ?? {} }, context);

@@ -7,7 +7,7 @@ import {
 import { selfSubjectReview, tokenReview } from './authentication-reviews.js';
 import type { Review } from './review.js';
 
-/** Every kind that is asked and never stored. */
+/** All review kinds. */
 export const reviews: readonly Review[] = [
   selfSubjectReview,
   tokenReview,

@@ -21,7 +21,10 @@ interface Requirement {
   readonly values: string[];
 }
 
-/** What is wrong with the selectors of a review's `resourceAttributes`. An operator that only newer clients know is not. */
+/**
+ * Validates the selectors in a review's `resourceAttributes`. Unknown operators are accepted,
+ * because newer clients may send them.
+ */
 export function selectorProblems(resource: Json, at: string): FieldError[] {
   return [
     ...problemsOf(resource['fieldSelector'], `${at}.fieldSelector`, ({ key, operator, values }, place) => [
@@ -49,9 +52,12 @@ function problemsOf(
   return [required(`${field}.requirements`, `when ${field} is specified, requirements or rawSelector is required`)];
 }
 
-/** What authorizers are told of a review's selectors, and what had to be left out: without it the question is a broader one. */
+/**
+ * The selectors passed to authorizers, and messages about those that were dropped. Dropping a
+ * requirement only broadens the access being checked.
+ */
 export interface AskedSelectors {
-  /** As a URL would have it. */
+  /** In query string syntax. */
   readonly fieldSelector: string;
   readonly ignored: readonly string[];
 }
@@ -85,7 +91,7 @@ function readRequirements<T>(
   return { known, complete: known.length === requirements.length };
 }
 
-/** A field selector in a URL has one value a field, and so have those that authorizers know. */
+/** Authorizers take the query string syntax, which supports only one value per requirement. */
 function fieldRequirement({ key, operator, values: [value, ...more] }: Requirement): FieldRequirement | undefined {
   const known = operator === 'In' ? '=' : operator === 'NotIn' ? '!=' : undefined;
   return known === undefined || value === undefined || more.length > 0 ? undefined : { field: key, operator: known, value };

@@ -1,13 +1,13 @@
 import { anonymousUser } from '../../../requests/user-info.js';
 import type { Authenticator } from '../authenticator.js';
 
-/** Where clients without a credential are system:anonymous, instead of being refused: on these paths, everywhere or nowhere. */
+/** The paths on which a request without credentials runs as system:anonymous instead of failing. */
 export type AnonymousAccess = readonly string[] | 'everywhere' | 'nowhere';
 
-/** What system:public-info-viewer lets everybody see: whether the server works, and which one it is. */
+/** The health and version paths, which system:public-info-viewer grants to all users. */
 export const publicPaths: AnonymousAccess = ['/healthz', '/livez', '/readyz', '/version', '/version/'];
 
-/** Whoever shows no credential at all. RBAC decides what that user may do where it is let in. */
+/** Authenticates requests without credentials as system:anonymous. Authorization still applies. */
 export function anonymousAuthenticator(access: AnonymousAccess): Authenticator {
   return {
     name: 'anonymous',

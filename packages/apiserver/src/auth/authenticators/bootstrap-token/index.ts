@@ -11,18 +11,24 @@ const secretType = 'bootstrap.kubernetes.io/token';
 
 export interface BootstrapTokenOptions {
   readonly clock: Clock;
-  /** A Secret of kube-system, as the cache has it: whoever guesses tokens costs the store nothing. */
+  /**
+   * Gets a Secret in kube-system from the cache, so that invalid tokens put no load on the store.
+   */
   secret(name: string): Promise<KubernetesObject | undefined>;
 }
 
-/** Tokens that a new node shows until it has a certificate of its own: `id.secret`, kept in a Secret `bootstrap-token-<id>`. */
+/**
+ * Authenticates the `id.secret` tokens that a joining node uses until it has a client certificate.
+ * Each is stored in a Secret `bootstrap-token-<id>`.
+ */
 export function bootstrapTokenAuthenticator({ clock, secret }: BootstrapTokenOptions): TokenAuthenticator {
   return {
     name: 'bootstrap-token',
     async authenticateToken(token) {
       const [, id, password] = tokenFormat.exec(token) ?? [];
       if (id === undefined || password === undefined) return undefined;
-      const found = (await secret(`bootstrap-token-${id}`)) as Secret | undefined; // the registry hands out what was asked for
+      // secret() returns only Secrets.
+      const found = (await secret(`bootstrap-token-${id}`)) as Secret | undefined;
       const groups = found === undefined ? undefined : groupsOf(found, id, password, clock.wallMs());
       if (groups === undefined) return undefined;
       return { user: { username: `system:bootstrap:${id}`, uid: '', groups, extra: {} }, audiences: [] };
@@ -30,7 +36,7 @@ export function bootstrapTokenAuthenticator({ clock, secret }: BootstrapTokenOpt
   };
 }
 
-/** @returns undefined when the Secret does not vouch for the token */
+/** @returns the token's groups, or undefined if the Secret does not validate the token */
 function groupsOf(
   { metadata, type, data = {} }: Secret,
   id: string,
@@ -42,7 +48,8 @@ function groupsOf(
   if (read('token-id') !== id || !sameText(read('token-secret'), password)) return undefined;
   if (read('usage-bootstrap-authentication') !== 'true') return undefined;
   const expiration = read('expiration');
-  if (expiration !== '' && !(Date.parse(expiration) > nowMs)) return undefined; // unreadable counts as past
+  // A malformed time counts as expired.
+  if (expiration !== '' && !(Date.parse(expiration) > nowMs)) return undefined;
   const extra = read('auth-extra-groups')
     .split(',')
     .map((group) => group.trim())

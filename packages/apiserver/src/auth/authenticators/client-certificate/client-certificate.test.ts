@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Exchange } from '../../../http/exchange.js';
 import { clientCertificateAuthenticator } from './index.js';
 
-test('a certificate that ends during its connection is good no more', () => {
+test('rejects a certificate that expires while its connection is open', () => {
   let nowMs = Date.parse('2026-01-01T00:00:00Z');
   const remaining: number[] = [];
   const certificate = { subject: { CN: 'jane', O: 'sailors' }, valid_to: 'Jan  1 00:01:00 2026 GMT', fingerprint256: 'AA' };

@@ -7,7 +7,7 @@ const buckets = [
   ...[day, 2 * day, 4 * day, 7 * day, month, 3 * month, 6 * month, 12 * month],
 ];
 
-/** Registers, under Kubernetes' name, for how long the certificates that clients come with are still valid. */
+/** Registers Kubernetes' histogram of the remaining lifetime of client certificates. */
 export function certificateExpiration({ registry }: Metrics): (remainingSeconds: number) => void {
   const seconds = new Buckets(buckets);
   readHistogram(

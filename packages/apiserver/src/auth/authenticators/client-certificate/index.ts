@@ -6,15 +6,16 @@ import type { Authenticator } from '../authenticator.js';
 import { type Authorities, type PeerCertificate, peerCertificate } from '../peer-certificate.js';
 
 /**
- * A certificate signed by `--client-ca-file`: the common name is the user, the organizations are the groups.
- * @param used told at each request for how many seconds its certificate is still valid
+ * Authenticates a certificate signed by `--client-ca-file`. The common name is the username, and
+ * the organizations are the groups.
+ * @param used called for each request with the certificate's remaining lifetime in seconds
  */
 export function clientCertificateAuthenticator(
   isOurs: Authorities,
   clock: Pick<Clock, 'wallMs'>,
   used: (remainingSeconds: number) => void = () => undefined,
 ): Authenticator {
-  // One user a connection, so that others can remember what they found out about it.
+  // One UserInfo object per connection, so that others can use it as a cache key.
   const users = new WeakMap<Socket, { readonly user: UserInfo; readonly certificate: PeerCertificate }>();
   const known = (socket: Socket) => {
     const found = users.get(socket);
@@ -35,7 +36,7 @@ export function clientCertificateAuthenticator(
       if (!isOurs(found.certificate)) throw statusErrors.unauthorized();
       const remainingMs = found.certificate.notAfterMs - clock.wallMs();
       used(remainingMs / 1_000);
-      // A connection may last longer than what opened it.
+      // A connection may outlive its certificate.
       if (remainingMs < 0) throw statusErrors.unauthorized();
       return found.user;
     },

@@ -13,7 +13,7 @@ function requestOf(subject: object): Exchange {
   return { request: { socket: { authorized: true, getPeerCertificate: () => certificate } } } as unknown as Exchange;
 }
 
-test('the subject may have one UID, and its groups decide on system:authenticated', () => {
+test('accepts at most one UID, and adds no system:authenticated if the subject has it or system:unauthenticated', () => {
   const { authenticate } = clientCertificateAuthenticator(() => true, new ManualClock());
   const userOf = (subject: object) => authenticate(requestOf(subject)) as UserInfo;
   assert.equal(userOf({ [uid]: 'u-1' }).uid, 'u-1');

@@ -8,7 +8,7 @@ import { authoritiesOf, peerCertificate } from '../peer-certificate.js';
 
 /** The `--requestheader-…` flags. */
 export interface FrontProxyOptions {
-  /** PEM of `--requestheader-client-ca-file`, as it is now. */
+  /** The PEM contents of `--requestheader-client-ca-file`, reloaded when the file changes. */
   readonly authority: Pick<ReloadingFile, 'current' | 'onChange'>;
   /** Common names that a proxy may have; empty: any. */
   readonly allowedNames: readonly string[];
@@ -19,8 +19,8 @@ export interface FrontProxyOptions {
 }
 
 /**
- * A proxy that has authenticated its client says in headers who that is. It is believed when it shows a certificate of
- * the authority that is for such proxies alone. The headers end here: nobody behind can take them for its own.
+ * Takes the user from request headers if the client certificate is signed by the front proxy CA.
+ * The headers are then removed, so that no backend can mistake them for the API server's.
  */
 export function frontProxyAuthenticator(options: FrontProxyOptions): Authenticator {
   const isProxy = authoritiesOf(() => options.authority.current());

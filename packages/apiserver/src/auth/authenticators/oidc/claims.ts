@@ -5,11 +5,11 @@ export interface ClaimMapping {
   readonly username: { readonly claim: string; readonly prefix: string };
   readonly groups: { readonly claim: string; readonly prefix: string } | undefined;
   readonly uidClaim: string | undefined;
-  /** Claims that have to be there with just this value. */
+  /** Claims that must be present with exactly these values. */
   readonly required: Readonly<Record<string, string>>;
 }
 
-/** @returns undefined when the claims do not make a user, or lack what is required of them */
+/** @returns undefined if a mapped or required claim is missing or invalid */
 export function userOfClaims(claims: Readonly<Record<string, unknown>>, mapping: ClaimMapping): UserInfo | undefined {
   for (const [name, value] of Object.entries(mapping.required)) {
     if (claims[name] !== value) return undefined;
@@ -17,7 +17,7 @@ export function userOfClaims(claims: Readonly<Record<string, unknown>>, mapping:
   const { claim, prefix } = mapping.username;
   const name = claims[claim];
   if (typeof name !== 'string' || name === '') return undefined;
-  // An address that nobody has verified may be anybody's.
+  // An unverified email address may belong to another person.
   if (claim === 'email' && 'email_verified' in claims && claims['email_verified'] !== true) return undefined;
   const groups = groupsOf(claims, mapping.groups);
   const uid = mapping.uidClaim === undefined ? '' : claims[mapping.uidClaim];
@@ -28,7 +28,7 @@ export function userOfClaims(claims: Readonly<Record<string, unknown>>, mapping:
   return { username, uid, groups: withAuthenticatedGroup(username, groups), extra };
 }
 
-/** A claim of groups is a list, or one group alone; undefined when it is neither. */
+/** Reads the groups claim, which is a string or a list of strings. Returns undefined otherwise. */
 function groupsOf(claims: Readonly<Record<string, unknown>>, mapping: ClaimMapping['groups']): readonly string[] | undefined {
   const value = mapping === undefined ? undefined : claims[mapping.claim];
   if (mapping === undefined || value === undefined || value === null) return [];

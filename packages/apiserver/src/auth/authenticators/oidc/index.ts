@@ -10,15 +10,18 @@ import type { IssuerKeys } from './issuer-keys.js';
 export interface OidcOptions {
   readonly issuerUrl: string;
   readonly discoveryUrl?: string | undefined;
-  /** A token has to address one of them. */
+  /** A token's `aud` claim must contain one of these. */
   readonly audiences: readonly string[];
-  /** PEM; absent: those that the operating system trusts. */
+  /** The CA bundle as PEM. If absent, the default root CAs are used. */
   readonly authority?: string | undefined;
   readonly algorithms: readonly string[];
   readonly mapping: ClaimMapping;
 }
 
-/** ID tokens of an OpenID provider that people log in at. The provider is asked for its keys only, never about a token. */
+/**
+ * Authenticates OIDC ID tokens. They are verified locally: the provider is contacted only for its
+ * keys.
+ */
 export function oidcAuthenticator(
   options: OidcOptions,
   { clock, log }: { readonly clock: Clock; readonly log: Logger },
@@ -30,7 +33,7 @@ export function oidcAuthenticator(
     name: 'oidc',
     async authenticateToken(token): Promise<TokenIdentity | undefined> {
       if (unverifiedPart(token, 1)?.['iss'] !== url) return undefined;
-      keys ??= load(); // only clusters that use such tokens pay for it
+      keys ??= load(); // loaded on first use
       const claims = await verifiedClaims(token, await keys, options, clock).catch((error: unknown) => {
         log.warn({ err: error, issuer: url }, 'token not accepted');
         return undefined;
@@ -42,7 +45,7 @@ export function oidcAuthenticator(
 }
 
 async function verifiedClaims(token: string, keys: IssuerKeys, { issuerUrl, audiences, algorithms }: OidcOptions, clock: Clock) {
-  const { jwtVerify } = await import('jose'); // only clusters that use tokens pay for loading it
+  const { jwtVerify } = await import('jose'); // loaded on first use, as many clusters never need it
   const key = await signingKey(token, keys, algorithms);
   const nowMs = clock.wallMs();
   const { payload } = await jwtVerify(token, key, {
@@ -53,7 +56,7 @@ async function verifiedClaims(token: string, keys: IssuerKeys, { issuerUrl, audi
     currentDate: new Date(nowMs),
     clockTolerance: oidcClockSkewSeconds,
   });
-  // The tolerance is for tokens of a provider whose clock is ahead, not for those that have ended.
+  // The tolerance allows for a provider whose clock is ahead. It does not apply to expiry.
   if ((payload.exp ?? 0) * 1_000 < nowMs) throw new Error('the token has expired');
   return payload;
 }

@@ -6,9 +6,9 @@ import { oidcDiscoveryRetryMs, oidcKeysMaxAgeMs, oidcKeysRefreshMinMs, oidcReque
 
 export interface IssuerOptions {
   readonly url: string;
-  /** Where the discovery document is, when it is not below `url`. */
+  /** The URL of the discovery document, if it is not at the well-known path under `url`. */
   readonly discoveryUrl: string | undefined;
-  /** PEM; absent: those that the operating system trusts. */
+  /** The CA bundle as PEM. If absent, the default root CAs are used. */
   readonly authority: string | undefined;
   readonly clock: Clock;
 }

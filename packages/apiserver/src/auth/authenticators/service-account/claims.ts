@@ -8,21 +8,21 @@ export interface BoundClaims {
   readonly serviceAccount: Bound;
   readonly pod: Bound | undefined;
   readonly secret: Bound | undefined;
-  /** Of a pod's token: where the pod runs, for information. Alone: what the token is bound to. */
+  /** Informational if the token is bound to a pod; otherwise the node that it is bound to. */
   readonly node: Bound | undefined;
-  /** From when on the token lives only because it was extended, in seconds since 1970. */
+  /** For an extended token, the originally requested expiry, in seconds since the epoch. */
   readonly warnAfter: number | undefined;
 }
 
 export interface Bound {
   readonly name: string;
-  /** Empty only of a node that did not exist when the token was made. */
+  /** Empty only for a node that did not exist when the token was issued. */
   readonly uid: string;
 }
 
 type BoundResource = 'serviceaccounts' | 'pods' | 'secrets' | 'nodes';
 
-/** Where the objects that a token is bound to are looked up. */
+/** Looks up the objects that a token is bound to. */
 export interface BoundObjects {
   get(resource: BoundResource, namespace: string, name: string): Promise<KubernetesObject | undefined>;
 }

@@ -12,16 +12,19 @@ import { serviceAccountUser } from './user.js';
 export interface ServiceAccountOptions extends LegacyTokenOptions {
   readonly keys: readonly TokenKey[];
   readonly issuers: readonly string[];
-  /** Whom tokens have to address to be taken by this API server. */
+  /** The API server's audiences, from `--api-audiences`. */
   readonly audiences: readonly string[];
   readonly clock: Clock;
-  /** A token is used beyond the lifetime that was asked for: its client does not read it again from its file. */
+  /**
+   * Called when an extended token is used after its requested expiry, which means that the client
+   * does not reload it.
+   */
   onStale(): void;
 }
 
 /**
- * Tokens of service accounts: signed JWTs. Those of TokenRequest are bound to objects, have an audience and expire;
- * those of the old sort lie in Secrets.
+ * Authenticates service account JWTs. Tokens from TokenRequest are bound to objects, have an
+ * audience and expire; legacy tokens are stored in Secrets.
  */
 export function serviceAccountAuthenticator(options: ServiceAccountOptions): TokenAuthenticator {
   const byId = new Map(options.keys.map((key) => [key.id, key]));
@@ -103,7 +106,8 @@ function keysFor(token: string, byId: ReadonlyMap<string, TokenKey>, all: readon
 
 /** @returns undefined if none of the keys has signed the token */
 async function verifySignature(token: string, keys: readonly TokenKey[]): Promise<JWTPayload | undefined> {
-  const { compactVerify, decodeJwt } = await import('jose'); // only clusters that use tokens pay for loading it
+  // Loaded on first use, as many clusters never need it.
+  const { compactVerify, decodeJwt } = await import('jose');
   for (const { key, algorithm } of keys) {
     try {
       await compactVerify(token, key, { algorithms: [algorithm] });

@@ -12,8 +12,8 @@ const dayMs = 24 * 3_600_000;
  * cleaner, that it is still in use. A failure is only logged.
  */
 export function lastUseRecorder(registry: Registry, clock: Clock, log: Logger): (secret: Secret) => Promise<void> {
-  const secrets = kinds.secrets as unknown as Definition; // declared with its own object type
-  /** A webhook that sees the patch may itself use the token. */
+  const secrets = kinds.secrets as unknown as Definition; // the cast widens the kind's type
+  /** UIDs of Secrets being patched. Prevents recursion if a webhook on the patch uses the token. */
   const pending = new Set<string>();
   return async ({ metadata: { namespace, name = '', uid = '', labels } }) => {
     const dateIn = (days: number) => new Date(clock.wallMs() + days * dayMs).toISOString().slice(0, 10);

@@ -4,8 +4,9 @@ import { type UserInfo, withAuthenticatedGroup } from '../../../requests/user-in
 import type { TokenAuthenticator } from '../authenticator.js';
 
 /**
- * Tokens from `--token-auth-file`, one a line: `token,user,uid` and optionally `"group1,group2"`.
- * @param path for messages
+ * Authenticates the tokens in `--token-auth-file`, one per line: `token,user,uid` and optionally
+ * `"group1,group2"`.
+ * @param path used in error messages
  * @throws ConfigError for a line that has too few columns or repeats a token
  */
 export function staticTokenAuthenticator(csv: string, path: string): TokenAuthenticator {
@@ -33,7 +34,7 @@ export function staticTokenAuthenticator(csv: string, path: string): TokenAuthen
   };
 }
 
-/** Looked up by digest, so that the time a lookup takes tells nothing about a token. */
+/** Tokens are looked up by digest to prevent timing attacks. */
 function digest(token: string): string {
   return createHash('sha256').update(token).digest('base64');
 }

@@ -17,7 +17,7 @@ export function webhookAuthenticator(client: ReviewClient, apiAudiences: readonl
       });
       const user = status?.['user'];
       if (status?.['authenticated'] !== true || !isRecord(user) || text(user['username']) === '') return undefined;
-      // A webhook that knows no audiences vouches for those of the API server.
+      // If the webhook returns no audiences, the token is valid for those of the API server.
       const reported = texts(status['audiences']);
       const audiences = wanted.filter((audience) => (reported.length === 0 ? apiAudiences : reported).includes(audience));
       if (audiences.length === 0 && wanted.length > 0) return undefined;

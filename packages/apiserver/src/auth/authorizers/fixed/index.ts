@@ -5,7 +5,7 @@ const everything = [
   { verbs: ['*'], nonResourceURLs: ['*'] },
 ];
 
-/** AlwaysAllow and AlwaysDeny: for tests and for clusters of one person. */
+/** The AlwaysAllow and AlwaysDeny authorizers, for tests and single-user clusters. */
 export function fixedAuthorizer(allows: boolean): Authorizer {
   const decision: Decision = allows
     ? { verdict: 'allow', reason: '' }

@@ -3,14 +3,14 @@ import type { Attributes } from '../authorizer.js';
 import type { NodeGraph } from './node-graph.js';
 import type { Referable } from './references.js';
 
-/** Why a node may not is for people. */
+/** `allow`, or a human-readable reason for not allowing the request. */
 export type NodeDecision = 'allow' | { readonly reason: string };
 
 type Decide = (node: string, attributes: Attributes, graph: NodeGraph) => NodeDecision;
 
 const refuse = (reason: string): NodeDecision => ({ reason });
 
-/** @returns undefined when the resource is not subdivided, and the static rules of nodes decide */
+/** @returns undefined if the resource has no per-node check, so the static node rules apply */
 export function decideFor(node: string, attributes: Attributes, graph: NodeGraph): NodeDecision | undefined {
   return deciders.get(`${attributes.apiGroup}/${attributes.resource}`)?.(node, attributes, graph);
 }
@@ -75,7 +75,7 @@ function decideServiceAccount(node: string, attributes: Attributes, graph: NodeG
   return related(node, graph.needs(node, 'serviceaccounts', namespace, name), name);
 }
 
-/** Admission checks what is created and changed: here its name is not always known. */
+/** NodeRestriction admission checks writes, because a create has no name at this point. */
 function decideNode(node: string, { verb, name, subresource }: Attributes): NodeDecision {
   const writes = verb === 'update' || verb === 'patch';
   if (subresource === 'status') return writes ? 'allow' : refuse('');

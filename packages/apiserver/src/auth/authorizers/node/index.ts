@@ -13,8 +13,8 @@ const notEnumerable: RuleSet = {
 };
 
 /**
- * What a kubelet may do: everything that its own node, its own pods and what those reference need, and nothing of
- * another node's. A stolen kubelet certificate is worth one node.
+ * The Node authorizer. A kubelet may access its own node, its pods and the objects that they
+ * reference, so a stolen kubelet certificate compromises only one node.
  */
 export function nodeAuthorizer(graph: NodeGraph): Authorizer {
   const nodeRules = componentRoles.find((role) => role.name === 'system:node')?.rules ?? [];

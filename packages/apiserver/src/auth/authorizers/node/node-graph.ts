@@ -20,12 +20,12 @@ interface Claimed {
 }
 
 /**
- * Which node needs which object: through the pods that are bound to it, through their claims to volumes, and through those
- * to the Secrets that they are mounted with. Kept by whoever watches pods and volumes.
+ * Tracks which objects each node needs: those that its pods reference, the PVs bound to their PVCs,
+ * and the Secrets of those PVs. The caller updates it from watches.
  */
 export class NodeGraph {
   readonly #pods = new Map<string, Placed>();
-  /** Reference → node → how many of its pods have it. */
+  /** Reference → node → the number of pods on that node with the reference. */
   readonly #needs = new Map<string, Map<string, number>>();
   readonly #volumes = new Map<string, Claimed>();
   /** Secret → the names of the volumes that need it. */
@@ -37,7 +37,7 @@ export class NodeGraph {
     const node = pod.spec?.nodeName ?? '';
     const placed = this.#pods.get(podKey(pod));
     if (node === '' && placed === undefined) return;
-    // Ephemeral containers and generated claims come when the pod runs; most changes bring neither.
+    // Ephemeral containers and generated claims add references later, but most updates add none.
     const references = grantsOfPod(pod);
     if (placed?.node === node && sameTexts(placed.references, references)) return;
     this.deletePod(pod);

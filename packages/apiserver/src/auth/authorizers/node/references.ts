@@ -29,7 +29,7 @@ export function referencesOfPod(pod: Pod): readonly string[] {
   for (const claim of spec?.resourceClaims ?? []) add('resourceclaims', claim.resourceClaimName ?? claims.get(claim.name));
   add('resourceclaims', pod.status?.extendedResourceClaimStatus?.resourceClaimName);
   for (const container of [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])]) addEnvironment(container, add);
-  // Those have everything that a container has, and more.
+  // An ephemeral container has all the fields of a container.
   for (const container of (spec?.ephemeralContainers ?? []) as readonly Container[]) addEnvironment(container, add);
   return [...found];
 }

@@ -2,14 +2,18 @@ import type { PolicyRule } from '../authorizer.js';
 import { hasOrAll, pathMatches } from './rule-matching.js';
 
 /**
- * What of the wanted rules the owned ones do not allow, taken apart into single verbs on single resources. Empty: all of it
- * is owned. As in Kubernetes, a right is only found within one owned rule, and `*` is owned only as `*`.
+ * Returns the wanted rules that the owned ones do not cover, split into one verb and resource each.
+ * As in Kubernetes, each permission must be covered by a single owned rule, and only `*` covers
+ * `*`.
  */
 export function missingRules(owned: readonly PolicyRule[], wanted: readonly PolicyRule[]): readonly PolicyRule[] {
   return wanted.flatMap((rule) => [...singleRules(rule)]).filter((single) => !owned.some((rule) => covers(rule, single)));
 }
 
-/** `{APIGroups:[""], Resources:["pods"], Verbs:["get" "list"]}` of each, sorted, with the verbs on one resource together. */
+/**
+ * Formats rules as `{APIGroups:[""], Resources:["pods"], Verbs:["get" "list"]}`, sorted, with the
+ * verbs of each resource merged.
+ */
 export function describeRules(rules: readonly PolicyRule[]): readonly string[] {
   return [...new Set(compact(rules).map(ruleText))].sort();
 }

@@ -2,9 +2,9 @@ import { type Definition, type KubernetesObject, kinds } from '@flotilla/api';
 import { type FollowOptions, follow, type GoneObject } from '../../followed-resource.js';
 import type { PolicyIndex, StoredBinding, StoredRole } from './policy-index.js';
 
-/** Keeps the index as the stored roles and bindings are. Resolves once all of them are in it. */
+/** Keeps the index in sync with the stored roles and bindings. Resolves after the initial sync. */
 export async function followPolicy(policy: PolicyIndex, options: Omit<FollowOptions, 'definition' | 'follower'>): Promise<void> {
-  // The registry has decoded and validated what it hands out, so the objects are of these kinds.
+  // The casts are safe: the registry returns decoded and validated objects of each kind.
   const role = {
     set: (object: KubernetesObject) => policy.setRole(object as StoredRole),
     delete: (gone: GoneObject) => policy.deleteRole(gone),

@@ -3,7 +3,7 @@ import type { Attributes, Authorizer, Decision, PolicyRule, RuleSet } from '../a
 import type { Grant, PolicyIndex } from './policy-index.js';
 import { ruleAllows } from './rule-matching.js';
 
-/** Role-based access control: denies by default, grants add up. Decides on what is stored, from memory. */
+/** The RBAC authorizer. Permissions are additive and are read from an in-memory index. */
 export function rbacAuthorizer(policy: PolicyIndex): Authorizer {
   return {
     name: 'RBAC',
@@ -45,7 +45,7 @@ function reasonOf(grant: Grant): string {
   return `RBAC: allowed by ${binding} of ${grant.roleKind} ${JSON.stringify(grant.roleName)} to ${grant.subject}`;
 }
 
-/** Several missing roles read as Kubernetes joins errors: `[a, b]`. */
+/** Joins several errors like a Kubernetes aggregate error: `[a, b]`. */
 function reasonsOf(reasons: readonly string[]): string {
   return reasons.length === 1 ? (reasons[0] ?? '') : `[${reasons.join(', ')}]`;
 }

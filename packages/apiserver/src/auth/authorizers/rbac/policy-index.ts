@@ -20,26 +20,26 @@ interface Binding {
   readonly namespace: string;
   readonly roleKind: string;
   readonly roleName: string;
-  /** Subject key → the subject as people read it. */
+  /** Subject key → the subject's description in messages. */
   readonly subjects: ReadonlyMap<string, string>;
 }
 
-/** One way in which a user comes by rules. */
+/** A binding that applies to a user, with the rules of its role. */
 export interface Grant {
   readonly bindingName: string;
   /** Empty: a ClusterRoleBinding. */
   readonly bindingNamespace: string;
   readonly roleKind: string;
   readonly roleName: string;
-  /** `User "alice"`, `Group "devs"`, `ServiceAccount "default/kube-system"`: through which of its subjects. */
+  /** The subject that matched, such as `User "alice"` or `ServiceAccount "default/kube-system"`. */
   readonly subject: string;
   /** Undefined: the role that the binding names does not exist. */
   readonly rules: readonly PolicyRule[] | undefined;
 }
 
 /**
- * Roles and bindings, indexed by subject, so that a decision looks only at the bindings of its user. Kept by whoever
- * watches the four kinds: `set…` on every add or change, `delete…` on removal.
+ * Roles and bindings, indexed by subject, so that a decision checks only its user's bindings. The
+ * caller watches the four RBAC kinds, and calls `set…` on add or update and `delete…` on removal.
  */
 export class PolicyIndex {
   readonly #roles = new Map<string, readonly PolicyRule[]>();

@@ -15,7 +15,10 @@ export function hasOrAll(allowed: readonly string[] | undefined, wanted: string)
   return allowed !== undefined && (allowed.includes('*') || allowed.includes(wanted));
 }
 
-/** `*` covers all, `pods/log` one subresource, and a star before the slash that subresource of everything. */
+/**
+ * `*` matches everything, and `pods/log` one subresource. A `*` before the slash matches that
+ * subresource of any resource.
+ */
 function resourceMatches(allowed: readonly string[] | undefined, resource: string, subresource: string): boolean {
   if (allowed === undefined) return false;
   if (allowed.includes('*')) return true;

@@ -6,7 +6,7 @@ import type { Attributes, Authorizer } from '../authorizer.js';
 
 export interface AuthorizationWebhook {
   readonly server: RemoteServer;
-  /** Of the SubjectAccessReviews: `v1` or `v1beta1`. */
+  /** The SubjectAccessReview version: `v1` or `v1beta1`. */
   readonly version: string;
   readonly authorizedTtlMs: number;
   readonly unauthorizedTtlMs: number;
