@@ -6,10 +6,13 @@ import type { UserInfo } from '../requests/user-info.js';
 import { type AuditEvent, auditUser, microTime, type ObjectRef, presentTexts } from './event.js';
 import type { AuditDecision, Stage } from './policy.js';
 
-/** Takes finished events. @returns whether the request may go on, as far as it has to wait for that */
+/**
+ * Receives a finished event.
+ * @returns whether the request may proceed, as a promise if a blocking backend is still writing
+ */
 export type AuditSink = (event: AuditEvent) => boolean | Promise<boolean>;
 
-/** What is recorded of one request while it goes through the pipeline. An event leaves at each stage that the policy wants. */
+/** The audit context of one request. Emits an event at each stage that the policy does not omit. */
 export class AuditTrail {
   readonly #exchange: Exchange;
   readonly #decision: AuditDecision;
@@ -34,16 +37,19 @@ export class AuditTrail {
     this.#clock = clock;
     this.#user = exchange.user;
     Object.assign(this.#annotations, exchange.credentialAnnotations);
-    // The request came when the exchange was made, on the other clock.
+    // Converts the request's start time from the monotonic clock to the wall clock.
     this.#receivedMs = clock.wallMs() - (clock.monotonicMs() - exchange.startMs);
   }
 
-  /** Whether the answer's body is recorded, so that nobody encodes it in vain. */
+  /** Whether the response body is recorded. If not, callers can skip encoding it. */
   get wantsResponse(): boolean {
     return this.#decision.level === 'RequestResponse' && this.#exchange.info.isResourceRequest;
   }
 
-  /** @returns whether the request may go on */
+  /**
+   * Emits the RequestReceived event.
+   * @returns whether the request may proceed
+   */
   received(): boolean | Promise<boolean> {
     return this.#emit('RequestReceived');
   }
@@ -57,36 +63,40 @@ export class AuditTrail {
     this.#annotations['authorization.k8s.io/reason'] = reason;
   }
 
-  /** What admission has to say. A key keeps its first value, so that nobody can talk over another. */
+  /**
+   * Adds an audit annotation. A key keeps its first value, so one plugin cannot overwrite
+   * another's.
+   */
   annotate(key: string, value: string, level?: 'Request'): void {
     if (level === 'Request' && this.#decision.level === 'Metadata') return;
     if (!Object.hasOwn(this.#annotations, key)) this.#annotations[key] = value;
   }
 
-  /** The body as it came, decoded. */
+  /** Records the decoded request body. */
   requestObject(value: unknown): void {
     if (!isRecord(value)) {
       if (value !== undefined && this.#recordsRequest) this.#requestObject = value;
       return;
     }
     const metadata = isRecord(value['metadata']) ? value['metadata'] : {};
-    const { namespace, name, uid, resourceVersion } = metadata as Record<string, string | undefined>; // whatever else they are is left out below
+    // onlyTexts() drops values of other types.
+    const { namespace, name, uid, resourceVersion } = metadata as Record<string, string | undefined>;
     this.#objectMeta = { ...onlyTexts({ namespace, name, uid, resourceVersion }) };
     if (this.#recordsRequest) this.#requestObject = this.#decision.omitManagedFields ? withoutManagedFields(value) : value;
   }
 
-  /** JSON text of the answer. */
+  /** Records the response body, given as JSON text. */
   responseText(text: string): void {
     if (this.wantsResponse) this.#responseText = text;
   }
 
-  /** What a write says instead of an object: that it is done. */
+  /** Records the success Status that a write returns instead of an object. */
   succeeded(answer: object): void {
-    const { status, details } = answer as Partial<Status>; // the caller has looked at its kind
+    const { status, details } = answer as Partial<Status>; // the caller has checked the kind
     this.#outcome = { status, ...(details === undefined ? {} : { details }) };
   }
 
-  /** The headers of an answer that lasts have gone out. */
+  /** Emits ResponseStarted, once the headers of a long-running response have been sent. */
   started(): void {
     if (this.#started) return;
     this.#started = true;
@@ -98,13 +108,13 @@ export class AuditTrail {
     this.#status = asStatusError(error);
   }
 
-  /** The last event of the request. */
+  /** Emits the request's final event. */
   completed(isLongRunning: boolean): void {
     if (isLongRunning) this.started();
     void this.#emit(this.#panicked ? 'Panic' : 'ResponseComplete');
   }
 
-  /** A credential was shown and not accepted: one event says so, and is all there is. */
+  /** Emits the only event of a request that failed authentication. */
   refused(error: StatusError): void {
     this.#status = error;
     void this.#emit('ResponseStarted');
@@ -164,7 +174,10 @@ export class AuditTrail {
   }
 }
 
-/** The proxies that say for whom they speak, then the one who really connected. All but the last may be invented. */
+/**
+ * Returns the addresses in `X-Forwarded-For` and `X-Real-Ip`, then the peer's address. All but the
+ * last can be spoofed.
+ */
 function sourceIPs({ request }: Exchange): readonly string[] {
   const forwarded = request.headers['x-forwarded-for'];
   const header = Array.isArray(forwarded) ? forwarded.join(',') : (forwarded ?? '');
@@ -181,7 +194,7 @@ function sourceIPs({ request }: Exchange): readonly string[] {
 function onlyTexts<T extends Readonly<Record<string, unknown>>>(values: T): Partial<Record<keyof T, string>> {
   return Object.fromEntries(Object.entries(values).filter(([, value]) => typeof value === 'string')) as Partial<
     Record<keyof T, string>
-  >; // the same members, fewer of them
+  >; // a subset of the same keys
 }
 
 function withoutManagedFields(value: Record<string, unknown>): Record<string, unknown> {

@@ -36,7 +36,7 @@ after(async () => {
 
 const configMaps = '/api/v1/namespaces/default/configmaps';
 
-/** What was recorded of one request, once it is all there. */
+/** Waits until the log has `count` events with this audit ID, and returns them. */
 async function events(id: string, count: number): Promise<readonly Loose[]> {
   for (;;) {
     const lines = readFileSync(path, 'utf8')
@@ -48,7 +48,7 @@ async function events(id: string, count: number): Promise<readonly Loose[]> {
   }
 }
 
-test('a write is recorded with what was sent and what came of it', async () => {
+test('level RequestResponse records the request and response bodies of a create', async () => {
   const body = configMap('recorded', { k: 'v' });
   const headers = {
     'audit-id': 'write-1',
@@ -83,14 +83,14 @@ test('a write is recorded with what was sent and what came of it', async () => {
   assert.ok(requestReceivedTimestamp <= stageTimestamp);
 });
 
-test('a list is recorded as it was answered', async () => {
+test('level RequestResponse records the response of a list', async () => {
   await server.call(configMaps, { headers: { 'audit-id': 'list-1' } });
   const [, complete] = await events('list-1', 2);
   assert.equal(complete.responseObject.kind, 'ConfigMapList');
   assert.deepEqual(complete.objectRef, { resource: 'configmaps', namespace: 'default', apiVersion: 'v1' });
 });
 
-test('what was refused is recorded with the reason, under both names', async () => {
+test('records a forbidden request with its status, user and impersonated user', async () => {
   const headers = { 'audit-id': 'refused-1', 'impersonate-user': 'zoe' };
   await server.call('/api/v1/namespaces/default/secrets/x', { headers });
   const [complete] = await events('refused-1', 1);
@@ -104,7 +104,7 @@ test('what was refused is recorded with the reason, under both names', async () 
   assert.equal(complete.requestObject, undefined);
 });
 
-test('a credential that is not valid is recorded', async () => {
+test('records a failed authentication as a ResponseStarted event with code 401', async () => {
   await server.call('/api/v1/pods', { as: null, headers: { 'audit-id': 'forged-1', authorization: 'Bearer forged' } });
   const [event] = await events('forged-1', 1);
   assert.deepEqual([event.stage, event.user, event.responseStatus.code], ['ResponseStarted', {}, 401]);
@@ -145,7 +145,7 @@ test('the legacy format is one line of text', async () => {
   );
 });
 
-test('the log is set aside when it is large; old ones go by number and by age', () => {
+test('rotates the log by size and deletes backups by count and age', () => {
   const clock = new ManualClock();
   const rotated = join(folder, 'rotated');
   const options = { path: join(rotated, 'a.log'), bytesMax: 30, backupsMax: 2, ageMaxMs: 10_000, compress: false, clock };
@@ -168,7 +168,7 @@ test('the log is set aside when it is large; old ones go by number and by age', 
   return log.close();
 });
 
-test("a webhook's patch is recorded from level Request on, and a webhook that fails open always", async (t) => {
+test("records a webhook's patch only from level Request up, and a fail-open also at level Metadata", async (t) => {
   const hook = await WebhookServer.start();
   t.after(() => hook.close());
   hook.reset((_review, url) => (url.startsWith('/mutating') ? patchOf({ op: 'add', path: '/data', value: {} }) : '500 broken'));

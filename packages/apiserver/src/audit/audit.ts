@@ -11,19 +11,21 @@ import { type AuditPolicy, decideAudit } from './policy.js';
 import { readAuditPolicy } from './policy-file.js';
 import { openWebhookBackend } from './webhook-backend.js';
 
-/** Records who did what. */
+/** The audit logger. */
 export interface Audit {
-  /** For a request whose sender is known; undefined: the policy records nothing of it. */
+  /** Starts auditing a request, after authentication. Returns undefined at policy level None. */
   begin(exchange: Exchange): AuditTrail | undefined;
-  /** A request is refused, because it cannot be recorded. */
+  /** Counts a request that was rejected because its event could not be stored. */
   rejected(): void;
-  /** What is recorded by now arrives where it is to go. */
+  /** Flushes pending events and closes the backends. */
   close(): Promise<void>;
 }
 
-/** Where events go. */
+/** A destination for audit events. */
 export interface AuditSink {
-  /** @returns whether the request may go on, as far as it has to wait for that */
+  /**
+   * @returns whether the request may proceed, as a promise if a blocking backend is still writing
+   */
   write(event: AuditEvent): boolean | Promise<boolean>;
   close(): Promise<void>;
 }
@@ -32,11 +34,15 @@ export interface AuditTools {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
-  /** Events that did not arrive, by what lost them; none, when something else went wrong. */
+  /** Reports events that an audit plugin dropped. `count` is 0 for an error that lost no event. */
   lost(plugin: 'buffered' | 'log' | 'truncate' | 'webhook', count: number, error: unknown): void;
 }
 
-/** What the flags say is recorded and where; undefined: nothing. @throws ConfigError */
+/**
+ * Sets up auditing from the flags.
+ * @returns undefined if there is no backend or no policy
+ * @throws ConfigError
+ */
 export function openAudit(
   flags: AuditFlags,
   { clock, random, log, metrics }: Omit<AuditTools, 'lost'> & { readonly metrics: Metrics },

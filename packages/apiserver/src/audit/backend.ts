@@ -5,20 +5,23 @@ import type { AuditEvent } from './event.js';
 import type { BackendOptions } from './flags.js';
 import { truncated } from './truncate.js';
 
-/** How long events that wait may take to arrive when the server stops. */
+/** How long shutdown waits for pending events to be delivered. */
 const closeTimeoutMs = 5_000;
 
-/** Where events are kept: a file, or a webhook. */
+/** An audit backend: a log file or a webhook. */
 export interface AuditBackend {
   encode(event: AuditEvent): string;
-  /** @returns whether they have arrived; a failure is counted already */
+  /** @returns whether the events were delivered; the backend has already counted a failure */
   process(lines: readonly string[]): boolean | Promise<boolean>;
-  /** Nobody has time any more: what is under way is not tried for long. */
+  /** Called at shutdown to cut short the retries of deliveries in flight. */
   hurry(): void;
   close(): void | Promise<void>;
 }
 
-/** How events come to a backend: in batches that nobody waits for, or one by one while the request waits. */
+/**
+ * Wraps a backend with truncation and its mode: asynchronous batches, or one event at a time while
+ * the request waits.
+ */
 export function openSink(backend: AuditBackend, options: BackendOptions, { clock, lost }: AuditTools): AuditSink {
   const { pass, settled } = options.mode === 'batch' ? buffered(backend, options, { clock, lost }) : blocking(backend, options);
   const { enabled, eventBytesMax } = options.truncate;
@@ -40,9 +43,12 @@ export function openSink(backend: AuditBackend, options: BackendOptions, { clock
 }
 
 interface Passing {
-  /** Takes an event as text: what it tells of may change later. @returns whether the request may go on */
+  /**
+   * Takes an event already encoded, because the objects in it may be mutated later.
+   * @returns whether the request may proceed
+   */
   pass(line: string): boolean | Promise<boolean>;
-  /** When nothing is under way any more. */
+  /** Resolves when no delivery is pending. */
   settled(): Promise<unknown>;
 }
 
@@ -67,7 +73,9 @@ function buffered(
   };
 }
 
-/** A failure is the request's own only in mode `blocking-strict`. */
+/**
+ * Delivers each event immediately. A failure rejects the request only in `blocking-strict` mode.
+ */
 function blocking(backend: AuditBackend, { mode }: BackendOptions): Passing {
   const underWay = new Set<Promise<boolean>>();
   return {

@@ -18,7 +18,7 @@ describe('audit events in batches', () => {
   const settle = () => new Promise((resolve) => setImmediate(resolve));
   const add = (batches: Batches, lines: string) => [...lines].map((line) => batches.add(line));
 
-  test('a full batch goes at once, others in time', async () => {
+  test('sends a full batch immediately and a partial one after waitMaxMs', async () => {
     const batches = open();
     add(batches, 'abcd');
     await settle();
@@ -35,14 +35,14 @@ describe('audit events in batches', () => {
     assert.deepEqual(sent, ['abc', 'd', 'e']);
   });
 
-  test('what does not fit is refused, and nobody waits for who is slow', async () => {
+  test('drops lines instead of blocking when the buffer is full', async () => {
     const batches = open({ bufferSize: 4, throttle: { perSecond: 1, burst: 1 } }, () => new Promise(() => undefined));
     assert.deepEqual(add(batches, 'abc'), [true, true, true]);
     await settle();
     assert.deepEqual(add(batches, 'defghi'), [true, true, true, true, false, false]);
   });
 
-  test('no more batches than allowed', async () => {
+  test('throttles batches to the configured rate and burst', async () => {
     const batches = open({ throttle: { perSecond: 2, burst: 2 } });
     add(batches, 'abcdefghi');
     await settle();
@@ -55,7 +55,7 @@ describe('audit events in batches', () => {
     assert.deepEqual(sent, ['abc', 'def', 'ghi']);
   });
 
-  test('closing sends what waits, and waits until it has arrived', async () => {
+  test('close sends the buffered lines and waits for their delivery', async () => {
     let arrive = () => {};
     const batches = open({}, (lines) => {
       sent.push(lines.join(''));

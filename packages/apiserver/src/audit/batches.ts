@@ -1,16 +1,16 @@
 import { BoundedQueue, type Cancel, type Clock, sleep } from '@flotilla/base';
 
 export interface BatchLimits {
-  /** What waits beyond that many is lost. */
+  /** The maximum number of buffered lines. Additional ones are dropped. */
   readonly bufferSize: number;
   readonly batchMax: number;
-  /** A batch that is not full goes after so long. */
+  /** How long to wait before sending a batch that is not full. */
   readonly waitMaxMs: number;
-  /** Batches a second, and how many at once; undefined: any number. */
+  /** The rate limit, in batches; undefined for no limit. */
   readonly throttle: { readonly perSecond: number; readonly burst: number } | undefined;
 }
 
-/** Collects lines into batches, and hands them out no faster than allowed. What does not fit is lost rather than awaited. */
+/** Collects lines into rate-limited batches. A full buffer drops lines instead of blocking. */
 export class Batches {
   readonly #limits: BatchLimits;
   readonly #clock: Clock;
@@ -23,7 +23,7 @@ export class Batches {
   #running: Promise<void> | undefined;
   #closed = false;
 
-  /** @param send never rejects */
+  /** @param send must not reject */
   constructor(limits: BatchLimits, clock: Clock, send: (lines: readonly string[]) => Promise<void>) {
     this.#limits = limits;
     this.#clock = clock;
@@ -33,7 +33,7 @@ export class Batches {
     this.#filledMs = clock.monotonicMs();
   }
 
-  /** @returns whether there was room for it */
+  /** @returns false if the line was dropped because the buffer is full or closed */
   add(line: string): boolean {
     if (this.#closed || !this.#waiting.push(line)) return false;
     if (this.#waiting.size >= this.#limits.batchMax) void this.#run();
@@ -41,7 +41,7 @@ export class Batches {
     return true;
   }
 
-  /** Sends what waits. */
+  /** Sends all buffered lines and waits for their delivery. */
   async close(): Promise<void> {
     this.#closed = true;
     while (this.#waiting.size > 0 || this.#running !== undefined) await this.#run();
@@ -71,7 +71,7 @@ export class Batches {
     } while (this.#waiting.size >= batchMax);
   }
 
-  /** Waits until a batch may go: a bucket of tokens that fills by the second. */
+  /** Waits for a token from the rate limiter's token bucket. */
   async #turn(): Promise<void> {
     const { throttle } = this.#limits;
     if (throttle === undefined) return;

@@ -1,7 +1,7 @@
 import type { UserInfo } from '../requests/user-info.js';
 import type { Level, Stage } from './policy.js';
 
-/** One line of the log: `Event` of `audit.k8s.io/v1`, in the order in which Kubernetes writes its members. */
+/** An `audit.k8s.io/v1` Event, with its fields in the order in which Kubernetes writes them. */
 export interface AuditEvent {
   readonly kind: 'Event';
   readonly apiVersion: 'audit.k8s.io/v1';
@@ -45,12 +45,13 @@ export function auditUser({ username, uid, groups, extra }: UserInfo): AuditUser
   };
 }
 
-/** The members that say something. */
+/** Omits the fields that are undefined or empty. */
 export function presentTexts<T extends Readonly<Record<string, string | undefined>>>(texts: T): Partial<T> {
-  return Object.fromEntries(Object.entries(texts).filter(([, text]) => text !== undefined && text !== '')) as Partial<T>; // the same members, fewer of them
+  // The result has a subset of the same keys.
+  return Object.fromEntries(Object.entries(texts).filter(([, text]) => text !== undefined && text !== '')) as Partial<T>;
 }
 
-/** With microseconds, as the API has times of this sort. */
+/** Formats a time as a MicroTime: RFC 3339 with microseconds. */
 export function microTime(wallMs: number): string {
   const micros = Math.floor((wallMs % 1) * 1_000);
   return new Date(wallMs).toISOString().replace('Z', `${String(micros).padStart(3, '0')}Z`);

@@ -4,7 +4,7 @@ import { type Command, InvalidArgumentError } from 'commander';
 type BackendFlags<Prefix extends string> = Readonly<
   Record<`${Prefix}Mode` | `${Prefix}Version`, string> &
     Record<`${Prefix}BatchThrottleEnable` | `${Prefix}TruncateEnabled`, boolean> &
-    // Milliseconds, where it is a time; bytes, where something is truncated.
+    // `MaxWait` is in milliseconds, and the truncation sizes are in bytes.
     Record<`${Prefix}Batch${'BufferSize' | 'MaxSize' | 'MaxWait' | 'ThrottleQps' | 'ThrottleBurst'}`, number> &
     Record<`${Prefix}TruncateMax${'BatchSize' | 'EventSize'}`, number>
 >;
@@ -25,7 +25,7 @@ export interface AuditFlags extends BackendFlags<'auditLog'>, BackendFlags<'audi
   readonly auditWebhookInitialBackoff: number;
 }
 
-/** How the events of one backend come to it: the same flags for each. */
+/** The mode, batching and truncation options, which both backends have. */
 export interface BackendOptions {
   readonly mode: 'batch' | 'blocking' | 'blocking-strict';
   readonly batch: {
@@ -39,7 +39,7 @@ export interface BackendOptions {
   readonly truncate: { readonly enabled: boolean; readonly eventBytesMax: number };
 }
 
-/** Kubernetes' defaults: a webhook takes many events at a time, a file none faster for being given many. */
+/** Kubernetes' defaults. Batching speeds up a webhook, but not a log file. */
 const defaults = {
   log: { mode: 'blocking', maxSize: 1, maxWait: '0s', throttle: false, qps: 0, burst: 0 },
   webhook: { mode: 'batch', maxSize: 400, maxWait: '30s', throttle: true, qps: 10, burst: 15 },
@@ -87,7 +87,10 @@ function parseNumber(text: string): number {
 
 const modes: readonly string[] = ['batch', 'blocking', 'blocking-strict'];
 
-/** @throws ConfigError, with Kubernetes' text, for flags of a backend that is there */
+/**
+ * Validates the flags of the enabled backends.
+ * @throws ConfigError with Kubernetes' message
+ */
 export function checkAuditFlags(flags: AuditFlags): void {
   const { auditLogPath = '', auditWebhookConfigFile = '', auditLogFormat } = flags;
   if (auditLogPath !== '') {
@@ -132,7 +135,7 @@ function checkPositive(what: string, value: number): void {
 
 export function backendOptions(flags: AuditFlags, prefix: Prefix): BackendOptions {
   return {
-    mode: flags[`${prefix}Mode`] as BackendOptions['mode'], // checkAuditFlags has made sure
+    mode: flags[`${prefix}Mode`] as BackendOptions['mode'], // validated by checkAuditFlags
     batch: {
       bufferSize: flags[`${prefix}BatchBufferSize`],
       maxSize: flags[`${prefix}BatchMaxSize`],
@@ -141,7 +144,7 @@ export function backendOptions(flags: AuditFlags, prefix: Prefix): BackendOption
       throttleQps: flags[`${prefix}BatchThrottleQps`],
       throttleBurst: flags[`${prefix}BatchThrottleBurst`],
     },
-    // No batch is ever split: each event is measured before it waits for others, as in Kubernetes.
+    // No batch is ever split: as in Kubernetes, each event is truncated before it is batched.
     truncate: { enabled: flags[`${prefix}TruncateEnabled`], eventBytesMax: flags[`${prefix}TruncateMaxEventSize`] },
   };
 }

@@ -7,7 +7,7 @@ import { LogFile } from './log-file.js';
 
 const dayMs = 24 * 3_600_000;
 
-/** `--audit-log-…` */
+/** Opens the log backend that the `--audit-log-*` flags configure. */
 export function openLogBackend(path: string, flags: AuditFlags, { clock, lost }: AuditTools): AuditBackend {
   const encode = flags.auditLogFormat === 'legacy' ? legacyLine : (event: AuditEvent) => jsonText(event);
   if (path === '-') {
@@ -30,7 +30,8 @@ export function openLogBackend(path: string, flags: AuditFlags, { clock, lost }:
     },
     (error, lines) => lost('log', lines, error),
   );
-  // Only who has to know at once whether a line is there pays for a write of its own.
+  // In `blocking` mode the result is ignored, so lines are coalesced into one write per event loop
+  // turn. The other modes flush immediately.
   const atOnce = flags.auditLogMode !== 'blocking';
   return {
     encode,

@@ -18,21 +18,21 @@ import { auditFileBytesByDefault } from '../limits.js';
 
 export interface LogFileOptions {
   readonly path: string;
-  /** The file is set aside before it grows beyond; 0: after 100 MB. */
+  /** The size at which the file is rotated; 0 means 100 MB. */
   readonly bytesMax: number;
-  /** How many files that were set aside are kept; 0: all. */
+  /** How many rotated files to keep; 0 keeps all. */
   readonly backupsMax: number;
-  /** How long they are kept; 0: for ever. */
+  /** How long to keep rotated files; 0 means no limit. */
   readonly ageMaxMs: number;
-  /** Whether files that were set aside are compressed. */
+  /** Whether rotated files are compressed with gzip. */
   readonly compress: boolean;
   readonly clock: Clock;
 }
 
 /**
- * A log that is set aside when it gets large, as `audit-2026-11-26T07-10-48.123.log`. Lines of one turn of the event loop
- * are written together, before the next turn: a line is in the file, though not on the disk, before its client can read more
- * than the answer.
+ * A log file that is rotated by size, to names such as `audit-2026-11-26T07-10-48.123.log`. The
+ * lines of one event loop turn are written together at its end, without fsync, so they are in the
+ * file before the server handles a client's follow-up request.
  */
 export class LogFile {
   readonly #options: LogFileOptions;
@@ -42,7 +42,7 @@ export class LogFile {
   #waiting: string[] = [];
   #compressing: Promise<void> = Promise.resolve();
 
-  /** @param onError is told how many lines are lost; none, when only an old file could not be dealt with */
+  /** @param onError receives the number of lost lines, which is 0 if only compression failed */
   constructor(options: LogFileOptions, onError: (error: unknown, lines: number) => void) {
     this.#options = options;
     this.#onError = onError;
@@ -55,7 +55,10 @@ export class LogFile {
     this.#waiting.push(line);
   }
 
-  /** Writes what waits, now. @returns whether it is written */
+  /**
+   * Writes the buffered lines synchronously.
+   * @returns whether the write succeeded
+   */
   flush(): boolean {
     const lines = this.#waiting;
     if (lines.length === 0) return true;
@@ -101,7 +104,7 @@ export class LogFile {
     if (this.#options.compress) this.#compressing = this.#compressing.then(() => this.#compressBackups());
   }
 
-  /** Also those that an earlier process has left. */
+  /** Compresses all rotated files, including those left by an earlier process. */
   async #compressBackups(): Promise<void> {
     const { path } = this.#options;
     try {
@@ -134,7 +137,7 @@ function stem(path: string): string {
   return basename(path, extname(path));
 }
 
-/** NaN for a file that is not one of ours. */
+/** Parses the time in a rotated file's name. Returns NaN for any other file. */
 function backupTimeMs(path: string, fileName: string): number {
   const prefix = `${stem(path)}-`;
   const name = fileName.replace(/\.gz$/, '');

@@ -21,7 +21,7 @@ kind: Policy
 rules: [{ level: RequestResponse, resources: [{ group: "", resources: [configmaps] }], verbs: [create] }]
 `;
 const configMaps = '/api/v1/namespaces/default/configmaps';
-/** Whatever is written to it finds no room. */
+/** Every write to this device fails with ENOSPC. */
 const full = '/dev/full';
 
 const folder = mkdtempSync(join(tmpdir(), 'flotilla-audit-modes-'));
@@ -34,7 +34,7 @@ after(async () => {
   rmSync(folder, { recursive: true });
 });
 
-/** A server that records what is done to config maps; `use` may do it. */
+/** Runs `use` against a server that audits ConfigMap creates. */
 async function recording(flags: readonly string[], use: (server: TestServer) => Promise<void>): Promise<void> {
   const server = await TestServer.start(`--audit-policy-file=${testFile('modes.yaml', policy)}`, ...flags);
   try {
@@ -54,7 +54,7 @@ const eventsIn = (path: string) =>
     .map((line): Loose => JSON.parse(line));
 
 describe('a log that cannot be written', () => {
-  test('lets nothing happen in mode blocking-strict', () =>
+  test('rejects audited requests in blocking-strict mode', () =>
     recording([`--audit-log-path=${full}`, '--audit-log-mode=blocking-strict'], async (server) => {
       const { code, text } = await create(server, 'unrecorded');
       assert.equal(code, 500);
@@ -64,7 +64,7 @@ describe('a log that cannot be written', () => {
       assert.equal((await server.call('/api/v1/namespaces/default/secrets')).code, 200, 'what need not be recorded is done');
     }));
 
-  test('loses events in mode blocking', () =>
+  test('drops events but serves requests in blocking mode', () =>
     recording([`--audit-log-path=${full}`], async (server) => {
       assert.equal((await create(server, 'lost')).code, 201);
       await until(() => metric(server, 'apiserver_audit_error_total{plugin="log"} 2'));
@@ -72,7 +72,7 @@ describe('a log that cannot be written', () => {
     }));
 });
 
-test('in mode batch a log is written later, and when the server stops', async () => {
+test('batch mode writes the log when a batch is full and at shutdown', async () => {
   const path = join(folder, 'batch.log');
   const batch = ['--audit-log-mode=batch', '--audit-log-batch-max-size=3', '--audit-log-batch-max-wait=1h'];
   await recording([`--audit-log-path=${path}`, ...batch], async (server) => {
@@ -84,14 +84,14 @@ test('in mode batch a log is written later, and when the server stops', async ()
   assert.equal(eventsIn(path).length, 4);
 });
 
-describe('a webhook that is waited for', () => {
+describe('an audit webhook in a blocking mode', () => {
   const webhookFlags = (mode: string) => [
     `--audit-webhook-config-file=${testFile('modes.kubeconfig', hook.kubeconfig('/audit'))}`,
     `--audit-webhook-mode=${mode}`,
     '--audit-webhook-initial-backoff=1ms',
   ];
 
-  test('hears of a request before it is done', () =>
+  test('receives RequestReceived before the request is executed', () =>
     recording(webhookFlags('blocking'), async (server) => {
       const codes: Loose = {};
       hook.reset(async ({ items }) => {
@@ -103,14 +103,14 @@ describe('a webhook that is waited for', () => {
       assert.deepEqual(codes, { RequestReceived: 404, ResponseComplete: 200 });
     }));
 
-  test('holds nothing up by its failures in mode blocking', () =>
+  test('does not fail the request when it fails in blocking mode', () =>
     recording(webhookFlags('blocking'), async (server) => {
       hook.reset(() => '500 broken');
       assert.equal((await create(server, 'lost')).code, 201);
       await until(() => metric(server, 'apiserver_audit_error_total{plugin="webhook"} 2'));
     }));
 
-  test('lets nothing happen by its failures in mode blocking-strict', () =>
+  test('fails the request when it fails in blocking-strict mode', () =>
     recording(webhookFlags('blocking-strict'), async (server) => {
       hook.reset(() => '500 broken');
       assert.equal((await create(server, 'unheard')).code, 500);
@@ -119,7 +119,7 @@ describe('a webhook that is waited for', () => {
     }));
 });
 
-test('too large events lose their objects, and are lost when that is not enough', async () => {
+test('truncation removes the bodies of an oversized event, and drops it if it is still too large', async () => {
   const path = join(folder, 'truncated.log');
   const limit = ['--audit-log-truncate-enabled', '--audit-log-truncate-max-event-size=1500'];
   await recording([`--audit-log-path=${path}`, ...limit], async (server) => {
@@ -144,7 +144,7 @@ test('too large events lose their objects, and are lost when that is not enough'
   );
 });
 
-test('files that were set aside are compressed', async () => {
+test('compresses rotated log files', async () => {
   const own = join(folder, 'compressed');
   const clock = new ManualClock();
   const options = { path: join(own, 'a.log'), bytesMax: 30, backupsMax: 2, ageMaxMs: 0, compress: true, clock };
@@ -175,11 +175,11 @@ const badFlags: readonly (readonly [string, string])[] = [
   ],
 ];
 for (const [flag, message] of badFlags) {
-  test(`${flag} is refused`, () =>
+  test(`rejects ${flag}`, () =>
     assert.throws(() => checkAuditFlags(parsed(flag, '--audit-log-path=x')), new ConfigError(message)));
 }
 
-test('flags of a backend that is not there, or not in that mode, are not looked at', () => {
+test('does not validate the flags of a disabled backend, or batch flags outside batch mode', () => {
   checkAuditFlags(parsed('--audit-log-batch-max-size=0', '--audit-log-path=x'));
   const command = new Command();
   addAuditFlags(command);

@@ -1,7 +1,10 @@
 import { type ConfigNode, readConfigDocument } from '../config-document.js';
 import { type AuditPolicy, type AuditRule, type Level, levels, type Stage, stages } from './policy.js';
 
-/** Reads `--audit-policy-file`. @throws ConfigError in the words of Kubernetes */
+/**
+ * Reads `--audit-policy-file`.
+ * @throws ConfigError with Kubernetes' message
+ */
 export function readAuditPolicy(path: string): AuditPolicy {
   const document = readConfigDocument(path, 'Policy', ['audit.k8s.io/v1']);
   document.node('metadata')?.text('name');

@@ -54,7 +54,7 @@ for (const [user, method, target, level] of table) {
   });
 }
 
-test('stages add up, and the rule says better than the policy what to leave out', () => {
+test("a rule's omitStages add to the policy's, and its omitManagedFields overrides the policy's", () => {
   const policy = readAuditPolicy(testFile('policy.yaml', rules));
   const info = parseRequestInfo('GET', '/api/v1/namespaces/default/secrets/top', new URLSearchParams());
   const { omitStages, omitManagedFields } = decideAudit(policy, alice, info);
@@ -79,7 +79,7 @@ const refused: readonly (readonly [string, RegExp])[] = [
   [`${head}rules: [`, /policy\.yaml/],
 ];
 for (const [text, message] of refused) {
-  test(`audit policy refused: ${message.source}`, () => {
+  test(`rejects an invalid audit policy: ${message.source}`, () => {
     assert.throws(() => readAuditPolicy(testFile('policy.yaml', text)), message);
   });
 }

@@ -1,7 +1,9 @@
 import type { RequestInfo } from '../http/request-info.js';
 import type { UserInfo } from '../requests/user-info.js';
 
-/** How much of a request is recorded: nothing, who and what, the body too, the answer too. */
+/**
+ * The audit level. `Request` adds the request body, and `RequestResponse` also the response body.
+ */
 export type Level = 'None' | 'Metadata' | 'Request' | 'RequestResponse';
 export type Stage = 'RequestReceived' | 'ResponseStarted' | 'ResponseComplete' | 'Panic';
 
@@ -20,12 +22,12 @@ export interface AuditRule {
   readonly users: readonly string[];
   readonly userGroups: readonly string[];
   readonly verbs: readonly string[];
-  /** Empty name: cluster-scoped. */
+  /** An empty string matches cluster-scoped resources. */
   readonly namespaces: readonly string[];
   readonly resources: readonly GroupResources[];
   readonly nonResourceURLs: readonly string[];
   readonly omitStages: readonly Stage[];
-  /** Undefined: as the policy says. */
+  /** If undefined, the policy's value applies. */
   readonly omitManagedFields: boolean | undefined;
 }
 
@@ -35,7 +37,7 @@ interface GroupResources {
   readonly resourceNames: readonly string[];
 }
 
-/** What is recorded of one request. */
+/** The result of evaluating the audit policy for one request. */
 export interface AuditDecision {
   readonly level: Level;
   readonly omitStages: readonly Stage[];
@@ -77,7 +79,10 @@ function matchesResource(rule: AuditRule, info: RequestInfo): boolean {
   });
 }
 
-/** `*` is everything, `pods` the resource alone, `pods/log` one subresource, and a star on either side of the slash any. */
+/**
+ * `*` matches everything, `pods` only the main resource, and `pods/log` one subresource. Either
+ * side of the slash may be a wildcard.
+ */
 function resourceMatches(pattern: string, { resource, subresource }: RequestInfo): boolean {
   if (pattern === '*') return true;
   if (pattern === (subresource === '' ? resource : `${resource}/${subresource}`)) return true;

@@ -2,9 +2,9 @@ import { jsonText } from '@flotilla/api';
 import type { AuditEvent } from './event.js';
 
 /**
- * An event that is not too large: without the objects that were sent and answered, if need be.
- * @param bytesMax of its JSON and a line feed
- * @returns undefined when it is too large without them too
+ * Removes the request and response bodies from an event that is too large.
+ * @param bytesMax the limit on the event's JSON plus a newline
+ * @returns undefined if the event is too large even without them
  */
 export function truncated(event: AuditEvent, bytesMax: number): AuditEvent | undefined {
   if (sizeOf(event) <= bytesMax) return event;

@@ -5,7 +5,10 @@ import type { AuditBackend } from './backend.js';
 import type { AuditFlags } from './flags.js';
 import { AuditWebhook } from './webhook.js';
 
-/** `--audit-webhook-…` @throws ConfigError */
+/**
+ * Opens the webhook backend that the `--audit-webhook-*` flags configure.
+ * @throws ConfigError
+ */
 export function openWebhookBackend(configFile: string, flags: AuditFlags, { clock, random, lost }: AuditTools): AuditBackend {
   const server = readRemoteServer(configFile);
   const webhook = new AuditWebhook({ server, initialBackoffMs: flags.auditWebhookInitialBackoff, clock, random });

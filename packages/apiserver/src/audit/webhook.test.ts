@@ -39,7 +39,7 @@ const create = async (name: string) => {
 };
 const names = () => hook.reviews.flatMap(({ items }) => items.map(({ objectRef }: Loose) => objectRef.name));
 
-test('events are sent in lists, by whom the kubeconfig says', async () => {
+test('sends events as an EventList with the credentials of the kubeconfig', async () => {
   await Promise.all(['a', 'b', 'c'].map(create));
   await until(async () => names().length === 3);
   assert.deepEqual(names().sort(), ['a', 'b', 'c']);
@@ -51,7 +51,7 @@ test('events are sent in lists, by whom the kubeconfig says', async () => {
   assert.equal(event.requestObject.kind, 'ConfigMap');
 });
 
-test('a failure is tried again; who keeps failing loses events, and that is counted', async () => {
+test('retries a failed batch, and drops and counts it after 5 attempts', async () => {
   let failures = 2;
   hook.reset(() => (failures-- > 0 ? '503 busy' : '200 {}'));
   await create('stubborn');
@@ -65,7 +65,7 @@ test('a failure is tried again; who keeps failing loses events, and that is coun
   hook.reset(() => '200 {}');
 });
 
-test('what waits when the server stops is sent', async () => {
+test('sends buffered events at shutdown', async () => {
   const another = await TestServer.start(
     `--audit-policy-file=${testFile('stopped.yaml', policy)}`,
     `--audit-webhook-config-file=${testFile('stopped.kubeconfig', hook.kubeconfig('/audit'))}`,
@@ -77,7 +77,7 @@ test('what waits when the server stops is sent', async () => {
   assert.deepEqual(names(), ['last']);
 });
 
-test('a log and a webhook are told the same; what does not fit in the buffer is in the log alone, and counted', async () => {
+test('an event that overflows the webhook buffer is counted and still written to the log', async () => {
   const log = testFile('both.log', '');
   const both = await TestServer.start(
     `--audit-policy-file=${testFile('both.yaml', policy)}`,
@@ -106,7 +106,7 @@ test('a log and a webhook are told the same; what does not fit in the buffer is 
   );
 });
 
-test('a kubeconfig leads to a server', () => {
+test('reads the URL, TLS settings and credentials from a webhook kubeconfig', () => {
   const path = testFile('remote.kubeconfig', hook.kubeconfig('/audit'));
   const { url, tls, authorization } = readRemoteServer(path);
   assert.match(url, /^https:.*\/audit$/);

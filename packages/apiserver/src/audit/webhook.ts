@@ -2,19 +2,19 @@ import { type Clock, errorMessage, networkErrorText, type Random, sleep } from '
 import { LazyAgent, requestWith } from '@flotilla/http';
 import type { RemoteServer } from '../webhooks/kubeconfig.js';
 
-/** Tries of one batch, as many as in Kubernetes. */
+/** Attempts per batch, as in Kubernetes. */
 const attemptsMax = 5;
 const answerTimeoutMs = 30_000;
 
 export interface AuditWebhookOptions {
   readonly server: RemoteServer;
-  /** Before the second try; it grows by half from try to try. */
+  /** The delay before the first retry. It grows by a factor of 1.5 with each retry. */
   readonly initialBackoffMs: number;
   readonly clock: Clock;
   readonly random: Random;
 }
 
-/** Sends audit events to somebody else: lists of `audit.k8s.io/v1`, by POST. */
+/** Posts audit events to a webhook as an `audit.k8s.io/v1` EventList. */
 export class AuditWebhook {
   readonly #options: AuditWebhookOptions;
   readonly #agent: LazyAgent;
@@ -26,9 +26,9 @@ export class AuditWebhook {
   }
 
   /**
-   * Whatever goes wrong may be right the next time: all is tried again.
-   * @param events as JSON
-   * @throws Error of the last try
+   * Sends one batch. Every kind of error is retried.
+   * @param events the events, each encoded as JSON
+   * @throws Error from the last attempt
    */
   async send(events: readonly string[]): Promise<void> {
     const { clock, random, initialBackoffMs } = this.#options;
@@ -39,13 +39,13 @@ export class AuditWebhook {
       } catch (error) {
         if (attempt >= attemptsMax || this.#stop.signal.aborted) throw error;
         const delayMs = initialBackoffMs * 1.5 ** (attempt - 1);
-        // Whoever closes does not want to wait, and has one more try.
+        // Shutdown ends the backoff early and allows one last attempt.
         await sleep(clock, delayMs * (1 + 0.2 * random.next()), this.#stop.signal).catch(() => undefined);
       }
     }
   }
 
-  /** What is under way is tried once more, without waiting for its time. */
+  /** Makes batches that are backing off retry immediately, for the last time. */
   hurry(): void {
     this.#stop.abort();
   }
