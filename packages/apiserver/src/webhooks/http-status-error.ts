@@ -18,7 +18,7 @@ export class HttpStatusError extends Error {
   }
 }
 
-/** Retries only what the webhook has asked for with `Retry-After`. */
+/** Returns the retry delay if the webhook requested a retry with `Retry-After`. */
 export function retryAfterMs(error: unknown, failures: number): number | undefined {
   return error instanceof HttpStatusError && failures <= retryAfterAttemptsMax ? error.retryAfterMs : undefined;
 }

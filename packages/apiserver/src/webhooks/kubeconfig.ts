@@ -2,7 +2,7 @@ import { dirname, resolve } from 'node:path';
 import { ConfigError } from '@flotilla/process';
 import { type ConfigNode, readConfigDocument, readConfigText } from '../config-document.js';
 
-/** Where a kubeconfig leads, and as whom. */
+/** The server URL and credentials from a kubeconfig. */
 export interface RemoteServer {
   readonly url: string;
   /** For `tls.connect`. */
@@ -18,7 +18,7 @@ export interface RemoteServer {
 }
 
 /**
- * Reads the kubeconfig file by which an API server is told of a webhook; its current context counts.
+ * Reads the current context of a webhook's kubeconfig file.
  * @throws ConfigError
  */
 export function readRemoteServer(path: string): RemoteServer {
@@ -57,7 +57,7 @@ function named(config: ConfigNode, list: string, name: string): ConfigNode | und
   return config.nodes(list).find((node) => node.text('name') === name);
 }
 
-/** Of the member itself, a path, or of `-data`, base64, which counts for more. */
+/** Reads PEM from the base64 field `<member>-data`, or else from the file that `<member>` names. */
 function pemOf(node: ConfigNode, member: string, folder: string): string | undefined {
   const data = node.text(`${member}-data`);
   if (data !== undefined) return Buffer.from(data, 'base64').toString('utf8');

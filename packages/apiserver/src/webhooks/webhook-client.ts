@@ -7,7 +7,7 @@ import { webhookAnswerBytesMax, webhookClientsMax } from '../limits.js';
 import type { CachedReader } from '../requests/registry.js';
 import { HttpStatusError, retryAfterMs } from './http-status-error.js';
 
-/** By which webhooks know who calls. */
+/** Identifies the API server to webhooks. */
 const userAgent = 'kube-apiserver-admission';
 
 /** Where a webhook listens: the clientConfig of webhook configurations and CustomResourceDefinitions. */
@@ -16,16 +16,16 @@ export interface WebhookTarget {
   readonly service?:
     | { readonly namespace: string; readonly name: string; readonly path?: string; readonly port?: number }
     | undefined;
-  /** PEM in base64; absent: the authorities that this machine trusts. */
+  /** Base64-encoded PEM. If absent, the default root CAs are used. */
   readonly caBundle?: string | undefined;
 }
 
-/** What Services are resolved with. */
+/** The cache reads needed to resolve a Service. */
 export interface ServiceReads {
   cached(resource: { readonly group: string; readonly plural: string }): CachedReader | Promise<CachedReader>;
 }
 
-/** Calls webhooks: JSON over HTTPS, connections kept for the next call. */
+/** Calls webhooks with JSON over HTTPS, reusing connections. */
 export class WebhookClient {
   readonly #clock: Clock;
   readonly #random: Random;
@@ -39,8 +39,8 @@ export class WebhookClient {
   }
 
   /**
-   * @returns the parsed answer
-   * @throws Error with what Go's HTTP client would have said
+   * @returns the parsed response
+   * @throws Error with the message that Go's HTTP client would produce
    */
   call(
     target: WebhookTarget,
@@ -68,7 +68,7 @@ export class WebhookClient {
     url.searchParams.set('timeout', `${Math.ceil(timeoutMs / 1_000)}s`);
     const timeout = new AbortController();
     const cancelTimeout = this.#clock.after(timeoutMs, () => timeout.abort());
-    // With its port, as Kubernetes shows it.
+    // Error messages show a Service URL with its port, as in Kubernetes.
     const shown = target.service === undefined ? url.href : url.href.replace(url.host, `${url.hostname}:${url.port || 443}`);
     let dialled = url.host;
     const aborted = AbortSignal.any([signal, timeout.signal]);
@@ -107,16 +107,20 @@ export class WebhookClient {
     await Promise.all([...this.#agents.values()].map((agent) => agent.destroy()));
   }
 
-  /** One of the ready endpoints: it works where no Service routing does. */
+  /**
+   * Resolves a Service to a random ready endpoint, which works without Service routing on this
+   * host.
+   */
   async #resolve({ namespace, name, port = 443 }: NonNullable<WebhookTarget['service']>, reads: ServiceReads): Promise<string> {
-    const service = (await reads.cached({ group: '', plural: 'services' })).get(namespace, name) as Service | undefined; // read as one
+    // The queried resource determines the type.
+    const service = (await reads.cached({ group: '', plural: 'services' })).get(namespace, name) as Service | undefined;
     if (service === undefined) throw new ResolutionError(`service ${JSON.stringify(name)} not found`);
     if (service.spec?.type === 'ExternalName') return `${service.spec.externalName ?? ''}:${port}`;
     const wanted = service.spec?.ports?.find((candidate) => candidate.port === port);
     if (wanted === undefined) throw new ResolutionError(`no service port ${port} found for service ${JSON.stringify(name)}`);
     const found: string[] = [];
     for (const object of (await reads.cached({ group: 'discovery.k8s.io', plural: 'endpointslices' })).list(namespace)) {
-      const slice = object as EndpointSlice; // read as one
+      const slice = object as EndpointSlice; // the queried resource determines the type
       if (slice.metadata.labels?.['kubernetes.io/service-name'] === name) found.push(...readyAddresses(slice, wanted.name ?? ''));
     }
     if (found.length === 0) throw new ResolutionError(`no endpoints available for service ${JSON.stringify(name)}`);
@@ -127,7 +131,7 @@ export class WebhookClient {
     const key = `${servername} ${caBundle}`;
     let agent = this.#agents.get(key);
     if (agent === undefined) {
-      // Bundles change as certificates rotate: the oldest client is the one that nobody uses any more.
+      // CA bundles change as certificates rotate, so the oldest agent is the most likely unused.
       const [oldest] = this.#agents;
       if (this.#agents.size >= webhookClientsMax && oldest !== undefined) {
         this.#agents.delete(oldest[0]);
@@ -141,10 +145,10 @@ export class WebhookClient {
   }
 }
 
-/** What Go says of an answer, not of a connection. */
+/** An invalid response, as opposed to a connection error. */
 class AnswerError extends Error {}
 
-/** A Service that leads nowhere. */
+/** A Service that cannot be resolved to an endpoint. */
 class ResolutionError extends Error {}
 
 function urlOf({ url, service }: WebhookTarget): string {
