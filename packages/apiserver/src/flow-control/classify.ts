@@ -4,7 +4,7 @@ import { serviceAccountUserPrefix, type UserInfo } from '../requests/user-info.j
 
 type Rule = NonNullable<FlowSchema['spec']['rules']>[number];
 
-/** Those that come first are asked first. */
+/** Sorts FlowSchemas into matching order: by `matchingPrecedence`, then by name. */
 export function inPrecedence(schemas: Iterable<FlowSchema>): readonly FlowSchema[] {
   const precedence = ({ spec }: FlowSchema) => spec.matchingPrecedence ?? 0;
   const name = ({ metadata }: FlowSchema) => metadata.name ?? '';
@@ -17,7 +17,7 @@ export function schemaMatches(schema: FlowSchema, user: UserInfo, info: RequestI
   );
 }
 
-/** What tells the flows of a schema apart; empty: it has one flow. */
+/** Returns the request's flow distinguisher, which is empty if the schema has a single flow. */
 export function distinguisher({ spec }: FlowSchema, user: UserInfo, info: RequestInfo): string {
   switch (spec.distinguisherMethod?.type) {
     case 'ByUser':

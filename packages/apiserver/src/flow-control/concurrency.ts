@@ -1,20 +1,23 @@
-/** What one priority level may use of the server's seats. */
+/** The concurrency limits of one priority level, in seats. */
 export interface SeatBounds {
   readonly nominal: number;
-  /** What it keeps, however much others would like to borrow. */
+  /** The nominal seats minus the lendable ones. */
   readonly min: number;
-  /** What it may have with everything that it may borrow. */
+  /** The nominal seats plus the borrowing limit. */
   readonly max: number;
 }
 
 export interface Shares {
   readonly nominalConcurrencyShares: number;
   readonly lendablePercent: number;
-  /** Undefined: as much as there is. */
+  /** Undefined means no limit. */
   readonly borrowingLimitPercent: number | undefined;
 }
 
-/** The nominal seats of each level are its part of all; lending and borrowing are parts of those (KEP-1040). */
+/**
+ * Divides the server's seats among the levels by their shares. Lending and borrowing limits are
+ * percentages of a level's nominal seats (KEP-1040).
+ */
 export function seatBounds(total: number, levels: readonly Shares[]): readonly SeatBounds[] {
   const sum = levels.reduce((shares, level) => shares + level.nominalConcurrencyShares, 0);
   return levels.map(({ nominalConcurrencyShares, lendablePercent, borrowingLimitPercent }) => {
@@ -26,8 +29,8 @@ export function seatBounds(total: number, levels: readonly Shares[]): readonly S
 }
 
 /**
- * How many seats each level gets, given what it has needed lately: as far as all can be had, each gets what it needs; else
- * every level gets the same part of its need, within its bounds.
+ * Allocates seats in proportion to each level's recent demand, within its bounds. If there are too
+ * few, all levels get the same fraction of their demand.
  */
 export function allocateSeats(total: number, levels: readonly (SeatBounds & { readonly demand: number })[]): readonly number[] {
   const at = (fraction: number) =>
@@ -35,7 +38,7 @@ export function allocateSeats(total: number, levels: readonly (SeatBounds & { re
   const sum = (seats: readonly number[]) => seats.reduce((all, one) => all + one, 0);
   let [low, high] = [0, 1];
   while (sum(at(high)) < total && high < total) high *= 2;
-  // Forty halvings leave less than a millionth of a seat.
+  // Bisect on the fraction. Forty steps leave an error below a millionth of a seat.
   for (let i = 0; i < 40; i++) {
     const middle = (low + high) / 2;
     if (sum(at(middle)) <= total) low = middle;

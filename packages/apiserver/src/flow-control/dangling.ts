@@ -8,21 +8,21 @@ import {
 } from '@flotilla/api';
 import { type StatusWriterContext, writeStatus } from '../requests/write-status.js';
 
-const definition = kinds.flowSchemas as unknown as Definition; // declared with its own object type
+const definition = kinds.flowSchemas as unknown as Definition; // the cast widens the kind's type
 const fieldManager = 'api-priority-and-fairness-config-consumer-v1';
 
 /**
- * Says in the status of every flow schema whether the priority level that it names exists (`MISSINGPL` in kubectl). Of several API servers
- * the first to write it is the one that does.
+ * Maintains each FlowSchema's `Dangling` condition, which reports a missing priority level
+ * (`MISSINGPL` in kubectl). With several API servers, the first write wins.
  */
 export class DanglingConditions {
   readonly #context: StatusWriterContext;
   readonly #levels: ReadonlyMap<string, unknown>;
-  /** On their way: which, as of which revision, with what. */
+  /** Pending writes, keyed by name, resourceVersion and message. */
   readonly #writing = new Set<string>();
   #tail: Promise<void> = Promise.resolve();
 
-  /** @param levels by name, as they are at any time */
+  /** @param levels a live view of the priority levels, by name */
   constructor(context: StatusWriterContext, levels: ReadonlyMap<string, unknown>) {
     this.#context = context;
     this.#levels = levels;
@@ -64,5 +64,6 @@ export class DanglingConditions {
 function withCondition(schema: FlowSchema, condition: FlowSchemaCondition): KubernetesObject {
   const others = (schema.status?.conditions ?? []).filter(({ type }) => type !== condition.type);
   const status = { ...schema.status, conditions: [...others, condition] };
-  return { ...schema, metadata: schema.metadata ?? {}, status } as KubernetesObject; // what is stored is whole
+  // A stored schema has its metadata.
+  return { ...schema, metadata: schema.metadata ?? {}, status } as KubernetesObject;
 }

@@ -5,7 +5,7 @@ import { type Loose, Registries } from '../testing/registries.js';
 import { defaultFlowSchemas, ensureFlowConfig } from './ensure-flow-config.js';
 import { autoupdateSpec } from './suggested.js';
 
-test('flow schemas follow what is shipped, those of others stay', async (t) => {
+test('resets default FlowSchemas, deletes obsolete ones and keeps those that users own', async (t) => {
   const registries = new Registries(2);
   t.after(() => registries.close());
   const client = registries.at();

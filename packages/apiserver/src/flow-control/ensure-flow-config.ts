@@ -28,13 +28,13 @@ export const defaultPriorityLevels: readonly PriorityLevelConfiguration[] = [
 ];
 
 /**
- * Makes the schemas and levels that every cluster has. A spec follows what is shipped, unless its annotation says `false`; what is shipped no
- * more goes, where it still follows.
+ * Creates the default FlowSchemas and priority levels, and resets their specs unless the
+ * `autoupdate-spec` annotation is `false`. Deletes former defaults whose annotation is `true`.
  */
 export async function ensureFlowConfig(registry: Registry, signal: AbortSignal): Promise<void> {
   const wanted = (definition: unknown, objects: readonly KubernetesObject[]) =>
     objects.map((object) => ({
-      definition: definition as Definition, // declared with its own object type
+      definition: definition as Definition, // the cast widens the kind's type
       object: { ...object, metadata: { ...object.metadata, name: object.metadata.name ?? '' } },
     }));
   await ensureObjects(
@@ -43,12 +43,13 @@ export async function ensureFlowConfig(registry: Registry, signal: AbortSignal):
     reconcile,
     signal,
   );
-  // Schemas first: a level must not go from under them.
+  // Delete schemas first, so that none is left referencing a deleted level.
   for (const [definition, shipped] of [
     [kinds.flowSchemas, defaultFlowSchemas],
     [kinds.priorityLevelConfigurations, defaultPriorityLevels],
   ] as const) {
-    await removeOutdated(registry, definition as unknown as Definition, shipped, signal); // declared with its own object type
+    // The cast widens the kind's type.
+    await removeOutdated(registry, definition as unknown as Definition, shipped, signal);
   }
 }
 
@@ -64,7 +65,7 @@ async function removeOutdated(
     if (names.has(name) || annotations?.[autoupdateSpec] !== 'true') continue;
     const options = { dryRun: false, preconditions: { uid, resourceVersion } };
     await registry.delete(definition, { user: apiServerUser, signal, name, options }).catch((error: unknown) => {
-      // Somebody else was faster, or has made it their own.
+      // Another API server deleted it first, or a user has just modified it.
       if (!hasReason(error, 'NotFound', 'Conflict')) throw error;
     });
   }
@@ -72,8 +73,8 @@ async function removeOutdated(
 
 function reconcile(existing: KubernetesObject, wanted: object): Reconciled {
   if (existing.metadata.annotations?.[autoupdateSpec] === 'false') return 'keep';
-  const { spec } = wanted as { readonly spec: object }; // made above
-  const now = existing as KubernetesObject & { readonly spec: object }; // as all of these kinds
-  // What was left unsaid has been filled in by defaults.
+  const { spec } = wanted as { readonly spec: object }; // a default schema or level
+  const now = existing as KubernetesObject & { readonly spec: object }; // both kinds have a spec
+  // Compare only the fields that the default sets. The others have been filled in by defaulting.
   return equalJson({ ...now.spec, ...spec }, now.spec) ? 'keep' : { update: { ...now, spec } as KubernetesObject };
 }

@@ -18,7 +18,7 @@ const account = (name: string, namespace = 'kube-system') =>
   user(`system:serviceaccount:${namespace}:${name}`, 'system:serviceaccounts');
 const leases = '/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/x';
 
-/** Which of the schemas that every cluster has a request goes to. */
+/** User, method, path, and the default FlowSchema that matches. */
 const classifyTable: readonly (readonly [UserInfo, string, string, string])[] = [
   [user('root', 'system:masters'), 'GET', '/api/v1/pods', 'exempt'],
   [user('a'), 'GET', '/healthz', 'probes'],
@@ -42,14 +42,14 @@ const classifyTable: readonly (readonly [UserInfo, string, string, string])[] = 
   [{ ...user('x'), groups: [] }, 'GET', '/api', 'none'],
 ];
 for (const [who, method, path, expected] of classifyTable) {
-  test(`${who.username} ${method} ${path} is of ${expected}`, () => {
+  test(`${who.username} ${method} ${path} matches FlowSchema ${expected}`, () => {
     const info = parseRequestInfo(method, path, new URLSearchParams());
     const found = inPrecedence(defaultFlowSchemas).find((schema) => schemaMatches(schema, who, info));
     assert.equal(found?.metadata.name ?? 'none', expected);
   });
 }
 
-test('a flow has the same hand every time, and hardly ever that of another', () => {
+test('shuffle sharding deals a flow the same hand every time, and rarely that of another flow', () => {
   const hands = new Set<string>();
   for (let flow = 0; flow < 1_000; flow++) {
     const hand = dealHand(`flow-${flow}`, 64, 6);
@@ -62,7 +62,7 @@ test('a flow has the same hand every time, and hardly ever that of another', () 
   assert.deepEqual([...dealHand('x', 3, 3)].sort(), [0, 1, 2]);
 });
 
-test('queues take turns by seats and time, not by numbers', () => {
+test('queues are served fairly by seats × time, not by request count', () => {
   const queues = new QueueSet({ queues: 2, handSize: 1, queueLengthLimit: 100 });
   const turns: string[] = [];
   const waiter = (name: string, seats: number) => ({ seats, dispatch: () => turns.push(name) });
@@ -79,7 +79,7 @@ test('queues take turns by seats and time, not by numbers', () => {
   assert.equal(queues.dequeue(0), undefined);
 });
 
-test('a queue that was idle does not save up turns', () => {
+test('an idle queue does not accumulate credit', () => {
   const queues = new QueueSet({ queues: 2, handSize: 1, queueLengthLimit: 1_000 });
   const waiter = { seats: 1, dispatch() {} };
   const run = () => {
@@ -94,7 +94,7 @@ test('a queue that was idle does not save up turns', () => {
   assert.ok(turns >= 48 && turns <= 52, `${turns} of 100`);
 });
 
-test('a full queue takes no more, and one that gives up makes room', () => {
+test('a full queue rejects a request until a waiting one is removed', () => {
   const queues = new QueueSet({ queues: 1, handSize: 1, queueLengthLimit: 1 });
   const waiter = { seats: 2, dispatch() {} };
   assert.equal(queues.enqueue(0, waiter), true);
@@ -104,7 +104,7 @@ test('a full queue takes no more, and one that gives up makes room', () => {
   assert.equal(queues.enqueue(0, waiter), true);
 });
 
-test('nominal seats are parts of all; lending and borrowing are parts of those', () => {
+test('computes nominal seats from shares, and seat bounds from the lending and borrowing percentages', () => {
   const shares = (nominalConcurrencyShares: number, lendablePercent: number, borrowingLimitPercent?: number) => ({
     ...{ nominalConcurrencyShares, lendablePercent },
     borrowingLimitPercent,
@@ -124,5 +124,5 @@ const allocateTable: readonly (readonly [string, ReturnType<typeof level>[], rea
   ['nobody gets more than it may borrow', [level(0, 30, 1_000), level(0, 100, 10)], [30, 70]],
 ];
 for (const [what, levels, expected] of allocateTable) {
-  test(`seats: ${what}`, () => assert.deepEqual(allocateSeats(100, levels), expected));
+  test(`seat allocation: ${what}`, () => assert.deepEqual(allocateSeats(100, levels), expected));
 }

@@ -24,7 +24,8 @@ before(async () => {
   assert.equal((await server.call(`${rbac}/clusterrolebindings`, { method: 'POST', body: binding })).code, 201);
   await server.call('/api/v1/nodes', { method: 'POST', body: { apiVersion: 'v1', kind: 'Node', metadata: { name: 'node-1' } } });
   await until(async () => (await server.call(`${inDefault}/configmaps`, bob)).code === 200);
-  // People have 3 of its 30 seats, which they neither lend nor borrow; what does not fit waits in 8 queues of 10.
+  // The level `people` gets 3 of the 30 seats, and neither lends nor borrows. Excess requests wait
+  // in 8 queues of length 10.
   const queuing = { queues: 8, handSize: 2, queueLengthLimit: 10 };
   await configure(
     'people',
@@ -36,7 +37,7 @@ after(() => server.close());
 
 const flowcontrol = '/apis/flowcontrol.apiserver.k8s.io/v1';
 
-/** A level, and a schema of the same name that these users' requests belong to. */
+/** Creates a priority level and a FlowSchema of the same name that matches these users. */
 async function configure(name: string, limited: object, users: readonly string[], matchingPrecedence = 300): Promise<string> {
   const apiVersion = 'flowcontrol.apiserver.k8s.io/v1';
   const level = { apiVersion, kind: 'PriorityLevelConfiguration', metadata: { name }, spec: { type: 'Limited', limited } };
@@ -57,7 +58,7 @@ async function configure(name: string, limited: object, users: readonly string[]
   return uid;
 }
 
-/** A write whose body does not come: it keeps its seat until it is ended. */
+/** Starts a write and withholds its body, so that it holds a seat until `request.end()`. */
 function slowWrite(
   headers: Record<string, string>,
   as: KeyPair | null = null,
@@ -88,11 +89,11 @@ async function metricIs(name: string, labels: string, wanted: number): Promise<v
   await until(async () => (await metric(name, labels)) === wanted);
 }
 
-test('one noisy client starves neither kubelets nor its own like, and hears when it is too much', async () => {
+test('a noisy client gets 429 and starves neither kubelets nor other users of its priority level', async () => {
   const authorization = 'Bearer secret-of-bob';
   const running = [1, 2, 3].map(() => slowWrite({ authorization }));
   await metricIs('apiserver_flowcontrol_current_executing_requests', people, 3);
-  // Its hand is 2 queues of 10.
+  // Fill the flow's hand: 2 queues of length 10.
   const waiting = Array.from({ length: 20 }, () => slowWrite({ authorization }));
   await metricIs('apiserver_flowcontrol_current_inqueue_requests', people, 20);
   const refused = await server.call(`${inDefault}/configmaps`, bob);
@@ -113,7 +114,7 @@ test('one noisy client starves neither kubelets nor its own like, and hears when
   const alice = server.call(`${inDefault}/configmaps`, { headers: { 'impersonate-user': 'alice' } });
   await metricIs('apiserver_flowcontrol_current_inqueue_requests', people, 21);
   running[0]?.request.end('{}');
-  // Each that gets its turn ends too, so that the queues move.
+  // Finish the queued requests, so that each frees its seat once dispatched.
   for (const { request } of waiting) request.end('{}');
   assert.equal((await alice).code, 200);
   assert.ok(bobsDone <= 10, `the other client waited for ${bobsDone} of 20`);
@@ -122,7 +123,7 @@ test('one noisy client starves neither kubelets nor its own like, and hears when
   await metricIs('apiserver_flowcontrol_current_executing_requests', people, 0);
 });
 
-test('who gives up waiting leaves the queue', async () => {
+test('a request leaves its queue when the client disconnects', async () => {
   const authorization = 'Bearer secret-of-bob';
   const running = [1, 2, 3].map(() => slowWrite({ authorization }));
   await metricIs('apiserver_flowcontrol_current_executing_requests', people, 3);
@@ -134,7 +135,7 @@ test('who gives up waiting leaves the queue', async () => {
   await Promise.all(running.map(({ response }) => response));
 });
 
-test('an answer names the schema and the level of its request', async () => {
+test('response headers carry the UIDs of the FlowSchema and the priority level', async () => {
   const { headers } = await server.call(`${inDefault}/configmaps`, bob);
   const uidOf = async (plural: string) =>
     (await server.call(`/apis/flowcontrol.apiserver.k8s.io/v1/${plural}/people`)).json.metadata.uid;
@@ -142,7 +143,7 @@ test('an answer names the schema and the level of its request', async () => {
   assert.equal(headers['x-kubernetes-pf-prioritylevel-uid'], await uidOf('prioritylevelconfigurations'));
 });
 
-test('a watch gives its seat back once it has begun', async () => {
+test('a watch releases its seat once it has started', async () => {
   const requests = Array.from({ length: 5 }, () =>
     httpsRequest(`${server.url}${inDefault}/configmaps?watch=1`, {
       ...tlsOf(null),
@@ -157,7 +158,7 @@ test('a watch gives its seat back once it has begun', async () => {
   for (const request of requests) request.destroy();
 });
 
-test('a schema says whether its priority level is there', async () => {
+test('the Dangling condition of a FlowSchema tracks whether its priority level exists', async () => {
   const conditionIs = async (status: string, reason: string, message: string) => {
     for (;;) {
       const { json } = await server.call(`${flowcontrol}/flowschemas/people`);
@@ -179,7 +180,7 @@ test('a schema says whether its priority level is there', async () => {
   await conditionIs('False', 'Found', `${what} and it exists`);
 });
 
-test('a new schema and level take requests from then on', async () => {
+test('a new FlowSchema and priority level take effect without a restart', async () => {
   await configure(
     'rejects',
     { nominalConcurrencyShares: 1, borrowingLimitPercent: 0, limitResponse: { type: 'Reject' } },
@@ -193,7 +194,7 @@ test('a new schema and level take requests from then on', async () => {
   await running.response;
 });
 
-test('without priority and fairness, writes beyond their limit are refused at once', async () => {
+test('with APF disabled, writes above --max-mutating-requests-inflight get 429 immediately', async () => {
   const own = await TestServer.start('--enable-priority-and-fairness=false', '--max-mutating-requests-inflight=1');
   const { request, response } = slowWrite({}, adminPair, own.url);
   const write = () => own.call(`${inDefault}/configmaps?dryRun=All`, { method: 'POST', body: configMap('x') });

@@ -16,14 +16,14 @@ import { allocateSeats, seatBounds } from './concurrency.js';
 import { PriorityLevel, type Rejection, type Seat } from './priority-level.js';
 
 export interface FlowControlOptions {
-  /** Seats of the whole server. */
+  /** The server's total concurrency limit. */
   readonly seats: number;
   readonly clock: Clock;
-  /** How many objects a list of the resource would go through, as far as that is known. */
+  /** Estimates how many objects a list of the resource must scan. */
   objectCount(info: RequestInfo): number;
 }
 
-/** One FlowSchema, the level that its requests go to, and what became of them. */
+/** A FlowSchema with its priority level and request counters. */
 export interface Flows {
   readonly schema: FlowSchema;
   readonly level: PriorityLevel;
@@ -33,13 +33,13 @@ export interface Flows {
   executing: number;
 }
 
-/** Told of a request that waited, for the metrics. */
+/** Called for metrics when a request leaves its queue. */
 export type OnWaited = (flows: Flows, seconds: number, executed: boolean) => void;
 
 /**
- * Priority and fairness (KEP-1040): every request belongs to a flow of a schema, and every schema to a priority level with
- * seats of its own. Levels do not get into each other's way, and within one, flows take turns. A request for which there is
- * room costs a look into two maps.
+ * API Priority and Fairness (KEP-1040). A FlowSchema assigns each request to a flow and to a
+ * priority level with its own seats. Levels are isolated from each other, and flows within a level
+ * are queued fairly. A request that finds a free seat costs two map lookups.
  */
 export class FlowControl {
   readonly #options: FlowControlOptions;
@@ -62,7 +62,10 @@ export class FlowControl {
     return this.#levels.values();
   }
 
-  /** Goes by these objects from now on. A level that is as it was keeps its requests; of one that has changed, those that wait go on waiting under the old one. */
+  /**
+   * Applies a new configuration. An unchanged level keeps its requests. A changed level is
+   * replaced, and its queued requests keep waiting in the old one.
+   */
   configure(schemas: Iterable<FlowSchema>, configs: Iterable<PriorityLevelConfiguration>): void {
     const wanted = [...configs];
     for (const name of this.#levels.keys()) if (!wanted.some(({ metadata }) => metadata.name === name)) this.#levels.delete(name);
@@ -82,14 +85,17 @@ export class FlowControl {
     const before = new Map(this.#flows.map((flows) => [flows.schema, flows]));
     this.#flows = inPrecedence(schemas).flatMap((schema) => {
       const level = this.#levels.get(schema.spec.priorityLevelConfiguration.name);
-      if (level === undefined) return []; // such a schema dangles: its requests are those of the next that matches
+      // A dangling schema is skipped, so its requests go to the next match.
+      if (level === undefined) return [];
       const known = before.get(schema);
       return [known?.level === level ? known : { schema, level, dispatched: 0, rejected: new Map(), inQueue: 0, executing: 0 }];
     });
     this.#classified = new WeakMap();
   }
 
-  /** @throws StatusError TooManyRequests when there is no room, now or in time */
+  /**
+   * @throws StatusError TooManyRequests if the request cannot be queued or times out in its queue
+   */
   enter(exchange: Exchange): Seat | Promise<Seat> {
     const { info, user, response } = exchange;
     const flows = this.#classify(user, info);
@@ -122,7 +128,7 @@ export class FlowControl {
       return counted(flows, seat);
     } catch (error) {
       waiting.cancel();
-      // It may have got its seat at the last moment.
+      // The request may have been dispatched just before the cancellation.
       void waiting.seat.then((seat) => seat.release());
       throw error;
     } finally {
@@ -154,7 +160,7 @@ export class FlowControl {
     });
   }
 
-  /** Requests of one user are much alike: what was found for one holds for the next. */
+  /** Finds the matching FlowSchema. Results are cached per user, whose requests tend to repeat. */
   #classify(user: UserInfo, info: RequestInfo): Flows | undefined {
     let known = this.#classified.get(user);
     if (known === undefined) {
@@ -174,7 +180,7 @@ export class FlowControl {
     return flows;
   }
 
-  /** A list is as much work as there are objects to look at. */
+  /** Estimates a request's seats. A list's cost grows with the number of objects. */
   #seatsFor({ info, query }: Exchange): number {
     if (info.verb !== 'list' || info.name !== '') return 1;
     const limit = Number(query.get('limit') ?? 0);
@@ -190,7 +196,7 @@ export class FlowControl {
     });
   }
 
-  /** Levels that need more borrow from those that need less. */
+  /** Reallocates seats, so that busy levels borrow from idle ones. */
   #adjust(): void {
     const levels = [...this.#levels.values()].filter(({ isExempt }) => !isExempt);
     const demands = levels.map((level) => ({ ...level.bounds, demand: level.takeDemand() }));
@@ -202,10 +208,10 @@ export class FlowControl {
   }
 }
 
-/** For a request that no schema matches, as long as there are none. */
+/** Admits a request that no FlowSchema matches, which happens only while there are no schemas. */
 const noSeat: Seat = { release() {} };
 
-/** The level's own seat has to be given back just once. */
+/** Wraps a seat to update the counters and make `release` idempotent. */
 function counted(flows: Flows, seat: Seat): Seat {
   flows.dispatched += 1;
   flows.executing += 1;

@@ -3,7 +3,10 @@ import { type FollowOptions, follow, type GoneObject } from '../auth/followed-re
 import { DanglingConditions } from './dangling.js';
 import type { FlowControl } from './flow-control.js';
 
-/** Keeps flow control as the stored schemas and levels are, and the schemas' statuses. Resolves once all of them are known. */
+/**
+ * Keeps flow control in sync with the stored FlowSchemas and priority levels, and updates the
+ * schemas' statuses. Resolves after the initial sync.
+ */
 export async function followFlowConfig(
   control: FlowControl,
   options: Omit<FollowOptions, 'definition' | 'follower'>,
@@ -18,7 +21,7 @@ export async function followFlowConfig(
     dangling.look(schemas.values());
   };
   await Promise.all([
-    // The registry has decoded and validated what it hands out, so the objects are of these kinds.
+    // The casts are safe: the registry returns decoded and validated objects of each kind.
     followInto(schemas, kinds.flowSchemas as unknown as Definition, changed, options),
     followInto(levels, kinds.priorityLevelConfigurations as unknown as Definition, changed, options),
   ]);
@@ -36,7 +39,7 @@ function followInto<T extends KubernetesObject>(
     set(object: KubernetesObject) {
       const name = object.metadata.name ?? '';
       const before = objects.get(name)?.metadata;
-      objects.set(name, object as T); // the definition says so
+      objects.set(name, object as T); // `definition` determines the type
       changed(before?.uid !== object.metadata.uid || before?.generation !== object.metadata.generation);
     },
     delete(gone: GoneObject) {

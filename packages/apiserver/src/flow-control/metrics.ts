@@ -10,7 +10,10 @@ const labelsOf = ({ schema, level }: Flows) => ({
   priority_level: level.config.metadata.name ?? '',
 });
 
-/** Under Kubernetes' names. They are read when somebody asks, so that counting costs a request an addition. Waits are those of requests that had to. */
+/**
+ * Registers the APF metrics under Kubernetes' names. Counters are read at scrape time, so a request
+ * costs only an increment. The wait histogram covers only requests that were queued.
+ */
 export function flowControlMetrics(metrics: Metrics, control: FlowControl): void {
   const registers = [metrics.registry];
   const labelNames = ['flow_schema', 'priority_level'];

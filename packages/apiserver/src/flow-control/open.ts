@@ -4,7 +4,10 @@ import type { Registry } from '../requests/registry.js';
 import { defaultFlowSchemas, defaultPriorityLevels } from './ensure-flow-config.js';
 import { FlowControl } from './flow-control.js';
 
-/** Flow control as the flags want it, by the default configuration until the stored one is known; undefined: none. */
+/**
+ * Creates flow control, with the default configuration until the stored one is loaded. Returns
+ * undefined if API Priority and Fairness is disabled.
+ */
 export function openFlowControl(
   flags: {
     readonly enablePriorityAndFairness: boolean;

@@ -3,24 +3,24 @@ import type { Clock } from '@flotilla/base';
 import type { SeatBounds, Shares } from './concurrency.js';
 import { QueueSet, type Waiter } from './queue-set.js';
 
-/** A place among the requests that run. */
+/** The seats that an executing request occupies. */
 export interface Seat {
-  /** Gives it back; again is nothing. */
+  /** Frees the seats. Idempotent for the seats that `FlowControl.enter` returns. */
   release(): void;
 }
 
-/** Why a request does not get its seats. Kubernetes' words, of `apiserver_flowcontrol_rejected_requests_total`. */
+/** The `reason` label of `apiserver_flowcontrol_rejected_requests_total`. */
 export type Rejection = 'concurrency-limit' | 'queue-full' | 'time-out' | 'cancelled';
 
-/** The demand of earlier periods counts ever less: KEP-1040's smoothing, per period. */
+/** KEP-1040's smoothing coefficient: the decay of past demand per adjustment period. */
 const demandDecay = 0.977;
 
-/** The requests of one priority level: those that run, and those that wait. */
+/** The executing and queued requests of one priority level. */
 export class PriorityLevel {
   readonly config: PriorityLevelConfiguration;
   readonly isExempt: boolean;
   bounds: SeatBounds = { nominal: 0, min: 0, max: 0 };
-  /** Seats that it has now: its own, less what it lends, or more by what it borrows. */
+  /** The current limit: the nominal seats, minus those lent or plus those borrowed. */
   limit = 0;
   executing = 0;
   #demand = 0;
@@ -47,7 +47,10 @@ export class PriorityLevel {
     return this.#queues?.waiting ?? 0;
   }
 
-  /** The seats at once, when nobody waits and they are free. A request that wants more than all gets its turn alone. */
+  /**
+   * Takes the seats if they are free and no request is queued. A request that needs more than the
+   * limit may run when the level is idle.
+   */
   tryEnter(seats: number): Seat | undefined {
     if (!this.isExempt) {
       if (this.waiting > 0) return undefined;
@@ -58,8 +61,8 @@ export class PriorityLevel {
   }
 
   /**
-   * Waits in the queue of the flow.
-   * @returns what resolves with the seats, and how to stop waiting; or why there is nothing to wait for
+   * Queues a request in one of its flow's queues.
+   * @returns a promise of the seats and a function to cancel the wait, or the reason for rejection
    */
   wait(flow: string, seats: number): { readonly seat: Promise<Seat>; cancel(): void } | Rejection {
     const queues = this.#queues;
@@ -76,7 +79,7 @@ export class PriorityLevel {
     return { seat, cancel: () => queues.remove(queue, waiter) };
   }
 
-  /** Lets those run whose turn it is, as far as there are seats. */
+  /** Dispatches queued requests in fair order while seats are free. */
   dispatch(): void {
     const queues = this.#queues;
     if (queues === undefined) return;
@@ -88,7 +91,7 @@ export class PriorityLevel {
     }
   }
 
-  /** The most seats that were wanted at a time since the last call, with the memory of earlier ones. */
+  /** Returns the smoothed peak seat demand, and starts a new measurement period. */
   takeDemand(): number {
     this.#demand = Math.max(this.#demandMax, this.#demand * demandDecay);
     this.#demandMax = this.executing + (this.#queues?.waitingSeats ?? 0);

@@ -10,24 +10,25 @@ export interface QueueLimits {
 /** A request that waits for its seats. */
 export interface Waiter {
   readonly seats: number;
-  /** Told once, when its turn has come. */
+  /** Called once, when the request may execute. */
   dispatch(): void;
 }
 
 interface Queue {
   readonly waiting: Waiter[];
-  /** Seats of requests that came through this queue and run. */
+  /** Seats held by executing requests that were dispatched from this queue. */
   executing: number;
-  /** In virtual time, when its next request is due: what it has had so far, in seats × milliseconds. */
+  /** The virtual start time of the next request: the work done so far, in seats × milliseconds. */
   due: number;
 }
 
-/** How long a request is taken to run before one knows, in milliseconds: KEP-1040's G is of this order. */
+/** The estimated duration of a request, corrected when it finishes. Comparable to KEP-1040's G. */
 const estimatedMs = 3;
 
 /**
- * The queues of one priority level. Flows are spread over them by shuffle sharding, and queues take turns by what they have
- * used: start-time fair queuing in seats × time. Who sends little waits little, whatever others send.
+ * The queues of one priority level. Flows are assigned by shuffle sharding, and queues are served
+ * by start-time fair queuing in seats × time. A light flow therefore waits little, whatever the
+ * other flows send.
  */
 export class QueueSet {
   readonly #limits: QueueLimits;
@@ -49,7 +50,7 @@ export class QueueSet {
     return this.#waitingSeats;
   }
 
-  /** The queue of the flow's hand that has the least to do. */
+  /** Returns the least loaded queue in the flow's hand. */
   queueFor(flow: string): number {
     const [first = 0, ...others] = dealHand(flow, this.#limits.queues, this.#limits.handSize);
     return others.reduce((best, other) => (this.#load(other) < this.#load(best) ? other : best), first);
@@ -59,7 +60,7 @@ export class QueueSet {
   enqueue(index: number, waiter: Waiter): boolean {
     const queue = this.#queue(index);
     if (queue.waiting.length >= this.#limits.queueLengthLimit) return false;
-    // A queue that was idle does not save up turns.
+    // An idle queue does not accumulate credit.
     if (queue.waiting.length === 0 && queue.executing === 0) queue.due = Math.max(queue.due, this.#virtualTime);
     queue.waiting.push(waiter);
     this.#waiting += 1;
@@ -67,7 +68,7 @@ export class QueueSet {
     return true;
   }
 
-  /** The request that is due, if it fits into the free seats; it runs from now on. */
+  /** Starts the request with the earliest virtual start time, if it fits into the free seats. */
   dequeue(freeSeats: number): { readonly waiter: Waiter; readonly queue: number } | undefined {
     let next: number | undefined;
     for (let i = 0; i < this.#queues.length; i++) {
@@ -91,14 +92,14 @@ export class QueueSet {
     queue.due += seats * estimatedMs;
   }
 
-  /** Sets right what was estimated. */
+  /** Replaces a finished request's estimated duration with the actual one. */
   finished(index: number, seats: number, ms: number): void {
     const queue = this.#queue(index);
     queue.executing -= seats;
     queue.due += seats * (ms - estimatedMs);
   }
 
-  /** A waiter that waits no longer. */
+  /** Removes a canceled request from its queue. */
   remove(index: number, waiter: Waiter): void {
     const queue = this.#queue(index);
     const at = queue.waiting.indexOf(waiter);

@@ -27,7 +27,7 @@ const everything: Pick<Rule, 'resourceRules' | 'nonResourceRules'> = {
 
 const metadata = (name: string) => ({ name, annotations: { [autoupdateSpec]: 'true' } });
 
-/** `true`: the spec follows what the API server ships. */
+/** If this annotation is `true`, the API server resets the spec to its default. */
 export const autoupdateSpec = 'apf.kubernetes.io/autoupdate-spec';
 
 function schema(
@@ -72,7 +72,7 @@ function level(
   };
 }
 
-/** What Kubernetes suggests beside what is mandatory: components before workloads, nodes before all of those. */
+/** Kubernetes' suggested priority levels, which isolate nodes, components and workloads. */
 export const suggestedPriorityLevels: readonly PriorityLevelConfiguration[] = [
   level('system', 30, 33, 64, 6),
   level('node-high', 40, 25, 64, 6),
