@@ -1,6 +1,9 @@
 import { type NetworkFacts, ownAddress, readNetworkFacts } from '@flotilla/process';
 
-/** As in kube-apiserver: the first address that is specified, or else that of the default route. Loopback on a host without a network. */
+/**
+ * As in kube-apiserver, returns the advertise address, the bind address or the default route's
+ * address, skipping wildcards. Falls back to loopback on a host without a network.
+ */
 export function advertisedAddress(
   advertise: string | undefined,
   bound: string,

@@ -10,7 +10,7 @@ import { authenticationInfoName, ensureAuthenticationInfo } from './ensure.js';
 export interface AuthenticationInfoOptions {
   readonly registry: Registry;
   readonly authentication: Pick<Authentication, 'info' | 'frontProxy'>;
-  /** Has the authority of clients. */
+  /** Provides the client CA. */
   readonly tls: ReloadingTls;
   readonly clock: Clock;
   readonly random: Random;
@@ -19,8 +19,8 @@ export interface AuthenticationInfoOptions {
 }
 
 /**
- * Tells extension API servers whom to trust: now, whenever an authority is replaced, whenever somebody changes or deletes the ConfigMap, and
- * from time to time, since authorities expire.
+ * Maintains the ConfigMap extension-apiserver-authentication. Syncs at startup, when a CA is
+ * reloaded, when the ConfigMap is changed or deleted, and periodically, because CAs expire.
  */
 export async function keepAuthenticationInfo(options: AuthenticationInfoOptions): Promise<void> {
   const { registry, authentication, tls, clock, log, signal } = options;
@@ -34,7 +34,7 @@ export async function keepAuthenticationInfo(options: AuthenticationInfoOptions)
   };
   tls.onChange(again);
   authentication.frontProxy?.authority.onChange(again);
-  const definition = kinds.configMaps as unknown as Definition; // declared with its own object type
+  const definition = kinds.configMaps as unknown as Definition; // the cast widens the kind's type
   const { namespace, name } = authenticationInfoName;
   const selection = { namespace, fieldSelector: `metadata.name=${name}` };
   await follow({ ...options, definition, selection, follower: { set: again, delete: again } });

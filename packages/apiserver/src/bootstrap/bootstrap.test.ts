@@ -20,7 +20,7 @@ import { reconcilePolicy } from './policy/reconcile.js';
 
 const never = new AbortController().signal;
 
-test('three API servers bootstrap one cluster at once, and again, without harm', async (t) => {
+test('bootstrapping is idempotent and safe on three concurrent API servers', async (t) => {
   const registries = new Registries(3);
   t.after(() => registries.close());
   await Promise.all(registries.all.map((registry) => ensureDefaults(registry, never)));
@@ -50,7 +50,7 @@ const list = { ...get, verbs: ['list'] };
 const [ann, bob] = ['ann', 'bob'].map((name) => ({ kind: 'User', name }));
 const labels = { 'kubernetes.io/bootstrapping': 'rbac-defaults' };
 
-/** What is there, what should be, and what becomes of it. */
+/** Case, existing object, default object, and the expected result. */
 const reconcileTable: readonly (readonly [string, object, object, unknown])[] = [
   ['all there', role([get, list]), role([get]), 'keep'],
   ['a rule is missing', role([list]), role([get, list]), { update: role([list, get]) }],
@@ -62,12 +62,12 @@ const reconcileTable: readonly (readonly [string, object, object, unknown])[] = 
   ['another role is bound', binding('y', [ann!]), binding('x', [ann!]), 'recreate'],
 ];
 for (const [what, existing, wanted, expected] of reconcileTable) {
-  test(`default policy, ${what}`, () => {
+  test(`reconciles the default policy: ${what}`, () => {
     assert.deepEqual(reconcilePolicy(existing as KubernetesObject, wanted), expected);
   });
 }
 
-test('what was taken from a default role comes back when an API server starts', async (t) => {
+test('startup restores the removed rules of a default role and a deleted default binding', async (t) => {
   const registries = new Registries(1);
   t.after(() => registries.close());
   const client = registries.at();
@@ -90,7 +90,7 @@ test('what was taken from a default role comes back when an API server starts', 
   assert.equal((await client.get(kinds.clusterRoles, 'view')).metadata.resourceVersion, before.metadata.resourceVersion);
 });
 
-test('every binding names a role that exists, and nothing occurs twice', () => {
+test('every default binding references a default role, and no default object is duplicated', () => {
   const keys = new Set<string>();
   const roles = new Set<string>();
   for (const { definition, object } of defaultPolicy()) {
@@ -106,7 +106,7 @@ test('every binding names a role that exists, and nothing occurs twice', () => {
   }
 });
 
-test('the kubernetes Service lists the API servers that live', async (t) => {
+test('the kubernetes Service lists the live API servers as endpoints', async (t) => {
   const registries = new Registries(1, systemClock);
   t.after(() => registries.close());
   const client = registries.at();
@@ -150,7 +150,7 @@ test('the kubernetes Service lists the API servers that live', async (t) => {
   await two.kept;
 });
 
-test('history is dropped one interval behind, once for all API servers', async (t) => {
+test('compaction lags one interval behind and runs on only one API server per interval', async (t) => {
   const registries = new Registries(1);
   const stop = new AbortController();
   t.after(() => registries.close());
@@ -168,7 +168,7 @@ test('history is dropped one interval behind, once for all API servers', async (
   });
   const servers = [1, 2].map(() => compactPeriodically(watched, 1_000, { clock, log: silentLogger, signal: stop.signal }));
   const put = async () => (await store.put({ key: Buffer.from('/registry/x'), value: Buffer.from('v') })).revision;
-  /** Both loops have done their round and sleep again. */
+  /** Advances one interval and waits until both compaction loops sleep again. */
   const round = async () => {
     clock.advance(1_000);
     await until(() => clock.pending >= 2);
@@ -200,7 +200,7 @@ test('losing the race for the kubernetes Service is no error, but a taken cluste
   await assert.rejects(leaveKubernetesService(options), /already allocated/);
 });
 
-/** What Kubernetes lets its components and controllers do where it is easily taken for less, or more. */
+/** Rules of Kubernetes' default roles whose verbs are easy to get wrong. */
 const ruleTable: readonly (readonly [string, PolicyRule])[] = [
   ['system:controller:namespace-controller', allow('delete deletecollection get list watch', '*', '*')],
   ['system:controller:node-controller', allow('delete get list patch update watch', 'core', 'nodes')],
@@ -221,7 +221,7 @@ const ruleTable: readonly (readonly [string, PolicyRule])[] = [
     allow('create get list update watch', 'coordination.k8s.io', 'leasecandidates'),
   ],
 ];
-test('roles are those of Kubernetes', () => {
+test('selected rules of the default roles have the same verbs as in Kubernetes', () => {
   const roles = defaultPolicy().map(
     ({ object }) => object as { readonly metadata: { name: string }; readonly rules?: unknown[] },
   );
@@ -235,7 +235,7 @@ test('roles are those of Kubernetes', () => {
   }
 });
 
-test('rules and subjects come in the order of Kubernetes', () => {
+test('default rules and subjects are in the same order as in Kubernetes', () => {
   const statefulSets = controllerRoles.find(({ name }) => name === 'system:controller:statefulset-controller');
   assert.deepEqual(statefulSets?.rules.slice(-3), [
     events,

@@ -16,7 +16,7 @@ const proxy = (ca: string, name: string) => ({
   'requestheader-allowed-names': JSON.stringify([name]),
 });
 
-test('what two servers say is combined, each thing once', () => {
+test('merges the CAs and header lists of two servers without duplicates', () => {
   const existing = { 'client-ca-file': one, ...proxy(one, 'a') };
   assert.deepEqual(combineAuthenticationInfo({}, existing, nowMs), existing);
   assert.deepEqual(combineAuthenticationInfo(existing, existing, nowMs), existing);
@@ -27,7 +27,7 @@ test('what two servers say is combined, each thing once', () => {
   });
 });
 
-test('an authority that has expired goes, a while later; headers without one mean nothing', () => {
+test('drops an expired CA after the grace period, and the front proxy headers with it', () => {
   const { validTo } = new X509Certificate(one);
   const existing = { 'client-ca-file': one, ...proxy(one, 'a') };
   const goneMs = Date.parse(validTo) + expiredAuthorityGraceMs;
@@ -35,7 +35,7 @@ test('an authority that has expired goes, a while later; headers without one mea
   assert.deepEqual(combineAuthenticationInfo(existing, {}, goneMs), {});
 });
 
-test('what cannot be read is as good as absent', () => {
+test('ignores malformed certificates, malformed lists and unknown keys', () => {
   const spoilt = '-----BEGIN CERTIFICATE-----\nnone\n-----END CERTIFICATE-----\n';
   const existing = { 'client-ca-file': spoilt, ...proxy(one, 'a'), 'requestheader-group-headers': '{', other: 'x' };
   const own = { 'client-ca-file': `by hand\n${two}`, ...proxy(one, 'a') };

@@ -2,12 +2,12 @@ import { X509Certificate } from 'node:crypto';
 import { certificateBlocks } from '../auth/certificate-blocks.js';
 import { expiredAuthorityGraceMs } from '../limits.js';
 
-/** What the ConfigMap extension-apiserver-authentication has under each of its keys. */
+/** The data of the ConfigMap extension-apiserver-authentication. */
 type AuthenticationInfo = Readonly<Record<string, string>>;
 
 const clientCa = 'client-ca-file';
 const proxyCa = 'requestheader-client-ca-file';
-/** Good for nothing without the authority that vouches for them. */
+/** The front proxy settings, which are published only together with its CA. */
 const proxyLists = [
   'requestheader-username-headers',
   'requestheader-uid-headers',
@@ -17,8 +17,9 @@ const proxyLists = [
 ] as const;
 
 /**
- * What several API servers say together, as Kubernetes' cluster_authentication_trust_controller has it: while they get a new authority one
- * after the other, extension API servers have to trust the old one and the new one. An authority goes when it has expired.
+ * Merges this server's settings into the existing ones, like Kubernetes' cluster authentication
+ * trust controller. During a rolling CA rotation, extension API servers must trust both the old and
+ * the new CA. A CA is removed `expiredAuthorityGraceMs` after it expires.
  */
 export function combineAuthenticationInfo(
   existing: AuthenticationInfo,
@@ -40,7 +41,7 @@ function combineCertificates(bundles: readonly (string | undefined)[], nowMs: nu
   return [...new Set(valid.map(String))].join('');
 }
 
-/** @returns undefined for what somebody has spoilt: the good ones count */
+/** @returns undefined for a malformed certificate, so that the valid ones are still used */
 function certificateOf(pem: string): X509Certificate | undefined {
   try {
     return new X509Certificate(pem);

@@ -1,12 +1,13 @@
 import { type Clock, type Logger, sleep } from '@flotilla/base';
 import type { KeyValueStore } from '@flotilla/store-client';
 
-/** Where API servers agree on who compacts, and up to where: Kubernetes' own key. */
+/** The key through which API servers coordinate compaction, as in Kubernetes. */
 const compactKey = Buffer.from('compact_rev_key');
 
 /**
- * Drops the history of the store up to where it stood one interval ago, so that whoever pages or watches has at least
- * that long. Of several API servers one does it per interval: the one whose compare-and-swap succeeds.
+ * Compacts the store to its revision of one interval ago, so that paginated lists and watches have
+ * at least that much history. In each interval, only the API server whose compare-and-swap succeeds
+ * compacts.
  */
 export async function compactPeriodically(
   store: KeyValueStore,
@@ -29,7 +30,7 @@ export async function compactPeriodically(
   }
 }
 
-/** Moves the shared counter on if nobody else has since the last round. */
+/** Advances the version of the compaction key, unless another server has since the last round. */
 async function claim(
   store: KeyValueStore,
   version: number,

@@ -17,22 +17,25 @@ export type { Reconciled };
 
 const systemNamespaces = ['kube-system', 'kube-public', 'kube-node-lease', 'default'];
 
-/** Objects written at a time: a fresh cluster has about a hundred to make, and each waits for the disks of a majority. */
+/**
+ * The number of concurrent writes. A new cluster needs about a hundred objects, and each write
+ * waits for a quorum's disks.
+ */
 const batchSize = 16;
 
 const options = { dryRun: false, fieldValidation: 'Strict', fieldManager: 'kube-apiserver' } as const;
 
-/** What to do about a wanted object that exists. */
+/** Decides how to reconcile a default object that already exists. */
 type Reconcile = (existing: KubernetesObject, wanted: object) => Reconciled;
 
 const keep: Reconcile = () => 'keep';
 
 /**
- * Makes what every cluster has from the start: namespaces, priority classes, default roles and bindings. Roles and bindings that have
- * lost something get it back. Several API servers may do this at once.
+ * Creates the system namespaces, priority classes, and default roles and bindings, and restores
+ * missing rules and subjects. Safe to run on several API servers concurrently.
  */
 export async function ensureDefaults(registry: Registry, signal: AbortSignal): Promise<void> {
-  const namespaces = kinds.namespaces as unknown as Definition; // declared with its own object type
+  const namespaces = kinds.namespaces as unknown as Definition; // the cast widens the kind's type
   const wanted = systemNamespaces.map((name) => ({
     definition: namespaces,
     object: { apiVersion: 'v1', kind: 'Namespace', metadata: { name } },
@@ -47,7 +50,8 @@ const criticalFor: Readonly<Record<string, string>> = {
 };
 
 function priorityClasses(): readonly Wanted[] {
-  const definition = kinds.priorityClasses as unknown as Definition; // declared with its own object type
+  // The cast widens the kind's type.
+  const definition = kinds.priorityClasses as unknown as Definition;
   return [...systemPriorityClasses].map(([name, value]) => ({
     definition,
     object: {
@@ -63,8 +67,9 @@ function priorityClasses(): readonly Wanted[] {
 export const authenticationInfoName = { namespace: 'kube-system', name: 'extension-apiserver-authentication' } as const;
 
 /**
- * Makes what extension API servers read to know whom to trust: the ConfigMap extension-apiserver-authentication.
- * @param own what this server says; what others have said stays
+ * Creates or updates the ConfigMap extension-apiserver-authentication, from which extension API
+ * servers read the trusted CAs.
+ * @param own this server's settings, which are merged with those of other servers
  */
 export async function ensureAuthenticationInfo(
   registry: Registry,
@@ -72,7 +77,7 @@ export async function ensureAuthenticationInfo(
   nowMs: number,
   signal: AbortSignal,
 ) {
-  const definition = kinds.configMaps as unknown as Definition; // declared with its own object type
+  const definition = kinds.configMaps as unknown as Definition; // the cast widens the kind's type
   const combined = (existing: ConfigMap['data'] = {}) => combineAuthenticationInfo(existing, own, nowMs);
   const object = { apiVersion: 'v1', kind: 'ConfigMap', metadata: authenticationInfoName, data: combined() };
   const reconcile: Reconcile = (existing) => {
@@ -82,7 +87,9 @@ export async function ensureAuthenticationInfo(
   await ensureObjects(registry, [{ definition, object }], reconcile, signal);
 }
 
-/** Creates what is missing, and does to what is there what `reconcile` says. */
+/**
+ * Creates missing objects, and keeps, updates or recreates existing ones as `reconcile` decides.
+ */
 export async function ensureObjects(
   registry: Registry,
   wanted: readonly Wanted[],
@@ -133,7 +140,7 @@ async function recreate(registry: Registry, item: Wanted, existing: KubernetesOb
   await create(registry, item, signal);
 }
 
-/** What another API server does at the same time is as good as done here. */
+/** Ignores the errors that mean another API server made the same write concurrently. */
 async function another(write: Promise<unknown>, ...reasons: Parameters<typeof hasReason>[1][]): Promise<void> {
   try {
     await write;

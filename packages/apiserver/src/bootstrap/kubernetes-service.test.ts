@@ -45,7 +45,7 @@ async function start(t: TestContext) {
   };
   // The other timer is the lease's expiry.
   const isPausing = () => clock.pending === 2;
-  /** Does something that starts a round of the loop, and waits for its end. */
+  /** Runs `trigger` and waits for the sync that it starts to finish. */
   const round = async (trigger: () => unknown) => {
     const before = lists.mock.callCount();
     await trigger();

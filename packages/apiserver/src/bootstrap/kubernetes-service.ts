@@ -15,9 +15,9 @@ export interface KubernetesServiceOptions {
   readonly registry: Registry;
   readonly leases: MasterLeases;
   readonly serviceCidr: string;
-  /** The first address of the service range. */
+  /** The first address of the Service CIDR. */
   readonly clusterIp: string;
-  /** On which every API server listens. */
+  /** The port on which every API server listens. */
   readonly port: number;
   /** Called once when the store has been out of reach for the lease's lifetime: this server's watches may be stale. */
   readonly onLeaseLost?: () => void;
@@ -31,8 +31,8 @@ const namespace = 'default';
 const writeOptions = { dryRun: false, fieldValidation: 'Strict', fieldManager: 'kube-apiserver' } as const;
 
 /**
- * Keeps the Service `default/kubernetes`, through which pods reach the API, and its Endpoints and EndpointSlice as the
- * API servers come and go; also the ServiceCIDR `kubernetes`.
+ * Maintains the Service `default/kubernetes`, through which pods reach the API, and the ServiceCIDR
+ * `kubernetes`. Updates the Service's Endpoints and EndpointSlice as API servers start and stop.
  */
 export async function keepKubernetesService(options: KubernetesServiceOptions): Promise<void> {
   const { leases, clock, log, signal } = options;
@@ -88,7 +88,8 @@ async function watchRemovals({ leases, clock, log, signal }: KubernetesServiceOp
 }
 
 async function listedAddresses({ registry }: KubernetesServiceOptions): Promise<readonly string[]> {
-  const slices = await registry.cached(kinds.endpointSlices as unknown as Definition); // declared with its own object type
+  // The cast widens the kind's type.
+  const slices = await registry.cached(kinds.endpointSlices as unknown as Definition);
   const slice = slices.get(namespace, name) as EndpointSlice | undefined;
   return slice?.endpoints?.flatMap(({ addresses }) => addresses) ?? [];
 }
@@ -136,9 +137,12 @@ interface WantedObject {
   readonly [member: string]: unknown;
 }
 
-/** Creates the object, or replaces its endpoints where they differ. Losing a race is as good as winning it. */
+/**
+ * Creates the object, or updates its endpoints if they differ. Losing a race with another API
+ * server is not an error.
+ */
 async function ensure({ registry, signal }: KubernetesServiceOptions, kind: unknown, wanted: WantedObject): Promise<void> {
-  const definition = kind as Definition; // a definition of its own object type, treated as any other
+  const definition = kind as Definition; // callers pass an entry of `kinds`
   const cached = await registry.cached(definition);
   const scope = definition.namespaced ? namespace : undefined;
   const current = cached.get(scope ?? '', name) as (WantedObject & { readonly metadata: Record<string, unknown> }) | undefined;
@@ -168,7 +172,7 @@ function sameEndpoints(current: WantedObject, wanted: WantedObject): boolean {
   return ['subsets', 'endpoints', 'ports'].every((member) => contains(current[member], wanted[member]));
 }
 
-/** Whether everything that is wanted is there; the server may have added defaults. */
+/** Whether `wanted` is a deep subset of `current`, which may have additional defaulted fields. */
 function contains(current: unknown, wanted: unknown): boolean {
   if (wanted === undefined) return true;
   if (Array.isArray(wanted)) {

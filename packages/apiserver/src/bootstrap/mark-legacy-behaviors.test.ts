@@ -8,7 +8,7 @@ import { Registries } from '../testing/registries.js';
 import { ensureDefaults } from './ensure.js';
 import { markLegacyBehaviors } from './mark-legacy-behaviors.js';
 
-const namespaces = kinds.namespaces as unknown as Definition; // declared with its own object type
+const namespaces = kinds.namespaces as unknown as Definition; // the cast widens the kind's type
 const later: LegacyBehavior = { name: 'later', effect: 'a later release is stricter' };
 
 function emptyCluster(t: TestContext) {

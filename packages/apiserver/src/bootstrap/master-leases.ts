@@ -3,14 +3,17 @@ import { apiServerLeaseTtlSeconds } from '../limits.js';
 
 const folder = '/masterleases/';
 
-/** Which API servers live: each keeps a key with its address in the store, which a lease removes when the server dies. */
+/**
+ * Tracks the live API servers. Each keeps a key with its address in the store, attached to a lease
+ * that expires if the server dies.
+ */
 export class MasterLeases {
   readonly #store: KeyValueStore;
   readonly #prefix: string;
   readonly #address: string;
   #lease: bigint | undefined;
 
-  /** @param prefix of the store, such as `/registry` */
+  /** @param prefix the store's key prefix, such as `/registry` */
   constructor(store: KeyValueStore, prefix: string, address: string) {
     this.#store = store;
     this.#prefix = prefix;
@@ -49,12 +52,12 @@ export class MasterLeases {
     }
   }
 
-  /** The addresses of the servers that live, sorted. */
+  /** Returns the sorted addresses of the live API servers. */
   list(): Promise<readonly string[]> {
     return livingServers(this.#store, this.#prefix);
   }
 
-  /** Says that this server is about to stop. */
+  /** Revokes this server's lease, which deletes its key. Called at shutdown. */
   async remove(): Promise<void> {
     if (this.#lease === undefined) return;
     const lease = this.#lease;
@@ -63,7 +66,10 @@ export class MasterLeases {
   }
 }
 
-/** The addresses of the API servers that live, sorted. @param prefix of the store, such as `/registry` */
+/**
+ * Returns the sorted addresses of the live API servers.
+ * @param prefix the store's key prefix, such as `/registry`
+ */
 export async function livingServers(store: Pick<KeyValueStore, 'range'>, prefix: string): Promise<readonly string[]> {
   const under = Buffer.from(prefix + folder);
   const { kvs } = await store.range({ key: under, rangeEnd: prefixEnd(under), keysOnly: true });

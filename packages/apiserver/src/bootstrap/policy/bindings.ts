@@ -40,7 +40,8 @@ export const clusterRoleBindings: readonly BindingSpec[] = [
   bind('system:kube-dns', account('kube-dns')),
   bind('system:kube-scheduler', scheduler),
   bind('system:volume-scheduler', scheduler),
-  // The Node authorizer decides for kubelets; the role without subjects is there for clusters that bind it themselves.
+  // The Node authorizer covers kubelets. The binding has no subjects, and exists for clusters that
+  // add their own.
   bind('system:node'),
   ...controllerNames.map((name) => bind(`system:controller:${name}`, account(name))),
   bind(allControllersRole.name, controllerManager),
@@ -112,7 +113,7 @@ export const roleBindings: readonly NamespacedBinding[] = [
   { namespace: kubeSystem, ...bind('system:controller:cloud-provider', account('cloud-provider')) },
   { namespace: kubeSystem, ...bind('system:controller:token-cleaner', account('token-cleaner')) },
   { namespace: kubePublic, ...bind('system:controller:bootstrap-signer', account('bootstrap-signer')) },
-  // Ours, not Kubernetes': see `allControllersRole`.
+  // Specific to Flotilla: see `allControllersRole`.
   { ...asManager('bootstrap-signer'), namespace: kubeSystem },
   { ...asManager('bootstrap-signer'), namespace: kubePublic },
   { ...asManager('token-cleaner'), namespace: kubeSystem },

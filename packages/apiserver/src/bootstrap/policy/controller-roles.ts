@@ -1,10 +1,10 @@
 import type { PolicyRule } from '../../auth/authorizers/authorizer.js';
 import { allow, events, type RoleSpec, read } from '../../auth/policy/notation.js';
 
-/** Where workloads are, and where they once were. */
+/** The current and the legacy API group of workloads. */
 const apps = 'apps extensions';
 
-/** One account and one role per controller, so that each can do its own work and no more. */
+/** The rules of each controller's least-privilege role, by the name of its service account. */
 const rulesOf: Readonly<Record<string, readonly PolicyRule[]>> = {
   'attachdetach-controller': [
     allow('list watch', 'core', 'persistentvolumeclaims persistentvolumes'),
@@ -249,8 +249,8 @@ export const controllerRoles: readonly RoleSpec[] = Object.entries(rulesOf).map(
 export const controllerNames: readonly string[] = Object.keys(rulesOf);
 
 /**
- * Ours, not Kubernetes': everything that a controller may do, for a controller manager that runs all of them under its own
- * name instead of one service account each.
+ * The union of all controller roles, for a controller manager that runs every controller under its
+ * own identity instead of one service account each. Specific to Flotilla.
  */
 export const allControllersRole: RoleSpec = {
   name: 'flotilla:controllers',

@@ -6,7 +6,7 @@ import { allControllersRole, controllerRoles } from './controller-roles.js';
 import { autoupdate } from './reconcile.js';
 import { userRoles } from './user-roles.js';
 
-/** An object that has to exist. */
+/** A default object that bootstrapping must create. */
 export interface Wanted {
   readonly definition: Definition;
   readonly object: object & { readonly metadata: { readonly name: string; readonly namespace?: string } };
@@ -24,7 +24,7 @@ const metadataOf = (name: string, namespace?: string, labels: Readonly<Record<st
 
 /** Every default role and binding, roles first. */
 export function defaultPolicy(): readonly Wanted[] {
-  // Kinds are declared with their own object types; here all are treated alike.
+  // The cast widens each kind's definition to the generic type.
   const definitions = kinds as unknown as Readonly<Record<keyof typeof kinds, Definition>>;
   return [
     ...[...userRoles, ...componentRoles, ...controllerRoles, allControllersRole].map((role) => ({

@@ -12,10 +12,10 @@ interface PolicyObject extends KubernetesObject {
 }
 
 /**
- * What has to be done about a default role or binding that exists. Rules, subjects, labels and annotations that are missing
- * are added, what somebody else has added or given another value stays, and who has set the annotation to `false` keeps
- * theirs as it is. A role that is not to be aggregated is so no longer. What a binding binds cannot be changed, so a binding
- * of another role is made anew.
+ * How to reconcile an existing default role or binding. Missing rules, subjects, labels and
+ * annotations are added; additions and changed values are kept. An object whose `autoupdate`
+ * annotation is `false` is left alone. An `aggregationRule` that the default lacks is removed.
+ * `roleRef` is immutable, so a binding to a different role is recreated.
  */
 export type Reconciled = 'keep' | 'recreate' | { readonly update: KubernetesObject };
 
@@ -42,7 +42,7 @@ function roleParts(now: PolicyObject, goal: PolicyObject): object {
   if (selectors.length > 0) {
     const has = now.aggregationRule?.clusterRoleSelectors ?? [];
     const missing = selectors.filter((selector) => !has.some((one) => equalJson(one, selector)));
-    // The rules are their controller's.
+    // The aggregation controller owns the rules.
     return missing.length === 0 ? {} : { aggregationRule: { clusterRoleSelectors: [...has, ...missing] } };
   }
   const missing = missingRules(now.rules ?? [], goal.rules ?? []);

@@ -71,8 +71,10 @@ const adminRules = [
   allow(readWrite, 'rbac.authorization.k8s.io', 'rolebindings roles'),
 ];
 
-/** What clusters give to people, and what everybody may ask. The three aggregated roles
- * start with what their controller makes of those they aggregate, so that they are good before it runs. */
+/**
+ * The user-facing and discovery ClusterRoles. `admin`, `edit` and `view` start with their
+ * aggregated rules, so that they work before the aggregation controller runs.
+ */
 export const userRoles: readonly RoleSpec[] = [
   { name: 'cluster-admin', rules: [allow('*', '*', '*'), allowPaths('*', '*')] },
   { name: 'admin', rules: [...editRules, ...viewRules, ...adminRules], aggregates: [to('admin')] },
