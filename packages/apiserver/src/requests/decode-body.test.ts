@@ -6,7 +6,7 @@ import { decodeBody } from './decode-body.js';
 test('a field of a disabled feature causes a warning, never an error', () => {
   for (const fieldValidation of ['Strict', 'Warn', 'Ignore'] as const) {
     const warnings: string[] = [];
-    const notes = { warn: (text: string) => warnings.push(text) } as never; // nothing else of it is used
+    const notes = { warn: (text: string) => warnings.push(text) } as never; // only warn() is called
     decodeBody(kinds.pods, { spec: { hostnameOverride: 'x' } }, { options: { fieldValidation }, notes });
     assert.deepEqual(warnings, ['spec.hostnameOverride: ignored, because the HostnameOverride feature gate is not supported']);
   }

@@ -9,10 +9,10 @@ import {
 } from '@flotilla/api';
 import type { BodyField, FieldValidation, RequestContext } from './registry.js';
 
-/** How a write wants its body to be read. */
+/** The options for decoding the body of a write. */
 interface Reading extends Pick<RequestContext, 'notes'> {
   readonly options: { readonly fieldValidation: FieldValidation };
-  /** What the parser noticed, such as duplicate fields. */
+  /** Problems that the parser found, such as duplicate fields. */
   readonly bodyProblems?: readonly string[] | undefined;
   readonly bodyFields?: readonly BodyField[] | undefined;
 }
@@ -20,8 +20,9 @@ interface Reading extends Pick<RequestContext, 'notes'> {
 type Decodable = Pick<Definition, 'group' | 'version' | 'kind' | 'model' | 'schema'>;
 
 /**
- * The body of a write as an object of its kind. The client is warned of what is not kept, even if the write fails.
- * @param refuse makes the error of wrong types, and of a strict validation
+ * Decodes the body of a write as its kind. The client is warned about dropped fields, even if the
+ * write then fails.
+ * @param refuse builds the error for a type mismatch or a strict validation failure
  * @throws StatusError BadRequest
  */
 export function decodeBody(
@@ -55,13 +56,16 @@ function inBodyOrder(problems: readonly string[], fields: readonly BodyField[]):
   return [...ordered, ...remaining];
 }
 
-/** What a YAML parser notices is one text with a heading. */
+/** Splits the YAML parser's multi-line message into its problems, dropping the heading. */
 function linesOf(problem: string): readonly string[] {
   const [, ...more] = problem.split('\n  ');
   return more.length === 0 ? [problem] : more;
 }
 
-/** Fits name and namespace of the body to those of the URL. @throws StatusError BadRequest when they contradict each other, or a name is missing */
+/**
+ * Checks the body's name against the URL, and sets its namespace from the URL.
+ * @throws StatusError BadRequest if they conflict or the name is missing
+ */
 export function fitToTarget(
   draft: Draft<KubernetesObject>,
   definition: Pick<Definition, 'namespaced'>,

@@ -29,7 +29,8 @@ export function legacyAnnotation({ name }: LegacyBehavior): string {
 
 /** Whether the cluster keeps the behavior now. Only the annotation value `true` keeps it. */
 export async function keepsLegacy(registry: Pick<Registry, 'cached'>, behavior: LegacyBehavior): Promise<boolean> {
-  const namespaces = await registry.cached(kinds.namespaces as unknown as Definition); // declared with its own object type
+  // The cast widens the kind's type.
+  const namespaces = await registry.cached(kinds.namespaces as unknown as Definition);
   return namespaces.get('', legacyNamespace)?.metadata.annotations?.[legacyAnnotation(behavior)] === 'true';
 }
 

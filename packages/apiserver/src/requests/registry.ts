@@ -2,32 +2,36 @@ import type { Definition, Draft, GroupVersionKind, KubernetesObject } from '@flo
 import type { EncodedObject, WatchAnswer } from '../storage/watch-event.js';
 import type { UserInfo } from './user-info.js';
 
-/** What every request carries, already authenticated and authorized. */
+/** The context of an authenticated and authorized request. */
 export interface RequestContext {
   readonly user: UserInfo;
-  /** Aborts when the client goes away or the request times out: waiting ends, a write under way is not undone. */
+  /**
+   * Aborts when the client disconnects or the request times out. A write in flight is not undone.
+   */
   readonly signal: AbortSignal;
-  /** What others have to say of the request; absent: nobody reads it. */
+  /** Collects warnings and audit annotations. If absent, they are discarded. */
   readonly notes?: RequestNotes | undefined;
   /** Called before an update or apply creates its object; throws if the user may not create it. */
   readonly mayCreate?: (() => Promise<void>) | undefined;
 }
 
-/** Collects what is said of a request beside its answer. */
+/** Collects a request's warnings, audit annotations and telemetry. */
 export interface RequestNotes {
-  /** For a Warning header; what was said already is not said again. */
+  /** Adds a Warning header. Duplicates are dropped. */
   warn(text: string): void;
-  /** For the audit log. A value that shows the object's content needs the level `Request`. */
+  /** Adds an audit annotation. Pass level `Request` if the value reveals the object's content. */
   annotate(key: string, value: string, level?: 'Request'): void;
-  /** Waits for others, whose time this is: metrics tell it apart. */
+  /** Awaits external work, such as a webhook call, whose duration metrics report separately. */
   elsewhere<T>(work: Promise<T>): Promise<T>;
-  /** The uid for an object that is about to be made, where the request has one for it. */
+  /**
+   * Returns a UID that links a new object to the request's trace, or undefined if it is untraced.
+   */
   uidFor?(object: Draft<KubernetesObject>): string | undefined;
 }
 
 /** One object, or the collection when there is no name. */
 export interface Target extends RequestContext {
-  /** Absent: a cluster-scoped resource, or every namespace of a list or watch. */
+  /** Absent for a cluster-scoped resource, or for a list or watch across all namespaces. */
   readonly namespace?: string | undefined;
   /** `status`, `scale`, `binding`, `eviction`, `finalize`; absent: the object itself. */
   readonly subresource?: string | undefined;
@@ -41,11 +45,14 @@ export type FieldValidation = 'Ignore' | 'Warn' | 'Strict';
 
 /** Query parameters of create, update and patch. */
 export interface WriteOptions {
-  /** Everything happens but the write to the store. */
+  /** Runs every step except the write to the store. */
   readonly dryRun: boolean;
   readonly fieldValidation: FieldValidation;
   readonly fieldManager: string;
-  /** What the client has said of the two itself, which is what webhooks and policies see; absent: both. */
+  /**
+   * The values that the client set explicitly, which webhooks and policies see. If absent, they see
+   * `fieldValidation` and `fieldManager` above.
+   */
   readonly stated?: { readonly fieldValidation?: FieldValidation; readonly fieldManager?: string };
 }
 
@@ -54,7 +61,7 @@ export interface DeleteOptions {
   readonly dryRun: boolean;
   readonly gracePeriodSeconds?: number | bigint | undefined;
   readonly propagationPolicy?: 'Orphan' | 'Background' | 'Foreground' | undefined;
-  /** Whether a deletion that takes time is answered with 202: for clients that ask in the old way, by orphanDependents=false. */
+  /** Whether a pending deletion responds with 202. Set for the legacy `orphanDependents=false`. */
   readonly acceptedWhenPending?: boolean | undefined;
   readonly preconditions?: { readonly uid?: string | undefined; readonly resourceVersion?: string | undefined } | undefined;
 }
@@ -66,36 +73,36 @@ export interface BodyField {
 }
 
 export interface CreateRequest extends Target {
-  /** Of the URL: of a subresource's object (`pods/web-1/binding`); absent on plain creates. */
+  /** The name in a subresource URL, such as `pods/web-1/binding`; absent on plain creates. */
   readonly name?: string | undefined;
   readonly body: unknown;
-  /** Messages of the parser, such as duplicate fields: refused under Strict, warnings under Warn. */
+  /** Parser problems, such as duplicate fields: errors under Strict, warnings under Warn. */
   readonly bodyProblems?: readonly string[] | undefined;
   readonly bodyFields?: readonly BodyField[] | undefined;
   readonly options: WriteOptions;
 }
 
 export interface GetRequest extends NamedTarget {
-  /** Empty: the most recent; `0`: whatever the cache holds; else not older than this. */
+  /** Empty for the most recent version, `0` for any cached one, otherwise a lower bound. */
   readonly resourceVersion: string;
 }
 
-/** Query parameters of list and watch, as they came; empty where not given. */
+/** The raw query parameters of list and watch; empty if not set. */
 export interface ListRequest extends Target {
   readonly labelSelector: string;
   readonly fieldSelector: string;
   readonly resourceVersion: string;
-  /** `Exact`, `NotOlderThan` or empty; anything else is refused. */
+  /** `Exact`, `NotOlderThan` or empty; anything else is rejected. */
   readonly resourceVersionMatch: string;
   /** 0: no limit. */
   readonly limit: number;
   /** The token of the previous page; empty on the first. */
   readonly continue: string;
-  /** Of watches alone. Absent: the caller did not say, so what resourceVersion implies. */
+  /** For watches only. If absent, the default depends on `resourceVersion`. */
   readonly sendInitialEvents?: boolean | undefined;
 }
 
-/** The part of a list request that asks for everything, as new as can be. */
+/** List options that select all objects at the most recent resourceVersion. */
 export const wholeResource = {
   labelSelector: '',
   fieldSelector: '',
@@ -117,7 +124,7 @@ export interface UpdateRequest extends NamedTarget {
 }
 
 export interface PatchRequest extends NamedTarget {
-  /** Of an apply: takes fields from whoever owns them. */
+  /** For server-side apply: takes ownership of conflicting fields from other managers. */
   readonly force?: boolean | undefined;
   /** The media type without parameters: `application/merge-patch+json`, … */
   readonly contentType: string;
@@ -130,11 +137,14 @@ export interface DeleteRequest extends NamedTarget {
   readonly options: DeleteOptions;
 }
 
-/** `pods/web-1/exec` and its kin; and what is created on a path of an object without being stored, such as a token. */
+/**
+ * A CONNECT request, such as `pods/web-1/exec`, or a create of a subresource that is not stored,
+ * such as a token.
+ */
 export interface ConnectRequest extends NamedTarget {
   /** By default CONNECT. */
   readonly operation?: 'CONNECT' | 'CREATE';
-  /** Of `options`, such as PodExecOptions. */
+  /** The kind of `options`, such as PodExecOptions. */
   readonly kind: GroupVersionKind;
   readonly options: KubernetesObject;
   /** The query parameters of a CREATE. */
@@ -147,7 +157,10 @@ export interface DeleteCollectionRequest extends ListRequest {
   readonly options: DeleteOptions;
 }
 
-/** What a verb on one object answers. `object` may be a Status (deletes, bindings, evictions). */
+/**
+ * The response to a request for one object. `object` may be a Status (deletes, bindings,
+ * evictions).
+ */
 export interface ObjectAnswer extends EncodedObject {
   /** The HTTP status code: 200, 201 (created) or 202 (accepted, such as a delete that waits for finalizers). */
   readonly code: number;
@@ -167,7 +180,8 @@ export interface ListAnswer {
 }
 
 /**
- * Every verb, once for all kinds. All reject with StatusError for what a client did wrong or the store could not do.
+ * Implements the API verbs for all kinds. Methods reject with StatusError for client errors and
+ * store failures.
  */
 export interface Registry {
   create(definition: Definition, request: CreateRequest): Promise<ObjectAnswer>;
@@ -184,26 +198,27 @@ export interface Registry {
    */
   admitConnection(definition: Definition, request: ConnectRequest): Promise<KubernetesObject>;
   /**
-   * What the cache holds now, without waiting for the store: for the server's own reads (authorizers, admission).
-   * The first call for a resource waits until its cache is filled.
+   * Returns a reader of the watch cache, which does not wait for the store. It serves the server's
+   * own reads, such as in authorizers and admission. The first call for a resource waits until its
+   * cache is filled.
    */
   cached(definition: Definition): CachedReader | Promise<CachedReader>;
-  /** How many objects the cache of the resource holds now; 0 as long as there is none. */
+  /** The number of objects in the resource's cache; 0 if it has no cache yet. */
   objectCount(definition: Definition): number;
-  /** Undefined as long as there is no cache of the resource. */
+  /** Undefined if the resource has no cache yet. */
   cacheCounts(definition: Definition): CacheCounts | undefined;
   close(): Promise<void>;
 }
 
-/** What a watch cache has done since it was made. */
+/** A watch cache's counters since its creation. */
 export interface CacheCounts {
-  /** Fills from the store: one, and one more for every time that it lost touch. */
+  /** Lists from the store: the initial one, and one for each relist. */
   readonly initializations: number;
-  /** Events of the store. */
+  /** Events received from the store. */
   readonly received: number;
-  /** Watches that were ended because their client did not read. */
+  /** Watches that were terminated because their client was too slow. */
   readonly terminated: number;
-  /** Events that it remembers. */
+  /** The maximum number of events in the history window. */
   readonly capacity: number;
 }
 

@@ -1,4 +1,4 @@
-/** Who makes a request, as authentication found out. The shape of `authentication.k8s.io/v1` UserInfo. */
+/** The authenticated user of a request, shaped like `authentication.k8s.io/v1` UserInfo. */
 export interface UserInfo {
   readonly username: string;
   readonly uid: string;
@@ -14,18 +14,23 @@ export const nodeUserPrefix = 'system:node:';
 export const serviceAccountUserPrefix = 'system:serviceaccount:';
 export const serviceAccountsGroup = 'system:serviceaccounts';
 
-/** The extra that names the credential, not only its owner: what an audit log needs to revoke it. */
+/**
+ * The user extra that identifies the credential, so that an audit event shows which one to revoke.
+ */
 export const credentialIdKey = 'authentication.kubernetes.io/credential-id';
 
 export const anonymousUser: UserInfo = { username: 'system:anonymous', uid: '', groups: [unauthenticatedGroup], extra: {} };
 
-/** Adds `system:authenticated`, unless the user is anonymous or the groups already say either. */
+/**
+ * Adds `system:authenticated`, unless the user is anonymous or the groups already include it or
+ * `system:unauthenticated`.
+ */
 export function withAuthenticatedGroup(username: string, groups: readonly string[]): readonly string[] {
   const isDecided = groups.includes(authenticatedGroup) || groups.includes(unauthenticatedGroup);
   return isDecided || username === anonymousUser.username ? groups : [...groups, authenticatedGroup];
 }
 
-/** The API server itself: what it bootstraps and reads on its own behalf. */
+/** The identity of the API server's own reads and writes, such as bootstrapping. */
 export const apiServerUser: UserInfo = {
   username: 'system:apiserver',
   uid: '',

@@ -13,9 +13,9 @@ export interface StatusWriterContext {
 }
 
 /**
- * Writes the status of an object of which the API server is the controller. Tries until it is written, or somebody else has changed the
- * object: then there is an event to come. Never rejects.
- * @param make the whole object with its status, made anew for each attempt
+ * Writes the status of an object that the API server itself controls. Retries until it succeeds or
+ * the object is changed or deleted, in which case a watch event follows. Never rejects.
+ * @param make builds the whole object with its status; called for each attempt
  */
 export async function writeStatus(
   { registry, clock, random, log, signal }: StatusWriterContext,
