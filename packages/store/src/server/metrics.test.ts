@@ -106,7 +106,7 @@ test('/livez and /readyz report each check, support exclude and verbose, and upd
   const all = '[+]data_corruption ok\n[+]serializable_read ok\n[+]linearizable_read ok\n[+]non_learner ok\nok\n';
   assert.deepEqual(await get('/readyz?verbose'), [200, all]);
   assert.deepEqual(await get('/readyz/linearizable_read'), [200, 'ok\n']);
-  assert.equal((await get('/readyz/nonsense'))[0], 404);
+  for (const name of ['nonsense', 'constructor']) assert.equal((await get(`/readyz/${name}`))[0], 404);
   assert.equal((await fetch(`${url}/readyz`, { method: 'POST' })).status, 405);
   await member.propose(encodeCommand({ alarm: { action: 'activate', memberId: 1n, type: 'corrupt' } }));
   assert.deepEqual(await get('/livez'), [200, 'ok\n']);

@@ -61,7 +61,7 @@ export class OperatorPages {
     }
     const [, endpoint, only] = /^\/(livez|readyz)(?:\/(\w+))?$/.exec(path) ?? [];
     if (endpoint !== 'livez' && endpoint !== 'readyz') return undefined;
-    const known = only === undefined || only in this.#checks.of[endpoint];
+    const known = only === undefined || Object.hasOwn(this.#checks.of[endpoint], only);
     return known ? (query) => this.#run(endpoint, only, query) : undefined;
   }
 

@@ -50,7 +50,8 @@ export function textField(message: Wire, name: string): string {
 /** @param names maps etcd's enum names to results, in the order of the enum's numbers */
 export function enumField<T>(message: Wire, name: string, names: Readonly<Record<string, T>>): T {
   const value = message[name] ?? 0;
-  const choice = typeof value === 'number' ? Object.values(names)[value] : names[String(value)];
+  const key = typeof value === 'number' ? Object.keys(names)[value] : String(value);
+  const choice = key !== undefined && Object.hasOwn(names, key) ? names[key] : undefined;
   if (choice === undefined) throw malformed(name, `one of ${Object.keys(names).join(', ')}`);
   return choice;
 }

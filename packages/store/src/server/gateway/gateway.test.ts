@@ -67,6 +67,13 @@ test('errors carry etcd’s text, gRPC’s code and HTTP’s status', async () =
       3,
       'etcdserver: field sort_order must be one of NONE, ASCEND, DESCEND',
     ],
+    [
+      '/v3/kv/range',
+      { key: 'YQ==', sort_order: 'constructor' },
+      400,
+      3,
+      'etcdserver: field sort_order must be one of NONE, ASCEND, DESCEND',
+    ],
     ['/v3/lease/revoke', { ID: 5 }, 404, 5, 'etcdserver: requested lease not found'],
     ['/v3/kv/put', '[]', 400, 3, 'etcdserver: field body must be an object'],
   ] as const;

@@ -76,7 +76,8 @@ test('errors carry gRPC’s code and etcd’s text', { timeout: 20_000 }, async 
 test('a watch stream multiplexes watches, cancels them singly, and reports progress', { timeout: 20_000 }, async () => {
   const { stream, next, send } = watchStream();
   send({ create_request: { key: bytes('a/'), range_end: bytes('a0') } });
-  assert.deepEqual([(await next())['watch_id'], 'created'], ['0', 'created']);
+  const first = await next();
+  assert.deepEqual([first['watch_id'], first['created']], ['0', true]);
   send({ create_request: { key: bytes('b'), watch_id: 7, prev_kv: true } });
   assert.equal((await next())['watch_id'], '7');
   send({ create_request: { key: bytes('b'), watch_id: 7 } });
