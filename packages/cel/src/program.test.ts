@@ -106,6 +106,7 @@ describe('expressions that fail at runtime', () => {
     ['object.replicas && true', 'no such overload'],
     ['[1, 1].transformMapEntry(i, v, {v: i})', 'insert failed: key 1 already exists'],
     ['optional.none().value()', 'optional.none() dereference'],
+    ['double("constructor")', "type conversion error from 'string' to 'double'"],
     ['int("x")', "type conversion error from 'string' to 'int'"],
     ['timestamp(object.name)', "type conversion error from 'string' to 'google.protobuf.Timestamp'"],
     ['duration(object.name)', "type conversion error from 'string' to 'google.protobuf.Duration'"],

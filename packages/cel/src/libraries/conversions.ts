@@ -78,8 +78,9 @@ function parseWhole(text: string, pattern: RegExp, type: string): bigint {
 }
 
 function parseDouble(text: string): number {
-  const special: Readonly<Record<string, number>> = { inf: Infinity, '+inf': Infinity, '-inf': -Infinity, nan: Number.NaN };
-  const value = special[text.toLowerCase()] ?? (/^[+-]?(\d+\.?\d*|\.\d+)([eE][+-]?\d+)?$/.test(text) ? Number(text) : undefined);
+  const special = new Map(Object.entries({ inf: Infinity, '+inf': Infinity, '-inf': -Infinity, nan: Number.NaN }));
+  const value =
+    special.get(text.toLowerCase()) ?? (/^[+-]?(\d+\.?\d*|\.\d+)([eE][+-]?\d+)?$/.test(text) ? Number(text) : undefined);
   if (value === undefined) throw new CelError("type conversion error from 'string' to 'double'");
   return value;
 }

@@ -71,7 +71,7 @@ function fractionText(value: Value, text: (number: number) => string): string | 
 }
 
 function grouped(number: string): string {
-  return number.replace(/\d(?=(\d{3})+(\.|$))/g, '$&,');
+  return number.replace(/\d+/, (whole) => whole.replace(/\d(?=(\d{3})+$)/g, '$&,'));
 }
 
 function scientificText(number: number, digits: number): string {

@@ -20,6 +20,7 @@ const truths: Readonly<Record<string, readonly string[]>> = {
     '["a", "b"].join("-") == "a-b" && ["a", "b"].join() == "ab"',
     'strings.quote("a\\n\\"") == "\\"a\\\\n\\\\\\"\\""',
     '"%s %d %% %.2f %x %X %o %b %e".format(["a", 5, 1234.005, 255, 255, 8, 5, 1234.5]) == "a 5 % 1,234.01 ff FF 10 101 1.234500\u202f×\u202f10⁰³"',
+    '"%f %f".format([1.5, -1234567.25]) == "1.500000 -1,234,567.250000"',
     '"%s %s %s".format([[1, 2], {"b": 1, "a": "2"}, true]) == "[1, 2] {\\"a\\":\\"2\\", \\"b\\":1} true"',
     '"%s %s %s".format([dyn(duration("90s")), timestamp("2024-01-01T00:00:00Z"), type(1)]) == "90s 2024-01-01T00:00:00Z int"',
     '"abc".contains("b") && "abc".startsWith("a") && "abc".endsWith("c") && "abc".matches("^a.c$") && matches("abc", "b")',
