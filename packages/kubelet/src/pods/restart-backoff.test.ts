@@ -34,3 +34,10 @@ test('backoff is measured from the failure, per container, and is cleared with t
   backoff.forget('pod/');
   assert.equal(backoff.remainingMs('pod/app', failedAtMs), 0);
 });
+
+test('a maximum below the initial delay limits the first delay too', () => {
+  const clock = new ManualClock();
+  const backoff = new RestartBackoff(clock, { ...crashLoopBackoff, maxMs: 2_000 });
+  backoff.next('pod/app', clock.wallMs());
+  assert.equal(backoff.remainingMs('pod/app', clock.wallMs()), 2_000);
+});

@@ -39,7 +39,7 @@ export class RestartBackoff {
   next(key: string, failedAtMs: number): void {
     const entry = this.#entries.get(key);
     const fresh = entry === undefined || this.#expired(entry, failedAtMs);
-    const backoffMs = fresh ? this.#limits.initialMs : Math.min(entry.backoffMs * 2, this.#limits.maxMs);
+    const backoffMs = Math.min(fresh ? this.#limits.initialMs : entry.backoffMs * 2, this.#limits.maxMs);
     this.#entries.set(key, { backoffMs, lastUpdateMs: this.#clock.wallMs() });
   }
 
