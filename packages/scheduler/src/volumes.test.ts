@@ -29,6 +29,9 @@ test('a pod waits for its volume to be made, and others do not wait for it', asy
   assert.equal(cluster.storage.asked[0], 'slow-0 → a');
   cluster.storage.bind('slow-0', 'new');
   await turns();
+  assert.equal(cluster.nodeOf('slow-0'), '', 'the volume is not known yet');
+  cluster.storage.setVolume('new', volumeOn('a', 'made'));
+  await turns();
   assert.equal(cluster.nodeOf('slow-0'), 'a');
   assert.equal(cluster.nodeOf('slow-1'), '');
 });
@@ -50,4 +53,39 @@ test('of two pods that find one volume, one gets it; a volume that cannot be mad
   cluster.storage.setClaim('rose', wants('made')); // without the selected node: the provisioner has removed it
   await turns();
   assert.deepEqual(cluster.failures.at(-1)?.message, 'provisioning failed for PVC "rose"');
+});
+
+for (const storageClass of ['later', 'made']) {
+  test(`pods that share an unbound claim of class ${storageClass} get the same node`, async (context) => {
+    const cluster = await start(context);
+    cluster.scheduler.nodeAppeared(makeNode('b'));
+    cluster.storage.setClaim('shared', wants(storageClass));
+    for (const node of ['a', 'b']) cluster.storage.setVolume(`disk-${node}`, volumeOn(node));
+    cluster.storage.request = async () => {}; // the informer is behind
+    cluster.create(user('one', 'shared'), user('two', 'shared'));
+    await turns();
+    assert.deepEqual(cluster.scheduler.cache.nodes.map(({ podCount }) => podCount).sort(), [0, 2]);
+  });
+}
+
+test('a pod is not bound if its volume was provisioned where its node cannot reach it', async (context) => {
+  const cluster = await start(context);
+  for (const name of ['slow', 'data']) cluster.storage.setClaim(name, wants('made'));
+  cluster.create(user('p', 'slow', 'data'));
+  await turns();
+  cluster.storage.setVolume('far', volumeOn('b', 'made'));
+  cluster.storage.bind('data', 'far');
+  await turns();
+  assert.equal(cluster.failures[0]?.message, `pv "far" node affinity doesn't match node "a"`);
+});
+
+test('a pod is requeued at once if its volume loses the reservation', async (context) => {
+  const cluster = await start(context);
+  cluster.storage.setClaim('data', wants('later'));
+  cluster.storage.setVolume('disk', volumeOn('a'));
+  cluster.create(user('p', 'data'));
+  await turns();
+  cluster.storage.setVolume('disk', volumeOn('a'));
+  await turns();
+  assert.equal(cluster.failures[0]?.message, 'persistentvolume "disk" is no longer reserved for PVC "data"');
 });

@@ -4,6 +4,7 @@ import { claimReference, volumeAnnotations } from '@flotilla/controller-kit';
 import type { Storage } from './storage.js';
 
 const { boundByController, selectedNode } = volumeAnnotations;
+const nodeIndex = 'node';
 
 /** @param onChange whenever a claim, a volume or a class has changed: pods that wait may find theirs */
 export function apiStorage(client: ApiClient, factory: InformerFactory, onChange: () => void): Storage {
@@ -13,6 +14,8 @@ export function apiStorage(client: ApiClient, factory: InformerFactory, onChange
   const csiNodes = factory.informer(resourceTypes.csiNodes);
   const drivers = factory.informer(resourceTypes.csiDrivers);
   const capacities = factory.informer(resourceTypes.csiStorageCapacities);
+  const attachments = factory.informer(resourceTypes.volumeAttachments);
+  attachments.addIndex(nodeIndex, ({ spec }) => [spec.nodeName]);
   const waiting = new Set<() => void>();
   const changed = () => {
     for (const wake of waiting) wake();
@@ -21,12 +24,14 @@ export function apiStorage(client: ApiClient, factory: InformerFactory, onChange
   };
   for (const informer of [claims, volumes, classes, csiNodes, drivers, capacities])
     informer.addHandler({ added: changed, updated: changed, deleted: changed });
+  attachments.addHandler({ deleted: changed });
   return {
     claim: (namespace, name) => claims.get(joinKey(namespace, name)),
     volume: (name) => volumes.get(name),
     volumes: () => volumes.list(),
     storageClass: (name) => classes.get(name),
     csiNode: (name) => csiNodes.get(name),
+    attachments: (nodeName) => attachments.byIndex(nodeIndex, nodeName),
     csiDriver: (name) => drivers.get(name),
     capacities: () => capacities.list(),
     async reserve(volume, claim, signal) {

@@ -1,4 +1,11 @@
-import { claimNameOf, type Persisted, type PersistentVolume, type PersistentVolumeClaim, type Pod } from '@flotilla/api';
+import {
+  claimNameOf,
+  type Persisted,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  type Pod,
+  storageClassOf,
+} from '@flotilla/api';
 import { isControlledBy, volumeAnnotations } from '@flotilla/controller-kit';
 import type { Storage } from './storage.js';
 
@@ -43,9 +50,7 @@ export function isBound({ metadata, spec }: PersistentVolumeClaim): boolean {
   return (spec.volumeName ?? '') !== '' && metadata.annotations?.[volumeAnnotations.bindCompleted] !== undefined;
 }
 
-function isDelayed({ spec }: Claim, storage: Storage): boolean {
-  return (
-    (spec.volumeName ?? '') === '' &&
-    storage.storageClass(spec.storageClassName ?? '')?.volumeBindingMode === 'WaitForFirstConsumer'
-  );
+function isDelayed(claim: Claim, storage: Storage): boolean {
+  const mode = storage.storageClass(storageClassOf(claim))?.volumeBindingMode;
+  return (claim.spec.volumeName ?? '') === '' && mode === 'WaitForFirstConsumer';
 }

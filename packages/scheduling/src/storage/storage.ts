@@ -6,6 +6,7 @@ import type {
   PersistentVolume,
   PersistentVolumeClaim,
   StorageClass,
+  VolumeAttachment,
 } from '@flotilla/api';
 
 type Claim = Persisted<PersistentVolumeClaim>;
@@ -19,6 +20,7 @@ export interface Storage {
   storageClass(name: string): Persisted<StorageClass> | undefined;
   /** What CSI drivers say of a node. */
   csiNode(name: string): Persisted<CSINode> | undefined;
+  attachments(nodeName: string): readonly VolumeAttachment[];
   csiDriver(name: string): Persisted<CSIDriver> | undefined;
   /** How much room drivers say they have, by class and place. */
   capacities(): readonly CSIStorageCapacity[];
@@ -26,6 +28,6 @@ export interface Storage {
   reserve(volume: Volume, claim: Claim, signal: AbortSignal): Promise<void>;
   /** Requests a volume on a node from the provisioner of the claim's StorageClass. */
   request(claim: Claim, nodeName: string, signal: AbortSignal): Promise<void>;
-  /** Resolves at the next change of a claim. */
+  /** Resolves at the next change of any of these objects. */
   changed(signal: AbortSignal): Promise<void>;
 }

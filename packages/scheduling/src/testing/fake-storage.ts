@@ -6,6 +6,7 @@ import type {
   PersistentVolume,
   PersistentVolumeClaim,
   StorageClass,
+  VolumeAttachment,
 } from '@flotilla/api';
 import type { Storage } from '../storage/storage.js';
 
@@ -19,6 +20,7 @@ export class FakeStorage implements Storage {
   readonly #classes = new Map<string, Persisted<StorageClass>>();
   readonly #drivers = new Map<string, Persisted<CSIDriver>>();
   readonly #capacities: CSIStorageCapacity[] = [];
+  readonly #attachments: VolumeAttachment[] = [];
   readonly #csiNodes = new Map<string, Persisted<CSINode>>();
   /** `claim → node` of every volume that was asked for, and `claim → volume` of every one set aside. */
   readonly asked: string[] = [];
@@ -44,6 +46,7 @@ export class FakeStorage implements Storage {
     const metadata = { name, uid: `uid-${name}`, resourceVersion: `${++this.#version}`, creationTimestamp: '', labels };
     const status = { phase: spec?.claimRef === undefined ? 'Available' : 'Bound' };
     this.#volumes.set(name, { apiVersion: 'v1', kind: 'PersistentVolume', metadata, ...(spec && { spec }), status });
+    for (const wake of this.#waiting.splice(0)) wake();
   }
 
   setClass(name: string, shape: Partial<StorageClass>): void {
@@ -91,6 +94,15 @@ export class FakeStorage implements Storage {
     this.#capacities.push({ ...kind, storageClassName, nodeTopology, capacity });
   }
 
+  attach(persistentVolumeName: string, nodeName: string): void {
+    const spec = { attacher: 'test', nodeName, source: { persistentVolumeName } };
+    this.#attachments.push({ apiVersion: 'storage.k8s.io/v1', kind: 'VolumeAttachment', metadata: {}, spec });
+  }
+
+  attachments(nodeName: string): readonly VolumeAttachment[] {
+    return this.#attachments.filter(({ spec }) => spec.nodeName === nodeName);
+  }
+
   csiDriver(name: string): Persisted<CSIDriver> | undefined {
     return this.#drivers.get(name);
   }
@@ -118,6 +130,7 @@ export class FakeStorage implements Storage {
 
   changed(signal: AbortSignal): Promise<void> {
     return new Promise((resolve, reject) => {
+      signal.throwIfAborted();
       this.#waiting.push(resolve);
       signal.addEventListener('abort', () => reject(signal.reason), { once: true });
     });

@@ -1,10 +1,10 @@
-import { claimNamesOf, type Pod } from '@flotilla/api';
+import { claimNamesOf, type Pod, storageClassOf } from '@flotilla/api';
 import type { NodeInfo } from '../../cache/node-info.js';
 import { stateKey } from '../../framework/cycle-state.js';
 import type { Plugin } from '../../framework/plugin.js';
 import type { Storage } from '../../storage/storage.js';
 
-type Source = Pick<Storage, 'claim' | 'volume' | 'storageClass' | 'csiNode'>;
+type Source = Pick<Storage, 'claim' | 'volume' | 'storageClass' | 'csiNode' | 'attachments'>;
 
 /** The driver of each volume, by the volume's unique name. */
 type Volumes = ReadonlyMap<string, string>;
@@ -27,8 +27,10 @@ export function nodeVolumeLimits(storage: Source): Plugin {
       const limits = limitsOf(node, storage);
       if (limits.size === 0) return undefined;
       const pods = [...node.pods()].map(({ pod }) => pod);
-      const all = new Map([...volumesOf(pods, storage), ...(state.read(wantedKey) ?? [])]);
-      const wanted = new Set(state.read(wantedKey)?.values());
+      const present = new Map([...volumesOf(pods, storage), ...attachedTo(node, storage)]);
+      const added = [...(state.read(wantedKey) ?? [])].filter(([name]) => !present.has(name));
+      const all = new Map([...present, ...added]);
+      const wanted = new Set(added.map(([, driver]) => driver));
       const count = (driver: string) => [...all.values()].filter((one) => one === driver).length;
       return [...limits].some(([driver, limit]) => wanted.has(driver) && count(driver) > limit) ? tooMany : undefined;
     },
@@ -42,16 +44,27 @@ function limitsOf({ name }: NodeInfo, storage: Source): ReadonlyMap<string, numb
   );
 }
 
+/** A volume occupies its slot until it is detached, which may be long after its pod is gone. */
+function attachedTo({ name }: NodeInfo, storage: Source): Volumes {
+  const volumes = new Map<string, string>();
+  for (const { spec } of storage.attachments(name)) {
+    const csi = storage.volume(spec.source.persistentVolumeName ?? '')?.spec?.csi;
+    if (csi !== undefined) volumes.set(`${spec.attacher}/${csi.volumeHandle}`, spec.attacher);
+  }
+  return volumes;
+}
+
 /** An unbound claim counts for the driver that will provision it. */
 function volumesOf(pods: readonly Pod[], storage: Source): Volumes {
   const volumes = new Map<string, string>();
   for (const pod of pods) {
     const { namespace = '' } = pod.metadata;
     for (const name of claimNamesOf(pod)) {
-      const { volumeName = '', storageClassName = '' } = storage.claim(namespace, name)?.spec ?? {};
-      const volume = storage.volume(volumeName);
+      const claim = storage.claim(namespace, name);
+      if (claim === undefined) continue;
+      const volume = storage.volume(claim.spec.volumeName ?? '');
       const { driver, volumeHandle } = volume?.spec?.csi ?? {};
-      const maker = volume === undefined ? storage.storageClass(storageClassName)?.provisioner : driver;
+      const maker = volume === undefined ? storage.storageClass(storageClassOf(claim))?.provisioner : driver;
       if (maker !== undefined) volumes.set(`${maker}/${volumeHandle ?? `${namespace}/${name}`}`, maker);
     }
   }

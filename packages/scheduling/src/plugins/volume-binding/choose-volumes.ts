@@ -1,4 +1,12 @@
-import type { Node, Persisted, PersistentVolume, PersistentVolumeClaim, StorageClass } from '@flotilla/api';
+import {
+  compareQuantities,
+  type Node,
+  type Persisted,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  type StorageClass,
+  storageClassOf,
+} from '@flotilla/api';
 import { findVolume, isReachableFrom, volumeAnnotations } from '@flotilla/controller-kit';
 import { hasRoomFor } from '../../storage/free-storage.js';
 import type { Storage } from '../../storage/storage.js';
@@ -13,33 +21,49 @@ export interface Choice {
   readonly volume: Persisted<PersistentVolume> | undefined;
 }
 
-/**
- * @param isTaken whether another pod is about to get the volume
- * @returns why some claim gets none on that node: none is there or can be made, or whoever makes it has no room
- */
+/** A choice made for an assumed pod, which the informers may not show yet. */
+export interface AssumedChoice extends Choice {
+  readonly nodeName: string;
+}
+
+/** @returns why some claim gets no volume: none exists or can be provisioned, or storage is full */
 export function chooseVolumes(
   claims: readonly Persisted<PersistentVolumeClaim>[],
   node: Persisted<Node>,
   storage: Storage,
-  isTaken: (volume: string) => boolean,
+  assumed: readonly AssumedChoice[],
 ): readonly Choice[] | 'none' | 'full' {
   const choices: Choice[] = [];
-  const chosen = new Set<string>();
-  const reachable = storage.volumes().filter((volume) => isReachableFrom(volume, node) && !isTaken(volume.metadata.name));
-  for (const claim of claims) {
-    const asked = claim.metadata.annotations?.[selectedNode];
-    const free = reachable.filter(({ metadata }) => !chosen.has(metadata.name));
-    const volume = asked === undefined ? findVolume(claim, free, false) : undefined;
-    if (volume !== undefined) chosen.add(volume.metadata.name);
-    else if (asked !== undefined && asked !== node.metadata.name) return 'none';
-    else if (asked === undefined) {
-      const storageClass = storage.storageClass(claim.spec.storageClassName ?? '');
+  const taken = new Set(assumed.map(({ volume }) => volume?.metadata.name));
+  const volumes = storage.volumes();
+  const reachable = volumes.filter((volume) => isReachableFrom(volume, node));
+  for (const claim of [...claims].sort((a, b) => compareQuantities(sizeOf(a), sizeOf(b)))) {
+    // Pods that share a claim follow the choice made for the first of them.
+    const shared = assumed.find((choice) => choice.claim.metadata.uid === claim.metadata.uid);
+    const asked = claim.metadata.annotations?.[selectedNode] ?? (shared?.volume === undefined ? shared?.nodeName : undefined);
+    if (asked !== undefined) {
+      if (asked !== node.metadata.name) return 'none';
+      choices.push({ claim, volume: undefined });
+      continue;
+    }
+    // A claim with a pre-bound volume can get no other, because the volume binder prefers that one.
+    const preBound = shared?.volume ?? findVolume(claim, volumes, true);
+    if (preBound !== undefined && !isReachableFrom(preBound, node)) return 'none';
+    const free = reachable.filter(({ metadata }) => !taken.has(metadata.name));
+    const volume = preBound ?? findVolume(claim, free, false);
+    if (volume !== undefined) taken.add(volume.metadata.name);
+    else {
+      const storageClass = storage.storageClass(storageClassOf(claim));
       if (storageClass === undefined || !canBeMade(storageClass, node)) return 'none';
       if (!hasRoomFor(claim, storageClass, node, storage)) return 'full';
     }
     choices.push({ claim, volume });
   }
   return choices;
+}
+
+function sizeOf({ spec }: PersistentVolumeClaim) {
+  return spec.resources?.requests?.['storage'] ?? '0';
 }
 
 function canBeMade({ provisioner, allowedTopologies = [] }: StorageClass, { metadata: { labels = {} } }: Node): boolean {

@@ -1,10 +1,11 @@
-import { claimNamesOf } from '@flotilla/api';
+import { claimNamesOf, type Node } from '@flotilla/api';
 import { isReachableFrom, volumeAnnotations } from '@flotilla/controller-kit';
 import { stateKey } from '../../framework/cycle-state.js';
 import { type Plugin, waitsForOthers } from '../../framework/plugin.js';
-import { isBound, type PodClaims, readClaims } from '../../storage/pod-claims.js';
+import { type PodClaims, readClaims } from '../../storage/pod-claims.js';
 import type { Storage } from '../../storage/storage.js';
-import { type Choice, chooseVolumes } from './choose-volumes.js';
+import { type AssumedChoice, type Choice, chooseVolumes } from './choose-volumes.js';
+import { untilBound } from './until-bound.js';
 
 const { selectedNode } = volumeAnnotations;
 const goneReason = { reasons: ['node(s) unavailable due to one or more pvc(s) bound to non-existent pv(s)'], unresolvable: true };
@@ -13,15 +14,15 @@ const noneReason = { reasons: ["node(s) didn't find available persistent volumes
 const fullReason = { reasons: ['node(s) did not have enough free storage'], unresolvable: true };
 
 const claimsKey = stateKey<PodClaims>('VolumeBinding/claims');
-const choicesKey = stateKey<Map<string, readonly Choice[]>>('VolumeBinding/choices');
+const choicesKey = stateKey<Map<string, { readonly node: Node; readonly choices: readonly Choice[] }>>('VolumeBinding/choices');
 
 /**
  * Filters nodes by the node affinity of a pod's volumes. A WaitForFirstConsumer claim is bound to an existing volume, or else one
  * is provisioned, for which the pod waits up to `timeoutMs`.
  */
 export function volumeBinding(storage: Storage, timeoutMs: number): Plugin {
-  /** Volumes that are assumed to be bound, which the informers do not show yet. */
-  const taken = new Map<string, string>();
+  /** By pod UID, until its binding ends. */
+  const assumed = new Map<string, readonly AssumedChoice[]>();
   return {
     name: 'VolumeBinding',
     wakes: (event) => event.type === 'storageChanged' || event.type === 'nodeAdded' || event.type === 'nodeUpdated',
@@ -34,7 +35,7 @@ export function volumeBinding(storage: Storage, timeoutMs: number): Plugin {
       state.write(choicesKey, new Map());
       return undefined;
     },
-    filter(state, { uid }, { name, node }) {
+    filter(state, _pod, { name, node }) {
       const claims = state.read(claimsKey);
       if (claims === undefined || node === undefined) return undefined;
       for (const volume of claims.bound) {
@@ -42,57 +43,32 @@ export function volumeBinding(storage: Storage, timeoutMs: number): Plugin {
         if (!isReachableFrom(volume, node)) return elsewhereReason;
       }
       if (claims.delayed.length === 0) return undefined;
-      const choices = chooseVolumes(claims.delayed, node, storage, (volume) => (taken.get(volume) ?? uid) !== uid);
+      const choices = chooseVolumes(claims.delayed, node, storage, [...assumed.values()].flat());
       if (choices === 'none') return noneReason;
       if (choices === 'full') return fullReason;
-      state.read(choicesKey)?.set(name, choices);
+      state.read(choicesKey)?.set(name, { node, choices });
       return undefined;
     },
     reserve(state, { uid }, nodeName) {
-      const choices = state.read(choicesKey)?.get(nodeName) ?? [];
-      for (const { volume } of choices) if (volume !== undefined) taken.set(volume.metadata.name, uid);
-      if (choices.length > 0) state.write(waitsForOthers, true);
+      const chosen = state.read(choicesKey)?.get(nodeName);
+      if (chosen === undefined) return undefined;
+      assumed.set(
+        uid,
+        chosen.choices.map((choice) => ({ ...choice, nodeName })),
+      );
+      state.write(waitsForOthers, true);
       return undefined;
     },
-    unreserve(_state, { uid }) {
-      for (const [volume, owner] of taken) if (owner === uid) taken.delete(volume);
-    },
+    unreserve: (_state, { uid }) => void assumed.delete(uid),
     async preBind(state, _pod, nodeName, signal) {
-      const choices = state.read(choicesKey)?.get(nodeName) ?? [];
-      if (choices.length === 0) return;
-      for (const { claim, volume } of choices) {
+      const chosen = state.read(choicesKey)?.get(nodeName);
+      if (chosen === undefined) return;
+      for (const { claim, volume } of chosen.choices) {
         if (volume !== undefined) await storage.reserve(volume, claim, signal);
         else if (claim.metadata.annotations?.[selectedNode] === undefined) await storage.request(claim, nodeName, signal);
       }
-      await untilBound(storage, choices, nodeName, AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]));
+      await untilBound(storage, chosen.choices, chosen.node, timeoutMs, signal);
     },
-    postBind(_state, { uid }) {
-      for (const [volume, owner] of taken) if (owner === uid) taken.delete(volume);
-    },
+    postBind: (_state, { uid }) => void assumed.delete(uid),
   };
-}
-
-/** @throws Error if a claim was deleted, or its provisioner removed the selected node */
-async function untilBound(storage: Storage, choices: readonly Choice[], nodeName: string, signal: AbortSignal): Promise<void> {
-  for (;;) {
-    const change = storage.changed(signal);
-    change.catch(() => {}); // not awaited once all claims are bound
-    const isLeft = ({ claim: { metadata }, volume }: Choice): boolean => {
-      const claim = storage.claim(metadata.namespace ?? '', metadata.name);
-      if (claim === undefined || claim.metadata.uid !== metadata.uid)
-        throw new Error(`persistentvolumeclaim "${metadata.name}" not found`);
-      if (isBound(claim)) return false;
-      const isNewer = claim.metadata.resourceVersion !== metadata.resourceVersion;
-      if (volume === undefined && isNewer && claim.metadata.annotations?.[selectedNode] !== nodeName) {
-        throw new Error(`provisioning failed for PVC "${metadata.name}"`);
-      }
-      return true;
-    };
-    if (!choices.some(isLeft)) return;
-    try {
-      await change;
-    } catch {
-      throw new Error('binding volumes: timed out waiting for PersistentVolumeClaims to be bound');
-    }
-  }
 }

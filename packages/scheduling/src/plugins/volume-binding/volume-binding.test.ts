@@ -65,7 +65,8 @@ test('a claim for one pod at a time, and volumes of another zone, keep pods away
     [makeNode('a')],
     [makeNode('b'), [user('q', 'alone')]],
   ]);
-  const reason = 'node has pod using PersistentVolumeClaim with the same name and ReadWriteOncePod access mode';
+  const reason =
+    'node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod';
   assert.deepEqual(taken, { a: reason, b: reason });
   assert.deepEqual(runFilter(volumeRestrictions(storage), user('p', 'alone'), [[makeNode('a'), [user('q', 'other')]]]), {
     a: 'ok',
@@ -105,4 +106,48 @@ test('a node takes as many volumes as their driver says', () => {
   assert.deepEqual(filter('made'), { a: full, b: 'ok' });
   assert.deepEqual(filter('one'), { a: 'ok', b: 'ok' }, 'it is there already');
   assert.deepEqual(runFilter(plugin, makePod('p'), [[makeNode('a'), [user('q', 'one')]]]), { a: 'ok' });
+});
+
+test('an attached volume counts until it is detached, and only once', () => {
+  const storage = storageOf();
+  for (const name of ['old', 'older', 'new']) {
+    storage.setVolume(name, { csi: { driver: 'test', volumeHandle: name } });
+    storage.setClaim(name, wants('now'));
+    storage.bind(name, name);
+  }
+  storage.setLimit('a', 'test', 1);
+  storage.attach('old', 'a');
+  storage.attach('older', 'a');
+  const filter = (claim: string) => runFilter(nodeVolumeLimits(storage), user('p', claim), nodes)['a'];
+  assert.equal(filter('new'), 'node(s) exceed max volume count');
+  assert.equal(filter('old'), 'ok');
+});
+
+test("a volume's legacy zone label applies, also to nodes that have only a region", () => {
+  const storage = storageOf();
+  storage.setVolume('disk', {}, { 'failure-domain.beta.kubernetes.io/zone': 'east' });
+  storage.setClaim('disk', wants('now'));
+  storage.bind('disk', 'disk');
+  const results = runFilter(volumeZone(storage), user('p', 'disk'), [
+    [makeNode('east', { labels: { 'topology.kubernetes.io/zone': 'east' } })],
+    [makeNode('west', { labels: { 'topology.kubernetes.io/zone': 'west' } })],
+    [makeNode('region', { labels: { 'topology.kubernetes.io/region': 'one' } })],
+  ]);
+  const elsewhere = '!node(s) had no available volume zone';
+  assert.deepEqual(results, { east: 'ok', west: elsewhere, region: elsewhere });
+});
+
+test('a claim with a pre-bound volume fits only where that volume is', () => {
+  const storage = storageOf();
+  storage.setClaim('data', wants('later'));
+  storage.setVolume('free', volumeOn('a'));
+  storage.setVolume('own', { ...volumeOn('b'), claimRef: { namespace: 'default', name: 'data' } });
+  const results = runFilter(volumeBinding(storage, 1_000), user('p', 'data'), nodes);
+  assert.deepEqual(results, { a: "!node(s) didn't find available persistent volumes to bind", b: 'ok' });
+});
+
+test('the legacy storage class annotation selects the binding mode and the provisioner', () => {
+  const storage = storageOf();
+  storage.setClaim('data', wants(''), { 'volume.beta.kubernetes.io/storage-class': 'east' });
+  assert.equal(runFilter(volumeBinding(storage, 1_000), user('p', 'data'), nodes)['b'], 'ok');
 });

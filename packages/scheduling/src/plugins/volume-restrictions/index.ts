@@ -3,7 +3,9 @@ import { stateKey } from '../../framework/cycle-state.js';
 import type { Plugin } from '../../framework/plugin.js';
 import type { Storage } from '../../storage/storage.js';
 
-const inUse = { reasons: ['node has pod using PersistentVolumeClaim with the same name and ReadWriteOncePod access mode'] };
+const inUse = {
+  reasons: ['node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod'],
+};
 const inUseKey = stateKey<boolean>('VolumeRestrictions');
 
 /** Allows one pod in the whole cluster per `ReadWriteOncePod` claim. */

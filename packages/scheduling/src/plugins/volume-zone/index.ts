@@ -3,7 +3,9 @@ import { stateKey } from '../../framework/cycle-state.js';
 import type { Plugin } from '../../framework/plugin.js';
 import type { Storage } from '../../storage/storage.js';
 
-const topologies = ['topology.kubernetes.io/zone', 'topology.kubernetes.io/region'];
+const legacyPrefix = 'failure-domain.beta.kubernetes.io/';
+const currentPrefix = 'topology.kubernetes.io/';
+const topologies = [legacyPrefix, currentPrefix].flatMap((prefix) => [`${prefix}zone`, `${prefix}region`]);
 const elsewhere = { reasons: ['node(s) had no available volume zone'], unresolvable: true };
 
 interface ZoneLimit {
@@ -29,7 +31,11 @@ export function volumeZone(storage: Pick<Storage, 'claim' | 'volume'>): Plugin {
       return undefined;
     },
     filter(state, _pod, { labels }) {
-      const isElsewhere = ({ key, zones }: ZoneLimit) => labels[key] !== undefined && !zones.includes(labels[key]);
+      if (topologies.every((key) => labels[key] === undefined)) return undefined;
+      const isElsewhere = ({ key, zones }: ZoneLimit) => {
+        const zone = labels[key] ?? labels[key.replace(legacyPrefix, currentPrefix)];
+        return zone === undefined || !zones.includes(zone);
+      };
       return state.read(limitsKey)?.some(isElsewhere) === true ? elsewhere : undefined;
     },
   };

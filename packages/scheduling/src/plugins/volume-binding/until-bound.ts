@@ -1,0 +1,57 @@
+import type { Node } from '@flotilla/api';
+import { isReachableFrom, volumeAnnotations } from '@flotilla/controller-kit';
+import { isBound } from '../../storage/pod-claims.js';
+import type { Storage } from '../../storage/storage.js';
+import type { Choice } from './choose-volumes.js';
+
+/**
+ * Waits until every claim is bound to a volume that the node can reach.
+ * @throws Error after the timeout, or as soon as that can no longer happen
+ */
+export async function untilBound(
+  storage: Storage,
+  choices: readonly Choice[],
+  node: Node,
+  timeoutMs: number,
+  signal: AbortSignal,
+): Promise<void> {
+  const timeout = AbortSignal.timeout(timeoutMs);
+  const either = AbortSignal.any([signal, timeout]);
+  // Every choice is checked each time, so that a slow claim does not hide the failure of another.
+  while (choices.map((choice) => isReady(storage, choice, node)).includes(false)) {
+    try {
+      await storage.changed(either);
+    } catch (error) {
+      if (!timeout.aborted) throw error;
+      throw new Error('binding volumes: timed out waiting for PersistentVolumeClaims to be bound');
+    }
+  }
+}
+
+function isReady(storage: Storage, { claim: { metadata }, volume: chosen }: Choice, node: Node): boolean {
+  const claim = storage.claim(metadata.namespace ?? '', metadata.name);
+  if (claim === undefined || claim.metadata.uid !== metadata.uid) {
+    throw new Error(`persistentvolumeclaim "${metadata.name}" not found`);
+  }
+  if (isBound(claim)) {
+    const volume = storage.volume(claim.spec.volumeName ?? '');
+    if (volume === undefined) return false; // its informer is behind
+    if (isReachableFrom(volume, node)) return true;
+    throw new Error(`pv "${volume.metadata.name}" node affinity doesn't match node "${node.metadata.name}"`);
+  }
+  // The scheduler's own write was conditional, so any newer version includes or follows it.
+  if (chosen === undefined) {
+    const isNewer = claim.metadata.resourceVersion !== metadata.resourceVersion;
+    if (isNewer && claim.metadata.annotations?.[volumeAnnotations.selectedNode] !== node.metadata.name) {
+      throw new Error(`provisioning failed for PVC "${metadata.name}"`);
+    }
+    return false;
+  }
+  const { name, resourceVersion } = chosen.metadata;
+  const volume = storage.volume(name);
+  if (volume === undefined) throw new Error(`persistentvolume "${name}" not found`);
+  if (volume.metadata.resourceVersion !== resourceVersion && volume.spec?.claimRef?.uid !== metadata.uid) {
+    throw new Error(`persistentvolume "${name}" is no longer reserved for PVC "${metadata.name}"`);
+  }
+  return false;
+}
