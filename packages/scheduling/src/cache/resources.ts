@@ -1,4 +1,5 @@
 import { type Container, type Pod, quantityMilliValue, quantityValue } from '@flotilla/api';
+import { podCondition } from '@flotilla/controller-kit';
 
 /** Amounts by resource name: `cpu` in thousandths of a core, everything else in whole units (bytes, pods, devices). */
 export type Resources = ReadonlyMap<string, number>;
@@ -28,7 +29,7 @@ export function accumulate(sum: Map<string, number>, amounts: Resources, sign: 1
  * @param nonZero count containers that ask for no CPU or memory as if they asked for a little, for comparing nodes
  */
 export function podRequests(pod: Pod, nonZero = false): Resources {
-  const requestsOf = (container: Container) => withDefaults(parseResources(container.resources?.requests), nonZero);
+  const requestsOf = (container: Container) => withDefaults(containerRequests(pod, container), nonZero);
   const running = new Map<string, number>();
   for (const container of pod.spec.containers) accumulate(running, requestsOf(container));
   const sidecars = new Map<string, number>();
@@ -50,6 +51,21 @@ export function podRequests(pod: Pod, nonZero = false): Resources {
   for (const [name, amount] of parseResources(pod.spec.resources?.requests)) running.set(name, amount);
   accumulate(running, parseResources(pod.spec.overhead));
   return running;
+}
+
+/**
+ * During an in-place resize, a container occupies the largest of its desired, allocated and actual
+ * requests. A resize that the kubelet found infeasible will never happen, and does not count.
+ */
+function containerRequests(pod: Pod, { name, resources }: Container): Resources {
+  const desired = parseResources(resources?.requests);
+  const { containerStatuses = [], initContainerStatuses = [] } = pod.status ?? {};
+  const status = [...containerStatuses, ...initContainerStatuses].find((one) => one.name === name);
+  if (status?.resources === undefined) return desired;
+  const occupied = new Map(parseResources(status.resources.requests));
+  raise(occupied, parseResources(status.allocatedResources));
+  if (podCondition(pod, 'PodResizePending')?.reason !== 'Infeasible') raise(occupied, desired);
+  return occupied;
 }
 
 function withDefaults(requests: Resources, nonZero: boolean): Resources {

@@ -1,5 +1,5 @@
-import type { PodInfo } from '../../cache/pod-info.js';
-import { parseResources, type Resources } from '../../cache/resources.js';
+import type { Pod } from '@flotilla/api';
+import { parseResources, podRequests, type Resources } from '../../cache/resources.js';
 import { nodeOf } from '../../framework/cluster-event.js';
 import type { Plugin } from '../../framework/plugin.js';
 import type { ScoringStrategy } from './scoring.js';
@@ -10,7 +10,7 @@ export const nodeResourcesFit = (score: ScoringStrategy): Plugin => ({
   shape: ({ requests, nonZeroRequests }) => [[...requests], [...nonZeroRequests]],
   wakes(event, pod) {
     if (event.type === 'podDeleted') return true;
-    if (event.type === 'podUpdated') return shrinks(event.before.spec, event.after.spec);
+    if (event.type === 'podUpdated') return shrinks(event);
     const node = nodeOf(event);
     if (node === undefined) return false;
     const allocatable = parseResources(node.status?.allocatable);
@@ -43,9 +43,15 @@ function grows(before: Resources, after: Resources, requests: Resources): boolea
   return ['pods', ...requests.keys()].some((name) => (after.get(name) ?? 0) > (before.get(name) ?? 0));
 }
 
-function shrinks(before: PodInfo['pod']['spec'], after: PodInfo['pod']['spec']): boolean {
-  return (
-    JSON.stringify(before.containers.map(({ resources }) => resources)) !==
-    JSON.stringify(after.containers.map(({ resources }) => resources))
-  );
+/** The result for each event, which is offered to every unschedulable pod. */
+const shrinking = new WeakMap<object, boolean>();
+
+function shrinks(event: { readonly before: Pod; readonly after: Pod }): boolean {
+  let result = shrinking.get(event);
+  if (result === undefined) {
+    const after = podRequests(event.after);
+    result = [...podRequests(event.before)].some(([name, amount]) => (after.get(name) ?? 0) < amount);
+    shrinking.set(event, result);
+  }
+  return result;
 }

@@ -25,29 +25,39 @@ export function requestedToCapacityRatio(
   resources: readonly WeightedResource[],
   shape: readonly { readonly utilization: number; readonly score: number }[],
 ): ScoringStrategy {
-  return weightedMean(resources, (used, all) => {
-    const percent = used > all ? 100 : (used * 100) / all;
+  const scoreOf = (used: number, all: number) => {
+    const percent = used > all ? 100 : Math.floor((used * 100) / all);
     const next = shape.findIndex(({ utilization }) => percent <= utilization);
     const [low, high] = next < 0 ? [shape.at(-1), shape.at(-1)] : [shape[Math.max(0, next - 1)], shape[next]];
     if (low === undefined || high === undefined) return 0;
     const span = high.utilization - low.utilization;
     const score = span === 0 ? high.score : low.score + ((high.score - low.score) * (percent - low.utilization)) / span;
     return Math.floor((score * nodeScoreMax) / 10);
-  });
+  };
+  // With this strategy, a resource that scores 0 is left out of the mean.
+  return weightedMean(resources, (used, all) => scoreOf(used, all) || undefined, Math.round);
 }
 
-/** Resources that a node does not have do not count. */
-function weightedMean(resources: readonly WeightedResource[], scoreOf: (used: number, all: number) => number): ScoringStrategy {
+const basicResources = new Set(['cpu', 'memory', 'ephemeral-storage']);
+
+/** Leaves out resources that the node lacks, and extended ones that the pod does not request. */
+function weightedMean(
+  resources: readonly WeightedResource[],
+  scoreOf: (used: number, all: number) => number | undefined,
+  round = Math.floor,
+): ScoringStrategy {
   return (pod, node) => {
     let sum = 0;
     let weights = 0;
     for (const { name, weight } of resources) {
       const all = node.allocatable.get(name) ?? 0;
-      if (all === 0) continue;
+      if (all === 0 || (!basicResources.has(name) && (pod.requests.get(name) ?? 0) === 0)) continue;
       const used = (node.nonZeroRequested.get(name) ?? 0) + (pod.nonZeroRequests.get(name) ?? 0);
-      sum += scoreOf(used, all) * weight;
+      const score = scoreOf(used, all);
+      if (score === undefined) continue;
+      sum += score * weight;
       weights += weight;
     }
-    return weights === 0 ? 0 : Math.floor(sum / weights);
+    return weights === 0 ? 0 : round(sum / weights);
   };
 }
