@@ -4,8 +4,10 @@ import {
   type Pod,
   type PodDisruptionBudget,
   type ReplicaSet,
+  type ReplicationController,
   resourceTypes,
   type Service,
+  type StatefulSet,
 } from '@flotilla/api';
 import type { Informer, InformerFactory } from '@flotilla/client';
 
@@ -15,6 +17,8 @@ interface Informers {
   readonly namespaces: Informer<Namespace>;
   readonly services: Informer<Service>;
   readonly replicaSets: Informer<ReplicaSet>;
+  readonly statefulSets: Informer<StatefulSet>;
+  readonly replicationControllers: Informer<ReplicationController>;
   readonly budgets: Informer<PodDisruptionBudget>;
 }
 
@@ -25,6 +29,8 @@ export function openInformers(factory: InformerFactory): Informers {
     namespaces: factory.informer(resourceTypes.namespaces),
     services: factory.informer(resourceTypes.services),
     replicaSets: factory.informer(resourceTypes.replicaSets),
+    statefulSets: factory.informer(resourceTypes.statefulSets),
+    replicationControllers: factory.informer(resourceTypes.replicationControllers),
     budgets: factory.informer(resourceTypes.podDisruptionBudgets),
   };
 }

@@ -76,8 +76,9 @@ export function hasAllKeys(constraints: readonly SpreadConstraint[], node: NodeI
   return constraints.every(({ topologyKey }) => node.labels[topologyKey] !== undefined);
 }
 
-/** Siblings of `pod` on the node; pods on their way out do not count. */
+/** Siblings of `pod` on the node; terminating pods do not count. An empty selector counts none. */
 export function countSiblings(constraint: SpreadConstraint, pod: Pod, node: NodeInfo): number {
+  if (constraint.selector.length === 0) return 0;
   let count = 0;
   for (const { pod: other } of node.pods()) {
     const { namespace, deletionTimestamp } = other.metadata;
