@@ -11,22 +11,27 @@ export interface EvictDeps {
   readonly clock: Clock;
   readonly log: Logger;
   readonly signal: AbortSignal;
+  /** Requeues a preemptor. A victim that could not be deleted causes no event that would. */
+  readonly retry: (uid: string) => void;
 }
 
-/** Deletes the victims of a preemption, each with its own grace period. A failure is mended by the next attempt of the preemptor. */
-export function apiEvict({ pods, events, clock, log, signal }: EvictDeps): Evict {
+/** Deletes the victims of a preemption, each with its own grace period. */
+export function apiEvict({ pods, events, clock, log, signal, retry }: EvictDeps): Evict {
   const evict = async (victim: Persisted<Pod>, preemptor: Persisted<Pod>, nodeName: string) => {
     const { name, namespace = '', uid } = victim.metadata;
     const message = `${preemptor.spec.schedulerName}: preempting to accommodate a higher priority pod`;
     const condition = disruptionTarget(victim, 'PreemptionByScheduler', message, clock.wallMs());
     try {
-      await pods.patchStatus(name, { status: { conditions: [condition] } }, { namespace, type: 'strategic', signal });
+      // The UID keeps the condition off a new pod with the same name.
+      const patch = { metadata: { uid }, status: { conditions: [condition] } };
+      await pods.patchStatus(name, patch, { namespace, type: 'strategic', signal });
       await pods.delete(name, { namespace, preconditions: { uid }, signal });
       const note = `Preempted by pod ${preemptor.metadata.uid} on node ${nodeName}`;
       events.tell(victim, { type: 'Normal', reason: 'Preempted', action: 'Preempting', note, related: preemptor });
     } catch (error) {
       if (signal.aborted || hasReason(error, 'NotFound')) return;
       log.warn({ err: error, victim: `${namespace}/${name}`, preemptor: preemptor.metadata.name }, 'preemption failed');
+      retry(preemptor.metadata.uid);
     }
   };
   return (victims, preemptor, nodeName) => {

@@ -1,3 +1,4 @@
+import { claimNamesOf } from '@flotilla/api';
 import { pick, type Random } from '@flotilla/base';
 import {
   CycleState,
@@ -9,6 +10,7 @@ import {
   noNodesMessage,
   type PodInfo,
   type Snapshot,
+  withNode,
 } from '@flotilla/scheduling';
 import { feasibleNodesMin, feasiblePercentMin } from './limits.js';
 import type { Nominator } from './nominator.js';
@@ -49,32 +51,38 @@ export class NodeFinder {
     if (nominated !== undefined) return nominated;
     const { nodeNames } = outcome;
     const candidates = nodeNames === undefined ? snapshot.nodes : snapshot.nodes.filter(({ name }) => nodeNames.has(name));
-    const feasible = this.#feasible(state, pod, candidates, rejections);
+    const feasible = this.#feasible(state, pod, candidates, snapshot, rejections);
     if (feasible.length > 0) return this.#best(state, pod, feasible, snapshot);
     const rejectedBy = new Set([...rejections.values()].map(({ plugin }) => plugin).concat(outcome.narrowedBy));
     for (const { name } of snapshot.nodes) {
       if (rejections.has(name)) continue;
-      const reasons = [`node(s) didn't satisfy plugin(s) [${outcome.narrowedBy.join(' ')}]`];
-      rejections.set(name, { reasons, unresolvable: true, plugin: outcome.narrowedBy[0] ?? '' });
+      rejections.set(name, leftOut(outcome.narrowedBy));
     }
     return { rejections, error: new FitError(fitMessage(snapshot.nodes.length, rejections), rejectedBy) };
   }
 
-  /** Whether the pod fits on the node in this snapshot, which may be hypothetical. */
-  fits(pod: PodInfo, node: NodeInfo, snapshot: Snapshot): boolean {
+  /** Why the pod does not fit on the node in this snapshot, which may be hypothetical. */
+  rejection(pod: PodInfo, node: NodeInfo, snapshot: Snapshot): NamedRejection | undefined {
     const state = new CycleState();
-    const { rejection, nodeNames } = this.#framework.preFilter(state, pod, snapshot);
-    if (rejection !== undefined || nodeNames?.has(node.name) === false) return false;
-    return this.filter(state, pod, node) === undefined;
+    const { rejection, nodeNames, narrowedBy } = this.#framework.preFilter(state, pod, snapshot);
+    if (rejection !== undefined) return rejection;
+    return nodeNames?.has(node.name) === false ? leftOut(narrowedBy) : this.#filter(state, pod, node, snapshot);
   }
 
   /** Also counts the pods of equal or higher priority that are nominated to the node. */
-  filter(state: CycleState, pod: PodInfo, node: NodeInfo): NamedRejection | undefined {
+  #filter(state: CycleState, pod: PodInfo, node: NodeInfo, snapshot: Snapshot): NamedRejection | undefined {
     const promised = this.#nominator.on(node.name, pod);
     if (promised.length > 0) {
       const full = node.clone();
       for (const other of promised) full.addPod(other);
-      const rejection = this.#framework.filter(state, pod, full);
+      let fullState = state;
+      // Counting the whole cluster again is expensive, so it is done only where it can matter.
+      if (promised.some((other) => mayExclude(other, pod))) {
+        fullState = new CycleState();
+        const { rejection } = this.#framework.preFilter(fullState, pod, withNode(snapshot, full));
+        if (rejection !== undefined) return rejection;
+      }
+      const rejection = this.#framework.filter(fullState, pod, full);
       if (rejection !== undefined) return rejection;
     }
     // Filter without them too: they may never be bound, so they cannot satisfy an affinity.
@@ -84,13 +92,14 @@ export class NodeFinder {
   /** The node that preemption nominated is used as soon as the pod fits. */
   #nominatedNode(state: CycleState, pod: PodInfo, snapshot: Snapshot): NodeInfo | undefined {
     const node = snapshot.get(pod.pod.status?.nominatedNodeName ?? '');
-    return node !== undefined && this.filter(state, pod, node) === undefined ? node : undefined;
+    return node !== undefined && this.#filter(state, pod, node, snapshot) === undefined ? node : undefined;
   }
 
   #feasible(
     state: CycleState,
     pod: PodInfo,
     nodes: readonly NodeInfo[],
+    snapshot: Snapshot,
     rejections: Map<string, NamedRejection>,
   ): readonly NodeInfo[] {
     const enough = nodesToFind(nodes.length);
@@ -100,7 +109,7 @@ export class NodeFinder {
     for (; looked < nodes.length && feasible.length < enough; looked++) {
       const node = nodes[(this.#start + looked) % nodes.length];
       if (node === undefined) continue;
-      const rejection = this.filter(state, pod, node);
+      const rejection = this.#filter(state, pod, node, snapshot);
       if (rejection === undefined) feasible.push(node);
       else rejected.push([node.name, rejection]);
     }
@@ -125,6 +134,19 @@ export class NodeFinder {
     }
     return pick(this.#random, best);
   }
+}
+
+function leftOut(narrowedBy: readonly string[]): NamedRejection {
+  const reasons = [`node(s) didn't satisfy plugin(s) [${narrowedBy.join(' ')}]`];
+  return { reasons, unresolvable: true, plugin: narrowedBy[0] ?? '' };
+}
+
+/** Whether a nominated pod may exclude `pod` by anti-affinity, spreading or an exclusive claim. */
+function mayExclude(nominated: PodInfo, { pod, requiredAntiAffinity }: PodInfo): boolean {
+  if (nominated.requiredAntiAffinity.length + requiredAntiAffinity.length > 0) return true;
+  if (nominated.pod.metadata.namespace !== pod.metadata.namespace) return false;
+  const claims = claimNamesOf(nominated.pod);
+  return (pod.spec.topologySpreadConstraints ?? []).length > 0 || claimNamesOf(pod).some((name) => claims.includes(name));
 }
 
 /** How many feasible nodes to score: all in a small cluster, and 50 % to 5 % in a large one. */

@@ -85,6 +85,7 @@ async function schedule(
   const informers = openInformers(factory);
   const events = new PodEvents({ events: client.resource(resourceTypes.eventsV1), host: hostname(), clock, random, log });
   const storage = apiStorage(client, factory, () => scheduler.moved({ type: 'storageChanged' }));
+  const retry = (uid: string) => scheduler.queue.retry(uid);
   const scheduler: Scheduler = new Scheduler({
     profiles: profilesOf(config, {
       writeBinding: bindingWriter(bindingApi(client), { clock, random }),
@@ -92,7 +93,7 @@ async function schedule(
       defaultSelector: defaultSelector(informers),
       storage,
       budgets: () => informers.budgets.list(),
-      evict: apiEvict({ pods: client.resource(resourceTypes.pods), events, clock, log, signal }),
+      evict: apiEvict({ pods: client.resource(resourceTypes.pods), events, clock, log, signal, retry }),
     }),
     reporter: apiReporter({ pods: client.resource(resourceTypes.pods), events, metrics, clock, log, signal }),
     clock,

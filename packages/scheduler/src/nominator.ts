@@ -28,6 +28,11 @@ export class Nominator {
     if (pods?.size === 0) this.#byNode.delete(nodeName);
   }
 
+  /** The pods nominated to the node that have a lower priority than `pod`. */
+  below(nodeName: string, pod: PodInfo): readonly PodInfo[] {
+    return [...(this.#byNode.get(nodeName)?.values() ?? [])].filter((other) => other.priority < pod.priority);
+  }
+
   /** Those on the node that are at least as important as `pod`, without itself. */
   on(nodeName: string, pod: PodInfo): readonly PodInfo[] {
     if (this.#byNode.size === 0) return none; // asked of every node for every pod

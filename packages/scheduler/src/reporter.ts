@@ -4,7 +4,21 @@ import type { ResourceClient } from '@flotilla/client';
 import { podCondition, timestamp } from '@flotilla/controller-kit';
 import type { SchedulerMetrics } from './metrics.js';
 import type { PodEvents } from './pod-events.js';
-import type { Reporter } from './scheduler.js';
+
+/** What the scheduler reports, besides bindings. */
+export interface Reporter {
+  scheduled(pod: Persisted<Pod>, nodeName: string): void;
+  /** @param nominatedNodeName the node that preemption frees; '' clears the nomination */
+  failed(pod: Persisted<Pod>, reason: 'Unschedulable' | 'SchedulerError', message: string, nominatedNodeName?: string): void;
+  /** A pod of higher priority was nominated to this pod's nominated node. */
+  nominationCleared(pod: Persisted<Pod>): void;
+  /** One attempt is over. */
+  attempted(result: 'scheduled' | 'unschedulable' | 'error', seconds: number): void;
+  /** The search for one pod's node is over. */
+  searched(seconds: number): void;
+  /** A pod was bound, `seconds` after it was first queued. */
+  placed(attempts: number, seconds: number): void;
+}
 
 export interface ReporterDeps {
   readonly pods: ResourceClient<Pod>;
@@ -17,14 +31,13 @@ export interface ReporterDeps {
 
 /** Tells people by events, and programs by the PodScheduled condition. Failing to tell changes nothing. */
 export function apiReporter({ pods, events, metrics, clock, log, signal }: ReporterDeps): Reporter {
-  const write = async (pod: Persisted<Pod>, reason: string, message: string, nominatedNodeName: string | undefined) => {
-    const patch = statusPatch(pod, { type: 'PodScheduled', status: 'False', reason, message }, nominatedNodeName, clock.wallMs());
-    if (patch === undefined) return;
+  const write = async ({ metadata: { name, namespace = '', uid } }: Persisted<Pod>, patch: object) => {
     try {
-      await pods.patchStatus(pod.metadata.name, patch, { namespace: pod.metadata.namespace ?? '', type: 'strategic', signal });
+      // The UID keeps the patch from reaching a new pod with the same name.
+      await pods.patchStatus(name, { ...patch, metadata: { uid } }, { namespace, type: 'strategic', signal });
     } catch (error) {
-      if (!signal.aborted && !hasReason(error, 'NotFound'))
-        log.warn({ err: error, pod: pod.metadata.name }, 'failed to update the pod status');
+      if (signal.aborted || hasReason(error, 'NotFound') || hasReason(error, 'Conflict')) return;
+      log.warn({ err: error, pod: name }, 'failed to update the pod status');
     }
   };
   return {
@@ -34,8 +47,11 @@ export function apiReporter({ pods, events, metrics, clock, log, signal }: Repor
     },
     failed(pod, reason, message, nominatedNodeName) {
       events.tell(pod, { type: 'Warning', reason: 'FailedScheduling', action: 'Scheduling', note: message });
-      void write(pod, reason, message, nominatedNodeName);
+      const condition = { type: 'PodScheduled', status: 'False', reason, message };
+      const patch = statusPatch(pod, condition, nominatedNodeName, clock.wallMs());
+      if (patch !== undefined) void write(pod, patch);
     },
+    nominationCleared: (pod) => void write(pod, { status: { nominatedNodeName: null } }),
     attempted: (result, seconds) => metrics.attempted(result, seconds),
     searched: (seconds) => metrics.searched(seconds),
     placed: (attempts, seconds) => metrics.placed(attempts, seconds),

@@ -110,7 +110,7 @@ test('a binding that fails gives the room back and is tried again after a second
     pod: 'p',
     reason: 'SchedulerError',
     message: 'https://api: connect ECONNREFUSED',
-    nominated: undefined,
+    nominated: '',
   });
   cluster.clock.advance(1_000);
   await cluster.settle();

@@ -19,19 +19,7 @@ import { bindingsInFlightMax, podsPerTurnMax } from './limits.js';
 import { Nominator } from './nominator.js';
 import type { QueuedPod } from './queue/queued-pod.js';
 import { SchedulingQueue } from './queue/scheduling-queue.js';
-
-/** What the scheduler tells the world, besides bindings. */
-export interface Reporter {
-  scheduled(pod: Persisted<Pod>, nodeName: string): void;
-  /** @param nominatedNodeName the node that preemption makes free, if any */
-  failed(pod: Persisted<Pod>, reason: 'Unschedulable' | 'SchedulerError', message: string, nominatedNodeName?: string): void;
-  /** One attempt is over. */
-  attempted(result: 'scheduled' | 'unschedulable' | 'error', seconds: number): void;
-  /** All nodes were looked at for one pod. */
-  searched(seconds: number): void;
-  /** A pod has its node, so long after it was first queued. */
-  placed(attempts: number, seconds: number): void;
-}
+import type { Reporter } from './reporter.js';
 
 export interface SchedulerDeps {
   /** By the `schedulerName` of the pods that each is for. */
@@ -70,13 +58,19 @@ export class Scheduler {
   readonly #bindings = new Set<Promise<void>>();
   /** Bindings that wait for others, as for a volume to be made: they take no requests meanwhile. */
   readonly #waiting = new Set<Promise<void>>();
+  /** Cancels the preBind step of those bindings, by pod UID. */
+  readonly #cancellable = new Map<string, { readonly nodeName: string; readonly cancel: AbortController }>();
 
   constructor(deps: SchedulerDeps) {
     this.#deps = deps;
     this.#profiles = new Map(
       Object.entries(deps.profiles).map(([name, profile]) => {
-        const framework = new Framework(profile({ fits: (pod, node, snapshot) => finder.fits(pod, node, snapshot) }));
-        const finder = new NodeFinder(framework, this.#nominator, deps.random);
+        const trial: Trial = {
+          fits: (pod, node, snapshot) => finder.rejection(pod, node, snapshot) === undefined,
+          rejection: (pod, node, snapshot) => finder.rejection(pod, node, snapshot),
+        };
+        const framework = new Framework(profile(trial));
+        const finder: NodeFinder = new NodeFinder(framework, this.#nominator, deps.random);
         return [name, { framework, finder }];
       }),
     );
@@ -108,6 +102,7 @@ export class Scheduler {
   }
 
   podAppeared(pod: Persisted<Pod>): void {
+    if (pod.metadata.deletionTimestamp !== undefined) return;
     const nominated = pod.status?.nominatedNodeName ?? '';
     this.queue.add(pod);
     const info = this.queue.infoOf(pod.metadata.uid);
@@ -115,13 +110,16 @@ export class Scheduler {
   }
 
   podChanged(pod: Persisted<Pod>): void {
-    this.queue.update(pod);
+    // A finalizer may keep a deleted pod around, but it will never run.
+    if (pod.metadata.deletionTimestamp !== undefined) this.podVanished(pod);
+    else this.queue.update(pod);
   }
 
   /** A pod without a node was deleted, or has ended. */
   podVanished(pod: Persisted<Pod>): void {
     this.queue.delete(pod.metadata.uid);
     this.#renominate({ uid: pod.metadata.uid, pod }, { nodeName: undefined });
+    this.#cancellable.get(pod.metadata.uid)?.cancel.abort(new Error('the pod was deleted'));
     if (!this.cache.isAssumed(pod.metadata.uid)) return;
     // Its binding is under way, and will find nobody: what was counted for it is free.
     this.cache.forget(pod.metadata.uid);
@@ -157,6 +155,9 @@ export class Scheduler {
 
   nodeVanished(node: Persisted<Node>): void {
     this.cache.removeNode(node.metadata.name);
+    for (const { nodeName, cancel } of this.#cancellable.values()) {
+      if (nodeName === node.metadata.name) cancel.abort(new Error(`node "${nodeName}" was deleted while the pod waited for it`));
+    }
     this.moved({ type: 'nodeDeleted', node });
   }
 
@@ -173,21 +174,39 @@ export class Scheduler {
   schedule(item: QueuedPod, signal: AbortSignal): void {
     const { info } = item;
     const startMs = this.#deps.clock.monotonicMs();
-    if (info.pod.metadata.deletionTimestamp !== undefined || this.cache.isAssumed(info.uid)) {
+    if (this.cache.isAssumed(info.uid)) {
       this.queue.done(item);
       return;
     }
     const attempt = { startMs, span: this.#spanOf(item) };
     const state = new CycleState();
+    try {
+      this.#cycle(item, state, attempt, signal);
+    } catch (error) {
+      // A pod that makes a plugin throw must not stop the scheduling of all others.
+      this.#deps.log.error({ err: error, pod: info.key }, 'scheduling failed');
+      attempt.span?.fail(errorMessage(error)).end();
+      this.cache.forget(info.uid);
+      this.#renominate(info, { nodeName: undefined });
+      this.queue.requeueAfterError(item);
+      this.#deps.reporter.failed(info.pod, 'SchedulerError', errorMessage(error), '');
+      this.#deps.reporter.attempted('error', (this.#deps.clock.monotonicMs() - startMs) / 1_000);
+    }
+  }
+
+  #cycle(item: QueuedPod, state: CycleState, attempt: Attempt, signal: AbortSignal): void {
+    const { info } = item;
     const { framework, finder } = this.#profileOf(info.pod);
     const found = finder.find(state, info, this.cache);
-    this.#deps.reporter.searched((this.#deps.clock.monotonicMs() - startMs) / 1_000);
+    this.#deps.reporter.searched((this.#deps.clock.monotonicMs() - attempt.startMs) / 1_000);
     if ('error' in found) {
       this.#unschedulable(item, state, found, attempt);
       return;
     }
     const nodeName = found.name;
     this.cache.assume(info, nodeName);
+    // The cache counts the pod from now on. With its nomination it would count on two nodes.
+    this.#renominate(info, { nodeName });
     const rejection = framework.reserve(state, info, nodeName);
     if (rejection !== undefined) {
       this.cache.forget(info.uid);
@@ -196,7 +215,9 @@ export class Scheduler {
       this.#unschedulable(item, state, { rejections, error }, attempt);
       return;
     }
-    const bindings = state.read(waitsForOthers) === true ? this.#waiting : this.#bindings;
+    const waits = state.read(waitsForOthers) === true;
+    if (waits) this.#cancellable.set(info.uid, { nodeName, cancel: new AbortController() });
+    const bindings = waits ? this.#waiting : this.#bindings;
     const binding = this.#bind(item, state, nodeName, attempt, signal).finally(() => bindings.delete(binding));
     bindings.add(binding);
   }
@@ -211,14 +232,14 @@ export class Scheduler {
   ): Promise<void> {
     const { info } = item;
     const { clock, reporter, log, tracer } = this.#deps;
+    const cancelled = this.#cancellable.get(info.uid)?.cancel.signal;
     span?.set({ 'k8s.node.name': nodeName });
     try {
       const { framework } = this.#profileOf(info.pod);
       await framework.permit(state, info, nodeName);
-      const bind = () => framework.bind(state, info, nodeName, signal);
+      const bind = () => framework.bind(state, info, nodeName, signal, cancelled);
       await (tracer === undefined || span === undefined ? bind() : tracer.run(span, bind));
       this.queue.done(item);
-      this.#renominate(info, { nodeName });
       reporter.scheduled(info.pod, nodeName);
       const nowMs = clock.monotonicMs();
       reporter.attempted('scheduled', (nowMs - startMs) / 1_000);
@@ -229,6 +250,7 @@ export class Scheduler {
       this.#bindingFailed(item, state, nodeName, error, signal);
       reporter.attempted('error', (clock.monotonicMs() - startMs) / 1_000);
     } finally {
+      this.#cancellable.delete(info.uid);
       span?.end();
     }
   }
@@ -249,18 +271,19 @@ export class Scheduler {
     this.#profileOf(info.pod).framework.unreserve(state, info, nodeName);
     const wasAssumed = this.cache.isAssumed(info.uid);
     this.cache.forget(info.uid);
-    if (signal.aborted || hasReason(error, 'NotFound')) {
+    // NotFound may refer to a volume or a claim. Only the informer says that the pod is gone.
+    if (signal.aborted) {
       this.queue.done(item);
       return;
     }
     const message = errorMessage(error);
-    this.#deps.log.warn({ pod: info.key, node: nodeName, detail: message }, 'binding failed');
     if (!wasAssumed) {
       this.queue.done(item); // the informer has shown it on a node, or gone
       return;
     }
+    this.#deps.log.warn({ pod: info.key, node: nodeName, detail: message }, 'binding failed');
     this.queue.requeueAfterError(item);
-    if (!hasReason(error, 'Conflict')) this.#deps.reporter.failed(info.pod, 'SchedulerError', message);
+    if (!hasReason(error, 'Conflict')) this.#deps.reporter.failed(info.pod, 'SchedulerError', message, '');
     // What was counted for it is free again.
     this.moved({ type: 'podDeleted', pod: info.pod });
   }
@@ -274,6 +297,14 @@ export class Scheduler {
     span?.fail(message).end();
     const nominated = result?.nominatedNodeName;
     this.#renominate(info, { promised: info, nodeName: nominated });
+    if (nominated !== undefined && result?.preempted === true) {
+      // Nominees of lower priority may no longer fit there, so they look for a node again.
+      for (const other of this.#nominator.below(nominated, info)) {
+        this.#renominate(other, { nodeName: undefined });
+        this.queue.retry(other.uid);
+        reporter.nominationCleared(other.pod);
+      }
+    }
     this.queue.requeueUnschedulable(item, error.rejectedBy);
     reporter.failed(info.pod, 'Unschedulable', message, nominated ?? '');
     reporter.attempted('unschedulable', (clock.monotonicMs() - startMs) / 1_000);

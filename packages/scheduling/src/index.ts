@@ -2,7 +2,7 @@
 export { Cache } from './cache/cache.js';
 export type { NodeInfo } from './cache/node-info.js';
 export { type PodInfo, podInfo } from './cache/pod-info.js';
-export type { Snapshot } from './cache/snapshot.js';
+export { type Snapshot, withNode } from './cache/snapshot.js';
 export { defaultSelector } from './default-selector.js';
 export type { ClusterEvent } from './framework/cluster-event.js';
 export { CycleState } from './framework/cycle-state.js';

@@ -129,6 +129,14 @@ export class SchedulingQueue {
     }
   }
 
+  /** Retries an unschedulable pod after its backoff, without waiting for an event. */
+  retry(uid: string): void {
+    const item = this.#unschedulable.get(uid);
+    if (item === undefined) return;
+    this.#unschedulable.delete(uid);
+    this.#retry(item);
+  }
+
   close(): void {
     this.#closed = true;
     this.#cancelBackoff?.();

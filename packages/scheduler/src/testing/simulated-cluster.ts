@@ -26,6 +26,8 @@ export class SimulatedCluster {
   readonly budgets: PodDisruptionBudget[] = [];
   readonly failures: Failure[] = [];
   readonly evicted: string[] = [];
+  /** Pods whose nomination was cleared for a pod of higher priority. */
+  readonly displaced: string[] = [];
   /** Names of pods, once for every binding that was written. */
   readonly bindings: string[] = [];
   /** Errors that the next bindings meet, first come first served; `lost` is written, but its answer never arrives. */
@@ -51,6 +53,7 @@ export class SimulatedCluster {
       }),
       reporter: {
         scheduled: () => {},
+        nominationCleared: (pod) => void this.displaced.push(pod.metadata.name),
         attempted: () => {},
         searched: () => {},
         placed: () => {},

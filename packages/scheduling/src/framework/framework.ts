@@ -178,8 +178,14 @@ export class Framework {
     await Promise.all(waits);
   }
 
-  async bind(state: CycleState, pod: PodInfo, nodeName: string, signal: AbortSignal): Promise<void> {
-    for (const { plugin } of this.#profile) await plugin.preBind?.(state, pod, nodeName, signal);
+  /** @param cancelled ends the preBind step only: a binding that was sent must be followed up */
+  async bind(state: CycleState, pod: PodInfo, nodeName: string, signal: AbortSignal, cancelled?: AbortSignal): Promise<void> {
+    const preBindSignal = cancelled === undefined ? signal : AbortSignal.any([signal, cancelled]);
+    try {
+      for (const { plugin } of this.#profile) await plugin.preBind?.(state, pod, nodeName, preBindSignal);
+    } finally {
+      cancelled?.throwIfAborted();
+    }
     let bound = false;
     for (const { plugin } of this.#profile) {
       bound = (await plugin.bind?.(state, pod, nodeName, signal)) ?? false;

@@ -39,6 +39,8 @@ export type NodeRejections = ReadonlyMap<string, NamedRejection>;
 export interface PostFilterResult {
   /** The node that was made free, or is about to be; the pod waits for it. */
   readonly nominatedNodeName?: string;
+  /** Whether this attempt chose victims, rather than keeping an earlier nomination. */
+  readonly preempted?: boolean;
   /** Added to the pod's FailedScheduling message. */
   readonly message: string;
 }
@@ -96,4 +98,6 @@ export interface ProfilePlugin {
 export interface Trial {
   /** Whether the pod would pass all filters on the node, were the cluster as the snapshot has it. */
   fits(pod: PodInfo, node: NodeInfo, snapshot: Snapshot): boolean;
+  /** Why it would not, for messages. */
+  rejection?(pod: PodInfo, node: NodeInfo, snapshot: Snapshot): Rejection | undefined;
 }

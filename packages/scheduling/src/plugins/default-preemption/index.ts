@@ -1,4 +1,5 @@
 import type { Persisted, Pod, PodDisruptionBudget } from '@flotilla/api';
+import { podCondition } from '@flotilla/controller-kit';
 import type { PodInfo } from '../../cache/pod-info.js';
 import type { Snapshot } from '../../cache/snapshot.js';
 import { fitMessage } from '../../framework/fit-error.js';
@@ -30,7 +31,7 @@ export function defaultPreemption(trial: Trial, evict: Evict, budgets: Budgets, 
   return {
     name: 'DefaultPreemption',
     postFilter(_state, pod, snapshot, rejections) {
-      const obstacle = whyNotEligible(pod, snapshot);
+      const obstacle = whyNotEligible(pod, snapshot, rejections);
       if (obstacle !== undefined) return { message: `${prefix}${obstacle}.`, ...keptNomination(pod) };
       const { candidates, fruitless } = findCandidates(pod, snapshot, rejections, trial, budgets(), least);
       const best = bestCandidate(candidates);
@@ -41,21 +42,29 @@ export function defaultPreemption(trial: Trial, evict: Evict, budgets: Budgets, 
         pod.pod,
         best.nodeName,
       );
-      return { nominatedNodeName: best.nodeName, message: '' };
+      return { nominatedNodeName: best.nodeName, preempted: true, message: '' };
     },
   };
 }
 
 /** @returns why this pod is not eligible to preempt */
-function whyNotEligible({ pod, priority }: PodInfo, snapshot: Snapshot): string | undefined {
+function whyNotEligible({ pod, priority }: PodInfo, snapshot: Snapshot, rejections: NodeRejections): string | undefined {
   if (pod.spec.preemptionPolicy === 'Never') return 'not eligible due to preemptionPolicy=Never';
   const node = snapshot.get(pod.status?.nominatedNodeName ?? '');
-  for (const other of node?.pods() ?? []) {
-    if (other.priority < priority && other.pod.metadata.deletionTimestamp !== undefined) {
+  // Waiting for the victims is pointless if the node was cordoned or tainted meanwhile.
+  if (node === undefined || rejections.get(node.name)?.unresolvable === true) return undefined;
+  for (const other of node.pods()) {
+    if (other.priority < priority && isBeingPreempted(other.pod)) {
       return 'not eligible due to a terminating pod on the nominated node';
     }
   }
   return undefined;
+}
+
+function isBeingPreempted(pod: Pod): boolean {
+  if (pod.metadata.deletionTimestamp === undefined) return false;
+  const condition = podCondition(pod, 'DisruptionTarget');
+  return condition?.status === 'True' && condition.reason === 'PreemptionByScheduler';
 }
 
 function keptNomination({ pod }: PodInfo): { nominatedNodeName?: string } {
@@ -76,13 +85,14 @@ function findCandidates(
   const enough = Math.max(least.absolute, Math.floor((snapshot.nodes.length * least.percent) / 100));
   const plugin = 'DefaultPreemption';
   for (const node of snapshot.nodes) {
-    if (candidates.length >= enough) break;
+    // The search goes on for as long as every candidate violates a disruption budget.
+    if (candidates.length >= enough && candidates.some(({ violations }) => violations === 0)) break;
     if (rejections.get(node.name)?.unresolvable === true) {
       fruitless.set(node.name, { reasons: ['Preemption is not helpful for scheduling'], plugin });
       continue;
     }
     const found = selectVictims(pod, node, snapshot, trial, budgets);
-    if (found === undefined) fruitless.set(node.name, { reasons: ['No preemption victims found for incoming pod'], plugin });
+    if ('reasons' in found) fruitless.set(node.name, { reasons: found.reasons, plugin });
     else candidates.push({ nodeName: node.name, ...found });
   }
   return { candidates, fruitless };

@@ -2,8 +2,10 @@ import type { PodDisruptionBudget } from '@flotilla/api';
 import type { NodeInfo } from '../../cache/node-info.js';
 import type { PodInfo } from '../../cache/pod-info.js';
 import { type Snapshot, withNode } from '../../cache/snapshot.js';
-import type { Trial } from '../../framework/plugin.js';
+import type { Rejection, Trial } from '../../framework/plugin.js';
 import { violating } from './budgets.js';
+
+const noVictims: Rejection = { reasons: ['No preemption victims found for incoming pod'] };
 
 export interface Victims {
   /** The most important first. */
@@ -15,7 +17,7 @@ export interface Victims {
 /**
  * The fewest and least important pods whose end would let the pod run on the node: all of lower priority are taken off, then put
  * back as long as it still fits: first those that disruption budgets protect, then the most important.
- * @returns undefined when not even all of them would do
+ * @returns the reason, if removing all of them is not enough
  */
 export function selectVictims(
   pod: PodInfo,
@@ -23,13 +25,13 @@ export function selectVictims(
   snapshot: Snapshot,
   trial: Trial,
   budgets: readonly PodDisruptionBudget[],
-): Victims | undefined {
+): Victims | Rejection {
   const lower = [...node.pods()].filter((other) => other.priority < pod.priority).sort(byImportance);
-  if (lower.length === 0) return undefined;
+  if (lower.length === 0) return noVictims;
   const emptied = node.clone();
   for (const { uid } of lower) emptied.removePod(uid);
   const without = withNode(snapshot, emptied);
-  if (!trial.fits(pod, emptied, without)) return undefined;
+  if (!trial.fits(pod, emptied, without)) return trial.rejection?.(pod, emptied, without) ?? noVictims;
   const isProtected = violating(lower, budgets);
   const victims: PodInfo[] = [];
   for (const other of [...isProtected, ...lower.filter((one) => !isProtected.has(one))]) {

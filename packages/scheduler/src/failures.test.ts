@@ -1,0 +1,195 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
+import { type Pod, statusErrors } from '@flotilla/api';
+import { ManualClock, silentLogger } from '@flotilla/base';
+import type { ResourceClient } from '@flotilla/client';
+import type { DefaultSelector } from '@flotilla/scheduling';
+import { makeNode, makePod, user, volumeOn, wants } from '@flotilla/scheduling/testing';
+import { eventually } from '@flotilla/testing';
+import { apiEvict } from './evict.js';
+import type { SchedulerMetrics } from './metrics.js';
+import type { PodEvents } from './pod-events.js';
+import { apiReporter } from './reporter.js';
+import { SimulatedCluster } from './testing/simulated-cluster.js';
+
+function setUp(t: TestContext, nodes: readonly string[], defaultSelector?: DefaultSelector): SimulatedCluster {
+  const cluster = new SimulatedCluster(1, defaultSelector);
+  t.after(() => cluster.stop());
+  for (const name of nodes) cluster.scheduler.nodeAppeared(makeNode(name));
+  cluster.storage.setClass('local', { volumeBindingMode: 'WaitForFirstConsumer' });
+  return cluster;
+}
+
+const deletionTimestamp = '2026-01-01T00:00:00Z';
+const running = (name: string, nodeName: string, priority = 0, cpu = '4') => makePod(name, { cpu, spec: { nodeName, priority } });
+const nominee = (nominatedNodeName: string) =>
+  makePod('nominee', { cpu: '4', spec: { priority: 9 }, status: { nominatedNodeName } });
+
+function terminating(nodeName: string, reason: string) {
+  const conditions = [{ type: 'DisruptionTarget', status: 'True', reason }];
+  return makePod('leaving', { cpu: '1', spec: { nodeName }, meta: { deletionTimestamp }, status: { conditions } });
+}
+
+test('a plugin that throws fails only that pod, which is retried', async (t) => {
+  let broken = true;
+  const cluster = setUp(t, ['a', 'b'], (pod) => {
+    if (broken && pod.metadata.name === 'bad') throw new Error('broken selector');
+    return undefined;
+  });
+  cluster.create(makePod('bad'), makePod('good'));
+  await eventually('the good pod is bound', () => cluster.nodeOf('good') !== '');
+  assert.deepEqual(cluster.failures, [{ pod: 'bad', reason: 'SchedulerError', message: 'broken selector', nominated: '' }]);
+  broken = false;
+  cluster.clock.advance(1_000);
+  await eventually('the bad pod is bound', () => cluster.nodeOf('bad') !== '');
+});
+
+test('a pod is requeued when its chosen volume turns out to be deleted', async (t) => {
+  const cluster = setUp(t, ['a']);
+  cluster.storage.setClaim('data', wants('local'));
+  cluster.storage.setVolume('disk', volumeOn('a', 'local'));
+  cluster.storage.reserve = () => Promise.reject(statusErrors.notFound({ group: '', resource: 'persistentvolumes' }, 'disk'));
+  cluster.create(user('p', 'data'));
+  await cluster.settle();
+  assert.equal(cluster.scheduler.queue.sizes.backoff, 1);
+  assert.equal(cluster.failures[0]?.reason, 'SchedulerError');
+});
+
+test('the wait for a volume ends when the node is deleted', async (t) => {
+  const cluster = setUp(t, ['a']);
+  cluster.storage.setClaim('data', wants('local'));
+  cluster.create(user('p', 'data'));
+  await eventually('the volume is requested', () => cluster.storage.asked.length === 1);
+  cluster.scheduler.nodeVanished(makeNode('a'));
+  await eventually('the pod is requeued', () => cluster.scheduler.queue.sizes.backoff === 1);
+  assert.equal(cluster.failures[0]?.message, 'node "a" was deleted while the pod waited for it');
+});
+
+test('a waiting pod that is deleted but has a finalizer releases its node and its volume', async (t) => {
+  const cluster = setUp(t, ['a']);
+  for (const name of ['first', 'second']) cluster.storage.setClaim(name, wants('local'));
+  cluster.storage.setVolume('disk', volumeOn('a', 'local'));
+  const pod = user('first', 'first');
+  cluster.create(pod);
+  await eventually('the volume is reserved', () => cluster.storage.asked.length === 1);
+  cluster.scheduler.podChanged({ ...pod, metadata: { ...pod.metadata, deletionTimestamp } });
+  assert.equal(cluster.scheduler.cache.assumedCount, 0);
+  await setImmediate();
+  cluster.create(user('second', 'second'));
+  await eventually('the second pod is assumed', () => cluster.storage.asked.length === 2);
+  assert.equal(cluster.storage.asked[1], 'second → disk');
+});
+
+test('a pod that is assumed on another node no longer occupies its nominated node', async (t) => {
+  const cluster = setUp(t, ['a', 'b']);
+  cluster.storage.setClaim('data', wants('local'));
+  const pod = nominee('a');
+  const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }];
+  cluster.create(running('small', 'a', 0, '1'), { ...pod, spec: { ...pod.spec, volumes } }, makePod('next', { cpu: '1' }));
+  await eventually('the next pod is bound', () => cluster.nodeOf('next') === 'a');
+  assert.deepEqual(cluster.storage.asked, ['data → b']);
+});
+
+test("a nominated pod's anti-affinity keeps pods of lower priority off its node", async (t) => {
+  const cluster = setUp(t, ['a']);
+  const term = { labelSelector: { matchLabels: { app: 'batch' } }, topologyKey: 'kubernetes.io/hostname' };
+  const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } };
+  const labels = { app: 'batch' };
+  cluster.create(makePod('victim', { labels, spec: { nodeName: 'a' } }), makePod('urgent', { spec: { priority: 9, affinity } }));
+  await cluster.settle();
+  cluster.delete('victim');
+  cluster.create(makePod('replacement', { labels }));
+  await cluster.settle();
+  assert.equal(cluster.nodeOf('replacement'), '');
+  cluster.clock.advance(1_000);
+  await cluster.settle();
+  assert.equal(cluster.nodeOf('urgent'), 'a');
+  assert.deepEqual(cluster.evicted, ['victim']);
+});
+
+test('preemption clears the nominations of lower priority on that node', async (t) => {
+  const cluster = setUp(t, ['a']);
+  cluster.create(running('victim', 'a'), makePod('middle', { cpu: '4', spec: { priority: 5 } }));
+  await cluster.settle();
+  cluster.create(makePod('high', { cpu: '4', spec: { priority: 9 } }));
+  await cluster.settle();
+  assert.deepEqual(cluster.displaced, ['middle']);
+  assert.equal(cluster.scheduler.queue.sizes.backoff, 1);
+});
+
+for (const [title, reason, unschedulable, evicted] of [
+  ['waits for its terminating victim', 'PreemptionByScheduler', false, []],
+  ['preempts elsewhere if its node was cordoned', 'PreemptionByScheduler', true, ['other']],
+  ['does not wait for a pod that terminates for another reason', 'EvictionByEvictionAPI', false, ['other']],
+] as const) {
+  test(`a nominated pod ${title}`, async (t) => {
+    const cluster = setUp(t, ['b']);
+    cluster.scheduler.nodeAppeared(makeNode('a', { spec: { unschedulable } }));
+    cluster.create(terminating('a', reason), running('peer', 'a', 9, '1'), running('other', 'b'), nominee('a'));
+    await cluster.settle();
+    assert.deepEqual(cluster.evicted, evicted);
+  });
+}
+
+test('preemption searches beyond 100 candidates for one that violates no disruption budget', async (t) => {
+  const names = Array.from({ length: 101 }, (_, i) => `n${i}`);
+  const cluster = setUp(t, names);
+  for (const nodeName of names) {
+    const labels = { guarded: String(nodeName !== 'n100') };
+    cluster.create(makePod(`on-${nodeName}`, { cpu: '4', labels, spec: { nodeName } }));
+  }
+  cluster.budgets.push({
+    apiVersion: 'policy/v1',
+    kind: 'PodDisruptionBudget',
+    metadata: { name: 'guard', namespace: 'default' },
+    spec: { selector: { matchLabels: { guarded: 'true' } } },
+  });
+  cluster.create(makePod('urgent', { cpu: '4', spec: { priority: 9 } }));
+  await cluster.settle();
+  assert.deepEqual(cluster.evicted, ['on-n100']);
+});
+
+test('the preemption message names what is still missing without all victims', async (t) => {
+  const cluster = setUp(t, ['a']);
+  cluster.create(running('low', 'a', 0, '1'), running('high', 'a', 9, '3'), makePod('p', { cpu: '2', spec: { priority: 5 } }));
+  await cluster.settle();
+  assert.match(cluster.failures[0]?.message ?? '', /preemption: 0\/1 nodes are available: 1 Insufficient cpu\.$/);
+});
+
+/** Dependencies whose API server records status patches and refuses deletions. */
+function recordingDeps() {
+  const patches: { readonly metadata?: object }[] = [];
+  const pods = {
+    patchStatus: async (_name: string, patch: object) => void patches.push(patch),
+    delete: () => Promise.reject(new Error('denied by a webhook')),
+  } as unknown as ResourceClient<Pod>;
+  const events = { tell: () => {} } as unknown as PodEvents;
+  return { patches, pods, events, clock: new ManualClock(), log: silentLogger, signal: new AbortController().signal };
+}
+
+test('a preemptor is retried when its victim could not be deleted', async (t) => {
+  const cluster = setUp(t, ['a']);
+  const victim = running('victim', 'a');
+  const urgent = makePod('urgent', { cpu: '4', spec: { priority: 9 } });
+  cluster.create(victim, urgent);
+  await cluster.settle();
+  const deps = recordingDeps();
+  apiEvict({ ...deps, retry: (uid) => cluster.scheduler.queue.retry(uid) })([victim], urgent, 'a');
+  await eventually('the preemptor backs off', () => cluster.scheduler.queue.sizes.backoff === 1);
+  assert.deepEqual(deps.patches[0]?.metadata, { uid: victim.metadata.uid });
+  cluster.clock.advance(1_000);
+  await cluster.settle();
+  assert.deepEqual(cluster.evicted, ['victim', 'victim']);
+});
+
+test('status patches name the UID of their pod', () => {
+  const deps = recordingDeps();
+  const reporter = apiReporter({ ...deps, metrics: {} as SchedulerMetrics });
+  const pod = nominee('a');
+  const metadata = { uid: pod.metadata.uid };
+  reporter.nominationCleared(pod);
+  reporter.failed(pod, 'Unschedulable', 'no room');
+  assert.deepEqual(deps.patches[0], { metadata, status: { nominatedNodeName: null } });
+  assert.deepEqual(deps.patches[1]?.metadata, metadata);
+});
