@@ -3,7 +3,7 @@ import { type TestContext, test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { type Pod, statusErrors } from '@flotilla/api';
 import { ManualClock, silentLogger } from '@flotilla/base';
-import type { ResourceClient } from '@flotilla/client';
+import { ConnectionError, type ResourceClient } from '@flotilla/client';
 import type { DefaultSelector } from '@flotilla/scheduling';
 import { makeNode, makePod, user, volumeOn, wants } from '@flotilla/scheduling/testing';
 import { eventually } from '@flotilla/testing';
@@ -192,4 +192,18 @@ test('status patches name the UID of their pod', () => {
   reporter.failed(pod, 'Unschedulable', 'no room');
   assert.deepEqual(deps.patches[0], { metadata, status: { nominatedNodeName: null } });
   assert.deepEqual(deps.patches[1]?.metadata, metadata);
+});
+
+test('a status patch is retried after a transient error, for an unchanged pod only', async () => {
+  const deps = recordingDeps();
+  const { patchStatus } = deps.pods;
+  deps.pods.patchStatus = () => Promise.reject(new ConnectionError('https://api', false, new Error('refused')));
+  const pod = makePod('p');
+  apiReporter({ ...deps, metrics: {} as SchedulerMetrics }).failed(pod, 'Unschedulable', 'no room');
+  await setImmediate();
+  deps.pods.patchStatus = patchStatus;
+  deps.clock.advance(200);
+  await eventually('the patch is sent again', () => deps.patches.length === 1);
+  const { uid, resourceVersion } = pod.metadata;
+  assert.deepEqual(deps.patches[0]?.metadata, { uid, resourceVersion });
 });

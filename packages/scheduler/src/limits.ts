@@ -10,6 +10,8 @@ export const unschedulableFlushMs = 30_000;
 export const bindingsInFlightMax = 64;
 /** Between attempts to find out what became of a binding whose answer was lost. */
 export const bindingBackoff = { baseMs: 100, maxMs: 5_000 };
+/** The delays between attempts to write a pod's status, while the API server is unavailable. */
+export const statusRetriesMs = [200, 1_000, 5_000];
 /** Pods scheduled in a row before events and answers get their turn. */
 export const podsPerTurnMax = 16;
 /** Clusters up to this size are searched completely. */

@@ -1,7 +1,8 @@
 import { equalJson, hasReason, type Persisted, type Pod, type PodCondition } from '@flotilla/api';
-import type { Clock, Logger } from '@flotilla/base';
-import type { ResourceClient } from '@flotilla/client';
+import { type Clock, type Logger, sleep } from '@flotilla/base';
+import { isTransientError, type ResourceClient } from '@flotilla/client';
 import { podCondition, timestamp } from '@flotilla/controller-kit';
+import { statusRetriesMs } from './limits.js';
 import type { SchedulerMetrics } from './metrics.js';
 import type { PodEvents } from './pod-events.js';
 
@@ -31,13 +32,26 @@ export interface ReporterDeps {
 
 /** Tells people by events, and programs by the PodScheduled condition. Failing to tell changes nothing. */
 export function apiReporter({ pods, events, metrics, clock, log, signal }: ReporterDeps): Reporter {
-  const write = async ({ metadata: { name, namespace = '', uid } }: Persisted<Pod>, patch: object) => {
+  const send = async ({ metadata: { name, namespace = '', uid, resourceVersion } }: Persisted<Pod>, patch: object) => {
+    for (let retries = 0; ; retries++) {
+      // The UID keeps the patch from reaching a new pod with the same name. The resourceVersion keeps
+      // a late retry from overwriting a newer status.
+      const metadata = retries === 0 ? { uid } : { uid, resourceVersion };
+      try {
+        return await pods.patchStatus(name, { ...patch, metadata }, { namespace, type: 'strategic', signal });
+      } catch (error) {
+        const delayMs = statusRetriesMs[retries];
+        if (delayMs === undefined || !isTransientError(error)) throw error;
+        await sleep(clock, delayMs, signal);
+      }
+    }
+  };
+  const write = async (pod: Persisted<Pod>, patch: object) => {
     try {
-      // The UID keeps the patch from reaching a new pod with the same name.
-      await pods.patchStatus(name, { ...patch, metadata: { uid } }, { namespace, type: 'strategic', signal });
+      await send(pod, patch);
     } catch (error) {
       if (signal.aborted || hasReason(error, 'NotFound') || hasReason(error, 'Conflict')) return;
-      log.warn({ err: error, pod: name }, 'failed to update the pod status');
+      log.warn({ err: error, pod: pod.metadata.name }, 'failed to update the pod status');
     }
   };
   return {
