@@ -123,6 +123,15 @@ const cases: Record<string, Case> = {
     on: [[makeNode('a')], [makeNode('b')]],
     filter: { a: 'left out', b: 'ok' },
   },
+  'NodeAffinity: a term that requires two different names conflicts': {
+    plugin: nodeAffinity,
+    pod: affinity(
+      [],
+      ['a', 'b'].map((name) => ({ key: 'metadata.name', operator: 'In', values: [name] })),
+    ),
+    on: [[makeNode('a')]],
+    filter: { a: '!pod affinity terms conflict' },
+  },
   'NodeAffinity: preferred terms add up': {
     plugin: nodeAffinity,
     pod: makePod('p', {

@@ -6,6 +6,7 @@ import type { Plugin } from '../../framework/plugin.js';
 import { namedNodes } from './named-nodes.js';
 
 const rejection = { reasons: ["node(s) didn't match Pod's node affinity/selector"], unresolvable: true };
+const conflict = { reasons: ['pod affinity terms conflict'], unresolvable: true };
 const profileRejection = { reasons: ["node(s) didn't match scheduler-enforced node affinity"], unresolvable: true };
 
 /** `nodeSelector` and node affinity: required terms choose nodes, preferred ones score them. */
@@ -30,7 +31,7 @@ export function nodeAffinityWith(added: NodeAffinity): Plugin {
     preFilter(_state, { pod }) {
       const nodeNames = namedNodes(pod);
       if (nodeNames === undefined) return undefined;
-      return nodeNames.size === 0 ? { rejection } : { nodeNames };
+      return nodeNames.size === 0 ? { rejection: conflict } : { nodeNames };
     },
     filter(_state, { pod }, { node }) {
       if (node !== undefined && !suitsProfile(node)) return profileRejection;
