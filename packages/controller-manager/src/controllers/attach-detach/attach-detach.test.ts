@@ -3,15 +3,17 @@ import { test } from 'node:test';
 import { kinds, type NodeStatus, type Persisted, type Pod, type VolumeAttachment } from '@flotilla/api';
 import { eventually } from '@flotilla/testing';
 import { startControllers } from '../../testing/running-controllers.js';
+import { persistentVolumeBinderController } from '../persistentvolume-binder/index.js';
 import { attachDetachController } from './index.js';
 
 const namespace = 'default';
 const accessModes = ['ReadWriteOnce'];
 const capacity = { storage: '1Gi' };
+const annotations = { 'volumes.kubernetes.io/controller-managed-attach-detach': 'true' };
 const inUse = ['kubernetes.io/csi/d^handle'];
 
 test('a volume moves with its pod from one node to another, never on both', async (t) => {
-  const running = await startControllers([attachDetachController]);
+  const running = await startControllers([attachDetachController, persistentVolumeBinderController]);
   t.after(() => running.stop());
   const { client, cluster } = running;
   await client.resource(kinds.volumeAttachments).create({
@@ -36,7 +38,7 @@ test('a volume moves with its pod from one node to another, never on both', asyn
   };
 
   for (const name of ['a', 'b']) {
-    await client.resource(kinds.nodes).create({ apiVersion: 'v1', kind: 'Node', metadata: { name }, spec: {} });
+    await client.resource(kinds.nodes).create({ apiVersion: 'v1', kind: 'Node', metadata: { name, annotations }, spec: {} });
     await report(name, { conditions: [{ type: 'Ready', status: 'True' }] });
   }
   const csi = { driver: 'd', volumeHandle: 'handle' };
@@ -70,7 +72,7 @@ test('a volume moves with its pod from one node to another, never on both', asyn
 
 for (const last of ['claim', 'volume'] as const)
   test(`a volume is attached when its ${last} appears after the pod`, async (t) => {
-    const running = await startControllers([attachDetachController]);
+    const running = await startControllers([attachDetachController, persistentVolumeBinderController]);
     t.after(() => running.stop());
     const { client, cluster } = running;
     const create = {
@@ -82,7 +84,7 @@ for (const last of ['claim', 'volume'] as const)
       volume: (name: string) =>
         client.resource(kinds.persistentVolumes).create({
           ...{ apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name } },
-          spec: { accessModes, capacity, csi: { driver: 'd', volumeHandle: name } },
+          spec: { accessModes, capacity, csi: { driver: 'd', volumeHandle: name }, claimRef: { namespace, name } },
         }),
     };
     const attachments = () => cluster.storage.list(kinds.volumeAttachments, '').length;
@@ -90,7 +92,7 @@ for (const last of ['claim', 'volume'] as const)
     await Promise.all([create.claim('early'), create.volume('early')]);
     // Separate nodes, so that the first attachment shows that both pods were seen, and does not requeue the other node.
     for (const name of ['late', 'early']) {
-      await client.resource(kinds.nodes).create({ apiVersion: 'v1', kind: 'Node', metadata: { name }, spec: {} });
+      await client.resource(kinds.nodes).create({ apiVersion: 'v1', kind: 'Node', metadata: { name, annotations }, spec: {} });
       const volumes = [{ name: 'v', persistentVolumeClaim: { claimName: name } }];
       const spec = { nodeName: name, containers: [{ name: 'c', image: 'i' }], volumes };
       await client.resource(kinds.pods).create({ apiVersion: 'v1', kind: 'Pod', metadata: { name, namespace }, spec });

@@ -1,10 +1,14 @@
 import { claimNamesOf, type Node, type Persisted, type PersistentVolumeClaim, type Pod, resourceTypes } from '@flotilla/api';
 import { byNodeName, namespaceIndex, nodeNameIndex } from '@flotilla/client';
-import { changed, only, podIsTerminal } from '@flotilla/controller-kit';
+import { changed, only } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
-import { AttachDetach, attachedNodeIndex, volumeIndex } from './reconcile.js';
+import { Attachments } from './attachments.js';
+import { isManagedNode } from './plan.js';
+import { AttachDetach } from './reconcile.js';
+import { needsVolumes, PodVolumes } from './volumes.js';
 
 const name = 'persistentvolume-attach-detach-controller';
+const volumeIndex = 'volume';
 
 /**
  * Attaches CSI volumes to the nodes whose pods need them, and detaches them once they are unneeded and unmounted. It creates and deletes
@@ -22,14 +26,21 @@ export const attachDetachController: Controller = {
     const drivers = informers.informer(resourceTypes.csiDrivers);
     pods.addIndex(nodeNameIndex, byNodeName);
     claims.addIndex(volumeIndex, ({ spec }) => [spec.volumeName ?? '']);
-    attachments.addIndex(attachedNodeIndex, ({ spec }) => [spec.nodeName]);
-    attachments.addIndex(volumeIndex, ({ spec }) => [spec.source.persistentVolumeName ?? '']);
     const caches = {
       claim: (key: string) => claims.get(key),
       volume: (key: string) => volumes.get(key),
       driver: (key: string) => drivers.get(key),
     };
-    const attacher = new AttachDetach({ nodes, pods, attachments, caches, clock, events: recorder('attachdetach-controller') });
+    const builder = newController(name);
+    const attacher = new AttachDetach({
+      nodes,
+      pods,
+      attachments: new Attachments(attachments),
+      podVolumes: new PodVolumes(caches),
+      clock,
+      events: recorder('attachdetach-controller'),
+      enqueue: (nodeName) => builder.queue.add(nodeName),
+    });
 
     const nodesOfClaim = ({ metadata }: Persisted<PersistentVolumeClaim>) =>
       pods
@@ -38,22 +49,28 @@ export const attachDetachController: Controller = {
         .flatMap(nodeOfPod);
     const nodesOfVolume = ({ metadata }: Persisted) => claims.byIndex(volumeIndex, metadata.name).flatMap(nodesOfClaim);
     // A pod, its claim and its volume arrive on separate watches, in any order.
-    return newController(name)
+    return builder
       .for(nodes, changed(attachmentPart))
       .watches(
         pods,
         nodeOfPod,
-        changed((pod) => [pod.spec.nodeName, podIsTerminal(pod)]),
+        changed((pod) => [pod.spec.nodeName, needsVolumes(pod)]),
       )
       .watches(
         claims,
         nodesOfClaim,
         only('create', 'update'),
-        changed(({ spec }) => spec.volumeName),
+        changed(({ metadata, spec, status }) => [spec.volumeName ?? '', status?.phase ?? '', metadata.ownerReferences ?? []]),
       )
-      .watches(volumes, nodesOfVolume, only('create'))
-      .watches(attachments, (attachment) => attacher.seen(attachment))
-      .watches(drivers, () => attachments.list().map(({ spec }) => spec.nodeName), only('create'))
+      .watches(
+        volumes,
+        nodesOfVolume,
+        only('create', 'update'),
+        changed(({ spec }) => [spec?.claimRef?.uid ?? '', spec?.accessModes ?? []]),
+      )
+      .watches(attachments, ({ spec }) => [spec.nodeName])
+      .watches(attachments, () => attacher.blockedNodes, only('delete'))
+      .watches(drivers, () => pods.list().flatMap(nodeOfPod), only('create', 'delete'))
       .complete((key, signal) => attacher.reconcile(key, signal));
   },
 };
@@ -64,7 +81,8 @@ function nodeOfPod(pod: Persisted<Pod>): readonly string[] {
 }
 
 /** The fields of a node that affect its volumes. */
-function attachmentPart({ spec, status }: Node): unknown {
+function attachmentPart(node: Node): unknown {
+  const { spec, status } = node;
   const ready = status?.conditions?.find(({ type }) => type === 'Ready')?.status;
-  return [status?.volumesInUse ?? [], status?.volumesAttached ?? [], ready ?? '', spec?.taints ?? []];
+  return [status?.volumesInUse ?? [], status?.volumesAttached ?? [], ready ?? '', spec?.taints ?? [], isManagedNode(node)];
 }

@@ -1,21 +1,25 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Node, Persisted, Pod, VolumeAttachment } from '@flotilla/api';
+import { attachmentName } from '@flotilla/controller-kit';
 import { multiAttachMessage } from './messages.js';
 import { type NodePlan, type NodeState, planNode, type WantedVolume } from './plan.js';
 
 const metadata = (name: string, more = {}) => ({ name, uid: name, resourceVersion: '1', creationTimestamp: '', ...more });
+const nameOf = (handle: string) => attachmentName({ driver: 'd', handle }, 'n');
 const wanted = (name: string, isShared = false): WantedVolume => ({ name, driver: 'd', handle: name, isShared });
-const attachment = (volume: string, attached = true, more = {}) => ({
-  volume: { driver: 'd', handle: volume },
-  attachment: {
-    ...{ apiVersion: 'storage.k8s.io/v1', kind: 'VolumeAttachment', metadata: metadata(`a-${volume}`, more) },
-    spec: { attacher: 'd', nodeName: 'n', source: { persistentVolumeName: volume } },
-    status: { attached },
-  } satisfies Persisted<VolumeAttachment>,
+const attachment = (volume: string, attached = true, more = {}): Persisted<VolumeAttachment> => ({
+  apiVersion: 'storage.k8s.io/v1',
+  kind: 'VolumeAttachment',
+  metadata: metadata(nameOf(volume), more),
+  spec: { attacher: 'd', nodeName: 'n', source: { persistentVolumeName: volume } },
+  status: { attached },
 });
+const annotations = { 'volumes.kubernetes.io/controller-managed-attach-detach': 'true' };
 const node = (ready: string, volumesInUse: readonly string[] = [], taints: readonly string[] = []): Persisted<Node> => ({
-  ...{ apiVersion: 'v1', kind: 'Node', metadata: metadata('n') },
+  apiVersion: 'v1',
+  kind: 'Node',
+  metadata: metadata('n', { annotations }),
   spec: { taints: taints.map((key) => ({ key, effect: 'NoExecute' })) },
   status: {
     volumesInUse: volumesInUse.map((name) => `kubernetes.io/csi/d^${name}`),
@@ -24,7 +28,9 @@ const node = (ready: string, volumesInUse: readonly string[] = [], taints: reado
 });
 const minute = 60_000;
 
-const cases: Record<string, { state: Partial<NodeState>; expected: Partial<Record<keyof NodePlan, unknown>> }> = {
+type State = Partial<Omit<NodeState, 'wanted'>> & { readonly wanted?: readonly WantedVolume[] };
+
+const cases: Record<string, { state: State; expected: Partial<Record<keyof NodePlan, unknown>> }> = {
   'what pods need is attached': { state: { wanted: [wanted('v')] }, expected: { attach: ['v'] } },
   'what is attached stands in the status, what is under way does not': {
     state: { wanted: [wanted('v'), wanted('w')], attachments: [attachment('v'), attachment('w', false)] },
@@ -44,7 +50,7 @@ const cases: Record<string, { state: Partial<NodeState>; expected: Partial<Recor
     state: {
       node: node('True', ['v']),
       attachments: [attachment('v')],
-      unwantedSinceMs: new Map([['a-v', 0]]),
+      unwantedSinceMs: new Map([[nameOf('v'), 0]]),
       nowMs: 60 * minute,
     },
     expected: { volumesAttached: ['kubernetes.io/csi/d^v'] },
@@ -53,7 +59,7 @@ const cases: Record<string, { state: Partial<NodeState>; expected: Partial<Recor
     state: {
       node: node('Unknown', ['v']),
       attachments: [attachment('v')],
-      unwantedSinceMs: new Map([['a-v', 0]]),
+      unwantedSinceMs: new Map([[nameOf('v'), 0]]),
       nowMs: minute,
     },
     expected: { volumesAttached: ['kubernetes.io/csi/d^v'], againMs: 5 * minute },
@@ -62,7 +68,7 @@ const cases: Record<string, { state: Partial<NodeState>; expected: Partial<Recor
     state: {
       node: node('Unknown', ['v']),
       attachments: [attachment('v')],
-      unwantedSinceMs: new Map([['a-v', 0]]),
+      unwantedSinceMs: new Map([[nameOf('v'), 0]]),
       nowMs: 6 * minute,
     },
     expected: { detach: ['a-v by force'] },
@@ -71,9 +77,35 @@ const cases: Record<string, { state: Partial<NodeState>; expected: Partial<Recor
     state: { node: node('Unknown', ['v'], ['node.kubernetes.io/out-of-service']), attachments: [attachment('v')] },
     expected: { detach: ['a-v by force'] },
   },
-  'a node that is gone uses nothing': {
-    state: { node: undefined, attachments: [attachment('v')] },
+  'detaches at once from a deleted node that did not use the volume': {
+    state: { node: undefined, deletedNode: node('True'), attachments: [attachment('v')] },
     expected: { detach: ['a-v'] },
+  },
+  'waits six minutes for a deleted node that used the volume, even if it was ready': {
+    state: { node: undefined, deletedNode: node('True', ['v']), attachments: [attachment('v')] },
+    expected: { volumesAttached: ['kubernetes.io/csi/d^v'], againMs: 6 * minute },
+  },
+  'forces the detach from a deleted node after six minutes': {
+    state: {
+      node: undefined,
+      deletedNode: node('True', ['v']),
+      attachments: [attachment('v')],
+      unwantedSinceMs: new Map([[nameOf('v'), 0]]),
+      nowMs: 6 * minute,
+    },
+    expected: { detach: ['a-v by force'] },
+  },
+  'assumes that a node deleted before the controller started uses its attached volumes': {
+    state: { node: undefined, attachments: [attachment('v'), attachment('w', false)] },
+    expected: { detach: ['a-w'], againMs: 6 * minute },
+  },
+  'recognizes a volume in use whose handle contains the separator': {
+    state: { node: node('True', ['a^b/c']), attachments: [attachment('a^b/c')] },
+    expected: { volumesAttached: ['kubernetes.io/csi/d^a^b/c'] },
+  },
+  'attaches nothing to a node without the controller-managed annotation': {
+    state: { node: { ...node('True'), metadata: metadata('n') }, wanted: [wanted('v')] },
+    expected: {},
   },
   'what is being detached is left to its driver': {
     state: { wanted: [wanted('v')], attachments: [attachment('v', true, { deletionTimestamp: 'now' })] },
@@ -83,10 +115,20 @@ const cases: Record<string, { state: Partial<NodeState>; expected: Partial<Recor
 
 for (const [title, { state, expected }] of Object.entries(cases)) {
   test(title, () => {
-    const nothing = { wanted: [], attachments: [], isElsewhere: () => false, unwantedSinceMs: new Map(), nowMs: 0 };
-    const plan = planNode({ node: node('True'), ...nothing, ...state });
+    const nothing = {
+      nodeName: 'n',
+      deletedNode: undefined,
+      attachments: [],
+      isElsewhere: () => false,
+      unwantedSinceMs: new Map(),
+      nowMs: 0,
+    };
+    const byName = new Map(state.wanted?.map((volume) => [nameOf(volume.handle), volume]));
+    const plan = planNode({ node: node('True'), ...nothing, ...state, wanted: byName });
     const names = (volumes: readonly WantedVolume[]) => volumes.map(({ name }) => name);
-    const detach = plan.detach.map((one) => `${one.attachment.metadata.name}${one.isForced ? ' by force' : ''}`);
+    const detach = plan.detach.map(
+      (one) => `a-${one.attachment.spec.source.persistentVolumeName}${one.isForced ? ' by force' : ''}`,
+    );
     assert.deepEqual(
       { ...plan, attach: names(plan.attach), blocked: names(plan.blocked), detach },
       { attach: [], blocked: [], detach: [], volumesAttached: [], againMs: undefined, ...expected },

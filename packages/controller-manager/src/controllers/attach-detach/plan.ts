@@ -1,84 +1,112 @@
 import type { Node, Persisted, VolumeAttachment } from '@flotilla/api';
-import { attachedVolumeName, type CsiVolume } from '@flotilla/controller-kit';
+import { attachedVolumeName, attachmentName, type CsiVolume } from '@flotilla/controller-kit';
 import { nodeIsReady } from '../../shared/node-is-ready.js';
 import { outOfServiceTaint, taintsOf } from '../../shared/taints.js';
 
-/** So long the volumes of a node that does not answer stay attached: as in Kubernetes. */
+/** How long an unhealthy or deleted node has to unmount a volume, as in Kubernetes. */
 const unmountWaitMs = 360_000;
+const managedAnnotation = 'volumes.kubernetes.io/controller-managed-attach-detach';
 
-/** A volume that pods of the node need. */
+/** A volume that pods of the node need. Its identity is its driver and handle. */
 export interface WantedVolume extends CsiVolume {
-  /** Of the PersistentVolume. */
+  /** The name of the PersistentVolume. */
   readonly name: string;
   /** Whether several nodes may have it at once. */
   readonly isShared: boolean;
 }
 
 export interface NodeState {
-  /** Undefined: it has been deleted. */
+  readonly nodeName: string;
+  /** Undefined if the Node was deleted. */
   readonly node: Persisted<Node> | undefined;
-  readonly wanted: readonly WantedVolume[];
-  /** Of this node, with what is known of their volumes. */
-  readonly attachments: readonly KnownAttachment[];
+  /** The last state of a deleted Node; undefined if this process never saw it. */
+  readonly deletedNode: Persisted<Node> | undefined;
+  /** By attachment name. */
+  readonly wanted: ReadonlyMap<string, WantedVolume>;
+  readonly attachments: readonly Persisted<VolumeAttachment>[];
   /** Whether another node has the volume, or is about to get it. */
-  isElsewhere(volume: string): boolean;
-  /** Since when nobody on the node has wanted an attachment any more, by its name. */
+  isElsewhere(volume: WantedVolume): boolean;
+  /** Since when no pod has needed an attachment, by attachment name. */
   readonly unwantedSinceMs: ReadonlyMap<string, number>;
   readonly nowMs: number;
 }
 
-interface KnownAttachment {
+export interface Detachment {
   readonly attachment: Persisted<VolumeAttachment>;
-  /** Undefined when its PersistentVolume is gone. */
-  readonly volume: CsiVolume | undefined;
+  /** Whether to ignore the node's `volumesInUse`. */
+  readonly isForced: boolean;
 }
 
 export interface NodePlan {
   readonly attach: readonly WantedVolume[];
-  /** Have to wait until other nodes have given them back. */
+  /** Volumes that must first be detached from other nodes. */
   readonly blocked: readonly WantedVolume[];
-  /** `isForced`: whatever the node says of its use. */
-  readonly detach: readonly { readonly attachment: Persisted<VolumeAttachment>; readonly isForced: boolean }[];
-  /** What the node's status is to say; undefined when there is no node. */
+  readonly detach: readonly Detachment[];
+  /** For the node's status. */
   readonly volumesAttached: readonly string[];
-  /** When something is to be forced that is waited for now. */
+  /** Time until the next forced detach. */
   readonly againMs: number | undefined;
 }
 
-/** What is to be attached to a node and detached from it. Pure. */
-export function planNode(state: NodeState): NodePlan {
-  const { node, wanted, attachments, isElsewhere } = state;
-  const missing = wanted.filter(({ name }) => !attachments.some(({ attachment }) => volumeOf(attachment) === name));
-  const [detach, attached, waits] = [[], [], []] as [NodePlan['detach'][number][], string[], number[]];
-  for (const known of attachments) {
-    const { attachment, volume } = known;
-    if (attachment.metadata.deletionTimestamp !== undefined) continue; // its driver is at work
-    const isWanted = wanted.some(({ name }) => name === volumeOf(attachment));
-    const leave = isWanted ? 'stay' : mayLeave(known, state);
-    if (leave === 'now' || leave === 'by force') detach.push({ attachment, isForced: leave === 'by force' });
-    else if (attachment.status?.attached === true && volume !== undefined) attached.push(attachedVolumeName(volume));
-    if (typeof leave === 'number') waits.push(leave);
+/** Whether the node's kubelet leaves attaching to this controller. */
+export function isManagedNode(node: Node | undefined): boolean {
+  return node?.metadata.annotations?.[managedAnnotation] !== undefined;
+}
+
+/**
+ * Indexes the unique volume names of a node's status by the names of their attachments. This
+ * identifies an attachment's volume without its PersistentVolume, which may be gone or replaced.
+ */
+export function byAttachmentName(uniqueNames: readonly string[], nodeName: string): ReadonlyMap<string, string> {
+  const found = new Map<string, string>();
+  for (const uniqueName of uniqueNames) {
+    const [, driver, handle] = /^kubernetes\.io\/csi\/([^^]+)\^(.*)$/s.exec(uniqueName) ?? [];
+    if (driver !== undefined && handle !== undefined) found.set(attachmentName({ driver, handle }, nodeName), uniqueName);
   }
+  return found;
+}
+
+/** Decides what to attach to a node and what to detach from it. */
+export function planNode(state: NodeState): NodePlan {
+  const { nodeName, node, deletedNode, wanted, attachments, isElsewhere } = state;
+  const lastNode = node ?? deletedNode;
+  const inUse = byAttachmentName(lastNode?.status?.volumesInUse ?? [], nodeName);
+  const detach: Detachment[] = [];
+  const attached: string[] = [];
+  const waitsMs: number[] = [];
+  for (const attachment of attachments) {
+    const { name, deletionTimestamp } = attachment.metadata;
+    if (deletionTimestamp !== undefined) continue; // the driver is detaching it
+    const volume = wanted.get(name);
+    const isAttached = attachment.status?.attached === true;
+    if (volume === undefined) {
+      const mayBeMounted = lastNode === undefined ? isAttached : inUse.has(name);
+      const waitMs = mayBeMounted ? msUntilForced(name, state) : 0;
+      if (waitMs <= 0) {
+        detach.push({ attachment, isForced: mayBeMounted });
+        continue;
+      }
+      if (Number.isFinite(waitMs)) waitsMs.push(waitMs);
+    }
+    const uniqueName = volume === undefined ? inUse.get(name) : attachedVolumeName(volume);
+    if (isAttached && uniqueName !== undefined) attached.push(uniqueName);
+  }
+  const existing = new Set(attachments.map(({ metadata }) => metadata.name));
+  const missing = isManagedNode(node) ? [...wanted].flatMap(([name, volume]) => (existing.has(name) ? [] : [volume])) : [];
+  const blocked = missing.filter((volume) => !volume.isShared && isElsewhere(volume));
   return {
-    attach: node === undefined ? [] : missing.filter(({ name, isShared }) => isShared || !isElsewhere(name)),
-    blocked: missing.filter(({ name, isShared }) => !isShared && isElsewhere(name)),
+    attach: missing.filter((volume) => !blocked.includes(volume)),
+    blocked,
     detach,
     volumesAttached: attached.sort(),
-    againMs: waits.length === 0 ? undefined : Math.min(...waits),
+    againMs: waitsMs.length === 0 ? undefined : Math.min(...waitsMs),
   };
 }
 
-export function volumeOf({ spec }: Persisted<VolumeAttachment>): string | undefined {
-  return spec.source.persistentVolumeName;
-}
-
-/** @returns after how many milliseconds the node's word does not count any more, where that is still to be waited for */
-function mayLeave({ attachment, volume }: KnownAttachment, state: NodeState): 'now' | 'by force' | 'stay' | number {
-  const { node, unwantedSinceMs, nowMs } = state;
-  const isUsed = volume !== undefined && node?.status?.volumesInUse?.includes(attachedVolumeName(volume)) === true;
-  if (node === undefined || !isUsed) return 'now';
-  if (taintsOf(node).some(({ key }) => key === outOfServiceTaint)) return 'by force';
-  if (nodeIsReady(node)) return 'stay'; // its kubelet will tell when it has unmounted the volume
-  const leftMs = (unwantedSinceMs.get(attachment.metadata.name) ?? nowMs) + unmountWaitMs - nowMs;
-  return leftMs <= 0 ? 'by force' : leftMs;
+/** Infinite for a ready node, whose kubelet will report the unmount. */
+function msUntilForced(attachment: string, { node, deletedNode, unwantedSinceMs, nowMs }: NodeState): number {
+  const lastNode = node ?? deletedNode;
+  if (lastNode !== undefined && taintsOf(lastNode).some(({ key }) => key === outOfServiceTaint)) return 0;
+  if (node !== undefined && nodeIsReady(node)) return Number.POSITIVE_INFINITY;
+  return (unwantedSinceMs.get(attachment) ?? nowMs) + unmountWaitMs - nowMs;
 }

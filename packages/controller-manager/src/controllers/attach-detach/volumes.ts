@@ -1,13 +1,14 @@
 import {
   type CSIDriver,
-  claimNamesOf,
+  claimNameOf,
   type Persisted,
   type PersistentVolume,
   type PersistentVolumeClaim,
   type Pod,
+  type Volume,
 } from '@flotilla/api';
 import { joinKey } from '@flotilla/client';
-import { podIsTerminal } from '@flotilla/controller-kit';
+import { attachedVolumeName, isControlledBy, podIsTerminal } from '@flotilla/controller-kit';
 import type { WantedVolume } from './plan.js';
 
 /** Caches, by key. */
@@ -17,23 +18,64 @@ export interface VolumeCaches {
   driver(name: string): Persisted<CSIDriver> | undefined;
 }
 
-/** What a volume is to its driver; nothing for one without, or that is not known. */
-export function csiOf(volume: string, caches: VolumeCaches): { readonly driver: string; readonly handle: string } | undefined {
-  const csi = caches.volume(volume)?.spec?.csi;
-  return csi && { driver: csi.driver, handle: csi.volumeHandle };
+/** A pod and the volumes that must be attached for it, by unique volume name. */
+export interface VolumeUser {
+  readonly pod: Persisted<Pod>;
+  readonly volumes: ReadonlyMap<string, WantedVolume>;
 }
 
-/** The volumes that a pod has to have attached; none once it has ended. */
-export function attachableVolumes(pod: Persisted<Pod>, caches: VolumeCaches): readonly WantedVolume[] {
-  if (podIsTerminal(pod)) return [];
-  return claimNamesOf(pod).flatMap((name): readonly WantedVolume[] => {
-    const { spec } = caches.claim(joinKey(pod.metadata.namespace, name)) ?? {};
-    const volume = caches.volume(spec?.volumeName ?? '');
-    const csi = volume?.spec?.csi;
-    // A driver that does not describe itself is taken for one that attaches.
-    if (volume === undefined || csi === undefined || caches.driver(csi.driver)?.spec.attachRequired === false) return [];
-    const modes = volume.spec?.accessModes ?? [];
-    const isShared = modes.length === 0 || modes.some((mode) => mode === 'ReadWriteMany' || mode === 'ReadOnlyMany');
-    return [{ name: volume.metadata.name, driver: csi.driver, handle: csi.volumeHandle, isShared }];
-  });
+/** False once the pod is terminal, or is being deleted and reports no running container. */
+export function needsVolumes(pod: Persisted<Pod>): boolean {
+  if (podIsTerminal(pod)) return false;
+  if (pod.metadata.deletionTimestamp === undefined) return true;
+  const { initContainerStatuses = [], containerStatuses = [], ephemeralContainerStatuses = [] } = pod.status ?? {};
+  const statuses = [...initContainerStatuses, ...containerStatuses, ...ephemeralContainerStatuses];
+  return statuses.some(({ state }) => state?.terminated === undefined && state?.waiting === undefined);
+}
+
+/**
+ * Resolves pods' claims to CSI volumes. A pod keeps a resolved volume for as long as it needs
+ * volumes, even if the claim or the PersistentVolume is deleted.
+ */
+export class PodVolumes {
+  readonly #caches: VolumeCaches;
+  /** By node name, then by pod UID. */
+  readonly #resolved = new Map<string, ReadonlyMap<string, VolumeUser>>();
+
+  constructor(caches: VolumeCaches) {
+    this.#caches = caches;
+  }
+
+  /** @param pods all pods of the node; other pods are forgotten */
+  usersOn(nodeName: string, pods: readonly Persisted<Pod>[]): readonly VolumeUser[] {
+    const before = this.#resolved.get(nodeName);
+    const users = new Map<string, VolumeUser>();
+    for (const pod of pods.filter(needsVolumes)) {
+      const earlier = before?.get(pod.metadata.uid)?.volumes.values() ?? [];
+      const current = (pod.spec.volumes ?? []).flatMap((volume) => this.#resolve(pod, volume) ?? []);
+      // A driver without a CSIDriver object requires attachment.
+      const attachable = [...earlier, ...current].filter(
+        ({ driver }) => this.#caches.driver(driver)?.spec.attachRequired !== false,
+      );
+      const volumes = new Map(attachable.map((volume) => [attachedVolumeName(volume), volume]));
+      if (volumes.size > 0) users.set(pod.metadata.uid, { pod, volumes });
+    }
+    if (users.size === 0) this.#resolved.delete(nodeName);
+    else this.#resolved.set(nodeName, users);
+    return [...users.values()];
+  }
+
+  /** Follows a claim only if it is Bound and its volume refers back to it by UID. */
+  #resolve(pod: Persisted<Pod>, source: Volume): WantedVolume | undefined {
+    const claimName = claimNameOf(pod, source);
+    if (claimName === undefined) return undefined;
+    const claim = this.#caches.claim(joinKey(pod.metadata.namespace, claimName));
+    if (claim?.status?.phase !== 'Bound') return undefined;
+    if (source.ephemeral !== undefined && !isControlledBy(claim, pod)) return undefined;
+    const name = claim.spec.volumeName ?? '';
+    const { csi, claimRef, accessModes = [] } = this.#caches.volume(name)?.spec ?? {};
+    if (csi === undefined || claimRef?.uid !== claim.metadata.uid) return undefined;
+    const isShared = accessModes.length === 0 || accessModes.some((mode) => mode === 'ReadWriteMany' || mode === 'ReadOnlyMany');
+    return { name, driver: csi.driver, handle: csi.volumeHandle, isShared };
+  }
 }

@@ -1,0 +1,73 @@
+import { hasReason, type Persisted, type VolumeAttachment } from '@flotilla/api';
+import type { Informer } from '@flotilla/client';
+import { attachmentName } from '@flotilla/controller-kit';
+import { unlessGone } from '../../shared/not-found.js';
+import type { WantedVolume } from './plan.js';
+
+const attachedNodeIndex = 'attachedNode';
+const volumeIndex = 'volume';
+
+/** The cached VolumeAttachments, plus those whose creation the cache may not show yet. */
+export class Attachments {
+  readonly #informer: Informer<VolumeAttachment>;
+  /** Node names by attachment name. A failed create stays here, because it may have succeeded. */
+  readonly #pending = new Map<string, string>();
+
+  constructor(informer: Informer<VolumeAttachment>) {
+    this.#informer = informer;
+    informer.addIndex(attachedNodeIndex, ({ spec }) => [spec.nodeName]);
+    informer.addIndex(volumeIndex, ({ spec }) => [spec.source.persistentVolumeName ?? '']);
+    informer.addHandler({ added: ({ metadata }) => void this.#pending.delete(metadata.name) });
+  }
+
+  /** The node's attachments, except those that others created under names of their own. */
+  managedOn(nodeName: string): readonly Persisted<VolumeAttachment>[] {
+    return this.#informer.byIndex(attachedNodeIndex, nodeName).filter(isManaged);
+  }
+
+  /** The other nodes that have the volume, or may be about to get it. */
+  otherNodesOf(volume: WantedVolume, nodeName: string): readonly string[] {
+    // Only an attachment's name contains the volume handle, so each node's name for it is tried.
+    const candidates = new Set([...this.#pending.values(), ...this.#informer.list().map(({ spec }) => spec.nodeName)]);
+    const holders = [...candidates].filter((candidate) => {
+      const name = attachmentName(volume, candidate);
+      return this.#pending.has(name) || this.#informer.get(name) !== undefined;
+    });
+    const foreign = this.#informer.byIndex(volumeIndex, volume.name).filter((attachment) => !isManaged(attachment));
+    return [...new Set([...holders, ...foreign.map(({ spec }) => spec.nodeName)])].filter((holder) => holder !== nodeName);
+  }
+
+  async create(volume: WantedVolume, nodeName: string, signal: AbortSignal): Promise<void> {
+    const name = attachmentName(volume, nodeName);
+    if (this.#informer.get(name) !== undefined) return;
+    this.#pending.set(name, nodeName);
+    const spec = { attacher: volume.driver, nodeName, source: { persistentVolumeName: volume.name } };
+    const attachment = { apiVersion: 'storage.k8s.io/v1', kind: 'VolumeAttachment', metadata: { name }, spec };
+    try {
+      await this.#informer.resource.create(attachment, { signal });
+    } catch (error) {
+      if (!hasReason(error, 'AlreadyExists')) throw error;
+    }
+  }
+
+  async delete({ metadata: { name, uid } }: Persisted<VolumeAttachment>, signal: AbortSignal): Promise<void> {
+    await unlessGone(this.#informer.resource.delete(name, { preconditions: { uid }, signal }));
+  }
+
+  /**
+   * Forgets the node's pending attachments that are no longer wanted and were never created.
+   * @returns whether that has freed a volume
+   */
+  async dropAbandoned(nodeName: string, wanted: ReadonlyMap<string, unknown>, signal: AbortSignal): Promise<boolean> {
+    const abandoned = [...this.#pending].filter(([name, node]) => node === nodeName && !wanted.has(name));
+    const absent: string[] = [];
+    for (const [name] of abandoned)
+      if ((await unlessGone(this.#informer.resource.get(name, { signal }))) === undefined) absent.push(name);
+    for (const name of absent) this.#pending.delete(name);
+    return absent.length > 0;
+  }
+}
+
+function isManaged({ metadata }: Persisted<VolumeAttachment>): boolean {
+  return /^csi-[0-9a-f]{64}$/.test(metadata.name);
+}
