@@ -27,10 +27,12 @@ export function isMeantFor({ spec }: PersistentVolume, { metadata }: Claim): boo
 /** What keeps a claim from a volume; undefined: nothing. Their classes matter unless the volume was set aside for it. */
 export function mismatchOf(volume: Volume, claim: Claim): string | undefined {
   const { spec } = volume;
-  const { resources, accessModes = [], volumeMode = 'Filesystem' } = claim.spec;
+  const { resources, accessModes = [], volumeMode = 'Filesystem', volumeAttributesClassName = '' } = claim.spec;
   const wanted = resources?.requests?.['storage'] ?? '0';
+  if (volume.metadata.deletionTimestamp !== undefined) return `the volume is marked for deletion "${volume.metadata.name}"`;
   if (compareQuantities(spec?.capacity?.['storage'] ?? '0', wanted) < 0) return 'requested PV is too small';
   if (!isMeantFor(volume, claim) && storageClassOf(volume) !== storageClassOf(claim)) return 'storageClassName does not match';
+  if ((spec?.volumeAttributesClassName ?? '') !== volumeAttributesClassName) return 'volumeAttributesClassName does not match';
   if ((spec?.volumeMode ?? 'Filesystem') !== volumeMode) return 'incompatible volumeMode';
   return accessModes.every((mode) => spec?.accessModes?.includes(mode)) ? undefined : 'incompatible accessMode';
 }
@@ -40,11 +42,8 @@ export function mismatchOf(volume: Volume, claim: Claim): string | undefined {
  * @param delayed only what is set aside: the scheduler chooses the rest, with the node
  */
 export function findVolume(claim: Claim, volumes: readonly Volume[], delayed: boolean): Volume | undefined {
-  const { selector, volumeAttributesClassName = '' } = claim.spec;
-  const suits = (volume: Volume) =>
-    volume.metadata.deletionTimestamp === undefined &&
-    mismatchOf(volume, claim) === undefined &&
-    (volume.spec?.volumeAttributesClassName ?? '') === volumeAttributesClassName;
+  const { selector } = claim.spec;
+  const suits = (volume: Volume) => mismatchOf(volume, claim) === undefined;
   const meant = volumes.find((volume) => isMeantFor(volume, claim) && suits(volume));
   if (meant !== undefined || delayed) return meant;
   const isFree = ({ metadata, spec, status }: Volume) =>

@@ -1,10 +1,19 @@
-import { claimNamesOf, type Persisted, type PersistentVolume, type Pod, resourceTypes } from '@flotilla/api';
+import {
+  claimNamesOf,
+  type Persisted,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  type Pod,
+  resourceTypes,
+} from '@flotilla/api';
 import { joinKey, keyOf } from '@flotilla/client';
 import { only, together } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { type BinderDeps, reconcileClaim, reconcileVolume } from './reconcile.js';
 
 const name = 'persistentvolume-binder-controller';
+const volumeNameIndex = 'volumeName';
+const claimRefIndex = 'claimRef';
 
 /** Binds PersistentVolumeClaims to volumes. If a volume must be provisioned, it only annotates the claim with the provisioner. */
 export const persistentVolumeBinderController: Controller = {
@@ -15,17 +24,18 @@ export const persistentVolumeBinderController: Controller = {
     const volumes = informers.informer(resourceTypes.persistentVolumes);
     const classes = informers.informer(resourceTypes.storageClasses);
     const pods = informers.informer(resourceTypes.pods);
+    claims.addIndex(volumeNameIndex, ({ spec }) => [spec.volumeName ?? '']);
+    volumes.addIndex(claimRefIndex, referencedClaim);
 
     const isUnbound = (key: string) => claims.get(key) !== undefined && !claims.get(key)?.spec.volumeName;
-    const unboundClaims = () =>
-      claims
-        .list()
-        .filter(({ spec }) => !spec.volumeName)
-        .map(keyOf);
-    const claimsOfVolume = ({ spec, status }: Persisted<PersistentVolume>) => {
-      if (spec?.claimRef?.name) return [joinKey(spec.claimRef.namespace, spec.claimRef.name)];
-      return status?.phase === 'Available' ? unboundClaims() : [];
+    const claimsNaming = (volumeName: string) => claims.byIndex(volumeNameIndex, volumeName).map(keyOf);
+    const unboundClaims = () => claimsNaming('');
+    // Either side of a binding may name the other before it is named in return.
+    const claimsOfVolume = (volume: Persisted<PersistentVolume>) => {
+      const isFree = volume.spec?.claimRef === undefined && volume.status?.phase === 'Available';
+      return [...claimsNaming(volume.metadata.name), ...(isFree ? unboundClaims() : referencedClaim(volume))];
     };
+    const volumesOfClaim = (claim: Persisted<PersistentVolumeClaim>) => volumes.byIndex(claimRefIndex, keyOf(claim)).map(keyOf);
     const claimsOfPod = (pod: Persisted<Pod>) =>
       claimNamesOf(pod)
         .map((claim) => joinKey(pod.metadata.namespace, claim))
@@ -41,8 +51,12 @@ export const persistentVolumeBinderController: Controller = {
         .complete((key, signal) => reconcileClaim(key, deps, signal)),
       newController(`${name}-volumes`)
         .for(volumes)
-        .watches(claims, ({ spec }) => (spec.volumeName ? [spec.volumeName] : []))
+        .watches(claims, volumesOfClaim)
         .complete((key, signal) => reconcileVolume(key, deps, signal)),
     );
   },
 };
+
+function referencedClaim({ spec }: PersistentVolume): readonly string[] {
+  return spec?.claimRef?.name ? [joinKey(spec.claimRef.namespace, spec.claimRef.name)] : [];
+}

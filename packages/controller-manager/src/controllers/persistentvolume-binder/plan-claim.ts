@@ -1,4 +1,5 @@
 import {
+  classAnnotation,
   type Persisted,
   type PersistentVolume,
   type PersistentVolumeClaim,
@@ -6,10 +7,11 @@ import {
   type StorageClass,
   storageClassOf,
 } from '@flotilla/api';
+import { compareText } from '@flotilla/base';
 import { findVolume, isMeantFor, mismatchOf, volumeAnnotations } from '@flotilla/controller-kit';
+import { isInTreePlugin, missingPluginMessage } from './in-tree-plugins.js';
 
-const isDefault = 'storageclass.kubernetes.io/is-default-class';
-const noProvisioner = 'kubernetes.io/no-provisioner';
+const defaultAnnotations = ['storageclass.kubernetes.io/is-default-class', 'storageclass.beta.kubernetes.io/is-default-class'];
 
 interface Told {
   readonly type: 'Normal' | 'Warning';
@@ -65,18 +67,21 @@ function findOne(claim: Persisted<PersistentVolumeClaim>, { volumes, classes, po
   const className = storageClassOf(claim);
   const storageClass = classes.find(({ metadata }) => metadata.name === className);
   const chosen = claim.metadata.annotations?.[volumeAnnotations.selectedNode] !== undefined;
-  const delayed = storageClass?.volumeBindingMode === 'WaitForFirstConsumer' && !chosen;
+  const delayed = storageClass?.volumeBindingMode === 'WaitForFirstConsumer';
+  // Even after a node is selected, a free volume may be out of that node's reach.
   const volume = findVolume(claim, volumes, delayed);
   if (volume !== undefined) return { do: 'bind', volume };
-  if (delayed) {
-    const waiting = pods.find(({ spec }) => (spec.nodeName ?? '') === '');
-    if (waiting === undefined) {
+  if (delayed && !chosen) {
+    const waiting = pods.filter(({ spec }) => !spec.nodeName).map(({ metadata }) => metadata.name);
+    if (waiting.length === 0) {
       return wait('WaitForFirstConsumer', 'waiting for first consumer to be created before binding', 'Normal');
     }
-    return wait('WaitForPodScheduled', `waiting for pod ${waiting.metadata.name} to be scheduled`, 'Normal');
+    const noun = waiting.length === 1 ? 'pod' : 'pods';
+    return wait('WaitForPodScheduled', `waiting for ${noun} ${waiting.join(',')} to be scheduled`, 'Normal');
   }
   if (className === '') {
-    const storageClassName = claim.spec.storageClassName === undefined ? defaultOf(classes) : undefined;
+    const hasClass = claim.spec.storageClassName !== undefined || claim.metadata.annotations?.[classAnnotation] !== undefined;
+    const storageClassName = hasClass ? undefined : defaultOf(classes);
     if (storageClassName !== undefined) return { do: 'classify', storageClassName };
     return wait('FailedBinding', 'no persistent volumes available for this claim and no storage class is set', 'Normal');
   }
@@ -84,20 +89,19 @@ function findOne(claim: Persisted<PersistentVolumeClaim>, { volumes, classes, po
     return wait('ProvisioningFailed', `storageclass.storage.k8s.io ${JSON.stringify(className)} not found`, 'Warning');
   }
   const { provisioner } = storageClass;
-  if (provisioner === noProvisioner) {
-    return wait('ProvisioningFailed', `no volume plugin matched name: ${noProvisioner}`, 'Warning');
-  }
+  if (isInTreePlugin(provisioner)) return wait('ProvisioningFailed', missingPluginMessage(provisioner), 'Warning');
   const text =
     `Waiting for a volume to be created either by the external provisioner '${provisioner}' or manually by the system administrator. ` +
     'If volume creation is delayed, please verify that the provisioner is running and correctly registered.';
   return { ...wait('ExternalProvisioning', text, 'Normal'), provisioner };
 }
 
-/** Of several, the newest. */
+/** The newest default class; of equally new ones, the first by name. */
 function defaultOf(classes: readonly Persisted<StorageClass>[]): string | undefined {
-  const age = ({ metadata }: Persisted<StorageClass>) => `${metadata.creationTimestamp} ${metadata.name}`;
-  const defaults = classes.filter(({ metadata }) => metadata.annotations?.[isDefault] === 'true');
-  return defaults.sort((a, b) => (age(a) < age(b) ? 1 : -1))[0]?.metadata.name;
+  const defaults = classes
+    .map(({ metadata }) => metadata)
+    .filter(({ annotations }) => defaultAnnotations.some((annotation) => annotations?.[annotation] === 'true'));
+  return defaults.sort((a, b) => compareText(b.creationTimestamp, a.creationTimestamp) || compareText(a.name, b.name))[0]?.name;
 }
 
 function wait(reason: string, message: string, type: Told['type']): Extract<ClaimPlan, { do: 'wait' }> {

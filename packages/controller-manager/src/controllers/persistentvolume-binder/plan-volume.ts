@@ -1,42 +1,51 @@
 import type { Persisted, PersistentVolume, PersistentVolumeClaim } from '@flotilla/api';
 import { volumeAnnotations } from '@flotilla/controller-kit';
+import { isInTreePlugin, missingPluginMessage } from './in-tree-plugins.js';
 
-/** What a volume's phase should be, and whether it is to be set free. */
+const migratedTo = 'pv.kubernetes.io/migrated-to';
+
+/** What a volume's phase should be, and whether it is to be unbound. */
 export interface VolumePlan {
   readonly phase: 'Available' | 'Bound' | 'Released' | 'Failed';
   readonly message?: string;
-  /** Forget the claim, or only that it was this very one. */
+  /** Whether to remove the whole `claimRef`, or only its UID. */
   readonly unbind?: 'claim' | 'uid';
 }
 
 /**
- * @param claim the one that the volume names, if it is still there
- * @returns undefined while the claim has not taken it yet
+ * @param claim the one that the volume names, if it still exists
+ * @returns undefined while the claim has not taken the volume yet
  */
 export function planVolume(
-  { metadata, spec = {}, status }: Persisted<PersistentVolume>,
+  volume: Persisted<PersistentVolume>,
   claim: Persisted<PersistentVolumeClaim> | undefined,
 ): VolumePlan | undefined {
-  const { claimRef, persistentVolumeReclaimPolicy: policy = 'Retain' } = spec;
+  const { name, annotations = {} } = volume.metadata;
+  const { claimRef, persistentVolumeReclaimPolicy } = volume.spec ?? {};
   if ((claimRef?.uid ?? '') === '') return { phase: 'Available' };
-  const provisioner = metadata.annotations?.[volumeAnnotations.provisionedBy];
-  if (claim === undefined) {
-    if (policy === 'Retain' || (policy === 'Delete' && provisioner !== undefined)) {
-      return { phase: status?.phase === 'Failed' ? 'Failed' : 'Released' }; // whoever made it deletes it
-    }
-    const message =
-      policy === 'Recycle'
-        ? 'No recycler plugin found for the volume!'
-        : `error getting deleter volume plugin for volume ${JSON.stringify(metadata.name)}: no deletable volume plugin matched`;
-    return { phase: 'Failed', message };
-  }
+  if (claim === undefined) return release(volume);
   const { volumeName = '' } = claim.spec;
-  if (volumeName === metadata.name) return { phase: 'Bound' };
+  if (volumeName === name) return { phase: 'Bound' };
   if (volumeName === '') return undefined;
-  // The claim has got another one.
-  if (provisioner !== undefined && policy === 'Delete') return { phase: 'Released' };
-  return {
-    phase: 'Available',
-    unbind: metadata.annotations?.[volumeAnnotations.boundByController] === undefined ? 'uid' : 'claim',
-  };
+  // The claim is bound to another volume.
+  const isProvisioned = annotations[volumeAnnotations.provisionedBy] !== undefined;
+  if (isProvisioned && persistentVolumeReclaimPolicy === 'Delete') return release(volume);
+  return { phase: 'Available', unbind: annotations[volumeAnnotations.boundByController] === undefined ? 'uid' : 'claim' };
+}
+
+function release(volume: Persisted<PersistentVolume>): VolumePlan {
+  const message = reclaimFailure(volume);
+  if (message !== undefined) return { phase: 'Failed', message };
+  return { phase: volume.status?.phase === 'Failed' ? 'Failed' : 'Released' };
+}
+
+/** Why the reclaim policy cannot be carried out. External provisioners delete only Released volumes. */
+function reclaimFailure({ metadata: { name, annotations = {} }, spec = {} }: Persisted<PersistentVolume>): string | undefined {
+  const { persistentVolumeReclaimPolicy: policy = 'Retain', csi } = spec;
+  if (policy === 'Retain' || annotations[migratedTo]) return undefined;
+  if (policy === 'Recycle') return 'No recycler plugin found for the volume!';
+  const provisioner = annotations[volumeAnnotations.provisionedBy];
+  if (provisioner) return isInTreePlugin(provisioner) ? missingPluginMessage(provisioner) : undefined;
+  if (csi !== undefined) return undefined;
+  return `error getting deleter volume plugin for volume ${JSON.stringify(name)}: no deletable volume plugin matched`;
 }

@@ -85,6 +85,45 @@ for (const [what, asked, volumes, expected, others] of [
   ['the one that it names', claim({ volumeName: 'b' }), [volume('a', '5Gi'), volume('b', '9Gi')], 'b'],
   ['not if it is too small', claim({ volumeName: 'b' }), [volume('b', '1Gi')], 'VolumeMismatch'],
   ['nor if it is taken', claim({ volumeName: 'b' }), [volume('b', '9Gi', { claimRef: held('other') })], 'FailedBinding'],
+  [
+    'takes no free volume after the scheduler has selected a node for provisioning',
+    claim({ storageClassName: 'late' }, { 'volume.kubernetes.io/selected-node': 'n' }),
+    [volume('elsewhere', '5Gi', { storageClassName: 'late' })],
+    'ExternalProvisioning for example.com/late',
+  ],
+  [
+    'rejects a named volume that is being deleted',
+    claim({ volumeName: 'b' }),
+    [{ ...volume('b', '9Gi'), metadata: { ...meta('b'), deletionTimestamp: '2026-01-01T00:00:00Z' } }],
+    'VolumeMismatch',
+  ],
+  [
+    'rejects a named volume of another attributes class',
+    claim({ volumeName: 'b' }),
+    [volume('b', '9Gi', { volumeAttributesClassName: 'fast' })],
+    'VolumeMismatch',
+  ],
+  [
+    'gets the first by name of two equally new default classes, also by the beta annotation',
+    claim(),
+    [],
+    'classify beta',
+    { classes: [usual, storageClass('beta', 'Immediate', 'p', { 'storageclass.beta.kubernetes.io/is-default-class': 'true' })] },
+  ],
+  [
+    'gets no default class if its class annotation is empty',
+    claim({}, { 'volume.beta.kubernetes.io/storage-class': '' }),
+    [],
+    'FailedBinding',
+    { classes: [usual] },
+  ],
+  [
+    'fails with an in-tree provisioner',
+    claim({ storageClassName: 'ebs' }),
+    [],
+    'ProvisioningFailed',
+    { classes: [storageClass('ebs', 'Immediate', 'kubernetes.io/aws-ebs')] },
+  ],
   ['its volume is gone', claim({ volumeName: 'b' }, done), [], 'ClaimLost'],
   [
     "its volume is another one's",
@@ -102,6 +141,16 @@ for (const [what, asked, volumes, expected, others] of [
   });
 }
 
+test('claim: names all pods that wait to be scheduled', () => {
+  const plan = planClaim(claim({ storageClassName: 'late' }), {
+    volumes: [],
+    classes,
+    pods: [pod, { ...pod, metadata: meta('q') }],
+  });
+  assert.equal(plan.do === 'wait' && plan.told.message, 'waiting for pods p,q to be scheduled');
+});
+
+const deleted = { claimRef: held('c'), persistentVolumeReclaimPolicy: 'Delete' };
 const ours = { 'pv.kubernetes.io/bound-by-controller': 'yes' };
 const made = { 'pv.kubernetes.io/provisioned-by': 'p' };
 for (const [what, asked, owner, expected] of [
@@ -117,6 +166,24 @@ for (const [what, asked, owner, expected] of [
     'Released',
   ],
   ['left to nobody', volume('v', '1Gi', { claimRef: held('c'), persistentVolumeReclaimPolicy: 'Delete' }), undefined, 'Failed'],
+  [
+    'releases a static CSI volume for its driver to delete',
+    volume('v', '1Gi', { ...deleted, csi: { driver: 'd', volumeHandle: 'h' } }),
+    undefined,
+    'Released',
+  ],
+  [
+    'releases a migrated volume for its driver to delete',
+    volume('v', '1Gi', deleted, { 'pv.kubernetes.io/migrated-to': 'd' }),
+    undefined,
+    'Released',
+  ],
+  [
+    'fails to delete a volume of an in-tree provisioner',
+    volume('v', '1Gi', deleted, { 'pv.kubernetes.io/provisioned-by': 'kubernetes.io/rbd' }),
+    undefined,
+    'Failed',
+  ],
   ['not needed', volume('v', '1Gi', { claimRef: held('c') }, ours), claim({ volumeName: 'w' }), 'Available without claim'],
   ['not needed, but set aside', volume('v', '1Gi', { claimRef: held('c') }), claim({ volumeName: 'w' }), 'Available without uid'],
 ] as const) {

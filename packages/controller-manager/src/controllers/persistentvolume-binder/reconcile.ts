@@ -1,4 +1,5 @@
 import {
+  canonicalQuantity,
   claimNamesOf,
   type Persisted,
   type PersistentVolume,
@@ -16,10 +17,10 @@ import {
   type ReconcileResult,
   volumeAnnotations,
 } from '@flotilla/controller-kit';
-import { unlessGone } from '../../shared/not-found.js';
+import { isAbsence } from '../../shared/not-found.js';
 import { writeStatus } from '../../shared/write-status.js';
 import { planClaim } from './plan-claim.js';
-import { planVolume } from './plan-volume.js';
+import { planVolume, type VolumePlan } from './plan-volume.js';
 
 type Claim = Persisted<PersistentVolumeClaim>;
 type Volume = Persisted<PersistentVolume>;
@@ -33,6 +34,10 @@ export interface BinderDeps {
 }
 
 const { bindCompleted, boundByController } = volumeAnnotations;
+/** On a volume whose file system has not been expanded yet. */
+const preResizeCapacity = 'volume.alpha.kubernetes.io/pre-resize-capacity';
+/** Events expire, so a pending claim repeats what it waits for. */
+const pendingResyncMs = 10 * 60_000;
 
 /** As external provisioners look for their claims; the first name is the older one. */
 const provisionerAnnotations = ['volume.beta.kubernetes.io/storage-provisioner', volumeAnnotations.provisioner];
@@ -55,10 +60,10 @@ export async function reconcileClaim(key: string, deps: BinderDeps, signal: Abor
     else if (claim.status?.phase !== 'Lost') recorder.warning(claim, reason, message);
     const provisioner = plan.do === 'wait' ? plan.provisioner : undefined;
     const asked = provisioner === undefined ? claim : await annotate(claim, provisioner, deps, signal);
-    const { accessModes: _modes, capacity: _size, ...status } = asked.status ?? {}; // of a volume that it has not, or no more
+    const { accessModes: _modes, capacity: _size, currentVolumeAttributesClassName: _class, ...status } = asked.status ?? {};
     await writeStatus(claims.resource, asked, { ...status, phase: plan.do === 'lose' ? 'Lost' : 'Pending' }, signal);
   }
-  return done;
+  return plan.do === 'wait' ? { requeueAfterMs: pendingResyncMs } : done;
 }
 
 function annotate(claim: Claim, provisioner: string, { claims }: BinderDeps, signal: AbortSignal): Promise<Claim> {
@@ -83,7 +88,7 @@ async function bind(claim: Claim, volume: Volume, { claims, volumes }: BinderDep
       { signal },
     );
   }
-  await writeStatus(volumes.resource, taken, { ...taken.status, phase: 'Bound' }, signal);
+  await writePhase(volumes, taken, { phase: 'Bound' }, signal);
 
   let bound = claim;
   const { annotations = {} } = claim.metadata;
@@ -96,10 +101,11 @@ async function bind(claim: Claim, volume: Volume, { claims, volumes }: BinderDep
   await writeStatus(claims.resource, bound, boundStatus(bound, volume), signal);
 }
 
-/** What the claim has got. A size that it has had before is the expander's to change. */
-function boundStatus({ status }: Claim, { spec }: Volume): PersistentVolumeClaimStatus {
-  const { accessModes = [], capacity, volumeAttributesClassName } = spec ?? {};
-  const size = status?.phase === 'Bound' && status.capacity !== undefined ? status.capacity : capacity;
+/** Once a claim is Bound, its capacity and attributes class are the resizer's to change. */
+function boundStatus({ status }: Claim, volume: Volume): PersistentVolumeClaimStatus {
+  const { accessModes = [], capacity, volumeAttributesClassName } = volume.spec ?? {};
+  if (status?.phase === 'Bound' && status.capacity !== undefined) return { ...status, accessModes };
+  const size = capacityBeforeResize(volume) ?? capacity;
   return {
     ...status,
     phase: 'Bound',
@@ -109,18 +115,68 @@ function boundStatus({ status }: Claim, { spec }: Volume): PersistentVolumeClaim
   };
 }
 
+function capacityBeforeResize({ metadata }: Volume): { readonly storage: string } | undefined {
+  const text = metadata.annotations?.[preResizeCapacity];
+  try {
+    return text === undefined ? undefined : { storage: canonicalQuantity(text) };
+  } catch {
+    return undefined; // a malformed annotation must not prevent the binding
+  }
+}
+
+/** A volume's message belongs to its phase, and changes only with it. */
+async function writePhase(
+  volumes: BinderDeps['volumes'],
+  volume: Volume,
+  { phase, message }: VolumePlan,
+  signal: AbortSignal,
+): Promise<void> {
+  if (volume.status?.phase === phase) return;
+  const { message: _old, ...status } = volume.status ?? {};
+  await writeStatus(volumes.resource, volume, { ...status, phase, ...(message !== undefined && { message }) }, signal);
+}
+
+/** The claim that a volume names by UID. Only the API server can confirm that it is gone. */
+async function claimOf(volume: Volume, { claims }: BinderDeps, signal: AbortSignal): Promise<Claim | undefined> {
+  const { name, namespace, uid } = volume.spec?.claimRef ?? {};
+  if (!name || !namespace || !uid) return undefined;
+  const cached = claims.get(joinKey(namespace, name));
+  if (cached?.metadata.uid === uid) return cached;
+  try {
+    const live = await claims.resource.get(name, { namespace, signal });
+    return live.metadata.uid === uid ? live : undefined;
+  } catch (error) {
+    if (isAbsence(error, name)) return undefined;
+    throw error;
+  }
+}
+
+function reportModeMismatch(volume: Volume, claim: Claim, recorder: EventRecorder): void {
+  if ((volume.spec?.volumeMode ?? 'Filesystem') === (claim.spec.volumeMode ?? 'Filesystem')) return;
+  const why = 'due to incompatible volumeMode.';
+  recorder.warning(
+    volume,
+    'VolumeMismatch',
+    `Cannot bind PersistentVolume to requested PersistentVolumeClaim "${claim.metadata.name}" ${why}`,
+  );
+  recorder.warning(
+    claim,
+    'VolumeMismatch',
+    `Cannot bind PersistentVolume "${volume.metadata.name}" to requested PersistentVolumeClaim ${why}`,
+  );
+}
+
 /** Tells a volume's phase, and frees it when the claim that it was for has got another. */
 export async function reconcileVolume(key: string, deps: BinderDeps, signal: AbortSignal): Promise<ReconcileResult> {
-  const { claims, volumes, recorder } = deps;
+  const { volumes, recorder } = deps;
   const volume = volumes.get(key);
   if (volume === undefined) return done;
-  const { name = '', namespace = '', uid = '' } = volume.spec?.claimRef ?? {};
-  const cached = claims.get(joinKey(namespace, name));
-  // Read live before anybody takes its data for nobody's.
-  const claim =
-    uid === '' || cached?.metadata.uid === uid ? cached : await unlessGone(claims.resource.get(name, { namespace, signal }));
-  const plan = planVolume(volume, claim?.metadata.uid === uid ? claim : undefined);
-  if (plan === undefined) return done;
+  const claim = await claimOf(volume, deps, signal);
+  const plan = planVolume(volume, claim);
+  if (plan === undefined) {
+    if (claim !== undefined) reportModeMismatch(volume, claim, recorder);
+    return done;
+  }
   let free = volume;
   if (plan.unbind !== undefined) {
     const { claimRef = {}, ...spec } = volume.spec ?? {};
@@ -131,7 +187,6 @@ export async function reconcileVolume(key: string, deps: BinderDeps, signal: Abo
     free = await volumes.resource.update({ ...volume, metadata, spec: kept }, { signal });
   }
   const { phase, message } = plan;
-  const { message: _old, ...status } = free.status ?? {};
   if (message !== undefined && free.status?.phase !== phase) {
     recorder.warning(
       volume,
@@ -139,6 +194,6 @@ export async function reconcileVolume(key: string, deps: BinderDeps, signal: Abo
       message,
     );
   }
-  await writeStatus(volumes.resource, free, { ...status, phase, ...(message !== undefined && { message }) }, signal);
+  await writePhase(volumes, free, plan, signal);
   return done;
 }

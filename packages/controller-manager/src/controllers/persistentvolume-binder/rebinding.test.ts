@@ -1,0 +1,104 @@
+import assert from 'node:assert/strict';
+import { afterEach, beforeEach, test } from 'node:test';
+import { kinds, type ObjectMeta, type PersistentVolumeClaimSpec, type PersistentVolumeSpec } from '@flotilla/api';
+import { defined } from '@flotilla/base';
+import { eventually } from '@flotilla/testing';
+import { type RunningControllers, startControllers } from '../../testing/running-controllers.js';
+import { persistentVolumeBinderController } from './index.js';
+
+const namespace = 'default';
+const accessModes = ['ReadWriteOnce'];
+
+let running: RunningControllers;
+beforeEach(async () => {
+  running = await startControllers([persistentVolumeBinderController]);
+});
+afterEach(() => running.stop());
+
+const storage = () => running.cluster.storage;
+const claim = (name = 'data') => defined(storage().find(kinds.persistentVolumeClaims, namespace, name), 'the claim exists');
+const volume = (name = 'disk') => defined(storage().find(kinds.persistentVolumes, '', name), 'the volume exists');
+const hasEvent = (pattern: RegExp) =>
+  storage()
+    .list(kinds.events)
+    .some(({ message = '' }) => pattern.test(message));
+
+function createClaim(more: PersistentVolumeClaimSpec = {}, name = 'data'): void {
+  const spec = { accessModes, resources: { requests: { storage: '1Gi' } }, ...more };
+  storage().create(kinds.persistentVolumeClaims, namespace, { metadata: { name }, spec });
+}
+
+function createVolume(more: PersistentVolumeSpec = {}, metadata: ObjectMeta = {}): void {
+  const spec = { accessModes, capacity: { storage: '2Gi' }, csi: { driver: 'd', volumeHandle: 'h' }, ...more };
+  storage().create(kinds.persistentVolumes, '', { metadata: { name: 'disk', ...metadata }, spec });
+}
+
+/** Binds another pair, which shows that the controller has seen all earlier changes. */
+async function probe(): Promise<void> {
+  createVolume({ storageClassName: 'probe' }, { name: 'probe' });
+  createClaim({ storageClassName: 'probe' }, 'probe');
+  await eventually('the probe is bound', () => claim('probe').status?.phase === 'Bound');
+}
+
+/** Leaves a volume that names a claim by UID, while the claim cannot take it. */
+async function reserveForUnboundClaim(): Promise<void> {
+  createClaim({ volumeMode: 'Block' });
+  await eventually('the claim waits', () => hasEvent(/^no persistent volumes available/));
+  createVolume({ claimRef: { namespace, name: 'data', uid: claim().metadata.uid } });
+  await eventually('it reports the mismatch', () => hasEvent(/^Cannot bind PersistentVolume "disk" .* incompatible volumeMode/));
+}
+
+test('binds a claim to the volume that it names when the volume appears, also after a loss', async () => {
+  createClaim({ volumeName: 'disk' });
+  await eventually('the claim waits', () => hasEvent(/^volume "disk" not found/));
+  await probe();
+  createVolume();
+  await eventually('it is bound', () => claim().status?.phase === 'Bound');
+  storage().delete(kinds.persistentVolumes, '', 'disk', {});
+  await eventually('it is lost', () => claim().status?.phase === 'Lost');
+  createVolume();
+  await eventually('it is bound again', () => claim().status?.phase === 'Bound');
+});
+
+test('releases a volume whose claim is deleted before it took the volume', async () => {
+  await reserveForUnboundClaim();
+  storage().delete(kinds.persistentVolumeClaims, namespace, 'data', {});
+  await eventually('it is released', () => volume().status?.phase === 'Released');
+});
+
+test('frees a volume whose claim is bound to another one', async () => {
+  await reserveForUnboundClaim();
+  createVolume({ volumeMode: 'Block' }, { name: 'block' });
+  await eventually('it is available', () => volume().status?.phase === 'Available');
+});
+
+test('does not release a volume on a 404 that is not about its claim', async () => {
+  const isLookup = (line: string) => /^GET .*persistentvolumeclaims\/data/.test(line);
+  running.cluster.fault = (line) => (isLookup(line) ? { code: 404, reason: 'NotFound' } : undefined);
+  createVolume({ claimRef: { namespace, name: 'data', uid: 'unseen' } });
+  await eventually('the lookup is retried', () => running.cluster.requests.filter(isLookup).length > 2);
+  assert.notEqual(volume().status?.phase, 'Released');
+});
+
+test('keeps the message of a failed volume, and clears it when the volume is bound', async () => {
+  createVolume({ claimRef: { namespace, name: 'gone', uid: 'gone' } });
+  await eventually('it is released', () => volume().status?.phase === 'Released');
+  storage().put(kinds.persistentVolumes, { ...volume(), status: { phase: 'Failed', message: 'disk is busy' } });
+  await probe();
+  assert.equal(volume().status?.message, 'disk is busy');
+  createClaim({ volumeName: 'disk' });
+  storage().put(kinds.persistentVolumes, { ...volume(), spec: { ...volume().spec, claimRef: { namespace, name: 'data' } } });
+  await eventually('it is bound', () => claim().status?.phase === 'Bound');
+  assert.equal(volume().status?.message, undefined);
+});
+
+test('reports the size before an unfinished expansion, and leaves later class changes to the resizer', async () => {
+  const annotations = { 'volume.alpha.kubernetes.io/pre-resize-capacity': '1Gi' };
+  createVolume({ volumeAttributesClassName: 'slow' }, { annotations });
+  createClaim({ volumeAttributesClassName: 'slow' });
+  await eventually('it is bound', () => claim().status?.phase === 'Bound');
+  assert.deepEqual(claim().status?.capacity, { storage: '1Gi' });
+  storage().put(kinds.persistentVolumes, { ...volume(), spec: { ...volume().spec, volumeAttributesClassName: 'fast' } });
+  await probe();
+  assert.equal(claim().status?.currentVolumeAttributesClassName, 'slow');
+});
