@@ -1,4 +1,5 @@
-import { compareQuantities, type PersistentVolumeClaim, resourceTypes } from '@flotilla/api';
+import { compareQuantities, type PersistentVolume, type PersistentVolumeClaim, resourceTypes } from '@flotilla/api';
+import { joinKey } from '@flotilla/client';
 import { changed, done, matching } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { writeStatus } from '../../shared/write-status.js';
@@ -20,20 +21,17 @@ export const persistentVolumeExpanderController: Controller = {
       status?.phase === 'Bound' &&
       status.capacity !== undefined &&
       compareQuantities(spec.resources?.requests?.['storage'] ?? '0', status.capacity['storage'] ?? '0') > 0;
+    const claimOfVolume = ({ spec }: PersistentVolume) =>
+      spec?.claimRef?.name ? [joinKey(spec.claimRef.namespace, spec.claimRef.name)] : [];
 
     const reconcile = async (key: string, signal: AbortSignal) => {
       const claim = claims.get(key);
       const volume = volumes.get(claim?.spec.volumeName ?? '');
       if (claim === undefined || volume?.spec === undefined || !asksForMore(claim)) return done;
+      if (volume.spec.claimRef?.uid !== claim.metadata.uid) return done;
       const { hostPath, local, capacity } = volume.spec;
       if (hostPath === undefined && local === undefined) {
-        if (volume.spec.csi !== undefined) {
-          events.normal(claim, 'ExternalExpanding', 'waiting for an external controller to expand this PVC');
-          return done;
-        }
-        const why =
-          "didn't find a plugin capable of expanding the volume; waiting for an external controller to process this PVC";
-        events.warning(claim, 'ExternalExpanding', `Ignoring the PVC: ${why}.`);
+        events.normal(claim, 'ExternalExpanding', 'waiting for an external controller to expand this PVC');
         return done;
       }
       const storage = claim.spec.resources?.requests?.['storage'] ?? '0';
@@ -50,6 +48,11 @@ export const persistentVolumeExpanderController: Controller = {
         claims,
         matching(asksForMore),
         changed((claim) => [asksForMore(claim), claim.spec.resources?.requests?.['storage']]),
+      )
+      .watches(
+        volumes,
+        claimOfVolume,
+        changed(({ spec }) => spec?.claimRef?.uid ?? ''),
       )
       .complete(reconcile);
   },
