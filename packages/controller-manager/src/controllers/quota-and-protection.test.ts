@@ -79,7 +79,7 @@ describe('quotas and protected storage, on one API server', () => {
       return finalizersOf(c) === 'kubernetes.io/pvc-protection' && finalizersOf(v) === 'kubernetes.io/pv-protection';
     });
     await volumes.updateStatus({ ...(await volumes.get('disk')), status: { phase: 'Bound' } });
-    const mount = { volumes: [{ name: 'v', persistentVolumeClaim: { claimName: 'data' } }] };
+    const mount = { nodeName: 'node', volumes: [{ name: 'v', persistentVolumeClaim: { claimName: 'data' } }] };
     await pods().create(pod('user', mount));
     await claims.delete('data', { namespace });
     await volumes.delete('disk');

@@ -1,4 +1,4 @@
-import { claimNamesOf, type Persisted, type PersistentVolumeClaim, resourceTypes, storageClassOf } from '@flotilla/api';
+import { claimNamesOf, type Persisted, type PersistentVolumeClaim, type Pod, resourceTypes, storageClassOf } from '@flotilla/api';
 import { type Analysis, type Finding, finding } from '../finding.js';
 import { patienceSeconds } from '../limits.js';
 import { kubectl, listText } from '../text.js';
@@ -10,16 +10,16 @@ type Claim = Persisted<PersistentVolumeClaim>;
 export function analyseClaim(view: View, claim: Claim): Analysis {
   const { metadata, spec, status } = claim;
   const findings = claimProblems(view, claim);
-  const users = usersOf(view, claim);
+  const users = usersOf(view, claim, (pod) => !isFinished(pod));
   const pending = users.length === 0 ? 'is Pending, and no pod uses it yet' : `is Pending, for pod ${listText(users)}`;
   const state =
     status?.phase === 'Bound' ? `is bound to volume ${spec.volumeName}` : status?.phase === 'Lost' ? 'is Lost' : pending;
   return { summary: `PersistentVolumeClaim ${metadata.name} ${state}.`, findings };
 }
 
-function usersOf(view: View, { metadata }: Claim): readonly string[] {
+function usersOf(view: View, { metadata }: Claim, counts: (pod: Persisted<Pod>) => boolean): readonly string[] {
   return (view.list(resourceTypes.pods, metadata.namespace) ?? [])
-    .filter((pod) => !isFinished(pod) && claimNamesOf(pod).includes(metadata.name))
+    .filter((pod) => counts(pod) && claimNamesOf(pod).includes(metadata.name))
     .map((pod) => pod.metadata.name);
 }
 
@@ -27,7 +27,8 @@ export function claimProblems(view: View, claim: Claim): readonly Finding[] {
   const { name, namespace, deletionTimestamp, creationTimestamp } = claim.metadata;
   const report = (parts: Parameters<typeof finding>[1]) => [finding(claim, parts)];
   if (deletionTimestamp !== undefined) {
-    const users = usersOf(view, claim);
+    // Every scheduled pod holds the claim, even a finished one.
+    const users = usersOf(view, claim, ({ spec }) => Boolean(spec.nodeName));
     if (users.length === 0) return [];
     const cause = `PersistentVolumeClaim ${name} cannot be deleted while pod ${listText(users)} uses it`;
     return report({

@@ -1,37 +1,85 @@
-import { claimNamesOf, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
+import { claimNameOf, claimNamesOf, type Persisted, type PersistentVolumeClaim, type Pod, resourceTypes } from '@flotilla/api';
 import { joinKey, namespaceIndex } from '@flotilla/client';
-import { changed, done, only, podIsTerminal } from '@flotilla/controller-kit';
+import { changed, done, isControlledBy, matching, only } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { unlessGone } from '../../shared/not-found.js';
 
+type Claim = Persisted<PersistentVolumeClaim>;
+
 const name = 'persistentvolumeclaim-protection-controller';
 const finalizer = 'kubernetes.io/pvc-protection';
+/** The cache may never show a short-lived pod, so its deletion may trigger no event. */
+const uncachedPodRetryMs = 5_000;
 
-/** Adds a finalizer to each PersistentVolumeClaim, and removes it from a deleted claim once no pod uses it. */
+/**
+ * Adds a finalizer to each PersistentVolumeClaim, and removes it from a deleted claim once no
+ * scheduled pod uses it. Keys are namespaces, so that claims deleted together share one pod list.
+ */
 export const pvcProtectionController: Controller = {
   name,
   alias: 'pvc-protection',
-  start({ client, informers, newController }) {
+  start({ informers, newController }) {
     const claims = informers.informer(resourceTypes.persistentVolumeClaims);
     const pods = informers.informer(resourceTypes.pods);
-    const resource = client.resource(resourceTypes.persistentVolumeClaims);
-    const claimsOf = (pod: Persisted<Pod>) => claimNamesOf(pod).map((claim) => joinKey(pod.metadata.namespace ?? '', claim));
+    const namespaceOf = ({ metadata }: Persisted) => [metadata.namespace ?? ''];
+    const hasDeletedClaim = (pod: Persisted<Pod>) =>
+      claimNamesOf(pod).some(
+        (claim) => claims.get(joinKey(pod.metadata.namespace, claim))?.metadata.deletionTimestamp !== undefined,
+      );
 
-    const reconcile = async (key: string, signal: AbortSignal) => {
-      const claim = claims.get(key);
-      if (claim === undefined) return done;
-      const { namespace = '', deletionTimestamp, finalizers = [] } = claim.metadata;
-      const users = pods.byIndex(namespaceIndex, namespace);
-      const used = () => users.some((pod) => !podIsTerminal(pod) && claimNamesOf(pod).includes(claim.metadata.name));
-      const guarded = finalizers.includes(finalizer);
-      if (guarded === (deletionTimestamp === undefined) || (guarded && used())) return done;
-      const wanted = guarded ? finalizers.filter((one) => one !== finalizer) : [...finalizers, finalizer];
-      await unlessGone(resource.update({ ...claim, metadata: { ...claim.metadata, finalizers: wanted } }, { signal }));
-      return done;
+    const reconcile = async (namespace: string, signal: AbortSignal) => {
+      const errors: unknown[] = [];
+      const setFinalizers = async (claim: Claim, finalizers: readonly string[]) => {
+        const update = claims.resource.update({ ...claim, metadata: { ...claim.metadata, finalizers } }, { signal });
+        await unlessGone(update).catch((error: unknown) => errors.push(error));
+      };
+      const all = claims.byIndex(namespaceIndex, namespace);
+      for (const claim of all.filter(lacksFinalizer))
+        await setFinalizers(claim, [...(claim.metadata.finalizers ?? []), finalizer]);
+
+      const candidates = unusedBy(pods.byIndex(namespaceIndex, namespace), all.filter(awaitsRelease));
+      // The cache may not show a pod yet that was scheduled just before the deletion.
+      const live = candidates.length === 0 ? [] : (await pods.resource.list({ namespace, signal })).items;
+      const unused = unusedBy(live, candidates);
+      for (const claim of unused) await setFinalizers(claim, claim.metadata.finalizers?.filter((one) => one !== finalizer) ?? []);
+      if (errors.length > 0) throw errors[0];
+      return unused.length < candidates.length ? { requeueAfterMs: uncachedPodRetryMs } : done;
     };
     return newController(name)
-      .for(claims)
-      .watches(pods, claimsOf, only('update', 'delete'), changed(podIsTerminal))
+      .watches(
+        claims,
+        namespaceOf,
+        only('create', 'update'),
+        matching((claim) => lacksFinalizer(claim) || awaitsRelease(claim)),
+      )
+      .watches(pods, namespaceOf, only('update', 'delete'), changed(isShutDown), matching(hasDeletedClaim))
       .complete(reconcile);
   },
 };
+
+function lacksFinalizer({ metadata }: Claim): boolean {
+  return metadata.deletionTimestamp === undefined && metadata.finalizers?.includes(finalizer) !== true;
+}
+
+function awaitsRelease({ metadata }: Claim): boolean {
+  return metadata.deletionTimestamp !== undefined && metadata.finalizers?.includes(finalizer) === true;
+}
+
+/** An unscheduled pod holds no claim: the scheduler will not place it while the claim is being deleted. */
+function unusedBy(pods: readonly Persisted<Pod>[], claims: readonly Claim[]): readonly Claim[] {
+  const unused = new Map(claims.map((claim) => [claim.metadata.name, claim]));
+  for (const pod of pods.filter(({ spec }) => spec.nodeName)) {
+    for (const volume of pod.spec.volumes ?? []) {
+      const claim = unused.get(claimNameOf(pod, volume) ?? '');
+      if (claim === undefined) continue;
+      // In a foreground deletion the pod waits for its ephemeral claim, which must not wait for the pod.
+      if (volume.ephemeral === undefined || (isControlledBy(claim, pod) && !isShutDown(pod))) unused.delete(claim.metadata.name);
+    }
+  }
+  return [...unused.values()];
+}
+
+/** Whether only finalizers keep the pod: its kubelet is done with it, or it was deleted by force. */
+function isShutDown({ metadata }: Pod): boolean {
+  return metadata.deletionTimestamp !== undefined && metadata.deletionGracePeriodSeconds === 0;
+}

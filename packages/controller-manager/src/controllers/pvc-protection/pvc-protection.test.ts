@@ -1,0 +1,93 @@
+import assert from 'node:assert/strict';
+import { afterEach, beforeEach, test } from 'node:test';
+import { kinds, type ObjectMeta, type Persisted, type Pod, type PodSpec } from '@flotilla/api';
+import { controllerReference } from '@flotilla/controller-kit';
+import { eventually } from '@flotilla/testing';
+import { type RunningControllers, startControllers } from '../../testing/running-controllers.js';
+import { pvcProtectionController } from './index.js';
+
+const namespace = 'default';
+const deletionTimestamp = '2026-01-01T00:00:00Z';
+const mountsData = { volumes: [{ name: 'v', persistentVolumeClaim: { claimName: 'data' } }] };
+
+let running: RunningControllers;
+beforeEach(async () => {
+  running = await startControllers([pvcProtectionController]);
+});
+afterEach(() => running.stop());
+
+const exists = (name: string) => running.cluster.storage.find(kinds.persistentVolumeClaims, namespace, name) !== undefined;
+
+function putPod(name: string, spec: Partial<PodSpec>, phase = 'Running'): Persisted<Pod> {
+  const pod = {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name, namespace },
+    spec: { containers: [], ...spec },
+    status: { phase },
+  };
+  return running.cluster.storage.put(kinds.pods, pod);
+}
+
+function putDeletedClaim(name: string, more: ObjectMeta = {}): void {
+  const metadata = { name, namespace, deletionTimestamp, finalizers: ['kubernetes.io/pvc-protection'], ...more };
+  running.cluster.storage.put(kinds.persistentVolumeClaims, {
+    apiVersion: 'v1',
+    kind: 'PersistentVolumeClaim',
+    metadata,
+    spec: {},
+  });
+}
+
+/** The release of an unused claim shows that the controller has seen the earlier claims. */
+async function probe(): Promise<void> {
+  putDeletedClaim('probe');
+  await eventually('an unused claim is released', () => !exists('probe'));
+}
+
+test('releases a claim that only an unscheduled pod uses', async () => {
+  putPod('waiting', mountsData, 'Pending');
+  await probe();
+  putDeletedClaim('data');
+  await eventually('it is released', () => !exists('data'));
+});
+
+test('keeps the claim of a completed pod until the pod is deleted', async () => {
+  putPod('job', { ...mountsData, nodeName: 'a' }, 'Succeeded');
+  putDeletedClaim('data');
+  await probe();
+  assert.ok(exists('data'));
+  running.cluster.storage.delete(kinds.pods, namespace, 'job', {});
+  await eventually('it is released', () => !exists('data'));
+});
+
+test('keeps a claim whose pod the cache did not show', async () => {
+  await probe();
+  running.cluster.fault = (line) => {
+    if (line.startsWith('GET /api/v1/namespaces/default/pods')) putPod('late', { ...mountsData, nodeName: 'a' });
+    return undefined;
+  };
+  putDeletedClaim('data');
+  await probe();
+  assert.ok(exists('data'));
+});
+
+test('keeps an ephemeral claim only for its owner, and only until the owner has shut down', async () => {
+  const pod = putPod('p', { nodeName: 'a', volumes: ['own', 'foreign'].map((name) => ({ name, ephemeral: {} })) });
+  putDeletedClaim('p-own', { ownerReferences: [controllerReference(pod, kinds.pods)] });
+  putDeletedClaim('p-foreign');
+  await eventually('the foreign claim is released', () => !exists('p-foreign'));
+  assert.ok(exists('p-own'));
+  running.cluster.storage.put(kinds.pods, {
+    ...pod,
+    metadata: { ...pod.metadata, deletionTimestamp, deletionGracePeriodSeconds: 0 },
+  });
+  await eventually('its own claim is released', () => !exists('p-own'));
+});
+
+test('releases other claims while the update of one is rejected', async () => {
+  running.cluster.fault = (line) => (/^PUT .*\/stuck/.test(line) ? { code: 403, reason: 'Forbidden' } : undefined);
+  putDeletedClaim('stuck');
+  await probe();
+  assert.ok(exists('stuck'));
+});
