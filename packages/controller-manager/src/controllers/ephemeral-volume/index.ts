@@ -1,10 +1,21 @@
-import { claimNameOf, type Persisted, type PersistentVolumeClaim, type Pod, resourceTypes } from '@flotilla/api';
-import { joinKey, keyOf } from '@flotilla/client';
+import {
+  claimNameOf,
+  claimNamesOf,
+  hasReason,
+  type Persisted,
+  type PersistentVolumeClaim,
+  type Pod,
+  resourceTypes,
+} from '@flotilla/api';
+import { errorMessage } from '@flotilla/base';
+import { joinKey, keyOf, namespaceIndex } from '@flotilla/client';
 import { controllerReference, done, isControlledBy, matching, only, podIsTerminal } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { createOnce } from '../../shared/create-once.js';
 
 const name = 'ephemeral-volume-controller';
+
+class NotOwnerError extends Error {}
 
 /** The claims that a pod brings along and that go with it. */
 function claimsOfPod(pod: Persisted<Pod>): readonly { readonly volume: string; readonly claim: PersistentVolumeClaim }[] {
@@ -38,28 +49,40 @@ export const ephemeralVolumeController: Controller = {
     const claims = informers.informer(resourceTypes.persistentVolumeClaims);
     const events = recorder('ephemeral_volume');
     const hasEphemeralVolume = ({ spec }: Pod) => spec.volumes?.some(({ ephemeral }) => ephemeral !== undefined) === true;
-    const owningPods = ({ metadata }: Persisted) =>
-      (metadata.ownerReferences ?? [])
-        .filter(({ kind }) => kind === 'Pod')
-        .map((owner) => joinKey(metadata.namespace, owner.name));
+    const podsOfClaim = ({ metadata }: Persisted) =>
+      pods
+        .byIndex(namespaceIndex, metadata.namespace ?? '')
+        .filter((pod) => hasEphemeralVolume(pod) && claimNamesOf(pod).includes(metadata.name))
+        .map(keyOf);
+
+    const ensureClaim = async (pod: Persisted<Pod>, claim: PersistentVolumeClaim, signal: AbortSignal) => {
+      const existing = claims.get(joinKey(pod.metadata.namespace, claim.metadata.name ?? ''));
+      if (existing === undefined) await createOnce(claims.resource, claim, signal);
+      else if (!isControlledBy(existing, pod))
+        throw new NotOwnerError(`PVC ${keyOf(existing)} was not created for pod ${keyOf(pod)} (pod is not owner)`);
+    };
 
     const reconcile = async (key: string, signal: AbortSignal) => {
       const pod = pods.get(key);
       if (pod === undefined || pod.metadata.deletionTimestamp !== undefined || podIsTerminal(pod)) return done;
+      const errors: unknown[] = [];
       for (const { volume, claim } of claimsOfPod(pod)) {
-        const existing = claims.get(joinKey(pod.metadata.namespace, claim.metadata.name ?? ''));
-        if (existing === undefined) await createOnce(claims.resource, claim, signal);
-        else if (!isControlledBy(existing, pod)) {
-          const text = `ephemeral volume ${volume}: PVC ${keyOf(existing)} was not created for pod ${key} (pod is not owner)`;
-          events.warning(pod, 'FailedBinding', text);
-          throw new Error(text); // it may go
+        try {
+          await ensureClaim(pod, claim, signal);
+        } catch (error) {
+          errors.push(error);
+          // AlreadyExists means that the cache is behind; the retry checks the claim's owner.
+          if (signal.aborted || hasReason(error, 'AlreadyExists')) continue;
+          const step = error instanceof NotOwnerError ? '' : `create PVC ${claim.metadata.name}: `;
+          events.warning(pod, 'FailedBinding', `ephemeral volume ${volume}: ${step}${errorMessage(error)}`);
         }
       }
+      if (errors.length > 0) throw errors[0];
       return done;
     };
     return newController(name, { workers: 5 })
       .for(pods, only('create'), matching(hasEphemeralVolume))
-      .watches(claims, owningPods, only('delete'))
+      .watches(claims, podsOfClaim, only('delete'))
       .complete(reconcile);
   },
 };
