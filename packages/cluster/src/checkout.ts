@@ -6,17 +6,24 @@ import { fileURLToPath } from 'node:url';
 /** The root of the checkout (or of the installed package): `packages/cluster/dist/` is three levels below it. */
 export const checkoutRoot = join(dirname(fileURLToPath(import.meta.url)), '../../..');
 
-/** An installed package has what runs, but nothing to build it with; whoever updates it loses what else lies in its folder. */
+/**
+ * Whether this is an installed package. It has no build tools, and an update deletes any other
+ * files in its directory.
+ */
 const isInstalled = !existsSync(join(checkoutRoot, 'pnpm-workspace.yaml'));
 
-/** Where a cluster lives unless `--state-dir` or `FLOTILLA_STATE_DIR` says otherwise. What root runs belongs to the machine. */
+/**
+ * The state directory unless `--state-dir` or `FLOTILLA_STATE_DIR` is set. Root's is system-wide.
+ */
 export const defaultStateDir = !isInstalled
   ? join(checkoutRoot, '.flotilla')
   : process.getuid?.() === 0
     ? '/var/lib/flotilla'
     : join(homedir(), '.flotilla');
 
-/** What to type here to run this command again: a path from the working folder, unless it is installed. */
+/**
+ * The command name to show in hints: `flotilla` if installed, otherwise a path relative to `cwd`.
+ */
 export function ownName(cwd: string): string {
   return isInstalled ? 'flotilla' : `./${relative(cwd, join(checkoutRoot, 'scripts', 'flotilla'))}`.replace(/^\.\/\.\./, '..');
 }

@@ -1,11 +1,13 @@
 import { readFileSync } from 'node:fs';
 
-/** A process that a reused pid cannot be mistaken for. */
+/** Identifies a process even if its PID is reused. */
 export interface ProcessIdentity {
   readonly pid: number;
   /** Clock ticks after boot at which it started (proc(5), field 22 of /proc/pid/stat). */
   readonly startTicks: number;
-  /** Machines boot alike, so PID and start time can recur after a power cut. Absent in older pid files. */
+  /**
+   * PID and start time can recur after a reboot, such as a power cut. Absent in older pid files.
+   */
   readonly bootId?: string;
 }
 
@@ -19,7 +21,10 @@ export function identify(pid: number): ProcessIdentity | undefined {
   }
 }
 
-/** @param stat what /proc/pid/stat says @returns undefined for a zombie, or a text that is none */
+/**
+ * @param stat the contents of /proc/pid/stat
+ * @returns undefined for a zombie or malformed text
+ */
 export function parseIdentity(stat: string): ProcessIdentity | undefined {
   const pid = Number.parseInt(stat, 10);
   const fields = statFields(stat);
@@ -27,7 +32,10 @@ export function parseIdentity(stat: string): ProcessIdentity | undefined {
   return { pid, startTicks: Number(fields[19]) };
 }
 
-/** @returns what the file says; undefined when it is missing, or torn by a crash while it was written */
+/**
+ * Reads a pid file.
+ * @returns undefined if it is missing, or was partly written before a crash
+ */
 export function readIdentity(file: string): ProcessIdentity | undefined {
   try {
     return JSON.parse(readFileSync(file, 'utf8')) as ProcessIdentity; // this package wrote it
@@ -41,7 +49,7 @@ export function isAlive(identity: ProcessIdentity): boolean {
   return now?.startTicks === identity.startTicks && (identity.bootId === undefined || identity.bootId === now.bootId);
 }
 
-/** The one child of a process that only waits for it, such as `nsenter`. @returns undefined while there is none */
+/** The only child of a wrapper process such as `nsenter`, or undefined if it has none yet. */
 export function childOf(pid: number): ProcessIdentity | undefined {
   try {
     const [child = ''] = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ');
@@ -76,7 +84,10 @@ function statFields(stat: string): readonly string[] {
   return stat.slice(stat.lastIndexOf(')') + 2).split(' ');
 }
 
-/** Sends a signal to that very process. @returns false when it is gone */
+/**
+ * Signals a process unless it has exited or its PID was reused.
+ * @returns false if the process is gone
+ */
 export function signalProcess(identity: ProcessIdentity, signal: NodeJS.Signals): boolean {
   if (!isAlive(identity)) return false;
   try {

@@ -18,7 +18,7 @@ function newState(t: TestContext): { readonly state: StateDir; readonly session:
   return { state, session: session! };
 }
 
-test('a service and people in any session find the same supervisor', (t) => {
+test("the supervisor's socket path does not depend on XDG_RUNTIME_DIR", (t) => {
   const { state } = newState(t);
   const inSession = state.answeringSocket;
   delete process.env['XDG_RUNTIME_DIR'];
@@ -26,7 +26,7 @@ test('a service and people in any session find the same supervisor', (t) => {
   assert.equal(state.controlSocket, inSession);
 });
 
-test('a supervisor of an older version is found in the folder of its session, until a newer one runs', (t) => {
+test("finds an older supervisor's socket in XDG_RUNTIME_DIR until a newer supervisor runs", (t) => {
   const { state, session } = newState(t);
   const old = join(session, basename(state.sockets), 'supervisor.sock');
   mkdirSync(join(old, '..'));
@@ -37,7 +37,7 @@ test('a supervisor of an older version is found in the folder of its session, un
   assert.equal(state.answeringSocket, state.controlSocket);
 });
 
-test('a folder for sockets that others can open is refused', (t) => {
+test('rejects a socket directory that other users can access', (t) => {
   const { state } = newState(t);
   state.makeSockets();
   state.makeSockets();

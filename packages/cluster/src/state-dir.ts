@@ -11,11 +11,11 @@ import type { StoreHost } from './topology/store-host.js';
 
 const supervisorSocket = 'supervisor.sock';
 
-/** What `up` decided, kept so that later commands, and the next `up`, find the same cluster. */
+/** The saved configuration of a cluster, which later commands and the next `up` read. */
 export interface SavedCluster {
   readonly cluster: Cluster;
   readonly specs: readonly ProcessSpec[];
-  /** What `init` and `join` made of this machine. */
+  /** Set by `init` and `join`. */
   readonly machine?: Machine;
   /** Set by `init-store`, instead of `machine`. */
   readonly storeHost?: StoreHost;
@@ -31,7 +31,7 @@ export function hasAdminKubeconfig({ machine, storeHost }: SavedCluster): boolea
   return storeHost === undefined && machine?.controlPlane !== false;
 }
 
-/** The folder of one cluster, `.flotilla/` unless told otherwise: everything it is lies in here. */
+/** The directory that holds all state of one cluster; see `defaultStateDir`. */
 export class StateDir {
   readonly root: string;
   readonly pki: string;
@@ -54,8 +54,9 @@ export class StateDir {
   }
 
   /**
-   * A folder of this user's for Unix sockets, whose paths may have no more than 107 bytes: too few for a deep checkout.
-   * It is there while a supervisor runs. Where it lies depends on no session: services have none, and what belongs to one goes with it.
+   * A per-user directory for Unix sockets, whose paths are limited to 107 bytes, too few for a deep
+   * checkout. It exists while a supervisor runs. It is independent of the login session, because
+   * services have none and a session's runtime directory is deleted at logout.
    */
   get sockets(): string {
     if (process.platform !== 'linux') return join(tmpdir(), this.#socketsName);
@@ -67,13 +68,19 @@ export class StateDir {
     return join(this.sockets, supervisorSocket);
   }
 
-  /** Where a supervisor that runs is to be asked: those of older versions listen in a folder of the session that started them. */
+  /**
+   * The socket of the running supervisor. Older versions listen in the runtime directory of the
+   * login session that started them.
+   */
   get answeringSocket(): string {
     const ofSession = join(process.env['XDG_RUNTIME_DIR'] ?? tmpdir(), this.#socketsName, supervisorSocket);
     return !existsSync(this.controlSocket) && existsSync(ofSession) ? ofSession : this.controlSocket;
   }
 
-  /** @throws ConfigError when somebody else has made the folder: he would hear what is said there */
+  /**
+   * Creates the socket directory.
+   * @throws ConfigError if another user owns or can access it, and so could intercept the sockets
+   */
   makeSockets(): void {
     mkdirSync(this.sockets, { recursive: true, mode: 0o700 });
     const { uid, mode } = lstatSync(this.sockets);
@@ -85,17 +92,17 @@ export class StateDir {
     return `flotilla-${process.getuid?.() ?? 0}-${createHash('sha256').update(this.root).digest('hex').slice(0, 12)}`;
   }
 
-  /** Reaches the network of this machine from hosts that are made of namespaces. */
+  /** The socket of the egress proxy from namespace hosts to this machine's network. */
   get wayOut(): string {
     return join(this.sockets, 'way-out.sock');
   }
 
-  /** Leads to the trace collector from such hosts. */
+  /** The socket that forwards from namespace hosts to the trace collector. */
   get collectorSocket(): string {
     return join(this.sockets, 'collector.sock');
   }
 
-  /** What holds the hosts, where they are made of namespaces. */
+  /** The directory with the state of the namespace hosts. */
   get hosts(): string {
     return join(this.root, 'hosts');
   }
@@ -156,7 +163,7 @@ export class StateDir {
     writeFileAtomic(this.#saved, `${JSON.stringify(saved, null, 2)}\n`, { directoryMode: 0o700 });
   }
 
-  /** Leaves word of which process supervises this cluster; one that is gone already is not worth a word. */
+  /** Writes the supervisor's pid file, unless the process has already exited. */
   saveSupervisor(pid: number): void {
     const identity = identify(pid);
     if (identity === undefined) return;

@@ -1,6 +1,9 @@
 import { createServer } from 'node:net';
 
-/** Finds out whether a process could listen there now. @returns what keeps it from that */
+/**
+ * Checks whether an address can be bound now.
+ * @returns the listen error, if any
+ */
 export function tryListen(host: string, port: number): Promise<NodeJS.ErrnoException | undefined> {
   return new Promise((resolve) => {
     const server = createServer();

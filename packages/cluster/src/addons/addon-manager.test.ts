@@ -68,7 +68,7 @@ function slice(name: string, addresses: readonly string[], metadata: object): En
   };
 }
 
-test('endpoints of a released cluster follow health in both APIs, and an idle manager sends no requests', async (t) => {
+test("an older release's EndpointSlices and Endpoints follow probes; an idle manager sends no requests", async (t) => {
   const { api, client, slices, addManager, becomes, create } = await start(t);
   await create(slice('metrics-server', [first], { labels: { 'kubernetes.io/service-name': 'metrics-server' } }));
   const health = addManager();
@@ -91,7 +91,7 @@ test('endpoints of a released cluster follow health in both APIs, and an idle ma
   });
 });
 
-test('a starting process serves only while no other is ready, and the last ones stay if all are silent', async (t) => {
+test('a starting process serves only while no other is ready; the last endpoints stay if all probes time out', async (t) => {
   const { addManager, becomes, ready } = await start(t);
   const health = addManager().set(first, 'starting');
   await becomes([second]);
@@ -104,7 +104,7 @@ test('a starting process serves only while no other is ready, and the last ones 
   await becomes([]);
 });
 
-test('probe results from the time without quorum remove nothing when it returns', async (t) => {
+test('probe results from a quorum outage remove no endpoint after quorum returns', async (t) => {
   const { api, addManager, becomes, sliceWrites } = await start(t);
   const health = addManager();
   await becomes([first, second]);
@@ -137,7 +137,7 @@ test('managers that disagree about a host do not keep overwriting each other', a
   await becomes([first, second]);
 });
 
-test('deleted objects are restored, but no class beside one of the administrator', async (t) => {
+test('restores deleted objects, but not the StorageClass if the administrator has created one', async (t) => {
   const { client, addManager, becomes, create } = await start(t);
   await create({
     apiVersion: 'storage.k8s.io/v1',
@@ -168,7 +168,7 @@ test('deleted objects are restored, but no class beside one of the administrator
   );
 });
 
-test("the built-in DNS steps aside for the user's pods, and returns when they or the selector are gone", async (t) => {
+test("the built-in DNS yields to the user's pods, and returns when they or the selector are gone", async (t) => {
   const { client, slices, addManager, becomes, create } = await start(t);
   addManager();
   const select = (selector: object | null) =>
@@ -223,7 +223,7 @@ test("on machines, add-ons run on the labelled Nodes and API servers' hosts, unl
   await assert.rejects(client.resource(resourceTypes.services).get('metrics-server', { namespace }), /not found/);
 });
 
-test('a stopping process serves until it has left its Service, but does not wait for an API that fails', async (t) => {
+test('a stopping process serves until its endpoint is removed, but does not wait for a failing API', async (t) => {
   const { api, connect, addManager, becomes, ready } = await start(t);
   const health = addManager();
   await becomes([first, second]);

@@ -10,7 +10,7 @@ import { ObjectRestorer } from './object-restorer.js';
 import { fixedPlacement, machinePlacement } from './placement.js';
 
 export interface AddonManager {
-  /** Probes often from now on, because this host's processes are about to stop. */
+  /** Shortens the probe period, because this host's processes are about to stop. */
   hurry(): void;
   stop(): Promise<void>;
 }

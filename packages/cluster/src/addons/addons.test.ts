@@ -33,7 +33,7 @@ async function start(t: TestContext) {
 test("the add-ons' Services have Endpoints that follow their hosts", async (t) => {
   const { client, pki } = await start(t);
   const endpoints = client.resource<Endpoints>(resourceTypes.endpoints);
-  /** As `upgrade apply` does it. */
+  /** Applies the add-ons as `upgrade apply` does. */
   const apply = (hosts: number) =>
     applyAddons(client, cluster, pki, addonsEverywhere(cluster.controlPlanes.slice(0, hosts)), ['EndpointSlice']);
   const targets = async (name: string): Promise<readonly string[]> => {
@@ -60,7 +60,7 @@ test("the add-ons' Services have Endpoints that follow their hosts", async (t) =
   assert.deepEqual(await targets('gateway'), []);
 });
 
-test("disabling add-ons deletes their objects, but not those that the user's own have taken over", async (t) => {
+test("disabling add-ons deletes their objects, except those that a user's replacement has taken over", async (t) => {
   const { client, pki } = await start(t);
   const { services, endpointSlices, apiServices, storageClasses, ingressClasses } = resourceTypes;
   const existing = async () => {

@@ -70,11 +70,13 @@ export async function introduceAddons(cluster: Cluster, pki: string): Promise<vo
   }
 }
 
-/** Replaces the whole object, because a merge cannot tell apart two ports with one number. */
+/**
+ * Creates or replaces an object. A merge patch cannot distinguish two ports with the same number.
+ */
 export async function put(client: ApiClient, object: KubernetesObject): Promise<void> {
   await retryLostRaces(async () => {
     if (isClass(object) && (await client.resource(resourceTypeOf(object)).list()).items.length > 0) return;
-    // Read first: creating a Service that exists fails for its address, not for its name.
+    // Read first: creating an existing Service fails with a cluster IP conflict, not AlreadyExists.
     await write(client, object, await find(client, object));
   });
 }
@@ -90,8 +92,8 @@ async function retryLostRaces(attempt: () => Promise<void>): Promise<void> {
 }
 
 /**
- * Readiness is the add-on manager's to decide, so it is kept. If no host is ready, the cluster is
- * starting, and all are listed so that each serves from its first moment.
+ * Writes an add-on's endpoints, preserving their readiness, which the add-on manager owns. If no
+ * host is ready, the cluster is starting, and all are marked ready so that each serves immediately.
  */
 async function putEndpoints(
   client: ApiClient,
@@ -110,7 +112,7 @@ async function putEndpoints(
   });
 }
 
-/** The objects of an add-on that the user's own has not taken over. */
+/** The objects of an add-on that a user's replacement has not taken over. */
 async function notTakenOver(client: ApiClient, objects: readonly KubernetesObject[]): Promise<readonly KubernetesObject[]> {
   const taken = new Set<string>();
   for (const object of objects) {
@@ -127,7 +129,7 @@ async function leadsElsewhere(client: ApiClient, builtIn: APIService): Promise<b
   return current !== undefined && target(current) !== target(builtIn);
 }
 
-/** RBAC objects stay: existing local volumes need theirs to be deleted. */
+/** Deletes an add-on's objects. RBAC objects stay: deleting existing local volumes needs them. */
 async function uninstall(client: ApiClient, objects: readonly KubernetesObject[]): Promise<void> {
   const implementation = (object: KubernetesObject) =>
     (object as StorageClass).provisioner ?? (object as IngressClass).spec?.controller;

@@ -46,7 +46,8 @@ export const addons: readonly Addon[] = [
       healthPort: addonPorts.metrics,
       serverName: `metrics-server.${addonNamespace}.svc`,
       readyPath: '/readyz',
-      // Until its second scrape it has no samples, but discovery and namespace deletion need it.
+      // Metrics are unready until the second scrape, but discovery and namespace deletion need the
+      // API.
       startingPath: '/healthz',
     },
   },

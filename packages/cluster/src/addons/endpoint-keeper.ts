@@ -169,7 +169,10 @@ export class EndpointKeeper {
     return chooseReady(new Map(members.map(({ address }) => [address, this.#verdictOn(address, before)])), before);
   }
 
-  /** Abstains for a while if another keeper has restored an endpoint that this one cannot reach. */
+  /**
+   * A member's health. Undefined for `overruledMs` after this keeper removed an endpoint that it
+   * cannot reach, if another keeper has restored it.
+   */
   #verdictOn(address: string, before: ReadonlySet<string>): Health | undefined {
     const health = this.#probes.healthOf(address);
     if (health !== 'closed' && health !== 'silent') this.#removedAtMs.delete(address);

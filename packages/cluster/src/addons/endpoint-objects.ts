@@ -8,7 +8,7 @@ export interface Member {
   readonly address: string;
   /** Unknown for a control plane whose Node is not labelled yet. */
   readonly name?: string;
-  /** See `Host`. */
+  /** The loopback address that forwards to the host; see `Host.outside`. */
   readonly outside?: string;
 }
 

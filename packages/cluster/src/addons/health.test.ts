@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
 import { httpProber } from './health.js';
 
-test('a probe tells apart a ready, a starting, a stopping and a stopped process', async (t) => {
+test('a probe distinguishes ready, starting, stopping and stopped processes', async (t) => {
   const passing = new Set(['/readyz', '/healthz']);
   const server = createServer(({ url = '' }, response) => response.writeHead(passing.has(url) ? 200 : 503).end());
   await once(server.listen(0, '127.0.0.1'), 'listening');

@@ -38,7 +38,7 @@ export function httpProber(caPem: string): Prober {
         const { startingPath } = service;
         return startingPath !== undefined && (await passes(service, member, startingPath)) ? 'starting' : 'unready';
       } catch (error) {
-        const { code } = error as NodeJS.ErrnoException; // requests fail with nothing else
+        const { code } = error as NodeJS.ErrnoException; // requests reject only with such errors
         return code === 'ECONNREFUSED' || code === 'ECONNRESET' ? 'closed' : 'silent';
       }
     },
@@ -50,8 +50,9 @@ export function httpProber(caPem: string): Prober {
 }
 
 /**
- * Decides which endpoints get traffic. One without a result keeps its state. If none passes, so do
- * the silent ones: the fault may be the prober's own, and their traffic has nowhere else to go.
+ * Decides which endpoints get traffic. An endpoint without a probe result keeps its state. If none
+ * passes, unresponsive endpoints keep theirs too: the fault may be the prober's, and their traffic
+ * has nowhere else to go.
  * @param before the addresses that are ready now
  */
 export function chooseReady(health: ReadonlyMap<string, Health | undefined>, before: ReadonlySet<string>): ReadonlySet<string> {

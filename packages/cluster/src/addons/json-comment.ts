@@ -1,9 +1,9 @@
-/** Text, or anything else that is no space. */
+/** Matches a JSON string, or any other non-whitespace character. */
 const tokens = /"(?:[^"\\]|\\.)*"|\S/g;
 
 /**
- * What kubectl says of a JSON text with a comment as in JavaScript. YAML has no such comments either, but takes them for parts of the
- * names beside them. Undefined: there is none.
+ * Returns kubectl's error message for JSON that contains a JavaScript comment, or undefined if
+ * there is none. The YAML parser would silently read such a comment as part of the adjacent key.
  */
 export function jsonCommentProblem(text: string): string | undefined {
   if (!/^\s*\{\s*["/]/.test(text)) return undefined;

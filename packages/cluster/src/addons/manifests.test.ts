@@ -6,7 +6,7 @@ import { parseManifests } from './read-manifests.js';
 
 const map = 'apiVersion: v1\nkind: ConfigMap\n';
 
-test('documents and lists are read, one object after the other', () => {
+test('parses multiple documents and flattens Lists, in order', () => {
   const text = `# a comment\n---\n${map}metadata: {name: a}\n---\napiVersion: v1\nkind: List\nitems:\n- {apiVersion: v1, kind: Pod, metadata: {name: b}}\n---\n`;
   assert.deepEqual(
     parseManifests(text, 'f').map(({ kind, metadata }) => `${kind} ${metadata.name}`),
@@ -19,7 +19,7 @@ test('documents and lists are read, one object after the other', () => {
   );
 });
 
-test('whole numbers of 64 bits keep their digits', () => {
+test('64-bit integers keep their precision', () => {
   const [read] = parseManifests(`${map}metadata: {name: a}\nids: [1234567890123456789, -9223372036854775808, 5]`, 'f');
   assert.deepEqual((read as unknown as { ids: unknown }).ids, [1234567890123456789n, -9223372036854775808n, 5]);
 });
@@ -45,14 +45,14 @@ const refused: readonly (readonly [string, string, string])[] = [
   ],
 ];
 for (const [what, text, message] of refused)
-  test(`kubectl's words for ${what}`, () => {
+  test(`reports kubectl's error message for ${what}`, () => {
     assert.throws(
       () => parseManifests(text, 'f'),
       (error) => error instanceof ConfigError && error.message === message,
     );
   });
 
-test('what is applied has a name', () => {
+test('apply rejects an object without metadata.name', () => {
   const check = (metadata: string) => () => {
     for (const object of parseManifests(`${map}metadata: ${metadata}`, 'f'))
       checkAppliedName(object, typeOf(object), 'default', 'f');

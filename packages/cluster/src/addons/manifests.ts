@@ -2,7 +2,10 @@ import { apiVersionOf, type Definition, definitions, hasReason, type KubernetesO
 import type { ApiClient } from '@flotilla/client';
 import { ConfigError } from '@flotilla/process';
 
-/** What has no name cannot be found again. @throws ConfigError in the words of `kubectl apply` */
+/**
+ * Checks that an object has a name, which apply needs to look it up.
+ * @throws ConfigError with the message of `kubectl apply`
+ */
 export function checkAppliedName(object: KubernetesObject, type: ResourceNames, defaultNamespace: string, path: string): void {
   const { name = '', generateName = '', namespace = defaultNamespace } = object.metadata;
   if (name !== '') return;

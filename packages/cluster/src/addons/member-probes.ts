@@ -9,7 +9,7 @@ interface Probed {
   health: Health | undefined;
 }
 
-/** Probes each host of one add-on in a loop of its own, so that a silent host delays no other. */
+/** Probes each host of one add-on in its own loop, so that an unresponsive host delays no other. */
 export class MemberProbes {
   readonly #probe: (member: Member) => Promise<Health>;
   readonly #clock: Clock;
@@ -49,7 +49,7 @@ export class MemberProbes {
     if (probed !== undefined) probed.health = health;
   }
 
-  /** Probes often from now on. */
+  /** Switches to the short probe period for shutdown. */
   hurry(): void {
     this.#periodMs = shutdownProbePeriodMs;
     for (const { wakeup } of this.#byAddress.values()) wakeup.wake();

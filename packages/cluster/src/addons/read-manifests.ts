@@ -6,8 +6,8 @@ import { decodeText, parseManifestDocuments, type YamlDocument } from '@flotilla
 import { jsonCommentProblem } from './json-comment.js';
 
 /**
- * Reads every document of a YAML or JSON file; `-` is standard input. Lists are taken apart.
- * @throws ConfigError in kubectl's words
+ * Reads every document of a YAML or JSON file; `-` is standard input. Lists are flattened.
+ * @throws ConfigError with kubectl's message
  */
 export function readManifests(path: string, warn?: (warning: string) => void): KubernetesObject[] {
   let text: string;
@@ -21,8 +21,8 @@ export function readManifests(path: string, warn?: (warning: string) => void): K
 }
 
 /**
- * @param path where the text is from
- * @param warn is told of input that kubectl would drop or change silently
+ * @param path the source of the text, for messages
+ * @param warn called for input that kubectl would drop or change silently
  */
 export function parseManifests(text: string, path: string, warn?: (warning: string) => void): KubernetesObject[] {
   const comment = jsonCommentProblem(text);
@@ -51,5 +51,5 @@ function flatten(value: unknown, path: string): KubernetesObject[] {
   if (value['kind'] === 'List')
     return (Array.isArray(value['items']) ? value['items'] : []).flatMap((item) => flatten(item, path));
   const metadata = isRecord(value['metadata']) ? value['metadata'] : {};
-  return [{ ...value, metadata } as unknown as KubernetesObject]; // the server judges the rest
+  return [{ ...value, metadata } as unknown as KubernetesObject]; // the API server validates the rest
 }

@@ -21,7 +21,7 @@ const cluster = localCluster({
 });
 const dayMs = 86_400_000;
 
-test('certificates carry the identities and addresses that the cluster checks; a second run keeps them until they end', async (t) => {
+test('certificates have the required subjects and SANs; a second run keeps them until they near expiry', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-'));
   t.after(() => rmSync(folder, { recursive: true }));
   const nowMs = Date.now();
@@ -56,7 +56,7 @@ test('certificates carry the identities and addresses that the cluster checks; a
   );
 });
 
-test('what was made while the clock was ahead is made anew, its authority too', async (t) => {
+test('regenerates certificates and CAs that were issued while the clock was ahead', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-'));
   t.after(() => rmSync(folder, { recursive: true }));
   const nowMs = Date.now();
@@ -72,7 +72,7 @@ test('what was made while the clock was ahead is made anew, its authority too', 
   assert.equal(await ensureClusterPki(folder, cluster, nowMs), 0);
 });
 
-test('an authority that OpenSSL made is used, never replaced, and asked for its key', requires(program('openssl')), async (t) => {
+test('uses a CA created by OpenSSL, never replaces it, and requires its key', requires(program('openssl')), async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-'));
   t.after(() => rmSync(folder, { recursive: true }));
   const [cert, key] = [join(folder, 'ca.crt'), join(folder, 'ca.key')];

@@ -14,16 +14,19 @@ import { kubeconfig, valueInKubeconfig } from './kubeconfig.js';
 import { writePrivate } from './write-private.js';
 
 const authorityDays = 3_650;
-/** Half of its time is left when an authority gets a new certificate: nobody who copied the old one is left behind. */
+/**
+ * A CA certificate is renewed at half its lifetime, so that clients' copies stay valid meanwhile.
+ */
 const authorityRenewWithinDays = authorityDays / 2;
 const certificateDays = 365;
 
 /**
- * Makes what is missing of a cluster's certificates, keys and kubeconfigs in `folder`, and makes anew what ends
- * soon, or is not valid yet because the clock was ahead when it was made. What is there and good stays as it is, so that a second run changes nothing.
- * @param all makes anew what is good, too, but for the authorities
- * @returns how many files were written
- * @throws ConfigError when an authority of somebody else is there without its key
+ * Creates a cluster's missing certificates, keys and kubeconfigs in `folder`. Renews those that
+ * expire soon, or are not valid yet because the clock was ahead when they were issued. Valid files
+ * are kept, so a second run changes nothing.
+ * @param all also renews valid certificates, except the CAs
+ * @returns the number of files written
+ * @throws ConfigError if an external CA certificate is present without its key
  */
 export async function ensureClusterPki(folder: string, cluster: Cluster, nowMs: number, all = false): Promise<number> {
   mkdirSync(folder, { recursive: true, mode: 0o700 });
@@ -153,14 +156,14 @@ function both(commonName: string, hosts: readonly string[]): CertificateRequest 
   return { ...server(commonName, hosts), usages: ['server', 'client'] };
 }
 
-/** Whether a certificate has every name that is wanted now; a corrected configuration may have added one. */
+/** Whether a certificate has every requested SAN; a configuration change may have added one. */
 function covers(cert: string, { hosts = [] }: CertificateRequest): boolean {
   const parsed = new X509Certificate(cert);
   const names = (parsed.subjectAltName ?? '').split(', ');
   return hosts.every((host) => (isIP(host) === 0 ? names.includes(`DNS:${host}`) : parsed.checkIP(host) !== undefined));
 }
 
-/** Writes files that are missing or about to end, each whole or not at all. */
+/** Atomically writes the files that are missing or about to expire. */
 class Writer {
   written = 0;
   readonly #folder: string;
@@ -190,7 +193,7 @@ class Writer {
       this.#writePair(name, pair);
       return authority;
     }
-    // How long another's authority lasts is not ours to say.
+    // An external CA is never renewed.
     const isOurs = known.commonName === commonName;
     if (!isOurs || known.validToMs - this.#nowMs > authorityRenewWithinDays * 86_400_000) return known;
     const { authority, pair } = await known.renew(authorityDays, this.#nowMs);

@@ -6,7 +6,9 @@ import { kubeconfigNames } from '../topology/credential-names.js';
 import { ensureClusterPki } from './cluster-pki.js';
 import { writePrivate } from './write-private.js';
 
-/** `ensureClusterPki` for a cluster with a folder of its own, where the administrator finds his kubeconfig. */
+/**
+ * Runs `ensureClusterPki` in a state directory, and writes the administrator's kubeconfig there.
+ */
 export async function ensureStatePki(state: StateDir, cluster: Cluster, nowMs: number, all = false): Promise<number> {
   const written = await ensureClusterPki(state.pki, cluster, nowMs, all);
   const kubeconfig = cluster.adminUrl === undefined ? kubeconfigNames.admin : kubeconfigNames.adminExternal;

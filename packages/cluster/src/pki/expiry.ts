@@ -3,9 +3,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { valueInKubeconfig } from './kubeconfig.js';
 
-/** A certificate that lies in the folder, by itself or in a kubeconfig. */
+/** A certificate in the PKI directory, in its own file or embedded in a kubeconfig. */
 export interface KnownCertificate {
-  /** The file's. */
+  /** The file name. */
   readonly name: string;
   readonly issuer: string;
   readonly isAuthority: boolean;
@@ -14,7 +14,10 @@ export interface KnownCertificate {
 }
 
 const dayMs = 86_400_000;
-/** Long before the end, so that whoever was switched off for a while finds the cluster again; of short-lived ones, the last third. */
+/**
+ * Certificates are renewed this long before expiry, so that a machine that was off for a while can
+ * still connect. Short-lived ones are renewed in the last third of their lifetime.
+ */
 const renewWithinMsMax = 30 * dayMs;
 
 export function isDue(
@@ -25,7 +28,7 @@ export function isDue(
   return validUntilMs - nowMs <= withinMs || validFromMs > nowMs;
 }
 
-/** Everything in the folder that ends some day. Files that hold no certificate are passed over. */
+/** Reads all certificates in a directory. Files that contain none are skipped. */
 export function readCertificates(folder: string): KnownCertificate[] {
   return readdirSync(folder)
     .filter((name) => /\.(crt|conf)$/.test(name))
@@ -44,7 +47,7 @@ export function readCertificates(folder: string): KnownCertificate[] {
     });
 }
 
-/** PEM; empty when a token or nothing is in it. */
+/** A kubeconfig's client certificate in PEM, or an empty string if it has none. */
 export function inKubeconfig(text: string): string {
   return Buffer.from(valueInKubeconfig(text, 'client-certificate-data'), 'base64').toString();
 }

@@ -11,7 +11,10 @@ export interface KubeconfigInput {
   /** PEM */
   readonly caCert: string;
   readonly pair: KeyPair;
-  /** JSON, which is YAML as well: daemons read it without a YAML parser, which would cost each of them 8 MB. Absent: YAML for people. */
+  /**
+   * Writes JSON, which is valid YAML, so that daemons need no YAML parser (8 MB each). Default:
+   * YAML.
+   */
   readonly json?: boolean;
 }
 
@@ -37,7 +40,7 @@ export function kubeconfig({
   return json ? `${JSON.stringify(config, null, 2)}\n` : stringifyYaml(config, { sortKeys: false });
 }
 
-/** What a kubeconfig that was written here says at `key`, such as `server`; '' when it does not. */
+/** The value of `key`, such as `server`, in a kubeconfig written by `kubeconfig`; '' if absent. */
 export function valueInKubeconfig(text: string, key: string): string {
   return new RegExp(`\\b${key}"?: "?([^"\\s]+)`).exec(text)?.[1] ?? '';
 }

@@ -24,7 +24,7 @@ export function dns({ cluster, paths }: Plan, host: Host, index?: number): Proce
 
 /** Metrics for `kubectl top` and autoscalers, which API servers reach by a Service. */
 export function metrics({ paths }: Plan, host: Host, index = 0): ProcessSpec {
-  const name = index === 0 ? 'metrics' : numbered('metrics', index); // scripts know the first by this name
+  const name = index === 0 ? 'metrics' : numbered('metrics', index); // scripts rely on the first one's name
   const address = `${host.address}:${addonPorts.metrics}`;
   const args = [
     `--kubeconfig=${join(paths.pki, kubeconfigNames.metrics)}`,
@@ -64,7 +64,10 @@ export function gateway({ cluster, paths }: Plan, host: Host, index?: number): P
   return { name: numbered('gateway', index), component: 'gateway', host: host.name, args, address, health, stage: stages.views };
 }
 
-/** The cluster in a browser, beside the load balancer: there is one, and it reaches every API server. */
+/**
+ * The dashboard. Its single replica runs on the load balancer's host, which reaches every API
+ * server.
+ */
 export function dashboard({ cluster, paths, dashboardAddress: address }: Plan): ProcessSpec {
   const [host, port] = address.split(':');
   const members = cluster.externalStore === undefined ? cluster.controlPlanes : [];
@@ -81,7 +84,7 @@ export function dashboard({ cluster, paths, dashboardAddress: address }: Plan): 
   return { name: 'dashboard', component: 'dashboard', host: loadbalancerHost, args, address, health, stage: stages.views };
 }
 
-/** Lets programs of this machine into hosts that are made of namespaces; it lives between them. */
+/** The port forwarder from this machine into namespace hosts. It runs on their bridge. */
 export function doors({ cluster, paths }: Plan, always: readonly string[]): ProcessSpec {
   const { nodes, bridge } = cluster;
   const port = 10_254;

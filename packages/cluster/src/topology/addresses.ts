@@ -2,7 +2,10 @@ import { type Ipv4Range, ipv4Range } from '@flotilla/base';
 
 export { addressAt } from '@flotilla/base';
 
-/** Reads a flag's range strictly. @throws RangeError when the text is no IPv4 range, or has host bits set; use the network address */
+/**
+ * Parses a CIDR flag strictly.
+ * @throws RangeError if the text is not an IPv4 CIDR, or has host bits set
+ */
 export function parseCidr(text: string): Ipv4Range {
   const range = ipv4Range(text);
   if (range.text !== text) throw new RangeError(`${text} has host bits set; use the network address`);

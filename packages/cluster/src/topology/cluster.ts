@@ -1,15 +1,15 @@
 import type { AddonName } from './addon-names.js';
 import { addressAt, parseCidr } from './addresses.js';
 
-/** A host of the cluster, as certificates and flags know it. */
+/** A host of the cluster, as named in certificates and flags. */
 export interface Host {
   readonly name: string;
   readonly address: string;
-  /** Where this machine's own programs reach it, if it has a network of its own: a loopback address. */
+  /** For a host with its own network namespace: the loopback address that forwards to it. */
   readonly outside?: string;
 }
 
-/** An etcd that others run, in place of the cluster's own store. */
+/** An external etcd that replaces the built-in store. */
 export interface ExternalStore {
   /** `https://host:port` each. */
   readonly endpoints: readonly string[];
@@ -25,7 +25,9 @@ export interface Instance {
   readonly slot: number;
 }
 
-/** What a cluster is, before anything of it runs: enough to make its certificates and every process's flags. */
+/**
+ * The description of a cluster, from which its certificates and every process's flags are derived.
+ */
 export interface Cluster {
   readonly name: string;
   /** Set by `up --name`. The slot, from 1, selects its default ports and loopback ranges. */
@@ -35,9 +37,12 @@ export interface Cluster {
   /** Where clients reach the API: the load balancer's host and port. */
   readonly apiHost: string;
   readonly apiPort: number;
-  /** What the administrator's kubeconfig names, where that differs from what the cluster's own processes use. */
+  /**
+   * The server URL in the administrator's kubeconfig, if it differs from the one that components
+   * use.
+   */
   readonly adminUrl?: string;
-  /** Further names and addresses of the load balancer, for the API servers' certificates. */
+  /** Additional names and addresses of the load balancer, for the API servers' certificates. */
   readonly apiHosts: readonly string[];
   readonly clusterCidr: string;
   readonly serviceCidr: string;
@@ -50,17 +55,21 @@ export interface Cluster {
   readonly dnsDomain?: string;
   /** Whether the control planes run a cloud-controller-manager. */
   readonly hasCloudController?: boolean;
-  /** The bridge that joins hosts made of namespaces; without one, hosts are addresses of a machine, or machines. */
+  /**
+   * The bridge that connects namespace hosts. Without it, hosts are loopback addresses or machines.
+   */
   readonly bridge?: Host;
-  /** Where pods find the cluster DNS. */
+  /** The cluster IP of the DNS Service. */
   readonly dnsAddress?: string;
   /** Set by `--disable`. */
   readonly disabledAddons?: readonly AddonName[];
-  /** Where this machine's own programs reach Services of type LoadBalancer. */
+  /** The local addresses at which this machine reaches Services of type LoadBalancer. */
   readonly loadBalancerAddresses?: readonly string[];
-  /** `host:port` of the OpenTelemetry collector that hears what the cluster does, as this machine reaches it. */
+  /** `host:port` of the OpenTelemetry collector, as reached from this machine. */
   readonly tracingEndpoint?: string;
-  /** What Ingresses show as their address: the same on every host. Without it, the nodes' own. */
+  /**
+   * The addresses that every gateway publishes in Ingress status. Default: the nodes' addresses.
+   */
   readonly ingressAddresses?: readonly string[];
 }
 
@@ -75,9 +84,10 @@ export interface LocalClusterOptions {
 }
 
 /**
- * A cluster on one machine: every host has a loopback address of its own, so that every process listens on its
- * default port. Control plane c is the first address of the c-th /24 of its range, node n likewise.
- * @throws RangeError for a range that is none, or is too small
+ * A cluster on one machine. Every host has its own loopback address, so that every process listens
+ * on its default port. The n-th control plane or node gets the first address of the n-th /24 of its
+ * CIDR.
+ * @throws RangeError if a CIDR is invalid or too small
  */
 export function localCluster(options: LocalClusterOptions): Cluster {
   const hosts = (prefix: string, cidr: string, count: number): Host[] =>
@@ -100,31 +110,34 @@ export function localCluster(options: LocalClusterOptions): Cluster {
 export interface NamespaceClusterOptions {
   readonly controlPlanes: number;
   readonly nodes: number;
-  /** Where the load balancer answers on 127.0.0.1. */
+  /** The load balancer's port on 127.0.0.1. */
   readonly apiPort: number;
-  /** Loopback addresses that stand for hosts: the first half for nodes, the second for control planes. */
+  /**
+   * Loopback addresses that forward to hosts: the first half to nodes, the second to control
+   * planes.
+   */
   readonly outsideCidr: string;
   readonly clusterCidr: string;
   readonly serviceCidr: string;
 }
 
-/** All hosts of a cluster made of namespaces are neighbours. Nobody outside sees these addresses. */
+/** The subnet that all namespace hosts share. It is not visible outside the namespaces. */
 const hostsCidr = '172.31.241.0/24';
-/** Offsets in it. */
+/** Address offsets within `hostsCidr`. */
 const firstOf = { bridge: 1, loadbalancer: 10, controlPlane: 11, node: 21 } as const;
 const apiPortInside = 6443;
-/** As everywhere in Kubernetes. */
+/** The conventional offset of the DNS Service's address in the Service CIDR. */
 const dnsOffset = 10;
 
 /**
- * A cluster on one machine whose hosts have networks of their own, as real machines have. Programs of the machine reach host n where `up`
- * has always had it: at the first address of a loopback range of its own.
- * @throws RangeError for a range that is none, or is too small
+ * A cluster on one machine whose hosts have their own network namespaces. Local programs reach host
+ * n at the same loopback address as in `localCluster`: the first of its own /24.
+ * @throws RangeError if a CIDR is invalid or too small
  */
 export function namespaceCluster(options: NamespaceClusterOptions): Cluster {
   const inside = parseCidr(hostsCidr);
   const outside = parseCidr(options.outsideCidr);
-  parseCidr(options.clusterCidr); // a mistake is found here, not by a process that cannot start
+  parseCidr(options.clusterCidr); // validates now, rather than when a component starts
   const half = outside.size / 2;
   const hosts = (prefix: string, count: number, first: number, outsideBase: number): Host[] =>
     Array.from({ length: count }, (_, i) => ({
@@ -148,12 +161,12 @@ export function namespaceCluster(options: NamespaceClusterOptions): Cluster {
   };
 }
 
-/** So many Services of type LoadBalancer can have one and the same port. */
+/** The number of load balancer addresses, and so of LoadBalancer Services that can share a port. */
 const loadBalancersMax = 20;
 
 export const defaultDnsDomain = 'cluster.local';
 
-/** The host that the load balancer runs on, where hosts have names. */
+/** The name of the load balancer's host. */
 export const loadbalancerHost = 'loadbalancer';
 
 /** The URL that kubeconfigs name. */
@@ -161,17 +174,19 @@ export function apiUrl(cluster: Cluster): string {
   return `https://${cluster.apiHost}:${cluster.apiPort}`;
 }
 
-/** Where this machine's own programs reach the API. */
+/** The API URL for programs on this machine. */
 export function adminUrl(cluster: Cluster): string {
   return cluster.adminUrl ?? apiUrl(cluster);
 }
 
-/** Where this machine's own programs reach a host. */
+/** A host's address for programs on this machine. */
 export function outsideAddress({ address, outside }: Host): string {
   return outside ?? address;
 }
 
-/** Where this machine's programs reach node ports on any node. 127.0.0.1 belongs to the cluster without a name. */
+/**
+ * The local address that forwards node ports to any node. 127.0.0.1 belongs to the unnamed cluster.
+ */
 export function anyNodeAddress({ instance, nodes: [first] }: Cluster): string {
   return instance === undefined || first === undefined ? '127.0.0.1' : outsideAddress(first).replace(/\.1$/, '.2');
 }

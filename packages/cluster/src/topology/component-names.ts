@@ -5,7 +5,7 @@ export const storeMetricsPort = 2381;
 
 type Folder = Pick<StatePaths, 'pki'>;
 
-/** Where a certificate of the cluster lies. */
+/** The path of a certificate in the PKI directory. */
 export const cert = (paths: Folder, name: string) => join(paths.pki, `${name}.crt`);
 export const key = (paths: Folder, name: string) => join(paths.pki, `${name}.key`);
 

@@ -9,15 +9,16 @@ const storePeerPort = 2380;
 export const apiserverPort = 6443;
 
 /**
- * Heartbeats are most of what an idle cluster costs a laptop. Fewer of them delay no failover here: a member that dies
- * breaks its connections, and that is seen at once.
+ * Raft heartbeats are most of an idle local cluster's CPU use. A longer interval does not delay
+ * failover here: a member that dies closes its connections, which its peers detect immediately.
  */
 const quietElection = ['--heartbeat-interval=250', '--election-timeout=1250'] as const;
-/** What the dashboard looks back at; a laptop's cluster changes little in that time. */
+/** How much history the dashboard can show. A local cluster changes little in that time. */
 const historyKept = '1h';
 /**
- * What the members' log and the API servers' watch caches hold in memory after busy times. Who has been away for longer gets the whole
- * state, or the history of the store: on one machine that is a matter of moments.
+ * Bounds the Raft log entries and watch cache events that stay in memory after load. A follower or
+ * watcher that is further behind gets a snapshot or reads the store's history, which is fast on one
+ * machine.
  */
 const entriesRemembered = 1_000;
 const eventsRemembered = 512;
@@ -69,7 +70,7 @@ export function store(
   };
 }
 
-/** Members add to traces that API servers have begun, and begin none. */
+/** Store members add spans to traces that API servers started, and start no traces themselves. */
 function storeTracingArgs({ tracing }: StatePaths, name: string): string[] {
   if (tracing === undefined) return [];
   const flags = { address: tracing.endpoint, 'instance-id': name };
@@ -83,14 +84,14 @@ function tracingArgs({ tracing }: StatePaths): string[] {
   return tracing === undefined ? [] : [`--tracing-config-file=${tracing.tracingConfig}`];
 }
 
-/** Where members of the store reach the one on a host. */
+/** The peer URL of the store member on a host. */
 export function storePeerUrl(address: string): string {
   return `https://${address}:${storePeerPort}`;
 }
 
 /**
- * Where the store of the cluster is, and with which certificate a client of it comes.
- * @param from `outside` for programs of the machine that runs a cluster made of namespaces
+ * The endpoints of the cluster's store, and the TLS files for a client.
+ * @param from `outside` for programs on the machine that runs a cluster of namespace hosts
  */
 export function storeOf(
   cluster: Cluster,
@@ -154,7 +155,10 @@ export function apiserver({ cluster, paths, quiet, bindPort = apiserverPort }: P
   };
 }
 
-/** As kubeadm sets them: extension API servers take an API server's word for who asks. */
+/**
+ * kubeadm's front-proxy flags: extension API servers trust the user identity that an API server
+ * forwards.
+ */
 function frontProxyArgs(paths: StatePaths): string[] {
   return [
     `--requestheader-client-ca-file=${cert(paths, certificateNames.frontProxyCa)}`,
@@ -199,7 +203,9 @@ function electedArgs(paths: StatePaths, host: Host, port: number, certName: stri
   ];
 }
 
-/** Pods need one that leads; the others wait for it to fail. */
+/**
+ * The start stage of a leader-elected component. Pods need only one replica; the rest are standbys.
+ */
 function electedStage(index = 0): number {
   return index === 0 ? stages.pods : stages.helpers;
 }
@@ -220,7 +226,7 @@ export function scheduler({ paths }: Plan, host: Host, index?: number): ProcessS
   };
 }
 
-/** On this machine addresses of its own, elsewhere those of the nodes. */
+/** The LoadBalancer address pool: dedicated addresses in a local cluster, otherwise the nodes'. */
 function loadBalancerAddresses({ loadBalancerAddresses: own, nodes }: Cluster): readonly string[] {
   return own ?? nodes.map(({ address }) => address);
 }
@@ -299,7 +305,7 @@ export function kubelet({ cluster, paths, podNetwork, runtime, member }: Plan, h
         ]),
     // /var/log belongs to the node that is installed in the machine's standard directory.
     ...(member !== undefined && paths.data === '/var/lib/flotilla/data' ? ['--pod-logs-dir=/var/log/pods'] : []),
-    // On a laptop the disk is the whole machine's: its other users may fill it.
+    // A local cluster shares the disk with other programs, so disk pressure must not evict pods.
     ...(member === undefined ? ['--eviction-hard=memory.available<100Mi'] : []),
     ...(paths.wayOut === undefined ? [] : [`--image-proxy=unix://${paths.wayOut}`]),
     ...(cluster.dnsAddress === undefined ? [] : [`--cluster-dns=${cluster.dnsAddress}`]),

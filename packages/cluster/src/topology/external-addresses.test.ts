@@ -14,7 +14,7 @@ const cluster = namespaceCluster({
 const specs = namespaceProcesses(cluster, { pki: '/p', data: '/d', wayOut: '/run/out.sock' }, {}, { api: 7443, stats: 9404 });
 const spec = (name: string) => specs.find((one) => one.name === name);
 
-test('processes speak to each other inside, and are seen at loopback addresses outside', () => {
+test('processes use bridge addresses between hosts, and are published at loopback addresses', () => {
   assert.equal(spec('store-2')?.address, '127.21.2.1:2379');
   assert.deepEqual(spec('store-2')?.health, { url: 'http://127.21.2.1:2381', path: '/health' });
   assert.ok(spec('store-2')?.args.includes('--listen-client-urls=https://172.31.241.12:2379'));
@@ -27,7 +27,7 @@ test('processes speak to each other inside, and are seen at loopback addresses o
   assert.equal(new Set(specs.map(({ address }) => address)).size, specs.length);
 });
 
-test('there is a door for every address that status shows, and for every health check', () => {
+test('every status address and health check endpoint has a forwarded port', () => {
   const doors =
     spec('doors')
       ?.args.find((arg) => arg.startsWith('--doors='))

@@ -1,7 +1,7 @@
 import type { Cluster } from './cluster.js';
 import type { ProcessSpec } from './process-spec.js';
 
-/** Where programs of this machine reach what the load balancer's host serves, on 127.0.0.1. */
+/** The ports on 127.0.0.1 that forward to the load balancer's host. */
 export interface OutsidePorts {
   readonly api: number;
   readonly stats: number;
@@ -12,15 +12,15 @@ export interface OutsidePorts {
 export interface OutsideView {
   /** The same processes, with addresses at which this machine's programs reach them. */
   readonly specs: readonly ProcessSpec[];
-  /** What has to answer outside for that, and who it is inside: `127.11.1.1:2379=172.31.241.11:2379`. */
+  /** The required port forwards, as `outside=inside`: `127.11.1.1:2379=172.31.241.11:2379`. */
   readonly doors: readonly string[];
 }
 
-/** Ports below this are root's on most machines. Outside, they have one that everybody may open: 10053 is the cluster DNS. */
+/** Lower ports usually need root, so they are published at port + `movedBy`: DNS is on 10053. */
 const freePortsFrom = 1_024;
 const movedBy = 10_000;
 
-/** How a cluster made of namespaces looks from the machine that runs it. */
+/** Maps the addresses of processes on namespace hosts to loopback addresses of this machine. */
 export function outsideView(cluster: Cluster, specs: readonly ProcessSpec[], ports: OutsidePorts): OutsideView {
   const hosts = [cluster.bridge, ...cluster.controlPlanes, ...cluster.nodes];
   const outsideOf = new Map(

@@ -21,7 +21,7 @@ const first: Machine = {
 const argsOf = (machine: Machine, component: string) =>
   machineProcesses(machine, { pki: '/p', data: '/d' }).find((spec) => spec.component === component)?.args ?? [];
 
-test('a control plane has all of it, and knows only itself', () => {
+test('a control plane runs every component, configured with only its own store member', () => {
   const specs = machineProcesses(first, { pki: '/p', data: '/d' });
   assert.deepEqual(
     specs.map(({ name }) => name),
@@ -35,7 +35,7 @@ test('a control plane has all of it, and knows only itself', () => {
     assert.ok(argsOf(first, 'kubelet').includes(flag), flag);
 });
 
-test('a virtual address leads to a balancer, beside which the API server keeps to its own', () => {
+test('with a virtual IP, a load balancer binds it and the API server does not bind 0.0.0.0', () => {
   const floating = { ...first, settings: { ...settings, virtualIp: '10.0.0.10' } };
   const args = argsOf(floating, 'loadbalancer');
   for (const flag of ['--bind-address=10.0.0.10', '--port=6443', '--backends=10.0.0.12:6443', '--virtual-ip=10.0.0.10'])
@@ -44,7 +44,7 @@ test('a virtual address leads to a balancer, beside which the API server keeps t
   assert.deepEqual(argsOf({ ...floating, controlPlane: false }, 'loadbalancer'), []);
 });
 
-test('one that joins knows whom its store member has to ask', () => {
+test("a joining control plane's store member gets the existing members in --initial-cluster", () => {
   const member = {
     name: 'cp-2',
     initialCluster: 'cp-1=https://10.0.0.11:2380,cp-2=https://10.0.0.12:2380',
@@ -55,7 +55,7 @@ test('one that joins knows whom its store member has to ask', () => {
     assert.ok(args.includes(flag), flag);
 });
 
-test('a node runs pods', () => {
+test('a node runs only a load balancer, kubelet and proxy, without taints', () => {
   const node = { ...first, controlPlane: false, taints: [] };
   const specs = machineProcesses(node, { pki: '/p', data: '/d' });
   assert.deepEqual(

@@ -19,17 +19,17 @@ import {
 import { nodeBalancer, nodeBalancerUrl } from './node-balancer.js';
 import type { ExtraArgs, Plan, ProcessSpec, StatePaths, StoreMember } from './process-spec.js';
 
-/** What all machines of a cluster agree on. The first one decides it; those that join read it from the cluster. */
+/** Cluster-wide settings. `init` sets them, and joining machines read them from the cluster. */
 export interface ClusterSettings {
-  /** Where everybody reaches the API, `host:port`: a load balancer, a virtual address, or the first machine itself. */
+  /** The API's `host:port`: a load balancer, a virtual IP, or the first control plane. */
   readonly controlPlaneEndpoint: string;
   readonly podSubnet: string;
   readonly serviceSubnet: string;
-  /** Further names and addresses in the API servers' certificates. */
+  /** Additional names and addresses in the API servers' certificates. */
   readonly certSANs: readonly string[];
   /** Flags that every process of a component gets. */
   readonly extraArgs: ExtraArgs;
-  /** An address that one of the control planes has, whichever is well: there the API is reached. */
+  /** The virtual IP of the API, held by one healthy control plane at a time. */
   readonly virtualIp?: string;
   /** The KubeletConfiguration of every kubelet, as JSON. */
   readonly kubeletConfiguration?: string;
@@ -48,7 +48,10 @@ export interface ClusterSettings {
   readonly disabledAddons?: readonly AddonName[];
 }
 
-/** One machine of a cluster whose machines come and go. It knows itself and the endpoint; the cluster knows the rest. */
+/**
+ * The configuration of one machine. It names only itself and the API endpoint; the other machines
+ * are discovered through the cluster.
+ */
 export interface Machine {
   readonly host: Host;
   readonly controlPlane: boolean;
@@ -60,21 +63,21 @@ export interface Machine {
   readonly taints: readonly string[];
   /** Flags of this machine's kubelet alone. */
   readonly kubeletArgs: readonly string[];
-  /** Of a control plane that joined: who it is in the store, and whom it asks. */
+  /** On a control plane that joined: its store member's name and initial cluster. */
   readonly member?: StoreMember;
 }
 
 const statsPort = 8404;
-/** Two days of them are kept. */
+/** The interval between store snapshots. Two days of snapshots are kept. */
 const snapshotEvery = '7h';
-/** As everywhere in Kubernetes. */
+/** The conventional offset of the DNS Service's address in the Service CIDR. */
 const dnsOffset = 10;
-/** Control planes are for themselves unless somebody takes this away. */
+/** Keeps workloads off control planes until it is removed. */
 export const controlPlaneTaint = 'node-role.kubernetes.io/control-plane:NoSchedule';
 
 export const staticPodPath = '/etc/kubernetes/manifests';
 
-/** @returns host and port of the endpoint; the port may be left out */
+/** Splits `host[:port]`. */
 export function splitEndpoint(endpoint: string, defaultPort = apiserverPort): { readonly host: string; readonly port: number } {
   const [host = '', port = String(defaultPort)] = endpoint.split(':');
   return { host, port: Number(port) };
@@ -85,8 +88,8 @@ export function dnsAddressOf({ serviceSubnet }: Pick<ClusterSettings, 'serviceSu
 }
 
 /**
- * The cluster as one machine sees it. Processes of a control plane talk to the API server beside them, as the administrator does not: they
- * have work to do when the way to the endpoint is broken.
+ * The cluster as one machine sees it. Unlike the administrator, a control plane's components use
+ * the local API server, so that they keep working when the endpoint is unreachable.
  */
 export function clusterOf({ host, controlPlane, settings, bindPort = apiserverPort }: Machine): Cluster {
   const endpoint = splitEndpoint(settings.controlPlaneEndpoint);
@@ -149,7 +152,8 @@ export function machineProcesses(machine: Machine, paths: StatePaths): ProcessSp
   const viaBalancer = hasNodeBalancer(machine) ? [`--master=${nodeBalancerUrl}`] : [];
   const own: ExtraArgs = {
     store: storeSnapshotArgs(paths),
-    // The virtual address has the same port.
+    // With a virtual IP, the load balancer binds the same port, so the API server cannot bind
+    // 0.0.0.0.
     apiserver: [
       ...(virtualIp === undefined ? ['--bind-address=0.0.0.0'] : restless.apiserver),
       '--anonymous-auth=true',
@@ -211,13 +215,18 @@ export function hasNodeBalancer({ controlPlane, settings }: Machine): boolean {
   return !controlPlane && settings.virtualIp === undefined;
 }
 
-/** All others wait for the address while an API server that is not well has it. */
+/**
+ * Fast health checks: all clients are blocked while an unhealthy API server holds the virtual IP.
+ */
 const restless = {
   balancer: ['--health-check-interval=1s', '--health-check-fall=2'],
   apiserver: ['--etcd-healthcheck-timeout=1s', '--etcd-readycheck-timeout=1s'],
 };
 
-/** Stands at the virtual address, in front of the API server beside it: where that is not well, the address moves. */
+/**
+ * The load balancer on the virtual IP, in front of the local API server. If that is unhealthy, the
+ * IP fails over.
+ */
 function balancerOf(plan: Plan, host: Host, virtualIp: string): ProcessSpec {
   const cluster = {
     ...plan.cluster,
@@ -230,7 +239,7 @@ function balancerOf(plan: Plan, host: Host, virtualIp: string): ProcessSpec {
   return { ...spec, host: host.name, args: [...spec.args, ...restless.balancer, key, `--virtual-ip=${virtualIp}`] };
 }
 
-/** How the store's flags and answers name the member on a host. */
+/** A host's entry in `--initial-cluster`. */
 function memberEntry({ name, address }: Host): string {
   return `${name}=${storePeerUrl(address)}`;
 }

@@ -1,8 +1,8 @@
 import type { Cluster } from './cluster.js';
 
-/** Where and how a process tells about itself. */
+/** A process's health check endpoint. */
 interface HealthEndpoint {
-  /** Base URL; `/metrics` and the path below hang from it. */
+  /** The base URL of `path` and `/metrics`. */
   readonly url: string;
   readonly path: string;
 }
@@ -11,11 +11,11 @@ interface HealthEndpoint {
 export const stages = {
   store: 0,
   api: 1,
-  /** What a first pod needs. */
+  /** Components that the first pod needs. */
   pods: 2,
-  /** Who waits for a leader to fail, and what pods ask for once they run. */
+  /** Standby replicas, and services that running pods use, such as DNS. */
   helpers: 3,
-  /** What people look at. */
+  /** User-facing add-ons: metrics, the gateway and the dashboard. */
   views: 4,
 } as const;
 
@@ -27,31 +27,34 @@ export interface ProcessSpec {
   readonly host: string;
   /** The daemon's flags. */
   readonly args: readonly string[];
-  /** What it serves, for people: `host:port`. */
+  /** The `host:port` that it serves, for display. */
   readonly address: string;
   readonly health: HealthEndpoint;
   /** One of `stages`. */
   readonly stage: number;
   /** A kubelet's root directory: its pods are stopped after it when the cluster goes down. */
   readonly podsRootDir?: string;
-  /** It asks its supervisor for listeners outside. */
+  /** Whether it requests listeners on this machine's network from its supervisor. */
   readonly opensDoors?: boolean;
 }
 
-/** Folders of one cluster's state. */
+/** The paths of one cluster's state. */
 export interface StatePaths {
   readonly pki: string;
   readonly data: string;
-  /** The Unix socket of a proxy that reaches the world, for hosts that do not. */
+  /** The Unix socket of the egress proxy, for hosts without outside connectivity. */
   readonly wayOut?: string;
-  /** What stands for `/etc/resolv.conf` on hosts whose network is not this machine's. */
+  /** The replacement for `/etc/resolv.conf` on hosts with their own network namespace. */
   readonly resolvConf?: string;
   /** The supervisor's Unix socket, where the whole cluster has one supervisor. */
   readonly controlSocket?: string;
   readonly tracing?: Tracing | undefined;
 }
 
-/** Where processes send what they trace, and the files that tell those that want one. */
+/**
+ * The trace collector's endpoint, and the configuration files for components that take it from a
+ * file.
+ */
 export interface Tracing {
   /** `host:port`, or `unix:///path`. */
   readonly endpoint: string;
@@ -70,26 +73,32 @@ export interface Plan {
   /** The API servers' port. Default: 6443. */
   readonly bindPort?: number | undefined;
   readonly statsAddress: string;
-  /** Where browsers are served; empty: nowhere. */
+  /** The dashboard's listen address; empty disables it. */
   readonly dashboardAddress: string;
   /** `loopback`: all hosts are addresses of one machine. `host-routes`: each host is a machine, and routes join their pods. */
   readonly podNetwork: 'loopback' | 'host-routes';
   /** How kubelets run containers; `auto`, and a socket, are for machines with one kubelet. */
   readonly runtime: 'process' | 'builtin' | 'auto' | `unix://${string}`;
-  /** The user's own machine: what an idle cluster costs matters more than noticing a silent partition soon. */
+  /**
+   * Set for local clusters, where low idle CPU use matters more than detecting a partition quickly.
+   */
   readonly quiet: boolean;
-  /** Who the store member of a machine is; without it, all members begin together and are counted. */
+  /**
+   * A machine's store member. Without it, all members bootstrap together and are named by index.
+   */
   readonly member?: StoreMember;
 }
 
-/** One store member among others that it may not know when it is planned. */
+/** The bootstrap settings of a store member whose cluster may gain members later. */
 export interface StoreMember {
   readonly name: string;
   /** `name=https://host:2380,…`, as etcd's flag. */
   readonly initialCluster: string;
   /** `existing`: it was added to a running cluster. */
   readonly state: 'new' | 'existing';
-  /** Of a store that was restored: it tells it from the one before. */
+  /**
+   * The `--initial-cluster-token` of a restored store, which distinguishes it from the old cluster.
+   */
   readonly token?: string;
 }
 

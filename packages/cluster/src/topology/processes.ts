@@ -20,7 +20,7 @@ export function addonHosts(cluster: Cluster, name: AddonName): readonly Host[] {
   return [...preferred, ...(bridge === undefined ? [] : others)].slice(0, replicasMax);
 }
 
-/** What the load balancer's host serves beside the API. */
+/** The ports of the load balancer's host, other than the API's. */
 const inside = { stats: 8_404, dashboard: 8_480 } as const;
 
 /** The processes of a cluster whose hosts are loopback addresses of one machine, in starting order. */
@@ -42,7 +42,7 @@ export function localProcesses(
   return withExtraArgs(planProcesses(plan), extraArgs);
 }
 
-/** The processes of a cluster whose hosts are made of namespaces, with the addresses that they have for this machine's programs. */
+/** The processes of a cluster of namespace hosts, with addresses as reached from this machine. */
 export function namespaceProcesses(
   cluster: Cluster,
   paths: StatePaths,
@@ -66,9 +66,9 @@ export function namespaceProcesses(
 }
 
 /**
- * The processes of one host of a cluster that spans several: those of a control plane, of a node, or the load balancer,
- * by where `hostName` stands in the cluster; a host may be several of these.
- * @throws RangeError when the cluster has no such host
+ * The processes of one host in a multi-host cluster, by its roles: control plane, node, load
+ * balancer, or several of these.
+ * @throws RangeError if the cluster has no such host
  */
 export function hostProcesses(
   cluster: Cluster,
@@ -106,7 +106,7 @@ function planProcesses(plan: Plan): ProcessSpec[] {
   ];
 }
 
-/** The cluster's own services, where hosts have networks of their own. */
+/** The add-on processes. Only hosts with their own networks run them. */
 function planAddons(plan: Plan): ProcessSpec[] {
   return [
     ...addonHosts(plan.cluster, 'dns').map((host, i) => dns(plan, host, i)),

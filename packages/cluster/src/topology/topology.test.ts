@@ -14,7 +14,7 @@ const local = localCluster({
   serviceCidr: '127.96.0.0/16',
 });
 
-test('addresses are counted within their range', () => {
+test('addressAt stays within its CIDR, and parseCidr rejects invalid CIDRs', () => {
   assert.equal(addressAt(parseCidr('127.10.0.0/16'), 257), '127.10.1.1');
   assert.equal(addressAt(parseCidr('255.255.255.0/24'), 255), '255.255.255.255');
   assert.throws(() => addressAt(parseCidr('10.0.0.0/30'), 4), RangeError);
@@ -22,7 +22,7 @@ test('addresses are counted within their range', () => {
     assert.throws(() => parseCidr(bad), RangeError, bad);
 });
 
-test('every process of one machine has an address of its own, and flags that name the others', () => {
+test("every process of a local cluster has a unique address, and flags with its peers' addresses", () => {
   const specs = localProcesses(local, paths, { scheduler: ['--v=4'] });
   const count = (component: string) => specs.filter((spec) => spec.component === component).length;
   assert.deepEqual(
@@ -58,12 +58,12 @@ test('with an external etcd there are no stores, and the API servers are pointed
   }
 });
 
-test('one control plane needs one of everything', () => {
+test('a cluster with one control plane runs one scheduler', () => {
   const specs = localProcesses({ ...local, controlPlanes: local.controlPlanes.slice(0, 1) }, paths, {});
   assert.equal(specs.filter(({ component }) => component === 'scheduler').length, 1);
 });
 
-test('a host of a larger cluster runs its own share, with routes between hosts', () => {
+test('each host of a multi-host cluster runs the components of its role, with the host-routes network', () => {
   const cluster: Cluster = { ...local, apiHost: '10.0.0.1' };
   const names = (host: string) => hostProcesses(cluster, host, paths).map(({ name }) => name);
   assert.deepEqual(names('control-plane-1'), ['store-1', 'apiserver-1', 'controller-manager-1', 'scheduler-1']);
