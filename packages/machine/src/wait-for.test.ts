@@ -26,7 +26,7 @@ test('a wait continues while there is progress, and prints a line every few seco
   assert.equal(lines.length, 120);
 });
 
-test('going in circles is no progress', async (t) => {
+test('a wait times out if it only repeats earlier milestones', async (t) => {
   t.mock.method(process.stderr, 'write', () => true);
   await assert.rejects(
     wait((minute) => minute % 2),

@@ -5,8 +5,9 @@ import { certificateNames, clusterOf, type Machine, machineProcesses, type Saved
 import { type NetworkFacts, ownAddress, readNetworkFacts } from '@flotilla/process';
 
 /**
- * A node whose address has changed while it was off goes on with the new one. A control plane cannot: the others know its store member by the old one.
- * @returns what is to run, saved if it is new
+ * Adopts a node's new address if it changed while the node was off. A control plane cannot: its
+ * store peers know it by the old address.
+ * @returns the configuration to run, which is saved if it changed
  */
 export function followAddress(state: StateDir, saved: SavedCluster, facts: NetworkFacts = readNetworkFacts()): SavedCluster {
   const { machine } = saved;
@@ -19,7 +20,9 @@ export function followAddress(state: StateDir, saved: SavedCluster, facts: Netwo
   return next;
 }
 
-/** @returns undefined when the machine is where it was, or nowhere */
+/**
+ * A node's new address; undefined for a control plane, or if the address is unchanged or missing.
+ */
 export function movedTo({ host, controlPlane }: Machine, facts: NetworkFacts): string | undefined {
   const present = Object.values(facts.interfaces).flatMap((addresses = []) => addresses.map(({ address }) => address));
   return controlPlane || present.includes(host.address) ? undefined : ownAddress(facts);

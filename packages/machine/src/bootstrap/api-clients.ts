@@ -8,12 +8,15 @@ export function connect(connection: ConnectionConfig): ApiClient {
   return new ApiClient({ connection, clock: systemClock, random: systemRandom, log: silentLogger, userAgent: 'flotilla/0.1.0' });
 }
 
-/** As administrator, through the API server of this very machine. @param pki of a control plane */
+/**
+ * Connects to the local API server as the administrator.
+ * @param pki a control plane's PKI directory
+ */
 export async function connectAsAdmin(pki: string): Promise<ApiClient> {
   return connect(await loadKubeconfig(join(pki, kubeconfigNames.admin)));
 }
 
-/** Lends a connection for as long as `use` takes. */
+/** Calls `use` with a client, then closes the client. */
 export async function withClient<T>(opening: ApiClient | Promise<ApiClient>, use: (client: ApiClient) => Promise<T>): Promise<T> {
   const client = await opening;
   try {

@@ -9,7 +9,7 @@ const path = '/api/v1/namespaces/kube-public/configmaps/cluster-info';
 
 export interface Discovery {
   readonly info: ClusterInfo;
-  /** What time it is there; undefined where the answer does not tell. Nobody vouches for it. */
+  /** The server's time from the unauthenticated Date header, if there is one. */
   readonly clusterMs: number | undefined;
 }
 
@@ -19,9 +19,10 @@ interface Answer {
 }
 
 /**
- * Finds out whom to trust. Nobody is trusted while it asks: the answer proves itself.
+ * Token-based discovery of the API server and its CA. TLS verification is off; the response is
+ * verified with the token and the pinned CA hashes instead.
  * @param endpoint `host:port`
- * @throws ConfigError when nobody answers, the token is not known, or the answer is not to be trusted
+ * @throws ConfigError if the server is unreachable, the token is unknown, or verification fails
  */
 export async function discoverCluster(endpoint: string, token: BootstrapToken, pins: readonly string[]): Promise<Discovery> {
   await checkListening(endpoint);
@@ -50,7 +51,7 @@ export async function discoverCluster(endpoint: string, token: BootstrapToken, p
   }
 }
 
-/** Tells a wrong address or a firewall, which should fail quickly, from a slow server. */
+/** Distinguishes a wrong address or a firewall, which should fail quickly, from a slow server. */
 async function checkListening(endpoint: string): Promise<void> {
   const { hostname, port } = new URL(`https://${endpoint}`);
   const address = { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port || 443) };

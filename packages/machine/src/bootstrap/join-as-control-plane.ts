@@ -23,7 +23,7 @@ import { controlPlaneReady, nodeReady, observe, withReasons } from './readiness.
 import { startService } from './service.js';
 import { StoreMembers } from './store-members.js';
 
-/** Makes this machine a further control plane; what an interrupted attempt has done is not done again. */
+/** Joins this machine as an additional control plane. Resumes an interrupted attempt. */
 export async function joinAsControlPlane(
   state: StateDir,
   machine: Machine,
@@ -72,7 +72,7 @@ export async function joinAsControlPlane(
   );
 }
 
-/** Machines that join at once have to find each other: whoever is last knows of all. */
+/** Repeats until the set of control planes is stable, so that concurrent joins omit none. */
 async function applyAddonsOnAllControlPlanes(client: ApiClient, machine: Machine, pki: string): Promise<void> {
   let hosts: readonly Host[];
   do {
@@ -81,7 +81,9 @@ async function applyAddonsOnAllControlPlanes(client: ApiClient, machine: Machine
   } while (!isDeepStrictEqual(hosts, await controlPlaneHosts(client, machine, pki)));
 }
 
-/** Each has a store member beside it. */
+/**
+ * The addresses of the running API servers. In a stacked topology, each host has a store member.
+ */
 export async function apiServerAddresses(client: ApiClient): Promise<readonly string[]> {
   const slice = await client.resource<EndpointSlice>(resourceTypes.endpointSlices).get('kubernetes', { namespace: 'default' });
   return slice.endpoints?.flatMap(({ addresses }) => addresses) ?? [];

@@ -10,7 +10,7 @@ import { becomeNode } from './node-credentials.js';
 import { nodeReady } from './readiness.js';
 import { startService } from './service.js';
 
-/** Makes this machine a node; what an interrupted attempt has done is not done again. */
+/** Joins this machine as a node. Resumes an interrupted attempt. */
 export async function joinAsNode(
   state: StateDir,
   machine: Machine,

@@ -2,9 +2,9 @@ import { ConfigError } from '@flotilla/process';
 import { publicKeyHash } from '../joining/cluster-info.js';
 
 /**
- * What to type on a machine that is to join.
- * @param authority PEM
- * @param certificateKey makes it a control plane
+ * The `flotilla join` command line for a new machine.
+ * @param authority the CA certificate, in PEM
+ * @param certificateKey if set, the machine joins as a control plane
  */
 export function joinCommand(endpoint: string, token: string, authority: string, certificateKey?: string): string {
   const words = [`flotilla join ${endpoint} --token ${token}`, `--discovery-token-ca-cert-hash ${publicKeyHash(authority)}`];

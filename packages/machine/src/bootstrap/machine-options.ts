@@ -22,7 +22,7 @@ export interface MachineOptions {
   readonly host: Host;
   readonly bindPort: number | undefined;
   readonly runtime: Plan['runtime'];
-  /** Undefined: nobody said. */
+  /** Undefined if no taints were specified. */
   readonly taints: readonly string[] | undefined;
   readonly kubeletArgs: readonly string[];
   readonly ignored: readonly string[];

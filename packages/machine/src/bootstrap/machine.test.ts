@@ -11,7 +11,7 @@ import { refuseOtherCluster, runChecks } from '../preflight/preflight.js';
 import { movedTo } from './address-change.js';
 import { unitText } from './service.js';
 
-test('a machine is known by the address of its default route, or else by its first', () => {
+test("a machine's address is that of its default route, or else its first routable address", () => {
   const at = (address: string, internal = false) => [{ address, family: 'IPv4', internal }];
   const interfaces = { lo: at('127.0.0.1', true), docker0: at('172.17.0.1'), eth0: at('10.0.0.5'), eth1: at('10.1.0.5') };
   const line = (name: string, destination: string, metric: number) =>
@@ -27,7 +27,7 @@ test('a machine is known by the address of its default route, or else by its fir
   assert.equal(ownAddress({ routes: '', interfaces: { lo: interfaces.lo, eth0: at('169.254.1.1') } }), undefined);
 });
 
-test('a node follows its address, a control plane does not', () => {
+test('a node adopts a changed address, but a control plane does not', () => {
   const settings = { controlPlaneEndpoint: 'a:1', podSubnet: '', serviceSubnet: '', certSANs: [], extraArgs: {} };
   const node: Machine = {
     ...{ host: { name: 'n', address: '10.0.0.5' }, controlPlane: false, settings, runtime: 'auto', taints: [], kubeletArgs: [] },
@@ -55,7 +55,7 @@ test('a changed CIDR is rejected with the CIDRs in use', (t) => {
   );
 });
 
-test('who holds a port is named', async (t) => {
+test('portHolder names the process that listens on a port', async (t) => {
   const server = createServer();
   t.after(() => server.close());
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -63,10 +63,10 @@ test('who holds a port is named', async (t) => {
   assert.match(portHolder(port) ?? '', new RegExp(`\\(pid ${process.pid}\\)$`));
 });
 
-describe('checks before anything is changed', () => {
+describe('preflight checks', () => {
   const wrong = (name: string, warning = false) => ({ name, warning, problem: () => `${name} is wrong` });
 
-  test('tell everything that is wrong at once', async () => {
+  test('report all errors together, and ignored ones as warnings', async () => {
     const told: string[] = [];
     const all = [wrong('A'), { name: 'B', problem: () => undefined }, wrong('C', true), wrong('D'), wrong('E')];
     await assert.rejects(
@@ -80,10 +80,10 @@ describe('checks before anything is changed', () => {
     assert.deepEqual(told, ['\t[WARNING C]: C is wrong', '\t[WARNING D]: D is wrong']);
   });
 
-  test('can all be made warnings', () => runChecks([wrong('A')], ['ALL'], () => {}));
+  test('only warn with --ignore-preflight-errors=all', () => runChecks([wrong('A')], ['ALL'], () => {}));
 });
 
-test('the unit starts the supervisor, however its path is written, and leaves pods alone', () => {
+test('the systemd unit escapes its paths, and keeps pods running when it stops', () => {
   const text = unitText(['/usr/bin/node', '/opt/a b/main.js'], '/var/lib/100%');
   assert.match(text, /^ExecStart=\/usr\/bin\/node "\/opt\/a b\/main.js" supervise --state-dir \/var\/lib\/100%% --keep-pods$/m);
   assert.match(text, /^KillMode=process$/m);

@@ -34,11 +34,11 @@ export function writePair(pki: string, name: string, { cert, key }: KeyPair): vo
 }
 
 /**
- * Becomes a node of the cluster: a certificate to ask with, the Node, and a certificate to serve with, in this order, since the cluster
- * signs the latter for the addresses of the Node.
- * @param bootstrap shows a token
- * @param begunBefore an earlier attempt of this machine may have made the Node
- * @throws ConfigError when the name is taken
+ * Obtains a client certificate, creates the Node, then obtains a serving certificate. The order
+ * matters: the serving certificate is signed for the Node's addresses.
+ * @param bootstrap authenticated with a bootstrap token
+ * @param begunBefore whether an earlier attempt on this machine may have created the Node
+ * @throws ConfigError if the node name is taken
  */
 export async function becomeNode(
   pki: string,

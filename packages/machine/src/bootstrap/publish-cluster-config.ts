@@ -40,7 +40,7 @@ const kubeletMap = { name: 'kubelet-config', namespace: 'kube-system' } as const
 const certsSecret = { name: 'kubeadm-certs', namespace: 'kube-system' } as const;
 const manifests = join(checkoutRoot, 'packages', 'machine', 'manifests');
 
-/** What a further control plane needs to be one: the cluster's authorities, and the keys that sign tokens of service accounts. */
+/** The files that all control planes share: the CAs and the service account signing keys. */
 const sharedFiles = [
   ...[certificateNames.ca, certificateNames.storeCa, certificateNames.frontProxyCa].flatMap((name) => [
     `${name}.crt`,
@@ -59,7 +59,7 @@ function externalFiles(store: ExternalStore | undefined): readonly (readonly [ke
   return Object.entries(files).flatMap(([name, path]) => (path === undefined ? [] : [[name, path] as const]));
 }
 
-/** Leaves word of what machines that join have to know. */
+/** Stores the settings for joining machines in the ConfigMap `kubeadm-config`. */
 export async function uploadSettings(client: ApiClient, settings: ClusterSettings): Promise<void> {
   const { virtualIp, kubeletConfiguration = '', proxyConfiguration = '', storeHosts = [], loadBalancerAddresses = [] } = settings;
   const data = {
@@ -74,7 +74,7 @@ export async function uploadSettings(client: ApiClient, settings: ClusterSetting
   await applyObject(client, { apiVersion: 'v1', kind: 'ConfigMap', metadata: configMap, data } as ConfigMap);
 }
 
-/** @throws ConfigError when the cluster was not made by `init` */
+/** @throws ConfigError if the cluster was not created by `init` */
 export async function downloadSettings(client: ApiClient): Promise<ClusterSettings> {
   const { name, namespace } = configMap;
   const map = await client.resource<ConfigMap>(resourceTypes.configMaps).get(name, { namespace });
@@ -89,7 +89,10 @@ export async function downloadSettings(client: ApiClient): Promise<ClusterSettin
   });
 }
 
-/** Tells anybody where the cluster is and who its authority is, and lets those in who hold a token. */
+/**
+ * Enables joining: publishes `cluster-info` and the kubelet configuration, and creates the RBAC
+ * rules for bootstrap tokens.
+ */
 export async function openForMachines(client: ApiClient, settings: ClusterSettings, pki: string): Promise<void> {
   for (const object of readManifests(join(manifests, 'joining.yaml'))) await put(client, object);
   await allowProxyCertificates(client);
@@ -109,7 +112,7 @@ export async function allowProxyCertificates(client: ApiClient): Promise<void> {
   for (const object of readManifests(join(manifests, 'proxy-identity.yaml'))) await put(client, object);
 }
 
-/** @throws ConfigError when the cluster was not made by `init` */
+/** @throws ConfigError if the cluster was not created by `init` */
 export async function readClusterInfo(client: ApiClient): Promise<ClusterInfo> {
   const { name, namespace } = infoMap;
   try {
@@ -121,8 +124,8 @@ export async function readClusterInfo(client: ApiClient): Promise<ClusterInfo> {
 }
 
 /**
- * Makes a token known; one that is there already stays as it is.
- * @param text `id.secret`; a new one without it
+ * Creates a bootstrap token's Secret. If the same token exists, it is left unchanged.
+ * @param text `id.secret`; generated if undefined
  */
 export async function createToken(client: ApiClient, text: string | undefined, options: TokenOptions): Promise<string> {
   const token = text ?? generateToken(randomBytes(64));
@@ -146,7 +149,10 @@ export function nodeToken(description: string, ttlMs: number): TokenOptions {
   };
 }
 
-/** Keeps the cluster's authorities in it, encrypted, until a token ends that is there only for that. */
+/**
+ * Uploads the shared CAs and keys to the Secret `kubeadm-certs`, encrypted. The Secret is owned by
+ * a dedicated bootstrap token, so it is deleted when that expires.
+ */
 export async function uploadCertificates(
   client: ApiClient,
   pki: string,
@@ -175,7 +181,7 @@ function ownerReference({ metadata: { name, uid } }: Persisted<Secret>) {
 }
 
 /**
- * Reads the cluster's authorities; nothing is written unless all can be decrypted.
+ * Downloads the shared CAs and keys. Nothing is written unless all can be decrypted.
  * @throws ConfigError
  */
 export async function downloadCertificates(
@@ -203,7 +209,7 @@ export async function downloadCertificates(
   for (const [path, text] of files) writePrivate(path, text);
 }
 
-/** Says that a node is a control plane, and keeps pods from it that do not ask for such. */
+/** Labels a Node as a control plane, and adds the taints that it lacks. */
 export async function markControlPlane(client: ApiClient, name: string, taints: readonly string[]): Promise<void> {
   const nodes = client.resource<Node>(resourceTypes.nodes);
   const labels = {

@@ -6,10 +6,13 @@ import { ControlClient, lastLogLine, type ProcessStatus, processCause, processMi
 import { controlPlaneWaitMs, discoveryTimeoutMs, nodeWaitMs } from '../limits.js';
 import { type Reached, waitFor } from '../wait-for.js';
 
-/** A process that died this often will not mend itself. */
+/** After this many restarts, an unhealthy process is considered permanently failed. */
 const hopelessRestarts = 6;
 
-/** Waits until the API server of this machine is ready. @throws ConfigError with the last words of what keeps failing */
+/**
+ * Waits until this machine's API server is ready.
+ * @throws ConfigError with the last log line of a process that keeps failing
+ */
 export async function controlPlaneReady(state: StateDir, client: ApiClient): Promise<void> {
   await withReasons(state, () =>
     waitFor('the API server of this machine', controlPlaneWaitMs, async (reached) => {
@@ -34,7 +37,10 @@ export async function nodeReady(state: StateDir, client: ApiClient, name: string
   );
 }
 
-/** Waits until each process of this machine says that it is well. @throws ConfigError */
+/**
+ * Waits until every process of this machine is healthy.
+ * @throws ConfigError
+ */
 export async function allHealthy(state: StateDir): Promise<void> {
   await withReasons(state, () =>
     waitFor('the processes of this machine', controlPlaneWaitMs, async (reached) => {

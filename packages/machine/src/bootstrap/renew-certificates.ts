@@ -12,9 +12,9 @@ import { openForMachines, readClusterInfo } from './publish-cluster-config.js';
 import { nodeClient, requestCertificate, requestServingCertificate } from './request-certificate.js';
 
 /**
- * Makes anew what ends soon of the certificates in a state folder; running processes take it from there.
- * @param all what is good, too
- * @returns how many files were written
+ * Renews the certificates in a state directory that expire soon. Running processes reload them.
+ * @param all also renews those that are not due
+ * @returns the number of files written
  */
 export async function renewCertificates(state: StateDir, nowMs: number, all: boolean): Promise<number> {
   const saved = state.load();
@@ -32,7 +32,7 @@ export async function renewCertificates(state: StateDir, nowMs: number, all: boo
   return written;
 }
 
-/** A node asks the cluster, as itself. */
+/** Renews a node's certificates through CSRs, authenticated as the node. */
 async function renewNode(state: StateDir, machine: Machine, nowMs: number, all: boolean): Promise<number> {
   const { pki } = state;
   const { host } = machine;

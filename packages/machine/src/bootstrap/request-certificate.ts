@@ -24,7 +24,7 @@ class RequestRejected extends ConfigError {
   }
 }
 
-/** Who a node's kubelet is to API servers. */
+/** The request for a kubelet's client certificate. */
 export function nodeClient(node: string): Wanted {
   return {
     ...{ commonName: `system:node:${node}`, organizations: ['system:nodes'], hosts: [] },
@@ -54,8 +54,9 @@ export async function requestServingCertificate(client: ApiClient, { name, addre
 }
 
 /**
- * Makes a key, which stays here, and has the cluster sign a certificate for it.
- * @throws ConfigError when nobody signs it in time, or it is refused
+ * Generates a private key, which never leaves this machine, and obtains a certificate through a
+ * CSR.
+ * @throws ConfigError if the CSR is rejected or not signed in time
  */
 export async function requestCertificate(client: ApiClient, wanted: Wanted): Promise<KeyPair> {
   const { askForCertificate } = await import('@flotilla/pki');

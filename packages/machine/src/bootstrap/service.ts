@@ -7,7 +7,9 @@ import { ControlClient, ensureOciRuntime, spawnSupervisor } from '@flotilla/supe
 
 const unitFile = '/etc/systemd/system/flotilla.service';
 const unit = 'flotilla.service';
-/** The service of a machine. Pods outlive it: they end by `flotilla down` and `reset`, or with the machine. */
+/**
+ * The machine's systemd unit. Pods outlive it; `flotilla down`, `reset` or a shutdown stops them.
+ */
 export function unitText(command: readonly string[], stateDir: string): string {
   const words = [...command, 'supervise', '--state-dir', stateDir, '--keep-pods'];
   return `[Unit]
@@ -37,7 +39,7 @@ WantedBy=multi-user.target
 `;
 }
 
-/** systemd reads `%` and `$` in a command as its own. */
+/** Quotes an ExecStart argument, escaping `%` and `$`, which systemd would expand. */
 function quote(word: string): string {
   const escaped = word.replaceAll('%', '%%').replaceAll('$', '$$$$');
   return /^[\w@%+=:,./-]+$/.test(escaped) ? escaped : `"${escaped.replaceAll(/["\\]/g, '\\$&')}"`;
@@ -56,14 +58,15 @@ export function removePodCgroups(): void {
   if (status !== 0) console.error(`Warning: failed to remove ${top}; it disappears at the next boot. ${stderr}`);
 }
 
-/** Whether systemd runs this machine, as sd_booted(3) finds out. */
+/** Whether the machine was booted with systemd, by the test of sd_booted(3). */
 function hasSystemd(): boolean {
   return existsSync('/run/systemd/system');
 }
 
 /**
- * Runs the processes of this machine, now and after each boot; without systemd, in the background and until the next boot.
- * @returns who does it, for people
+ * Starts this machine's processes, and enables them at boot. Without systemd, they run in the
+ * background until the next boot.
+ * @returns a description of what runs them, for display
  */
 export async function startService(state: StateDir): Promise<string> {
   const control = new ControlClient(state);
@@ -74,7 +77,7 @@ export async function startService(state: StateDir): Promise<string> {
     if (component === 'kubelet' && !wanted) await control.act(name, 'start');
   if (!running) await ensureOciRuntime(state.load(), (line) => console.log(`[runtime] ${line}`));
   if (!hasSystemd()) {
-    if (!running) spawnSupervisor(state, '--keep-pods'); // who stops pods says so
+    if (!running) spawnSupervisor(state, '--keep-pods'); // pods stop only on an explicit request
     return 'a supervisor in the background';
   }
   const text = unitText(flotillaCommand, state.root);
@@ -86,12 +89,15 @@ export async function startService(state: StateDir): Promise<string> {
   return `the systemd unit ${unit}`;
 }
 
-/** Until somebody starts it, or the next boot. What runs under no systemd is left to whoever knows its supervisor. */
+/**
+ * Stops the unit until the next start or boot. Without systemd, the caller must stop the
+ * supervisor.
+ */
 export function stopService(): void {
   if (hasSystemd() && existsSync(unitFile)) systemctl('stop', unit);
 }
 
-/** Ends it for good, where systemd runs it. */
+/** Stops, disables and deletes the systemd unit, if there is one. */
 export function removeService(): void {
   if (!hasSystemd() || !existsSync(unitFile)) return;
   systemctl('disable', '--now', unit);

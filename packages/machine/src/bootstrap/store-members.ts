@@ -9,7 +9,7 @@ import { type Reached, waitFor } from '../wait-for.js';
 
 const clientPort = 2379;
 
-/** What the store answers while it takes in another member. */
+/** The store's errors while another member is still joining. */
 const untilOthersHaveJoined = /too many learner members|not enough started members|unhealthy cluster/;
 
 interface Member {
@@ -20,12 +20,12 @@ interface Member {
   readonly isLearner?: boolean;
 }
 
-/** The members of a running store, asked and changed through one of them: etcd's JSON calls. */
+/** Lists and changes the members of a running store through etcd's JSON gateway. */
 export class StoreMembers {
   readonly #addresses: readonly string[];
   readonly #agent: Agent;
 
-  /** @param addresses of hosts with members; the first that answers is asked */
+  /** @param addresses the members' hosts; the first reachable one is used */
   constructor(addresses: readonly string[], pki: string) {
     const read = (name: string) => readFileSync(join(pki, name), 'utf8');
     this.#addresses = addresses;
@@ -49,9 +49,9 @@ export class StoreMembers {
   }
 
   /**
-   * Makes sure that the member on a host is expected; it learns before it votes, so that the others go on meanwhile. Of hosts that join at once
-   * each waits for its turn.
-   * @returns `--initial-cluster` of that member
+   * Adds a host's member unless it exists. It is added as a learner, so that quorum is unaffected.
+   * Hosts that join concurrently are added one at a time.
+   * @returns the new member's `--initial-cluster`
    * @throws ConfigError
    */
   async expect(host: Host): Promise<string> {
@@ -80,9 +80,9 @@ export class StoreMembers {
   }
 
   /**
-   * Lets the member on a host vote, once it has caught up.
+   * Promotes a host's learner to a voting member once it has caught up.
    * @param observe reports the new member's progress
-   * @throws ConfigError when it does not
+   * @throws ConfigError if it does not catch up in time
    */
   async promote({ address }: Host, observe?: (reached: Reached) => Promise<unknown>): Promise<void> {
     await waitFor('the new store member to catch up', promotionWaitMs, async (reached) => {
@@ -95,7 +95,7 @@ export class StoreMembers {
     });
   }
 
-  /** @returns false when it is the last one, or none */
+  /** @returns false if the host has no member, or has the last one */
   async remove({ address }: Host): Promise<boolean> {
     const members = await this.list();
     const member = members.find(({ peerURLs }) => peerURLs.includes(storePeerUrl(address)));
@@ -108,7 +108,7 @@ export class StoreMembers {
     return this.#agent.destroy();
   }
 
-  /** The first host that can be reached answers. */
+  /** Sends the request to the first reachable host. */
   async #call<T>(verb: string, body: object): Promise<T> {
     let failure: unknown = new ConfigError('no store member is known');
     for (const address of this.#addresses) {

@@ -1,7 +1,10 @@
 import type { Persisted, Secret } from '@flotilla/api';
 import { ConfigError, parseDuration } from '@flotilla/process';
 
-/** What a new machine shows until it has a certificate: `id.secret`. The id is no secret. */
+/**
+ * A bootstrap token, `id.secret`: a joining machine's credential until it has a certificate. The ID
+ * is public.
+ */
 export interface BootstrapToken {
   readonly id: string;
   readonly secret: string;
@@ -12,13 +15,15 @@ export interface TokenOptions {
   /** `authentication`, `signing` */
   readonly usages: readonly string[];
   readonly groups: readonly string[];
-  /** Undefined: it never ends. */
+  /** Undefined if the token never expires. */
   readonly expiresMs: number | undefined;
 }
 
 export const tokenNamespace = 'kube-system';
 export const tokenSecretType = 'bootstrap.kubernetes.io/token';
-/** Who shows a token of `init` is in this group; roles are bound to it. */
+/**
+ * The group that node bootstrap tokens authenticate into. The roles for joining are bound to it.
+ */
 export const nodeTokenGroup = 'system:bootstrappers:kubeadm:default-node-token';
 export const tokenUsages = ['signing', 'authentication'] as const;
 
@@ -35,14 +40,17 @@ export function parseToken(text: string): BootstrapToken {
   return { id, secret };
 }
 
-/** @param bytes more than 22 random ones; those that would favour some letters are left out @throws RangeError when too few are left */
+/**
+ * @param bytes more than 22 random bytes; those that would cause modulo bias are discarded
+ * @throws RangeError if too few remain
+ */
 export function generateToken(bytes: Uint8Array): string {
   const fair = [...bytes].filter((byte) => byte < 256 - (256 % letters.length)).map((byte) => letters[byte % letters.length]);
   if (fair.length < 22) throw new RangeError('not enough random bytes');
   return `${fair.slice(0, 6).join('')}.${fair.slice(6, 22).join('')}`;
 }
 
-/** @throws ConfigError for a usage or group that there is not */
+/** @throws ConfigError for an unknown usage or a malformed group */
 export function checkTokenOptions({ usages, groups }: Pick<TokenOptions, 'usages' | 'groups'>): void {
   const unknown = usages.find((usage) => !(tokenUsages as readonly string[]).includes(usage));
   if (unknown !== undefined) throw new ConfigError(`--usages: want signing and authentication, not "${unknown}"`);
@@ -88,14 +96,18 @@ export function describeToken({ data = {} }: Persisted<Secret>): TokenOptions & 
   };
 }
 
-/** @param text a Go duration, such as `24h` @returns milliseconds; undefined when nobody said @throws ConfigError */
+/**
+ * @param text a Go duration, such as `24h`
+ * @returns milliseconds, or undefined if the flag is unset
+ * @throws ConfigError
+ */
 export function readTtl(flag: string, text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
   try {
     const ttlMs = parseDuration(text);
     if (ttlMs >= 0) return ttlMs;
   } catch {
-    // told below
+    // reported below
   }
   throw new ConfigError(`${flag}: want a duration such as 24h or 30m, or 0, not "${text}"`);
 }

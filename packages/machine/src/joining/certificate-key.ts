@@ -1,13 +1,16 @@
 import { createCipheriv, createDecipheriv } from 'node:crypto';
 import { ConfigError } from '@flotilla/process';
 
-/** AES-256-GCM as kubeadm writes it: a nonce, what is hidden, and the tag that proves it untouched. */
+/** AES-256-GCM in kubeadm's format: nonce, ciphertext, authentication tag. */
 const algorithm = 'aes-256-gcm';
 const nonceBytes = 12;
 const tagBytes = 16;
 const keyFormat = /^[0-9a-f]{64}$/i;
 
-/** @param text of `--certificate-key` @throws ConfigError */
+/**
+ * @param text the value of `--certificate-key`
+ * @throws ConfigError
+ */
 export function parseCertificateKey(text: string): Buffer {
   if (!keyFormat.test(text))
     throw new ConfigError(

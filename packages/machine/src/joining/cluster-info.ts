@@ -3,7 +3,7 @@ import { ConfigError } from '@flotilla/process';
 import { parseConfig } from '@flotilla/yaml';
 import type { BootstrapToken } from './bootstrap-token.js';
 
-/** What `kube-public/cluster-info` tells anybody: where the API is, and its authority. */
+/** The public contents of `kube-public/cluster-info`: the API server's URL and CA certificate. */
 export interface ClusterInfo {
   /** `https://host:port` */
   readonly server: string;
@@ -13,22 +13,23 @@ export interface ClusterInfo {
 
 const signaturePrefix = 'jws-kubeconfig-';
 
-/** `sha256:` and the hash of the public key, as in RFC 7469, but in hexadecimal digits. */
+/** `sha256:` and the hash of the certificate's public key, as in RFC 7469 but hex-encoded. */
 export function publicKeyHash(certificate: string): string {
   const key = new X509Certificate(certificate).publicKey.export({ type: 'spki', format: 'der' });
   return `sha256:${createHash('sha256').update(key).digest('hex')}`;
 }
 
-/** @returns undefined when no signature by this token is there: it is unknown, has ended, or is new */
+/** A token's JWS signature; undefined if the token is unknown, has expired, or was just created. */
 export function signatureBy({ id }: BootstrapToken, data: Readonly<Record<string, string>>): string | undefined {
   return data[`${signaturePrefix}${id}`];
 }
 
 /**
- * Whoever answers may be anybody: that he knows the token's secret shows in the signature, and that he is who `pins` mean in his authority.
- * @param data of the ConfigMap
- * @param pins as `publicKeyHash` writes them; none: any authority will do
- * @throws ConfigError with what does not fit
+ * The server is not trusted yet. Verifies the JWS signature with the bootstrap token, then the CA
+ * against the pinned hashes.
+ * @param data the ConfigMap's data
+ * @param pins in the format of `publicKeyHash`; if empty, any CA is accepted
+ * @throws ConfigError naming the check that failed
  */
 export function verifyClusterInfo(
   data: Readonly<Record<string, string>>,
@@ -59,14 +60,17 @@ function isSignedBy({ secret }: BootstrapToken, content: string, signature: stri
   return actual.length === expected.length && timingSafeEqual(actual, expected);
 }
 
-/** @param data of the ConfigMap, from whoever is trusted @throws ConfigError */
+/**
+ * @param data the ConfigMap's data, from a trusted source
+ * @throws ConfigError
+ */
 export function parseClusterInfo(
   { kubeconfig = '' }: Readonly<Record<string, string>>,
   source = 'kube-public/cluster-info',
 ): ClusterInfo {
   const config = parseConfig(kubeconfig, { allowsDuplicates: true }) as {
     readonly clusters?: readonly { readonly cluster?: Readonly<Record<string, string | undefined>> }[];
-  } | null; // of whoever makes the cluster
+  } | null; // written by the cluster's creator
   const { server, 'certificate-authority-data': authority } = config?.clusters?.[0]?.cluster ?? {};
   if (server === undefined || authority === undefined)
     throw new ConfigError(`${source} has no server with certificate-authority-data`);

@@ -13,12 +13,12 @@ import { stringifyYaml } from '@flotilla/yaml';
 import { argsAt, type KubeadmConfig, listAt, parseConfig, textAt } from './config-file.js';
 import { readStoreSettings } from './external-store.js';
 
-/** kubeadm's names of the components that take further flags, and ours. */
+/** Maps kubeadm's names of the components that take `extraArgs` to Flotilla's. */
 const components = { apiServer: 'apiserver', controllerManager: 'controller-manager', scheduler: 'scheduler' } as const;
 const defaults = { podSubnet: '10.244.0.0/16', serviceSubnet: '10.96.0.0/16' } as const;
 const kubernetesVersion = 'v1.34.0';
 
-/** What the command line says; it counts more than a file. */
+/** Settings from the command line, which override the configuration file. */
 export interface SettingsFlags {
   readonly controlPlaneEndpoint?: string;
   readonly podNetworkCidr?: string;
@@ -32,7 +32,7 @@ export interface SettingsFlags {
 }
 
 /**
- * @param ownEndpoint what the endpoint is when nobody names one
+ * @param ownEndpoint the default control plane endpoint
  * @param bindPort the port of an endpoint that has none, as in kubeadm
  * @throws ConfigError naming the flag or field
  */
@@ -100,7 +100,10 @@ export function checkPool(
   }
 }
 
-/** @returns it with its port @throws ConfigError */
+/**
+ * @returns the endpoint as `host:port`
+ * @throws ConfigError
+ */
 export function checkEndpoint(text: string, flag: string, defaultPort?: number): string {
   const { host, port } = splitEndpoint(text, defaultPort);
   const isName = /^(?=.*[a-z])[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/i.test(host);
@@ -117,7 +120,7 @@ function checkRange(flag: string, text: string): void {
   }
 }
 
-/** As the ConfigMap `kubeadm-config` keeps them for machines that join, and for people. */
+/** Serializes the settings as the ClusterConfiguration in the ConfigMap `kubeadm-config`. */
 export function writeSettings(settings: ClusterSettings): string {
   const { controlPlaneEndpoint, podSubnet, serviceSubnet, certSANs, extraArgs, clusterName, externalStore } = settings;
   const { dnsDomain = defaultDnsDomain } = settings;
@@ -148,7 +151,7 @@ export function writeSettings(settings: ClusterSettings): string {
 
 /**
  * @param own the settings for which kubeadm has no field
- * @throws ConfigError when the cluster keeps them in a way that this version does not read
+ * @throws ConfigError if this version cannot read the stored format
  */
 export function parseSettings(text: string, own: SettingsFlags = {}): ClusterSettings {
   return readSettings(own, parseConfig(text, 'ConfigMap kube-system/kubeadm-config'), '');

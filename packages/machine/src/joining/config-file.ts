@@ -7,7 +7,9 @@ import { type ConfigPart, checkFields } from './config-fields.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** The documents of a kubeadm configuration file that say something here; each empty when the file has none of its kind. */
+/**
+ * The supported documents of a kubeadm configuration file. A kubeadm kind that is absent is empty.
+ */
 export interface KubeadmConfig {
   readonly cluster: Fields;
   readonly init: Fields;

@@ -4,7 +4,11 @@ import type { ClusterSettings, ExternalStore } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { type KubeadmConfig, listAt, textAt, valueAt } from './config-file.js';
 
-/** @param storeHosts of `--store-hosts` @returns nothing if each control plane has a store member @throws ConfigError */
+/**
+ * @param storeHosts the values of `--store-hosts`
+ * @returns an empty object for a stacked topology
+ * @throws ConfigError
+ */
 export function readStoreSettings(
   cluster: KubeadmConfig['cluster'],
   storeHosts: readonly string[] = [],

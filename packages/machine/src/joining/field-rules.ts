@@ -1,7 +1,7 @@
 import { isRecord } from '@flotilla/api';
 import { ConfigError } from '@flotilla/process';
 
-/** Undefined: the value is implemented. */
+/** The result of checking a value. Undefined if the value is supported. */
 export type Verdict = { readonly ignored: string } | { readonly rejected: string } | undefined;
 
 /**
@@ -13,7 +13,7 @@ export interface FieldRules {
   readonly [field: string]: Rule;
 }
 
-/** Gives the verdict only to a value that asks for something. */
+/** A rule that accepts empty and false values, and returns `verdict` for all others. */
 export function unlessEmpty(verdict: Verdict): (value: unknown) => Verdict {
   const isEmpty = (value: unknown): boolean =>
     typeof value === 'object' ? Object.values(value ?? {}).every(isEmpty) : value === false || value === 'false' || value === '';

@@ -11,7 +11,7 @@ import { argsAt, parseConfig } from './config-file.js';
 import { readTokens } from './configured-tokens.js';
 
 describe('tokens', () => {
-  test('are made of letters and digits, all alike', () => {
+  test('are generated from letters and digits without bias, and malformed ones are rejected', () => {
     const { id, secret } = parseToken(generateToken(randomBytes(64)));
     assert.deepEqual([id.length, secret.length], [6, 16]);
     assert.equal(generateToken(Uint8Array.from({ length: 40 }, (_, i) => (i < 4 ? 252 + i : i - 4))), 'abcdef.ghijklmnopqrstuv');
@@ -20,7 +20,7 @@ describe('tokens', () => {
       assert.throws(() => parseToken(wrong), /flotilla token create/, wrong);
   });
 
-  test('are kept in Secrets, and read from there', () => {
+  test('round-trip through a Secret', () => {
     const options = {
       description: 'mine',
       usages: ['signing'],
@@ -35,7 +35,7 @@ describe('tokens', () => {
     assert.equal(describeToken(forever as Persisted<Secret>).expiresMs, undefined);
   });
 
-  test('have uses, groups and times that there are', () => {
+  test('reject invalid usages, groups and TTLs', () => {
     assert.throws(() => checkTokenOptions({ usages: ['x'], groups: [] }), /--usages/);
     assert.throws(() => checkTokenOptions({ usages: [], groups: ['system:masters'] }), /--groups/);
     assert.equal(readTtl('--ttl', '30m'), 1_800_000);
@@ -43,7 +43,7 @@ describe('tokens', () => {
   });
 });
 
-describe('what a cluster tells who joins', async () => {
+describe('cluster-info', async () => {
   const { pair } = await Authority.create('a', 1, Date.now());
   const token = { id: 'abcdef', secret: '0123456789abcdef' };
   const kubeconfig = JSON.stringify({
@@ -57,20 +57,20 @@ describe('what a cluster tells who joins', async () => {
     .digest('base64url');
   const data = { kubeconfig, 'jws-kubeconfig-abcdef': `${header}..${signature}` };
 
-  test('counts when it is signed with the token, by the authority that was named', () => {
+  test('is accepted if it is signed with the token and its CA matches a pin, or there are no pins', () => {
     const info = { server: 'https://10.0.0.1:6443', ca: pair.cert };
     assert.deepEqual(verifyClusterInfo(data, token, [publicKeyHash(pair.cert)]), info);
     assert.deepEqual(verifyClusterInfo(data, token, []), info);
   });
 
-  test('does not count otherwise', () => {
+  test('is rejected for a wrong token secret, a modified kubeconfig or an unpinned CA', () => {
     assert.throws(() => verifyClusterInfo(data, { ...token, secret: 'x'.repeat(16) }, []), /not signed with this token/);
     assert.throws(() => verifyClusterInfo({ ...data, kubeconfig: `${kubeconfig} ` }, token, []), /not signed with this token/);
     assert.throws(() => verifyClusterInfo(data, token, [`sha256:${'0'.repeat(64)}`]), /this is another cluster/);
   });
 });
 
-test('certificates are uploaded so that only the key reads them', () => {
+test('uploaded certificates can be decrypted only with the certificate key', () => {
   const [key, other] = [parseCertificateKey('ab'.repeat(32)), parseCertificateKey('AC'.repeat(32))];
   const data = encrypt('secret', key, randomBytes(12));
   assert.equal(decrypt(data, key), 'secret');
@@ -91,7 +91,7 @@ kind: InitConfiguration
 certificateKey: x
 `;
 
-  test('says what the cluster is; flags say more; all of it comes back from the cluster', () => {
+  test('is combined with flags, which take precedence, and round-trips through kubeadm-config', () => {
     const config = parseConfig(text, 'f');
     assert.equal(config.init['certificateKey'], 'x');
     const settings = readSettings({ podNetworkCidr: '10.2.0.0/16', apiserverCertExtraSans: ['b'] }, config, '10.0.0.1');
@@ -109,7 +109,7 @@ certificateKey: x
     assert.deepEqual(argsAt({ extraArgs: { v: 4 } }, 'extraArgs'), ['--v=4'], 'as v1beta3 has them');
   });
 
-  test('names an external etcd, the cluster, its domain and a proxy configuration; all of it comes back', () => {
+  test('round-trips an external etcd, cluster name, DNS domain and proxy configuration', () => {
     const more = `clusterName: prod
 networking: { dnsDomain: corp.local }
 etcd: { external: { endpoints: ["https://e:2379"], caFile: /e/ca.crt } }`;
@@ -144,7 +144,7 @@ etcd: { external: { endpoints: ["https://e:2379"], caFile: /e/ca.crt } }`;
     assert.throws(() => readTokens({}, { bootstrapTokens: [{ groups: ['system:masters'] }] }, defaults, 0), /system:masters/);
   });
 
-  test('is refused when it says what nobody here understands', () => {
+  test('is rejected for an unknown version, kind or field, or an invalid value', () => {
     for (const [change, message] of [
       [['v1beta4', 'v1beta9'], /v1beta9 is not a supported version \(v1beta3, v1beta4\)/],
       [['controlPlaneEndpoint', 'controlPlaneEnd'], /unknown field "controlPlaneEnd" of ClusterConfiguration/],

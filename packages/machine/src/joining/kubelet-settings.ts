@@ -2,8 +2,9 @@ import { defaultDnsDomain, staticPodPath } from '@flotilla/cluster';
 import { stringifyYaml } from '@flotilla/yaml';
 
 /**
- * The `KubeletConfiguration` with which a kubelet of Kubernetes' own joins, as kubeadm makes it. Its certificate is the cluster's: the API server
- * talks to no kubelet that anybody else vouches for.
+ * The kubeadm-style `KubeletConfiguration` for stock kubelets that join. It enables
+ * `serverTLSBootstrap`, because the API server accepts only kubelet certificates signed by the
+ * cluster's CA.
  */
 export function kubeletSettings(dnsAddress: string, clusterDomain = defaultDnsDomain): string {
   return stringifyYaml({

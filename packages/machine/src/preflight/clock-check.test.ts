@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { clockCheck } from './clock-check.js';
 
-test('a clock that is off is told with how far, and to which side', async () => {
+test('reports the size and direction of clock skew above one minute', async () => {
   const now = Date.UTC(2030, 0, 2);
   for (const [clusterMs, expected] of [
     [undefined, undefined],

@@ -2,9 +2,9 @@ import { clockDifferenceMsMax } from '../limits.js';
 import type { Check } from './preflight.js';
 
 /**
- * Certificates and tokens are good for a time: machines have to agree on what time it is.
- * @param nowMs what this machine's clock says
- * @param clusterMs what the cluster's says; undefined where it does not tell
+ * Checks for clock skew, which breaks the validity periods of certificates and tokens.
+ * @param nowMs this machine's time
+ * @param clusterMs the cluster's time, if known
  */
 export function clockCheck(nowMs: number, clusterMs: number | undefined): Check {
   return {

@@ -3,9 +3,9 @@ import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 const listening = '0A';
 
 /**
- * Who listens on a TCP port of this machine, as far as this user may see.
- * @param root the folder of `/proc`
- * @returns `kubelet (pid 812)`; undefined when nobody does, or nobody that can be seen
+ * Finds the process that listens on a local TCP port.
+ * @param root the mount point of procfs
+ * @returns such as `kubelet (pid 812)`; undefined if there is none, or this user cannot see it
  */
 export function portHolder(port: number, root = '/proc'): string | undefined {
   const inodes = ['net/tcp', 'net/tcp6'].flatMap((table) =>
@@ -31,7 +31,7 @@ function holdsAny(folder: string, sockets: readonly string[]): boolean {
       }
     });
   } catch {
-    return false; // ended meanwhile, or somebody else's
+    return false; // the process has exited, or belongs to another user
   }
 }
 

@@ -4,23 +4,26 @@ import { ConfigError } from '@flotilla/process';
 import { ControlClient, firewallPreflight, isInstalled, isRoot, namespacesProblem } from '@flotilla/supervisor';
 import { portHolder } from './port-owner.js';
 
-/** One thing that has to be so; named as kubeadm names it, so that `--ignore-preflight-errors` of old scripts works. */
+/**
+ * A preflight check. It has kubeadm's name, so that `--ignore-preflight-errors` in existing scripts
+ * works.
+ */
 export interface Check {
   readonly name: string;
-  /** Only worth a word. */
+  /** Whether a failure is only a warning. */
   readonly warning?: boolean;
-  /** @returns what is wrong, and what mends it */
+  /** @returns the problem and how to fix it, or undefined if the check passes */
   problem(): string | undefined | Promise<string | undefined>;
 }
 
 const forwarding = '/proc/sys/net/ipv4/ip_forward';
-/** Kubernetes' names of nodes. */
+/** A valid node name: a DNS subdomain. */
 const nodeName = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/;
 
 /**
- * @param ignored names of checks, in any case; `all`: each
- * @param tell is given each warning
- * @throws ConfigError with everything that is wrong at once
+ * @param ignored case-insensitive names of checks whose errors become warnings, or `all`
+ * @param tell called with each warning
+ * @throws ConfigError listing all failed checks
  */
 export async function runChecks(
   checks: readonly Check[],
@@ -59,7 +62,11 @@ export const kubeadmManifestChecks = ['kube-apiserver', 'kube-controller-manager
   },
 );
 
-/** What a machine needs, whatever it becomes. @param specs its processes @param dryRun leaves IP forwarding as it is */
+/**
+ * The checks for both control planes and nodes.
+ * @param specs the machine's processes
+ * @param dryRun leaves IP forwarding unchanged
+ */
 export function machineChecks(state: StateDir, machine: Machine, specs: readonly ProcessSpec[], dryRun = false): Check[] {
   const { host, runtime } = machine;
   return [
@@ -93,11 +100,14 @@ export function machineChecks(state: StateDir, machine: Machine, specs: readonly
     ...portChecks(
       state,
       specs.filter(({ address }) => [host.address, '127.0.0.1'].some((own) => address.startsWith(`${own}:`))),
-    ), // a virtual one may be elsewhere
+    ), // a virtual IP may be on another machine
   ];
 }
 
-/** Ports that processes of this very machine hold already, from an earlier attempt, are no problem. */
+/**
+ * Checks that the ports are free. Passes if this machine's supervisor still runs from an earlier
+ * attempt.
+ */
 export function portChecks(state: StateDir, specs: readonly ProcessSpec[]): Check[] {
   const running = new ControlClient(state).processes();
   const addresses = [...specs.map(({ name, address }) => ({ name, address })), ...peerAddress(specs)];
@@ -126,8 +136,8 @@ function peerAddress(specs: readonly ProcessSpec[]): readonly { readonly name: s
 }
 
 /**
- * Lets packets through this machine to its pods and back, until the next boot: whoever starts the processes does it again.
- * @returns what keeps it from that
+ * Enables IP forwarding for pod traffic. The setting is lost at reboot, so every start repeats it.
+ * @returns an error message if it cannot be enabled
  */
 export function allowForwarding(): string | undefined {
   try {
@@ -139,7 +149,10 @@ export function allowForwarding(): string | undefined {
   }
 }
 
-/** @throws ConfigError when another cluster lives here, or this machine was something else in it */
+/**
+ * @throws ConfigError if the state directory has another cluster, or another role or identity in
+ *   this one
+ */
 export function refuseOtherCluster(state: StateDir, machine: Machine): void {
   const saved = state.load();
   if (saved === undefined) return;

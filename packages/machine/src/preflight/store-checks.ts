@@ -16,7 +16,11 @@ import { Agent, request } from 'undici';
 import { discoveryTimeoutMs } from '../limits.js';
 import type { Check } from './preflight.js';
 
-/** For a control plane whose store runs elsewhere. @param isFirst the others download the files that the first one must have */
+/**
+ * The checks for a control plane whose store runs elsewhere.
+ * @param isFirst the first control plane must already have the store's TLS files; the others
+ *   download them
+ */
 export function storeChecks(state: StateDir, machine: Machine, isFirst: boolean): readonly Check[] {
   if (!machine.controlPlane || hasStoreMember(machine)) return [];
   const store = storeOf(clusterOf(machine), state, certificateNames.apiserverStoreClient);
@@ -46,7 +50,7 @@ function filesOf({ caFile, certFile, keyFile }: ExternalStore): readonly string[
   return [caFile, certFile, keyFile].flatMap((file) => file ?? []);
 }
 
-/** Until the certificates are here, only the connection can be tried. */
+/** Requests etcd's `/version`. Without the TLS files, only tests the TCP connection. */
 async function endpointProblem(endpoint: string, store: ExternalStore): Promise<string | undefined> {
   const url = new URL('/version', endpoint);
   try {

@@ -18,7 +18,7 @@ spec:
   network: { kubePodsCIDR: 10.1.0.0/16 }
 `;
 
-test("KubeKey's file says who becomes what, and how", () => {
+test('reads roles, SSH settings and init flags from a KubeKey file', () => {
   const { name, controlPlanes, nodes, both, initFlags, endpoint } = parseClusterFile(text, 'f');
   const names = [controlPlanes, nodes, both].map((hosts) => hosts.map((host) => host.name));
   assert.deepEqual([name, ...names], ['sample', ['cp1'], ['n2', 'n3'], ['cp1']]);
@@ -39,13 +39,13 @@ test("KubeKey's file says who becomes what, and how", () => {
   );
 });
 
-test('values keep their text, however the file was saved', () => {
+test('scalars keep their text, and a BOM and CRLF line endings are accepted', () => {
   for (const password of ['0x1F', '1e3', '1.10', 'True', '+1', '.inf'])
     assert.equal(parseClusterFile(text.replace('012345', password), 'f').controlPlanes[0]?.password, password);
   assert.deepEqual(parseClusterFile(`\uFEFF${text.replaceAll('\n', '\r\n')}`, 'f'), parseClusterFile(text, 'f'));
 });
 
-test('an etcd group of its own makes store hosts', () => {
+test('hosts that are only in the etcd group become store hosts', () => {
   const { stores, initFlags } = parseClusterFile(text.replace('etcd: [cp1]', 'etcd: [n3]').replace('"n[2:3]"', 'n2'), 'f');
   assert.deepEqual([stores.map(({ name }) => name), initFlags.at(-1)], [['n3'], '--store-hosts=10.0.0.13']);
 });

@@ -16,7 +16,7 @@ export interface RemoteHost {
   readonly name: string;
   /** Where SSH listens. */
   readonly address: string;
-  /** Where the other machines reach it. */
+  /** The address that the other machines use. */
   readonly internalAddress: string;
   readonly port: number;
   readonly user: string;

@@ -12,7 +12,10 @@ const key = 'c'.repeat(64);
 const password = 'sudo-password';
 const printed = `flotilla join 192.0.2.1:6443 --token ${token} --discovery-token-ca-cert-hash sha256:00`;
 
-/** Stand-ins that reach no host. `ssh` records its arguments, and runs only `join`, through `sudo`. */
+/**
+ * Fake programs that contact no host. `ssh` records its arguments, and runs only `join`, through
+ * `sudo`.
+ */
 const programs = {
   npm: `for arg; do :; done; : >"\${arg#*=}/package"; echo '[{"filename": "package"}]'`,
   sudo: `while [ "$1" != sh ]; do [ "$1" = -S ] && [ -n "$ASKS" ] && read -r password; shift; done; exec "$@"`,

@@ -143,7 +143,10 @@ async function installEverywhere(machines: RemoteMachines, stores: readonly Remo
   }
 }
 
-/** A machine that is already in this cluster is only started. @throws ConfigError if it is in another */
+/**
+ * Whether a host is already in this cluster; if so, starts its processes.
+ * @throws ConfigError if it is in another cluster
+ */
 async function isMember(machines: RemoteMachines, host: RemoteHost, endpoint: string): Promise<boolean> {
   const saved = await machines.saved(host);
   if (saved === undefined) return false;

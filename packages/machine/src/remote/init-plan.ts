@@ -7,7 +7,10 @@ type Fields = Readonly<Record<string, unknown>>;
 
 export interface Endpoint {
   readonly domain: string | undefined;
-  /** Of a load balancer or a virtual IP. Undefined: the API is reached on the control planes themselves. */
+  /**
+   * The address of a load balancer or virtual IP. If undefined, clients connect to the control
+   * planes.
+   */
   readonly address: string | undefined;
   readonly port: number;
   readonly isVirtualIp: boolean;
@@ -18,7 +21,7 @@ export interface Endpoint {
 /** What a cluster file gives to `flotilla init`. */
 export interface InitPlan {
   readonly endpoint: Endpoint;
-  /** Without those of the endpoint. */
+  /** Excludes the flags from `endpointFlags`. */
   readonly initFlags: readonly string[];
   /** For `--config`. */
   readonly initConfig: string;

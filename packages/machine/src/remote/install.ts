@@ -7,15 +7,22 @@ import type { RemoteShell } from './ssh.js';
 const prefix = '/usr/local';
 const home = `${prefix}/lib/node_modules/flotilla`;
 
-/** Makes a package of this very installation. @param folder where it is to lie @returns the file */
+/**
+ * Packs this installation with `npm pack`.
+ * @param folder the destination directory
+ * @returns the tarball's path
+ */
 export async function packOwn(folder: string): Promise<string> {
   const flags = ['pack', '--ignore-scripts', '--json', `--pack-destination=${folder}`];
   const { stdout } = await promisify(execFile)('npm', flags, { cwd: checkoutRoot, maxBuffer: 16 * 1_024 * 1_024 });
-  const [{ filename }] = JSON.parse(stdout) as [{ readonly filename: string }]; // npm's documented answer
+  const [{ filename }] = JSON.parse(stdout) as [{ readonly filename: string }]; // npm's documented output
   return join(folder, filename);
 }
 
-/** @param digest tells a package from others @throws ConfigError when the machine has no Node.js that will do */
+/**
+ * Whether the host has the package with this digest installed.
+ * @throws ConfigError if the host has no supported Node.js version
+ */
 export async function hasPackage(shell: RemoteShell, digest: string): Promise<boolean> {
   const answer = await shell.run(`
     node -e 'const [a, b] = process.versions.node.split(".").map(Number); process.exit(a > 20 || (a === 20 && b >= 19) ? 0 : 1)' 2>/dev/null ||

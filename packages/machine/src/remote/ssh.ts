@@ -8,13 +8,13 @@ import { ConfigError, progressPrefix } from '@flotilla/process';
 import type { RemoteHost } from './cluster-file.js';
 
 const connectTimeoutSeconds = 10;
-/** What ssh itself exits with when it has no connection. */
+/** ssh's exit code for a connection failure. */
 const noConnection = 255;
 const inputStarts = 'flotilla-input-starts';
 
 /**
- * Root on another machine, by the `ssh` of this one, with its settings, keys and agent. Hosts that it has never seen are trusted the first time; one
- * that shows another key later is not.
+ * A root shell on another machine, through the local `ssh` with its configuration, keys and agent.
+ * Host keys are trusted on first use; a changed key is rejected.
  */
 export class RemoteShell {
   readonly host: RemoteHost;
@@ -23,15 +23,16 @@ export class RemoteShell {
   constructor(host: RemoteHost) {
     this.host = host;
     this.#folder = mkdtempSync(join(tmpdir(), 'flotilla-ssh-'));
-    // ssh reads passwords from terminals and from programs, nowhere else. It is in nobody's list of processes.
+    // ssh reads passwords only from a terminal or an askpass program. This one takes the password
+    // from the environment, which keeps it out of process lists.
     if (host.password !== undefined)
       writeFileSync(join(this.#folder, 'ask'), '#!/bin/sh\nprintf "%s\\n" "$FLOTILLA_SSH_PASSWORD"\n', { mode: 0o700 });
   }
 
   /**
-   * @param input a file that the script reads
-   * @param text or the text that it reads
-   * @param tell is given each line as it comes
+   * @param input a file to use as the script's standard input
+   * @param text the standard input, if `input` is unset
+   * @param tell called with each line of standard output as it arrives
    * @returns the script's standard output; its progress lines are forwarded to standard error
    * @throws ConfigError with the rest of its standard error if it fails
    */
@@ -52,7 +53,7 @@ export class RemoteShell {
       env: { ...process.env, ...this.#passwordEnvironment() },
       stdio: ['pipe', 'pipe', 'pipe'],
     });
-    child.stdin.on('error', () => {}); // it ended before it had read all: its exit code tells
+    child.stdin.on('error', () => {}); // EPIPE if ssh exits early; its exit code reports the failure
     if (sendsPassword) child.stdin.write(`${password}\n${inputStarts}\n`);
     if (input === undefined) child.stdin.end(text);
     else createReadStream(input).pipe(child.stdin);
