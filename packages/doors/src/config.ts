@@ -14,14 +14,14 @@ export interface Address {
   readonly port: number;
 }
 
-/** What answers outside, and who it is inside. */
+/** A static port forward, from an address on this machine to one in the namespace hosts. */
 interface FixedDoor {
   readonly outside: Address;
   readonly inside: Address;
 }
 
 export interface NodeDoor {
-  /** The loopback address that stands for the node outside. */
+  /** The loopback address on this machine that forwards to the node. */
   readonly outside: string;
   readonly inside: string;
 }

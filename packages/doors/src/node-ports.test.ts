@@ -9,7 +9,7 @@ const nodes = [
   { outside: '127.10.2.1', inside: '172.31.241.22' },
 ];
 
-test('every node port has a door for each node, and one that leads to any', () => {
+test("publishes each TCP and UDP node port at every node's address, and at one address for any node", () => {
   const ports = [
     { port: 80, nodePort: 30080 },
     { port: 53, nodePort: 30053, protocol: 'UDP' },
@@ -30,7 +30,7 @@ test('every node port has a door for each node, and one that leads to any', () =
   ]);
 });
 
-test('a load balancer on this machine answers at its own address and port', () => {
+test('publishes a LoadBalancer Service at its loopback ingress address and Service port', () => {
   const spec = { type: 'LoadBalancer', ports: [{ port: 8080, nodePort: 30080 }] };
   const ingress = [{ ip: '127.11.255.1' }, { ip: '192.0.2.1' }];
   const service = {
@@ -48,7 +48,7 @@ test('a load balancer on this machine answers at its own address and port', () =
   ]);
 });
 
-test('mistakes in flags are named', () => {
+test("an invalid --doors or --nodes value is rejected with the flag's name", () => {
   const options = { doors: [], nodes: [], bindAddress: '', healthzPort: 0 };
   assert.throws(() => readConfig({ ...options, doors: ['127.0.0.1:1'] }), /--doors: want outside-host:port=inside-host:port/);
   assert.throws(() => readConfig({ ...options, nodes: ['x'] }), /--nodes: want outside-address=inside-address, not "x"/);

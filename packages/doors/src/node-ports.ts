@@ -2,20 +2,23 @@ import type { Service } from '@flotilla/api';
 import type { DoorProtocol } from '@flotilla/process';
 import type { Address, NodeDoor } from './config.js';
 
-/** One door that is wanted, and who may answer behind it, the first that does. */
+/** A port to publish, and its targets in the order in which they are tried. */
 export interface WantedDoor {
   readonly protocol: DoorProtocol;
   readonly outside: Address;
   readonly inside: readonly Address[];
-  /** The Service that is published, and the other addresses at which the same port of it is. */
+  /**
+   * The Service that owns the port, and the other addresses at which the same port is published.
+   */
   readonly owner?: { readonly key: string; readonly isLoadBalancer: boolean; readonly alternatives: readonly Address[] };
 }
 
 const protocols: readonly DoorProtocol[] = ['TCP', 'UDP'];
 
 /**
- * Every node port answers at the address that stands for each node, and at `anyNode`, where any node will do; Services of type LoadBalancer also at
- * their own addresses and ports, if these are this machine's.
+ * The ports to publish for Services. Every node port is published at each node's loopback address,
+ * and at `anyNode`, which forwards to any node. LoadBalancer Services are also published at their
+ * ingress addresses and ports, if those addresses are local.
  */
 export function nodePortDoors(
   services: readonly Service[],

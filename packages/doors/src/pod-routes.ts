@@ -3,7 +3,11 @@ import { promisify } from 'node:util';
 import type { Node } from '@flotilla/api';
 import { parseIp, parseSubnet } from '@flotilla/base';
 
-/** Answers from the internet come back to pods through this network, which lies between all hosts. @throws Error with what `ip` says */
+/**
+ * Routes a node's pod CIDR via the node, because replies from the internet return to pods through
+ * the bridge's network namespace.
+ * @throws Error with the output of `ip`
+ */
 export async function routeToPods({ spec, status }: Node): Promise<void> {
   const host = parseIp(status?.addresses?.find(({ type }) => type === 'InternalIP')?.address ?? '');
   const pods = parseSubnet(spec?.podCIDR ?? '');

@@ -9,7 +9,10 @@ import { until } from '@flotilla/testing';
 import { nodePortDoors } from './node-ports.js';
 import { type Doorkeeper, DoorSet } from './published-ports.js';
 
-/** Opens doors in this process, at free ports, and refuses each first try for a port that is "taken". */
+/**
+ * Opens listeners in this process on free ports. Rejects the first `refusals` requests, and all for
+ * `taken` ports.
+ */
 class TestDoorkeeper implements Doorkeeper {
   readonly asked: string[] = [];
   readonly opened = new Map<string, Server | DatagramSocket>();
@@ -78,7 +81,7 @@ test('a connection goes to the first target that accepts one, and half-closed on
   assert.equal(answer.join(''), 'got a question');
 });
 
-test('datagrams find their way back to who asked', { timeout: 10_000 }, async (t) => {
+test('UDP replies return to the client that sent the request', { timeout: 10_000 }, async (t) => {
   const keeper = new TestDoorkeeper();
   const doors = doorSet(t, keeper);
   const inside = createSocket('udp4');
@@ -100,7 +103,7 @@ test('datagrams find their way back to who asked', { timeout: 10_000 }, async (t
   assert.deepEqual(answers, ['re: 0', 're: 1']);
 });
 
-test('a door that cannot be opened is asked for again, one that nobody wants any more is closed', {
+test('retries a port that cannot be opened, and closes one that is no longer wanted', {
   timeout: 10_000,
 }, async (t) => {
   const keeper = new TestDoorkeeper();

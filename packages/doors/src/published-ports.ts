@@ -9,14 +9,14 @@ import { relayDatagrams } from './relay-datagrams.js';
 
 interface Door {
   wanted: WantedDoor;
-  /** How to close it, once it is open. */
+  /** Set once the port is open. */
   close: (() => void) | undefined;
   failures: number;
   reportedMs?: number;
   cancelRetry: Cancel | undefined;
 }
 
-/** Whoever has the network outside: the supervisor, in life. */
+/** Opens listeners on this machine's network. In production, this is the supervisor. */
 export interface Doorkeeper {
   ask(request: DoorRequest): void;
   onAnswer(listener: (answer: DoorAnswer, socket: Server | DatagramSocket | undefined) => void): void;
@@ -25,7 +25,7 @@ export interface Doorkeeper {
 /** Emits a Warning event on a Service. @param key `namespace/name` */
 export type WarnService = (key: string, reason: string, message: string) => void;
 
-/** The doors that are open, those that should be, and what goes through them. */
+/** Reconciles the published ports with the wanted ones, and relays their traffic. */
 export class DoorSet {
   readonly #doorkeeper: Doorkeeper;
   readonly #context: Pick<DaemonContext, 'clock' | 'random' | 'log'>;
@@ -39,12 +39,12 @@ export class DoorSet {
     doorkeeper.onAnswer((answer, socket) => this.#answered(answer, socket));
   }
 
-  /** How many are not open though they should be. */
+  /** The number of wanted ports that are not open yet. */
   get closed(): number {
     return [...this.#doors.values()].filter(({ close }) => close === undefined).length;
   }
 
-  /** Opens and closes until these doors, and no others, are open. */
+  /** Opens and closes ports so that exactly `wanted` is published. */
   update(wanted: readonly WantedDoor[]): void {
     const keys = new Map(wanted.map((door) => [doorKey({ protocol: door.protocol, ...door.outside }), door]));
     for (const [key, door] of this.#doors) {

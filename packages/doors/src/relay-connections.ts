@@ -4,17 +4,20 @@ import { abortSocket, connectTcp, type Relayed, relaySockets } from '@flotilla/p
 import type { Address } from './config.js';
 import { connectTimeoutMs } from './limits.js';
 
-/** Joins each connection with the first target that accepts one. @returns how to close the door, and what goes through it */
+/**
+ * Relays each connection to the first target that accepts it.
+ * @returns a function that closes the listener and resets its connections
+ */
 export function relayConnections(
   server: Server,
   targets: () => readonly Address[],
   { clock, log }: { readonly clock: Clock; readonly log: Logger },
 ): () => void {
   const relayed = new Set<Relayed>();
-  // A server that another process opened has that process's options, which did not come along.
+  // A server handle received over IPC does not carry the sending process's options.
   Object.assign(server, { allowHalfOpen: true, pauseOnConnect: true });
   const serve = async (client: Socket) => {
-    client.on('error', () => {}); // a client that left while we connect: `close` follows and ends the matter
+    client.on('error', () => {}); // the client may disconnect while the target is dialed; `close` follows
     client.setNoDelay(true);
     for (const target of targets()) {
       const inside = await connectTcp(target, connectTimeoutMs, clock).catch(() => undefined);

@@ -8,7 +8,10 @@ interface Client {
   cancelIdle: Cancel;
 }
 
-/** Gives each client a socket of its own inside, so that answers find their way back. @returns how to close the door */
+/**
+ * Relays UDP through one upstream socket per client, so that replies reach the right client.
+ * @returns a function that closes the port
+ */
 export function relayDatagrams(
   door: Socket,
   targets: () => readonly Address[],
@@ -30,7 +33,7 @@ export function relayDatagrams(
     if (clients.size >= datagramClientsMax && oldest.done !== true) forget(oldest.value);
     const client: Client = { socket: createSocket('udp4'), cancelIdle: () => {} };
     client.socket.on('message', (data) => {
-      used(key, client); // an answer counts as use: some clients only listen
+      used(key, client); // a reply counts as activity: some clients only listen
       door.send(data, from.port, from.address);
     });
     client.socket.on('error', () => forget(key));
