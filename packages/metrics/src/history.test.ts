@@ -4,9 +4,9 @@ import { History } from './history.js';
 import { historySeriesMax } from './limits.js';
 
 const minuteMs = 60_000;
-const startMs = 1_800_000_000_000; // begins a ten minutes' mean
+const startMs = 1_800_000_000_000; // aligned to a ten-minute bucket
 
-test('the last hour is there minute by minute, the day before in means of ten', () => {
+test('keeps one-minute means for the last hour, and ten-minute means for the last day', () => {
   const history = new History();
   const minutes = 26 * 60;
   for (let i = 0; i < minutes * 4; i++) history.add('node-1', startMs + i * 15_000, i % 4, Math.floor(i / 4));
@@ -22,7 +22,7 @@ test('the last hour is there minute by minute, the day before in means of ten', 
   assert.ok(Math.abs((points[0]?.[2] ?? 0) - (minutes - 1_440 + 4.5)) < 0.01);
 });
 
-test('times without an answer are no points, and what is old is forgotten', () => {
+test('omits buckets without samples, and drops out-of-order samples, expired points and removed series', () => {
   const history = new History();
   history.add('a', startMs, 1, 1);
   history.add('a', startMs + 5 * minuteMs, 2, 2);
@@ -36,7 +36,7 @@ test('times without an answer are no points, and what is old is forgotten', () =
   assert.deepEqual(history.points('a', startMs), []);
 });
 
-test('there is a bound to it', () => {
+test('ignores new series beyond historySeriesMax', () => {
   const history = new History();
   for (let i = 0; i <= historySeriesMax; i++) history.add(String(i), startMs, 1, 1);
   assert.equal(history.points(String(historySeriesMax - 1), startMs).length, 1);

@@ -1,9 +1,9 @@
 import { historyLevels, historySeriesMax } from './limits.js';
 
-/** What something used at one time: Unix seconds, cores, bytes. */
+/** One usage data point: Unix seconds, cores, bytes. */
 export type Point = readonly [atSeconds: number, cpu: number, memory: number];
 
-/** Means of one length, the newest of them still growing. */
+/** A ring buffer of means at one resolution. The newest bucket is still accumulating. */
 class Level {
   readonly #stepMs: number;
   readonly #cpu: Float32Array;
@@ -22,7 +22,7 @@ class Level {
     if (slot < this.#slot) return; // a node's clock went back
     const { length } = this.#cpu;
     if (slot > this.#slot) {
-      // Times without an answer stay empty.
+      // Buckets without samples stay empty.
       for (let next = Math.max(this.#slot + 1, slot - length + 1); next <= slot; next++) {
         this.#cpu[next % length] = Number.NaN;
         this.#memory[next % length] = Number.NaN;
@@ -41,7 +41,7 @@ class Level {
     }
   }
 
-  /** Those of the time before `untilMs` and not older than this level reaches back, the oldest first. */
+  /** The points within this level's retention that end by `untilMs`, oldest first. */
   points(nowMs: number, untilMs: number): readonly Point[] {
     const { length } = this.#cpu;
     const oldest = Math.max(this.#slot - length + 1, Math.floor(nowMs / this.#stepMs) - length + 1);
@@ -54,7 +54,10 @@ class Level {
   }
 }
 
-/** What nodes and containers used in the last day, each as a few means: the older, the longer. All in memory, and bounded. */
+/**
+ * A bounded in-memory history of the last day's node and container usage. Older data has a coarser
+ * resolution.
+ */
 export class History {
   readonly #series = new Map<string, readonly Level[]>();
 
@@ -69,12 +72,12 @@ export class History {
     for (const level of levels) level.add(atMs, cpu, memory);
   }
 
-  /** Forgets what is no longer there. */
+  /** Deletes the series for which `isThere` returns false. */
   keep(isThere: (key: string) => boolean): void {
     for (const key of this.#series.keys()) if (!isThere(key)) this.#series.delete(key);
   }
 
-  /** The oldest first; short means for what they reach back to, and longer ones before. */
+  /** A series' points, oldest first, each at the finest resolution that covers its time. */
   points(key: string, nowMs: number): readonly Point[] {
     let untilMs = Number.POSITIVE_INFINITY;
     const found: (readonly Point[])[] = [];

@@ -22,7 +22,9 @@ const securePort = 4_443;
 const authority = new TestAuthority();
 const served = authority.issue({ commonName: 'server', hosts: [host] });
 
-/** Each answer tells of half a second of CPU time more, a second later. */
+/**
+ * A fake kubelet. Each scrape reports 0.5 s more container CPU time, with a timestamp 1 s later.
+ */
 async function startKubelet(context: TestContext) {
   let answers = 0;
   const server = createServer({
@@ -107,7 +109,7 @@ async function setUp(context: TestContext, requestheaderAllowedNames = ['front-p
   };
 }
 
-test('API servers, and they alone, are told what nodes and pods use', async (context) => {
+test('serves node and pod metrics only to API servers', async (context) => {
   const ask = await setUp(context);
   await eventually('it is ready', async () => (await ask('/readyz').catch(() => ({ statusCode: 0 }))).statusCode === 200);
   const root = '/apis/metrics.k8s.io/v1beta1';

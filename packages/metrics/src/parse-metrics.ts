@@ -9,7 +9,7 @@ export interface Sample {
 const line = /^([a-zA-Z_:][\w:]*)(?:\{(.*)\})?\s+(\S+)(?:\s+(\d+))?$/;
 const label = /([a-zA-Z_]\w*)="((?:[^"\\]|\\.)*)"/g;
 
-/** Reads what a kubelet answers to `/metrics/resource`. Comments, and lines that are none of the format, are passed over. */
+/** Parses a kubelet's `/metrics/resource` response. Comments and malformed lines are skipped. */
 export function parseMetrics(text: string): readonly Sample[] {
   return text.split('\n').flatMap((row) => {
     const [, name, labels = '', value, atMs] = line.exec(row) ?? [];

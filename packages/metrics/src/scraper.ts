@@ -27,7 +27,7 @@ function agentFor(tls: TlsMaterial): Agent {
   return new Agent({ connect: tls, headersTimeout: timeoutMs, bodyTimeout: timeoutMs, connectTimeout: timeoutMs });
 }
 
-/** Reads every node's kubelet again and again, and keeps the last two answers of each. */
+/** Scrapes every node's kubelet periodically, and keeps the last two results of each. */
 export class Scraper {
   readonly #options: ScraperOptions;
   #agent: Agent;
@@ -41,7 +41,7 @@ export class Scraper {
     options.tls.onChange((next) => {
       const before = this.#agent;
       this.#agent = agentFor(next);
-      void before.close(); // once the questions under way are answered
+      void before.close(); // waits for in-flight requests
     });
   }
 
@@ -54,7 +54,7 @@ export class Scraper {
     again();
   }
 
-  /** Whether any node has answered twice: there is something to tell. */
+  /** Whether any node has been scraped twice, which a CPU rate requires. */
   get ready(): boolean {
     return [...this.#nodes.values()].some(({ before }) => before !== undefined);
   }
@@ -64,7 +64,7 @@ export class Scraper {
     return usageBetween(scraped?.before?.node, scraped?.now.node);
   }
 
-  /** @returns undefined when the pod's node has not answered twice since the container began */
+  /** @returns undefined until the node has been scraped twice since the container started */
   container(node: string, key: string): Usage | undefined {
     const scraped = this.#nodes.get(node);
     return usageBetween(scraped?.before?.containers.get(key), scraped?.now.containers.get(key));
@@ -108,12 +108,12 @@ export class Scraper {
       this.#remember(name, before?.node, now.node);
       for (const [key, reading] of now.containers) this.#remember(key, before?.containers.get(key), reading);
     } catch (error) {
-      this.#nodes.delete(name); // old figures would be taken for present ones
+      this.#nodes.delete(name); // stale readings would be served as current
       this.#options.log.warn({ err: error, node: name }, 'failed to scrape node');
     }
   }
 
-  /** At this machine's time: a node's clock may be another one. */
+  /** Adds a history point at this machine's time, because the node's clock may differ. */
   #remember(key: string, before: Reading | undefined, now: Reading | undefined): void {
     const cpu = cpuBetween(before, now);
     if (now !== undefined && cpu !== undefined) this.#history.add(key, this.#options.clock.wallMs(), cpu, now.memoryBytes);

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { parseMetrics } from './parse-metrics.js';
 import { readingsOf, usageBetween } from './usage.js';
 
-test("Prometheus' text is read with labels, escapes and times, and other lines are passed over", () => {
+test('parses Prometheus text with labels, escapes and timestamps, and skips other lines', () => {
   const text = [
     '# HELP node_cpu_usage_seconds_total Cumulative cpu time\r',
     'node_cpu_usage_seconds_total 12.5 1700000000000',
@@ -22,7 +22,7 @@ test("Prometheus' text is read with labels, escapes and times, and other lines a
   ]);
 });
 
-test('a usage needs two readings of one life', () => {
+test('usage requires two readings at different times, without a counter reset between them', () => {
   const reading = (atMs: number, cpuSeconds: number) => ({ atMs, cpuSeconds, memoryBytes: 2_048 });
   assert.deepEqual(usageBetween(reading(1_000, 1), reading(11_000, 3.5)), {
     atMs: 11_000,
@@ -35,7 +35,7 @@ test('a usage needs two readings of one life', () => {
   assert.equal(usageBetween(reading(1_000, 1), reading(1_000, 1)), undefined, 'no time has passed');
 });
 
-test('what lacks its memory or its CPU time is no reading', () => {
+test('a reading requires both CPU time and memory', () => {
   const labels = { namespace: 'n', pod: 'p', container: 'c' };
   const cpu = { name: 'container_cpu_usage_seconds_total', labels, value: 2, atMs: undefined };
   const memory = { ...cpu, name: 'container_memory_working_set_bytes', value: 1_024 };

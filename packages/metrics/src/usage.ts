@@ -1,17 +1,17 @@
 import type { Sample } from './parse-metrics.js';
 
-/** What something had used in all at one moment. */
+/** The cumulative CPU time and current working set of a node or container at one time. */
 export interface Reading {
   readonly atMs: number;
   readonly cpuSeconds: number;
   readonly memoryBytes: number;
 }
 
-/** What something uses, between two readings. */
+/** Resource usage over the window between two readings. */
 export interface Usage {
   readonly atMs: number;
   readonly windowMs: number;
-  /** As Kubernetes writes amounts. */
+  /** A Kubernetes quantity, as is `memory`. */
   readonly cpu: string;
   readonly memory: string;
 }
@@ -22,7 +22,7 @@ export interface NodeReadings {
   readonly containers: ReadonlyMap<string, Reading>;
 }
 
-/** @param nowMs for samples that do not tell when they were taken */
+/** @param nowMs the time of samples that have no timestamp */
 export function readingsOf(samples: readonly Sample[], nowMs: number): NodeReadings {
   const found = new Map<string, { atMs: number; cpuSeconds?: number; memoryBytes?: number }>();
   for (const { name, labels, value, atMs = nowMs } of samples) {
@@ -44,7 +44,9 @@ export function readingsOf(samples: readonly Sample[], nowMs: number): NodeReadi
   return { node, containers };
 }
 
-/** @returns cores; undefined until there are two readings, and when a counter began anew in between */
+/**
+ * @returns cores; undefined until there are two readings, or if the counter was reset between them
+ */
 export function cpuBetween(before: Reading | undefined, now: Reading | undefined): number | undefined {
   if (before === undefined || now === undefined || now.atMs <= before.atMs || now.cpuSeconds < before.cpuSeconds)
     return undefined;
