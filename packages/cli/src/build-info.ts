@@ -11,11 +11,11 @@ interface Build {
 const build = (globalThis as { readonly flotillaBuild?: Build }).flotillaBuild;
 
 export interface BuildFacts extends Build {
-  /** Of the package. */
+  /** The package's version. */
   readonly version: string;
 }
 
-/** Which Flotilla this is. */
+/** The version, commit and build date of this installation. */
 export function buildFacts(): BuildFacts {
   const { version } = JSON.parse(readFileSync(join(checkoutRoot, 'package.json'), 'utf8')) as { readonly version: string };
   return { version, gitCommit: build?.gitCommit ?? '', buildDate: build?.buildDate ?? '' };

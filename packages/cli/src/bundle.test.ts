@@ -12,13 +12,13 @@ const bundle = join(checkoutRoot, 'packages/cli/bundle/main.js');
 const run = (...args: readonly string[]) => promisify(execFile)(process.execPath, [bundle, ...args]);
 
 for (const name of daemonNames) {
-  test(`the bundle becomes ${name}`, async () => {
+  test(`the bundle runs the ${name} daemon`, async () => {
     const { stdout } = await run(name, '--help');
     assert.match(stdout, new RegExp(`^Usage: flotilla ${name} `));
   });
 }
 
-test('what a daemon loads only when it is needed is in the bundle, too', async (t) => {
+test('the bundle includes the modules that daemons load lazily', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-bundle-'));
   t.after(() => rmSync(folder, { recursive: true }));
   const path = join(folder, 'config.yaml');

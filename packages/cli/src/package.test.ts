@@ -8,7 +8,7 @@ import { checkoutRoot } from '@flotilla/cluster';
 
 const bundle = join(checkoutRoot, 'packages/cli/bundle');
 
-test('the package contains what the bundle looks for, and needs nothing else installed', async () => {
+test('the package contains every file that the bundle references, and needs no node_modules', async () => {
   const { stdout } = await promisify(execFile)('npm', ['pack', '--dry-run', '--ignore-scripts', '--json'], { cwd: checkoutRoot });
   const [{ files }] = JSON.parse(stdout) as [{ readonly files: readonly { readonly path: string }[] }];
   const packed = files.map(({ path }) => path);

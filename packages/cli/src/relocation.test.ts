@@ -32,7 +32,7 @@ test("a copy of a running cluster is refused, because its pid files name the ori
   assert.doesNotThrow(() => original.refuseLiveCopy());
 });
 
-test("a cluster's name cannot lead to another directory", () => {
+test('a cluster name cannot traverse to another directory', () => {
   assert.match(namedStateDir('dev-2'), /flotilla-dev-2$/);
   for (const name of ['', '../x', 'a/b', 'A', 'a b', 'a\n']) assert.throws(() => namedStateDir(name), /--name/);
 });

@@ -47,7 +47,7 @@ export function addClusterFlags(command: Command): void {
 
 /** @throws ConfigError for a host that is not written as name=address */
 export function readClusterFlags(given: VerbOptions): Cluster {
-  const options = given as unknown as Options; // the flags above
+  const options = given as unknown as Options; // declared by `addClusterFlags`
   const [apiHost = '', apiPort = '6443'] = options.apiServer.split(':');
   return {
     name: 'flotilla',

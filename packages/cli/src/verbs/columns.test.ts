@@ -13,7 +13,7 @@ test('columns are as wide as their widest cell', () => {
   );
 });
 
-test('a value is one word for the shell', () => {
+test('shellQuote quotes a value as one shell word', () => {
   assert.equal(shellQuote('/tmp/a-b.c'), '/tmp/a-b.c');
   assert.equal(shellQuote("it's $HOME"), `'it'\\''s $HOME'`);
 });

@@ -1,6 +1,7 @@
 /**
- * Aligned columns as kubectl prints them: upper-case titles, three spaces between columns, nothing behind the last.
- * @param rows all with the same keys, which are the titles
+ * Aligns columns as kubectl does: upper-case titles, three spaces between columns, and no trailing
+ * spaces.
+ * @param rows objects with the same keys, which are the titles
  */
 export function renderColumns(rows: readonly Readonly<Record<string, string>>[]): string {
   const titles = Object.keys(rows[0] ?? {});

@@ -1,6 +1,9 @@
 import type { Verb, VerbGroup } from './verb.js';
 
-/** Every verb, in the order in which `flotilla --help` lists them. Each is loaded when it is wanted: together they are 20 MB of a process. */
+/**
+ * Every command, in the order of `flotilla --help`. Each is loaded on demand, because together they
+ * take 20 MB of memory.
+ */
 export const verbs: Readonly<Record<string, () => Promise<Verb | VerbGroup>>> = {
   up: async () => (await import('./up/index.js')).up,
   down: async () => (await import('./down/index.js')).down,

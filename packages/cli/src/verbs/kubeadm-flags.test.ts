@@ -21,7 +21,7 @@ test("kubeadm's flags without an effect get one warning each", () => {
   assert.equal(read('join', '-v 5').warnings.length, 1);
 });
 
-test('those that are implemented get none', () => {
+test('supported kubeadm flags get no warning', () => {
   const forInit =
     '--kubernetes-version=1.34.3 --apiserver-bind-port=7443 --service-dns-domain=a --skip-token-print --skip-certificate-key-print';
   assert.deepEqual(read('init', `${forInit} --dry-run --skip-phases=preflight`, { skipPhases: ['upload-certs'] }), {

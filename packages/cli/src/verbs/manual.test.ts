@@ -34,7 +34,7 @@ function mistakes(command: Command, words: readonly string[]): string[] {
   return flags.filter((flag) => !known.includes(flag)).map((flag) => `no flag ${flag}`);
 }
 
-test('a renamed command or flag is noticed', () => {
+test('the docs check reports unknown commands and flags', () => {
   const code = `eval "$(./scripts/flotilla environment)"; ./scripts/up --nodes 2 \\\n --node=1 && flotilla store snapshot save f --to x`;
   assert.deepEqual(
     invocations(code).flatMap((words) => mistakes(program, words)),

@@ -14,7 +14,10 @@ const helpGroups: Readonly<Record<string, readonly string[]>> = {
   'Used by Docker Compose and systemd:': ['certificates', 'host', 'supervise'],
 };
 
-/** Parses the command line, runs one verb and exits. Exit codes: the verb's own, or 1 with one line on standard error. */
+/**
+ * Parses the command line, runs one command, and exits with its exit code. An error is printed on
+ * standard error, with exit code 1.
+ */
 export async function runVerb(argv: readonly string[]): Promise<never> {
   // Containers' users must be able to read what is created for them, whatever the caller's umask. Secrets get explicit modes.
   process.umask(0o022);
@@ -84,7 +87,10 @@ function addVerb(
   });
 }
 
-/** What kubectl prints for the same: the server's message behind its reason, or the plain message. */
+/**
+ * Formats an error as kubectl does: the server's reason and message, or the plain message.
+ * Unexpected errors get their stack trace.
+ */
 function errorLine(error: unknown): string {
   if (!(error instanceof Error)) return `Error: ${String(error)}`;
   const reason = 'reason' in error && typeof error.reason === 'string' ? ` from server (${error.reason})` : '';

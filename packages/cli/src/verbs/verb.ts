@@ -26,5 +26,5 @@ export interface VerbGroup {
   readonly verbs: readonly Verb[];
 }
 
-/** Parsed flags, camel-cased; each verb reads its own through a typed view. */
+/** Parsed flags, camel-cased. Each command casts them to its own type. */
 export type VerbOptions = Readonly<Record<string, unknown>>;

@@ -6,11 +6,11 @@ import { longRun, program, requires } from '@flotilla/testing';
 import { daemonNames } from '../daemons.js';
 import { verbs } from './index.js';
 
-test('every verb is found by its own name', async () => {
+test('every command is registered under its own name', async () => {
   for (const [word, load] of Object.entries(verbs)) assert.equal((await load()).name, word);
 });
 
-test('a word that is no verb is refused, and the help lists all', () => {
+test('an unknown command is rejected, and --help lists every command', () => {
   const [executable, ...args] = flotillaCommand;
   const say = (word: string) => spawnSync(executable, [...args, word], { encoding: 'utf8' });
   for (const word of ['constructor', 'gett']) {

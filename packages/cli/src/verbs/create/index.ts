@@ -50,7 +50,7 @@ const config: Verb = {
       return 0;
     }
     try {
-      writeFileSync(path, sampleConfig(name), { flag: 'wx', mode: 0o600 }); // it may come to hold passwords
+      writeFileSync(path, sampleConfig(name), { flag: 'wx', mode: 0o600 }); // users may add passwords
     } catch (error) {
       throw new ConfigError(`cannot create the sample (${errorMessage(error)}); name a new file with --filename`);
     }

@@ -34,7 +34,7 @@ async function supervise(t: TestContext): Promise<{ readonly state: StateDir; re
   return { state, supervisor };
 }
 
-test('a supervisor is found and stopped although its folder is gone', { timeout }, async (t) => {
+test('finds and stops a supervisor whose state directory was deleted', { timeout }, async (t) => {
   const { state, supervisor } = await supervise(t);
   const exited = once(supervisor, 'exit');
   rmSync(state.root, { recursive: true });
@@ -43,7 +43,7 @@ test('a supervisor is found and stopped although its folder is gone', { timeout 
   assert.equal(existsSync(state.root), false);
 });
 
-test('a torn or foreign pid file hides no supervisor', { timeout }, async (t) => {
+test('finds and stops a supervisor whose pid file is truncated', { timeout }, async (t) => {
   const { state, supervisor } = await supervise(t);
   const exited = once(supervisor, 'exit');
   writeFileSync(join(state.root, 'supervisor.pid'), '');
@@ -52,7 +52,7 @@ test('a torn or foreign pid file hides no supervisor', { timeout }, async (t) =>
   await exited;
 });
 
-test('where nothing runs, stale pid files are no obstacle and nobody else is harmed', { timeout }, async (t) => {
+test('ignores stale pid files, and signals no process that reuses their PIDs', { timeout }, async (t) => {
   const state = new StateDir(mkdtempSync(join(tmpdir(), 'flotilla-down-')));
   t.after(() => rmSync(state.root, { recursive: true }));
   mkdirSync(state.pids);

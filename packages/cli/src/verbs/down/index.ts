@@ -37,14 +37,14 @@ export const down: Verb = {
   },
 };
 
-/** Deletes only a folder that holds a cluster. */
+/** Deletes a state directory. Refuses one that contains no cluster. */
 export async function wipe(state: StateDir): Promise<void> {
   if (state.load() === undefined && !existsSync(state.pki))
     throw new ConfigError(`${state.root} was not deleted: it is not a cluster's state directory; check --state-dir`);
   try {
     await removeTree(state.root);
   } catch (error) {
-    // A disk of its own is mounted there: the folder stays, and all that is in it goes.
+    // The directory is a mount point: keep it, and delete its contents.
     if (!(error instanceof Error) || !('code' in error) || error.code !== 'EBUSY') throw error;
     for (const name of readdirSync(state.root)) await removeTree(join(state.root, name));
   }

@@ -34,7 +34,8 @@ export const host: Verb = {
       throw error instanceof RangeError ? new ConfigError(error.message) : error;
     }
     state.save({ cluster, specs });
-    // One host tells the cluster of its own services; that it does so again at each start mends what somebody deleted.
+    // The first control plane applies the add-ons' objects. Repeating that at each start restores
+    // deleted ones.
     if (name === cluster.controlPlanes[0]?.name) void introduceAddons(cluster, state.pki);
     await runSupervisor(state, { cluster, specs }, { output: 'inherit' });
     return 0;

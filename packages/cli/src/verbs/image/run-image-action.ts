@@ -17,7 +17,7 @@ const log: Logger = { ...silentLogger, warn: (_, message) => console.error(`Warn
 
 /** Runs an image command on the store that this machine's pods use. @returns the exit code */
 export async function runImageAction(action: ImageAction, positional: readonly string[], options: VerbOptions): Promise<number> {
-  const { ImageStore, dockerCredentials, readRegistryHosts } = await import('@flotilla/images'); // other commands do without
+  const { ImageStore, dockerCredentials, readRegistryHosts } = await import('@flotilla/images'); // loaded lazily
   const { CriNodeImages } = await import('@flotilla/runtimes/cri');
   const { registries, imageDir, stateDir } = options;
   const { data } = new StateDir(String(stateDir));

@@ -48,7 +48,7 @@ type Flags = MachineFlags & {
   readonly certificateKey?: string;
 };
 
-/** What the command line and a file say, checked before anybody is asked. */
+/** The discovery settings from flags and the configuration file, validated before any request. */
 interface JoinPlan {
   /** Where the machine first contacts the cluster, as a URL. */
   readonly server: string;
@@ -78,7 +78,7 @@ export const join: Verb = {
     addKubeadmFlags(command, 'join');
   },
   async run([endpoint], given) {
-    const flags = given as unknown as Flags; // those above
+    const flags = given as unknown as Flags; // the flags declared above
     const state = new StateDir(flags.stateDir);
     const config = flags.config === undefined ? nothing : readConfigFile(flags.config);
     const { dryRun, skipped, warnings } = readKubeadmFlags('join', given, config.join);

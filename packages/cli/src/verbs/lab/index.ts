@@ -73,7 +73,7 @@ const hosts: Verb = {
   },
 };
 
-/** Faults on purpose, in a cluster of `flotilla up`. */
+/** Fault injection for a cluster created by `flotilla up`. */
 export const lab: VerbGroup = {
   name: 'lab',
   description: 'Inject faults into the local cluster',

@@ -69,7 +69,7 @@ async function print(client: ApiClient, search: LogSearch, { tail }: LogFlags): 
   return found.length;
 }
 
-/** The output as it comes. Of a pod that is gone, what its node has kept. */
+/** Streams a pod's log. For a deleted pod, prints the logs that its node has retained. */
 async function copy(client: ApiClient, search: LogSearch, flags: LogFlags): Promise<void> {
   const { pod = '', namespace, container } = search;
   const query = {

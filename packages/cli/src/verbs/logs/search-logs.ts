@@ -4,12 +4,12 @@ import { type ApiClient, resourcePath } from '@flotilla/client';
 
 export interface LogSearch {
   readonly namespace: string;
-  /** Undefined: every pod that the selector chooses. */
+  /** If undefined, searches every pod that matches the selector. */
   readonly pod: string | undefined;
   readonly selector: string;
   readonly container: string | undefined;
   readonly sinceMs: number | undefined;
-  /** Has to stand in a line, in whatever case. */
+  /** A substring that lines must contain, case-insensitive. */
   readonly text: string;
 }
 
@@ -21,7 +21,10 @@ export interface LogLine {
   readonly text: string;
 }
 
-/** What pods wrote, those that are gone too, in the order of time. @throws StatusError when the person may not read logs */
+/**
+ * Searches the logs of existing and deleted pods, and sorts the lines by time.
+ * @throws StatusError if the user may not read logs
+ */
 export async function searchLogs(client: ApiClient, search: LogSearch): Promise<readonly LogLine[]> {
   const lines = [...(await linesOfGone(client, search)), ...(await linesOfPods(client, search))];
   return lines.sort((a, b) => compareText(a.time, b.time));
@@ -41,7 +44,7 @@ async function linesOfGone(client: ApiClient, { namespace, pod = '-', selector, 
     const lines = answer.split('\n').filter((line) => line !== '');
     return lines.map((line) => JSON.parse(line) as LogLine); // the API server's own format
   } catch (error) {
-    if (hasReason(error, 'NotFound')) return []; // another API server than ours
+    if (hasReason(error, 'NotFound')) return []; // not Flotilla's API server
     throw error;
   }
 }
@@ -61,7 +64,7 @@ async function linesOfPods(client: ApiClient, search: LogSearch): Promise<readon
       const log = await client
         .requestText({ method: 'GET', path, query: { container: of, timestamps: true, sinceTime } })
         .catch((error: unknown) => {
-          if (error instanceof StatusError && [400, 404].includes(error.code)) return ''; // has not begun, or is gone by now
+          if (error instanceof StatusError && [400, 404].includes(error.code)) return ''; // not started, or deleted
           throw error;
         });
       for (const line of log.split('\n')) {

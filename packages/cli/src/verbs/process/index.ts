@@ -19,7 +19,7 @@ function processVerb(name: 'start' | 'stop' | 'restart', description: string): V
   };
 }
 
-/** After `down`, or after a boot where systemd does not start it. */
+/** Starts a machine's processes after `down`, or after a boot without systemd. */
 async function startMachine(state: StateDir): Promise<number> {
   if (!isMachine(state.load()))
     throw new ConfigError('specify process names as shown by "flotilla status"; to start a whole cluster, run "flotilla up"');

@@ -98,7 +98,10 @@ async function leaveStore({ pki }: StateDir, { host, members }: StoreHost): Prom
   }
 }
 
-/** Tells the others. A cluster that cannot be reached keeps nobody here. */
+/**
+ * Removes a control plane from the cluster; for a node, only prints how. An unreachable cluster
+ * does not block the reset.
+ */
 async function leave(state: StateDir, machine: Machine): Promise<void> {
   const { host, controlPlane } = machine;
   if (!controlPlane) {
@@ -121,7 +124,7 @@ async function leave(state: StateDir, machine: Machine): Promise<void> {
         if (left.length === 0) return;
         await client.resource<Node>(resourceTypes.nodes).delete(host.name);
         await applyAddons(client, clusterOf(machine), state.pki, addonsEverywhere(left), ['EndpointSlice']);
-        await stopAllButStore(state); // while there is one: an API server that has lost its store waits for it
+        await stopAllButStore(state); // before the member is removed: an API server without its store waits for it
         await members.remove(host);
         say(`[reset] Removed the node ${host.name} and its store member from the cluster`);
       } finally {

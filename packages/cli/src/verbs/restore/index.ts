@@ -25,10 +25,13 @@ import { stopProcesses } from '@flotilla/supervisor';
 import { forceHelp, stopCluster } from '../down/stop-cluster.js';
 import type { Verb } from '../verb.js';
 
-/** What tells the store of a member who it is in its new cluster. */
+/** The flags that define a member's identity in the restored cluster. */
 const identityFlags = ['name', 'data-dir', 'initial-cluster', 'initial-cluster-token', 'initial-advertise-peer-urls'];
 const answerMs = 1_000;
-/** More than a cluster writes between a snapshot and its end: nodes that go on must not take new revisions for those that they have seen. */
+/**
+ * The revision bump. It exceeds what a cluster writes after a snapshot, so that running nodes do
+ * not mistake new revisions for ones they have seen.
+ */
 const revisionsBetween = 1_000_000_000;
 
 export const restore: Verb = {
@@ -44,7 +47,7 @@ export const restore: Verb = {
     if (!saved.specs.some(({ component }) => component === 'store'))
       throw new ConfigError('this machine runs no store member; run "flotilla restore" on a machine that does');
     const snapshot = resolve(file);
-    flotilla('store', 'snapshot', 'status', snapshot); // a file that is none is found out before anything stops
+    flotilla('store', 'snapshot', 'status', snapshot); // rejects an invalid file before anything stops
     for (const { address } of saved.storeHost?.members ?? [])
       if (address !== saved.storeHost?.host.address && (await answers(address)))
         throw new ConfigError(`the store member at ${address} is still running; run "flotilla down" on every store host first`);
@@ -72,7 +75,10 @@ export const restore: Verb = {
   },
 };
 
-/** @throws ConfigError while other members run: they would go on as the cluster of before */
+/**
+ * Reconfigures this machine's store member as a new single-member cluster.
+ * @throws ConfigError if other members are running, since they would continue as the old cluster
+ */
 async function aloneAgain(state: StateDir, saved: SavedCluster, machine: Machine): Promise<SavedCluster> {
   const { pki, data } = state;
   const store = saved.specs.find(({ component }) => component === 'store');
@@ -93,7 +99,10 @@ async function aloneAgain(state: StateDir, saved: SavedCluster, machine: Machine
   return { cluster: saved.cluster, specs: machineProcesses(alone, { pki, data }), machine: alone };
 }
 
-/** Of all members, if enough of them run to say so; else of those that were there when this machine joined. */
+/**
+ * The addresses of all members. If they cannot be listed, those in this machine's
+ * `--initial-cluster`.
+ */
 async function memberAddresses({ host }: Machine, pki: string, store: ProcessSpec | undefined): Promise<readonly string[]> {
   const members = new StoreMembers([host.address], pki);
   try {
@@ -125,7 +134,10 @@ function restoreMember(spec: ProcessSpec, snapshot: string): void {
   flotilla('store', 'snapshot', 'restore', snapshot, ...later, ...identityFlags.map((name) => `--${name}=${flagOf(spec, name)}`));
 }
 
-/** @throws ConfigError with what it says when it fails */
+/**
+ * Runs a `flotilla` command.
+ * @throws ConfigError with its standard error if it fails
+ */
 function flotilla(...args: readonly string[]): void {
   const [executable, ...leading] = flotillaCommand;
   const { status, stderr } = spawnSync(executable, [...leading, ...args], { encoding: 'utf8' });

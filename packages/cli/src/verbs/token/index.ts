@@ -40,7 +40,7 @@ const create: Verb = {
   async run([text], options) {
     const given = {
       description: String(options['description']),
-      usages: options['usages'] as readonly string[], // flags of their own kind
+      usages: options['usages'] as readonly string[], // list flags
       groups: options['groups'] as readonly string[],
     };
     checkTokenOptions(given);
@@ -88,7 +88,9 @@ function rowOf({ token: text, expiresMs, usages, description, groups }: ReturnTy
   };
 }
 
-/** `23h`, `5m`, `<invalid>` for what has ended and is about to be deleted. */
+/**
+ * Formats a remaining TTL: `23h`, `5m`, or `<invalid>` for an expired token that awaits deletion.
+ */
 function leftText(leftMs: number): string {
   if (!(leftMs > 0)) return '<invalid>';
   const units = [

@@ -12,7 +12,7 @@ function clusterOf(args: readonly string[], slot?: number) {
   return hosts === 'loopback' ? loopbackCluster : namespaceCluster;
 }
 
-test('a later "up" that omits a flag is told the value to repeat', () => {
+test('reports the original value of each topology flag that a later "up" omits or changes', () => {
   for (const flag of [
     '--nodes=5',
     '--control-planes=1',

@@ -12,7 +12,7 @@ function read(...args: string[]) {
   return readUpOptions({ stateDir: '/s', ...command.parse(args, { from: 'user' }).opts() });
 }
 
-test('an external etcd takes the place of the store, and then control planes need no majority', () => {
+test('an external etcd replaces the store, and allows an even number of control planes', () => {
   assert.equal(read().loopbackCluster.externalStore, undefined);
   const given = ['--control-planes=2', '--etcd-servers=https://a:2379,https://b:2379', '--etcd-cafile', file];
   assert.equal(read(...given).hosts, undefined);
@@ -23,7 +23,7 @@ test('an external etcd takes the place of the store, and then control planes nee
   });
 });
 
-test('ranges of loopback addresses keep hosts what they were; without them the machine decides', () => {
+test('loopback CIDRs select loopback hosts; otherwise the kind of hosts is left to detection', () => {
   assert.equal(read().hosts, undefined);
   assert.equal(read().namespaceCluster.clusterCidr, '10.244.0.0/16');
   assert.deepEqual(
@@ -43,7 +43,7 @@ test('ranges of loopback addresses keep hosts what they were; without them the m
   assert.equal(read('--hosts=loopback').hosts, 'loopback');
 });
 
-test('a trace collector is known to clusters with hosts of either kind', () => {
+test('--tracing-endpoint applies to both namespace and loopback hosts', () => {
   const { loopbackCluster, namespaceCluster } = read('--tracing-endpoint=[::1]:4317');
   assert.deepEqual([loopbackCluster.tracingEndpoint, namespaceCluster.tracingEndpoint], ['[::1]:4317', '[::1]:4317']);
   assert.ok(!('tracingEndpoint' in read().namespaceCluster));
@@ -58,7 +58,7 @@ test('an address flag without effect on a kind of hosts gets a warning', () => {
   assert.deepEqual(read('--cluster-cidr=127.20.0.0/16').ignoredFlags.loopback, []);
 });
 
-test('mistakes are named', () => {
+test('an invalid flag value is rejected with a specific error', () => {
   for (const [args, message] of [
     [['--control-planes=2'], /--control-planes: want an odd number/],
     [['--nodes=0'], /--nodes: want an integer from 1 to 200/],
@@ -76,7 +76,7 @@ test('mistakes are named', () => {
   }
 });
 
-test('ranges that are none are refused, whatever the hosts are made of', () => {
+test('rejects a CIDR with host bits set in each CIDR flag', () => {
   for (const flag of ['--cluster-cidr', '--service-cluster-ip-range', '--outside-cidr'])
     assert.throws(() => read(`${flag}=10.0.0.1/16`), { message: '10.0.0.1/16 has host bits set; use the network address' }, flag);
 });

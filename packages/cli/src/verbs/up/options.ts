@@ -28,9 +28,9 @@ export interface UpOptions {
   readonly ignoredFlags: Readonly<Record<HostKind, readonly string[]>>;
   readonly apiPort: number;
   readonly statsPort: number;
-  /** Undefined: without. */
+  /** Undefined if the dashboard is disabled. */
   readonly dashboardPort: number | undefined;
-  /** Undefined: as last time. */
+  /** Undefined keeps the cluster's previous setting. */
   readonly disabledAddons: readonly AddonName[] | undefined;
   readonly extraArgs: ExtraArgs;
   /** Undefined: wait for as long as there is progress. */
@@ -90,7 +90,7 @@ export function addUpOptions(command: Command): void {
     .option('--timeout <seconds>', 'give up after this long (default: after 120 s without progress)');
 }
 
-/** @throws ConfigError for a number or range that makes no cluster */
+/** @throws ConfigError for an invalid number or CIDR */
 export function readUpOptions(flags: VerbOptions, instance?: Instance): UpOptions {
   const defaults = slotDefaults(instance?.slot ?? 0);
   const given: VerbOptions = { apiPort: defaults.apiPort, statsPort: defaults.statsPort, ...flags };
@@ -163,7 +163,9 @@ function readTracingEndpoint({ tracingEndpoint: endpoint }: VerbOptions): Pick<C
   return { tracingEndpoint: String(endpoint) };
 }
 
-/** Clusters side by side have been told apart by their other ports. */
+/**
+ * Defaults to an offset from the stats port, which already differs between clusters on one machine.
+ */
 function readDashboardPort(given: VerbOptions, count: (name: string, min: number, max: number) => number): number | undefined {
   if (given['dashboard'] === false) return undefined;
   if (given['dashboardPort'] !== undefined) return count('dashboardPort', 1, 65_535);
@@ -223,7 +225,10 @@ function readExternalStore(given: VerbOptions): ExternalStore | undefined {
   };
 }
 
-/** Found out now, rather than by API servers that cannot start. What the file holds they check. */
+/**
+ * Checks that a file is readable now, rather than when a component starts. The component validates
+ * its contents.
+ */
 function readableFile(given: unknown): string {
   const path = resolve(String(given));
   try {

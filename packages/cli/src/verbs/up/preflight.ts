@@ -3,7 +3,7 @@ import { errorMessage } from '@flotilla/base';
 import { type ProcessSpec, tryListen } from '@flotilla/cluster';
 import { ConfigError, listenError } from '@flotilla/process';
 
-/** @throws ConfigError when the folder cannot be made or written */
+/** @throws ConfigError if the directory cannot be created or written */
 export function checkWritable(folder: string): void {
   try {
     mkdirSync(folder, { recursive: true, mode: 0o700 });
@@ -14,8 +14,8 @@ export function checkWritable(folder: string): void {
 }
 
 /**
- * Finds out before anything starts whether somebody else holds an address that a process needs.
- * @throws ConfigError that names every such address
+ * Checks, before anything starts, that every process's address can be bound.
+ * @throws ConfigError listing all addresses that cannot
  */
 export async function checkAddressesFree(specs: readonly ProcessSpec[]): Promise<void> {
   const taken: string[] = [];

@@ -7,7 +7,7 @@ import type { UpOptions } from './options.js';
 import type { Progress } from './progress.js';
 import { prepareTracing } from './tracing.js';
 
-/** Certificates, kubeconfigs and the saved topology: what is there stays. */
+/** Writes the certificates, kubeconfigs and topology. Existing valid certificates are kept. */
 export async function prepare(options: UpOptions, state: StateDir, progress: Progress): Promise<SavedCluster> {
   const before = state.load();
   if (isMachine(before))
@@ -36,7 +36,9 @@ export async function prepare(options: UpOptions, state: StateDir, progress: Pro
   return saved;
 }
 
-/** A cluster keeps the kind of hosts that it began with; a new one has namespaces where the machine allows them. */
+/**
+ * A cluster keeps its original kind of hosts. A new one uses namespaces if the machine allows them.
+ */
 async function chooseCluster(options: UpOptions, before: SavedCluster | undefined): Promise<Cluster> {
   const { hosts = before && (before.cluster.bridge === undefined ? 'loopback' : 'namespaces') } = options;
   if (hosts === 'loopback') return options.loopbackCluster;

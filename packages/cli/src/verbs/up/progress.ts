@@ -1,6 +1,6 @@
 import type { Clock } from '@flotilla/base';
 
-/** The lines that `up` prints: one a step, each with the seconds since the start. */
+/** Prints the progress of `up`: one line per step, with the seconds since the start. */
 export class Progress {
   readonly #clock: Clock;
   readonly #startMs: number;

@@ -2,10 +2,13 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Cluster, StateDir, Tracing } from '@flotilla/cluster';
 
-/** A laptop's cluster is small enough for all of it. */
+/** A local cluster is small enough to sample every trace. */
 const samplingRatePerMillion = 1_000_000;
 
-/** Writes the configurations by which Kubernetes' components trace. @returns undefined when nobody has asked for it */
+/**
+ * Writes the components' tracing configuration files.
+ * @returns undefined if tracing is disabled
+ */
 export function prepareTracing({ tracingEndpoint, bridge }: Cluster, state: StateDir): Tracing | undefined {
   if (tracingEndpoint === undefined) return undefined;
   const endpoint = bridge === undefined ? tracingEndpoint : `unix://${state.collectorSocket}`;

@@ -8,7 +8,7 @@ import { StateDir } from '@flotilla/cluster';
 import { ControlClient, ProgressDeadline } from '@flotilla/supervisor';
 import { startupDeadline, until } from './wait.js';
 
-test('waiting ends at once when the supervisor has ended, with its last words and not those of an earlier run', async (t) => {
+test('a wait fails immediately if the supervisor has exited, quoting its latest log line', async (t) => {
   const state = new StateDir(mkdtempSync(join(tmpdir(), 'flotilla-wait-')));
   t.after(() => {
     rmSync(state.root, { recursive: true });
