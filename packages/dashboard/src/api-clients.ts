@@ -4,8 +4,8 @@ import { apiClientsMax } from './limits.js';
 import type { Upstream } from './upstream.js';
 
 /**
- * One client for each person, so that their questions share connections. When there are too many, the one that was used least recently is
- * closed.
+ * One API client per user, so that a user's requests share connections. Beyond `apiClientsMax`, the
+ * least recently used client is closed.
  */
 export class ApiClients {
   readonly #upstream: Upstream;

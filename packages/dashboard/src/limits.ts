@@ -1,15 +1,18 @@
-/** People whose connections to the API are kept for their next question. */
+/** The number of users whose API clients are cached. */
 export const apiClientsMax = 100;
-/** Until a store member counts as one that does not answer. */
+/** After this long, a store member is shown as unreachable. */
 export const memberTimeoutMs = 800;
-/** What a browser sends to sign in: a code, or a token of some kilobytes. */
+/** The limit for JSON request bodies. The largest is a sign-in code or token of a few kilobytes. */
 export const bodyBytesMax = 64 * 1_024;
-/** Until a port of a pod counts as one that cannot be reached. */
+/** The timeout for connecting to a pod's port. */
 export const podConnectTimeoutMs = 15_000;
-/** How long a pod's page stays open that nobody uses. */
+/** A proxied pod web page is closed after this long without use. */
 export const podPageIdleMs = 15 * 60_000;
-/** Pages of pods that are open at once, of one person and of all; of one's own the oldest ends for a new one. */
+/**
+ * Open pod pages per user, and in total. At the per-user limit, a new page closes that user's least
+ * recently used one.
+ */
 export const podPagesOfPersonMax = 20;
 export const podPagesMax = 500;
-/** Of one page: links that were made and not followed yet. */
+/** Unused single-use links per pod page. */
 export const podPageKeysMax = 20;

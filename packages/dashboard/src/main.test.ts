@@ -51,7 +51,7 @@ after(async () => {
 
 const signIn = (code: unknown) => fetch(`${url}/sign-in`, { method: 'POST', body: JSON.stringify({ code }) });
 
-test('a link signs in once', async () => {
+test('a sign-in link works only once', async () => {
   cluster.proxied = (request) => (request.includes('/token') ? { status: { token: 'the-token' } } : undefined);
   const link = await createSignInLink(cluster.client(), url);
   const code = link.slice(`${url}/login/`.length);
@@ -71,7 +71,7 @@ test('a link signs in once', async () => {
   );
 });
 
-test('the API answers whoever asks, never this process', async () => {
+test("proxies API requests with the user's credentials, and rejects its own routes without a token", async () => {
   cluster.storage.create(kinds.configMaps, 'default', { metadata: { name: 'settings' }, data: { a: '<script>' } });
   const answer = await fetch(`${url}/k8s/api/v1/namespaces/default/configmaps/settings`, {
     headers: { cookie: 'a=b', authorization: 'Bearer mine' },
@@ -118,7 +118,7 @@ test('capacity sums the requests of the pods on each node', async () => {
   assert.deepEqual(await response.json(), { n: { cpu: [0.5, 2], memory: [200, 1_024] } });
 });
 
-test('the page may load its own files only, and every place in it is the page', async () => {
+test('every client-side route serves the dashboard with a strict CSP and an ETag', async () => {
   for (const path of ['/', '/lab', '/raft', '/list/core/v1/pods', '/object/core/v1/pods/default/web.1']) {
     const answer = await fetch(url + path);
     assert.equal(answer.status, 200);
@@ -132,7 +132,7 @@ test('the page may load its own files only, and every place in it is the page', 
   assert.equal((await fetch(url, { method: 'DELETE' })).status, 405);
 });
 
-test('a host of pods’ pages shows nothing of the dashboard, and lets nobody in without a key', async () => {
+test("a pod page's host serves no dashboard routes, and rejects requests without its key or cookie", async () => {
   const ask = (path: string, headers: Record<string, string>) =>
     new Promise<[code: number | undefined, text: string]>((resolve, reject) => {
       const asked = request({ host, port: 8480, path, headers }, async (answer) => {
@@ -164,7 +164,7 @@ test('a host of pods’ pages shows nothing of the dashboard, and lets nobody in
   assert.deepEqual((await ask('/', { ...names, cookie: 'flotilla-pod-page=guessed' }))[0], 403);
 });
 
-test('a watch goes through, with the bearer out of its protocols', async () => {
+test('proxies a WebSocket watch, taking the bearer token from its subprotocols', async () => {
   const socket = connect(8480, host);
   const bearer = `base64url.bearer.authorization.k8s.io.${Buffer.from('mine').toString('base64url')}`;
   socket.write(
@@ -192,7 +192,7 @@ test('a watch goes through, with the bearer out of its protocols', async () => {
   await once(refused, 'close');
 });
 
-test('what a store member says of consensus is read from its metrics', async () => {
+test("reads a store member's Raft state from its metrics, for authorized users only", async () => {
   const text = [
     '# HELP flotilla_raft_term The term that this member is in.',
     'flotilla_raft_term 7',
@@ -215,7 +215,7 @@ test('what a store member says of consensus is read from its metrics', async () 
   assert.equal((await ask()).status, 403);
 });
 
-test('the fault lab passes faults on for administrators alone', async (context) => {
+test('the fault lab forwards requests to the supervisor only for cluster administrators', async (context) => {
   const asked: string[] = [];
   const supervisor = createServer((request, response) => {
     asked.push(`${request.method} ${request.url}`);

@@ -12,7 +12,10 @@ const types: Readonly<Record<string, string>> = {
   '.svg': 'image/svg+xml',
 };
 
-/** The page's own files and nothing else: no script in a document, no other server. The terminal's library writes its styles into the page. */
+/**
+ * The Content-Security-Policy: only the dashboard's own files, with no inline scripts or other
+ * origins. The terminal allows inline styles, because xterm.js injects them.
+ */
 function policy(name: string, host: string): string {
   const sockets = /^[\w.:[\]-]+$/.test(host) ? `ws://${host} wss://${host}` : '';
   const styles = name === '/terminal.html' ? "'self' 'unsafe-inline'" : "'self'";
@@ -27,11 +30,11 @@ interface PageFile {
   readonly type: string;
   readonly tag: string;
   readonly bytes: Buffer;
-  /** Made when it is first asked for. */
+  /** The gzipped bytes, computed on first request. */
   compressed?: Buffer;
 }
 
-/** The page's files, held in memory. */
+/** The dashboard's static files, held in memory. */
 export class PageFiles {
   readonly #files = new Map<string, PageFile>();
 

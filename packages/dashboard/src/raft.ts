@@ -7,24 +7,24 @@ const metrics = {
   denial: 'viewing the store members requires the permission to get /metrics',
 };
 
-/** How one store member sees consensus. */
+/** One store member's view of the Raft state. */
 export interface RaftMember {
   readonly address: string;
-  /** Absent: it does not answer. */
+  /** Absent if the member does not respond. */
   readonly state?: {
     readonly id: string;
     readonly role: string;
     readonly term: number;
     readonly votedFor: string | undefined;
     readonly log: Readonly<Record<string, number>>;
-    /** By member, on the leader: how far their logs are the same. */
+    /** On the leader: the match index of each member. */
     readonly match: Readonly<Record<string, number>>;
   };
 }
 
 /**
- * Asks every member of the store how consensus stands.
- * @throws StatusError for people who may not read the cluster's metrics, which say the same
+ * Reads the Raft state of every store member.
+ * @throws StatusError if the user may not read the cluster's metrics, which expose the same data
  */
 export async function raftMembers(urls: readonly string[], client: ApiClient): Promise<readonly RaftMember[]> {
   await requirePermission(metrics, client);

@@ -3,9 +3,9 @@ import type { ApiClient } from '@flotilla/client';
 import { signInNamespace, signInSecretName } from '@flotilla/client/sign-in-link';
 
 /**
- * Takes the token that a link stands for. It works once: of two browsers that come with the same link, one gets it.
- * @param nowMs links have an end, and nobody deletes those that were never used
- * @returns undefined for a code that was never given out, was used, or has ended
+ * Exchanges a sign-in code for its token. A code works once, even for concurrent requests.
+ * @param nowMs for the expiry check, since unused links are never deleted
+ * @returns undefined if the code is unknown, used or expired
  */
 export async function redeem(client: ApiClient, code: string, nowMs: number): Promise<string | undefined> {
   const secrets = client.resource(resourceTypes.secrets);

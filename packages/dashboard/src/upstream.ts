@@ -4,22 +4,25 @@ import { urlHost } from '@flotilla/base';
 import type { ConnectionConfig } from '@flotilla/client';
 import { endToEndHeaders } from '@flotilla/http';
 
-/** They say who somebody is to this server alone. */
+/** Request headers that concern only the dashboard, and are not forwarded. */
 const ownHeaders: readonly string[] = ['host', 'cookie', 'origin', 'referer'];
 const tableType = 'application/json;as=Table;v=v1;g=meta.k8s.io,application/json';
 
-/** A path of the API under `/k8s/`, or under `/table/` for those who cannot say that they want a table. */
+/**
+ * An API path under `/k8s/`, or under `/table/` for WebSockets, which cannot request a Table in an
+ * Accept header.
+ */
 const apiPaths = /^\/(k8s|table)(\/.*)$/;
 
-/** What of this server's paths the API servers answer. */
+/** Maps a dashboard URL to an API path, or returns undefined if it is not proxied. */
 export function apiPathOf(url: string): { readonly path: string; readonly asTable: boolean } | undefined {
   const match = apiPaths.exec(url);
   return match === null ? undefined : { path: match[2] ?? '/', asTable: match[1] === 'table' };
 }
 
 /**
- * The API servers, as whoever asks. This process has rights of its own, which never go along: of its credentials only the authority that it
- * trusts is used.
+ * Sends requests to the API servers as the calling user. The dashboard's own credentials are never
+ * sent; only its servers and TLS verification settings are used.
  */
 export class Upstream {
   readonly #connection: ConnectionConfig;
@@ -29,7 +32,7 @@ export class Upstream {
     this.#connection = connection;
   }
 
-  /** For a client in somebody's name. */
+  /** The connection settings for a client that authenticates with a user's token. */
   connectionAs(token: string): ConnectionConfig {
     const { servers, ca, serverName, insecureSkipTlsVerify } = this.#connection;
     return {
@@ -41,7 +44,7 @@ export class Upstream {
     };
   }
 
-  /** Begins a request; its body, and what becomes of the answer, are the caller's. */
+  /** Starts a request. The caller writes its body and handles the response. */
   open(method: string, url: string, headers: IncomingHttpHeaders): ClientRequest {
     const { servers, ca, serverName, insecureSkipTlsVerify } = this.#connection;
     const server = new URL(servers[this.#server % servers.length] ?? '');
@@ -66,7 +69,7 @@ export class Upstream {
             rejectUnauthorized: insecureSkipTlsVerify !== true,
           })
         : plainRequest(options);
-    // The next one asks another server, if there are several.
+    // The next request tries another API server, if there are several.
     request.once('error', () => {
       this.#server += 1;
     });

@@ -22,12 +22,12 @@ interface ActionBarProps {
   readonly reload: () => void;
 }
 
-/** What one does with an object every day. What takes something away asks first. */
+/** The common actions on an object. Destructive ones ask for confirmation. */
 export function ActionBar({ resource, object, reload }: ActionBarProps) {
   const [said, setSaid] = useState<{ text: string; isError: boolean }>();
   const [revisions, setRevisions] = useState<readonly KubeObject[]>();
   const [draining, setDraining] = useState<AbortController>();
-  // Whoever leaves no longer sees what holds it up, and cannot stop it.
+  // Abort a drain on unmount: the user could no longer see what blocks it, or stop it.
   useEffect(() => () => draining?.abort(), [draining]);
   const { plural } = resource;
   const { name } = object.metadata;

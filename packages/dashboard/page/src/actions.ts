@@ -16,7 +16,7 @@ export function scale(resource: Resource, object: KubeObject, replicas: number):
   return api(`${pathOf(resource, object)}/scale`, { method: 'PATCH', contentType: merge, body: { spec: { replicas } } });
 }
 
-/** As `kubectl rollout restart`: a new template, so that all pods are made anew, a few at a time. */
+/** Annotates the pod template to trigger a rolling restart, as `kubectl rollout restart` does. */
 export function restart(resource: Resource, object: KubeObject): Promise<unknown> {
   const annotations = { 'kubectl.kubernetes.io/restartedAt': new Date().toISOString() };
   const body = { spec: { template: { metadata: { annotations } } } };
@@ -25,7 +25,7 @@ export function restart(resource: Resource, object: KubeObject): Promise<unknown
 
 const revisionKey = 'deployment.kubernetes.io/revision';
 
-/** The templates that a Deployment had, newest first; the first is today's. */
+/** A Deployment's ReplicaSets, newest revision first. The first is the current one. */
 export async function revisionsOf({ metadata }: KubeObject): Promise<readonly KubeObject[]> {
   const sets = resourceOf('apps', 'replicasets');
   if (sets === undefined) return [];
@@ -48,7 +48,7 @@ export function cordon(resource: Resource, node: KubeObject, unschedulable: bool
   return api(pathOf(resource, node), { method: 'PATCH', contentType: strategic, body: { spec: { unschedulable } } });
 }
 
-/** The pods that have to leave a node that is drained: those of DaemonSets and of the node's own files stay. */
+/** The pods that a drain evicts: all on the node except DaemonSet pods and mirror pods. */
 export async function leavingPods({ metadata }: KubeObject): Promise<readonly KubeObject[]> {
   const pods = resourceOf('', 'pods');
   if (pods === undefined) return [];
@@ -61,9 +61,9 @@ export async function leavingPods({ metadata }: KubeObject): Promise<readonly Ku
 }
 
 /**
- * Sends a node's pods away, as their disruption budgets allow it.
- * @param tell hears of every step
- * @param signal ends it before the next pod; the node stays closed
+ * Cordons a node and evicts its pods, respecting PodDisruptionBudgets.
+ * @param tell called with a progress message for each step
+ * @param signal stops before the next eviction; the node stays cordoned
  */
 export async function drain(
   resource: Resource,
@@ -97,7 +97,10 @@ export async function drain(
   tell(`Evicted ${countText(leaving.length, 'pod')}`);
 }
 
-/** A Job of a CronJob's template, now, as `kubectl create job --from`. @returns its name */
+/**
+ * Creates a Job from a CronJob's template, as `kubectl create job --from` does.
+ * @returns the Job's name
+ */
 export async function runNow(cronJob: KubeObject): Promise<string> {
   const { name, namespace, uid } = cronJob.metadata;
   // The template may have a name, which only one Job could take.

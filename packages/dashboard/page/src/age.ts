@@ -5,7 +5,10 @@ const units = [
   ['s', 1],
 ] as const;
 
-/** `3d4h`, `5m`, `12s`: short, and exact enough. Much as kubectl writes it, but with one rule for all units: `1h` where kubectl has `60m`. */
+/**
+ * Formats an age: `3d4h`, `5m`, `12s`. Similar to kubectl, but with one rule for all units: `1h`
+ * where kubectl prints `60m`.
+ */
 export function ageText(seconds: number): string {
   const whole = Math.max(0, Math.floor(seconds));
   if (whole < 120) return `${whole}s`;

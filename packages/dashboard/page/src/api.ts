@@ -1,7 +1,7 @@
 import { jsonText, parseJson } from '@flotilla/api';
 import { signOut, token } from './session.js';
 
-/** An answer that says why not, in the API's own words. */
+/** An error response, with the server's message. */
 export class ApiError extends Error {
   readonly code: number;
 
@@ -26,7 +26,7 @@ export interface ObjectMeta {
   readonly managedFields?: unknown;
 }
 
-/** Any object: what is looked at in it depends on its kind, and may be missing. */
+/** Any API object. Its other fields depend on its kind, and may be missing. */
 export interface KubeObject {
   readonly apiVersion: string;
   readonly kind: string;
@@ -43,19 +43,28 @@ export interface Call {
   readonly signal?: AbortSignal;
 }
 
-/** Asks the API server as the person who looks. @throws ApiError */
+/**
+ * Calls the API server as the signed-in user.
+ * @throws ApiError
+ */
 export function api<T = KubeObject>(path: string, call: Call = {}): Promise<T> {
   return ask(`/k8s${path}`, call);
 }
 
-/** The same for answers that are no JSON. @throws ApiError */
+/**
+ * Like `api`, for responses that are not JSON.
+ * @throws ApiError
+ */
 export async function apiText(path: string, call: Call = {}): Promise<string> {
   return (await request(`/k8s${path}`, call)).text();
 }
 
-/** Asks this page's own server, or the API through it. @throws ApiError */
+/**
+ * Calls the dashboard's server, or the API through it.
+ * @throws ApiError
+ */
 export async function ask<T>(path: string, call: Call = {}): Promise<T> {
-  return parseJson(await (await request(path, call)).text()) as T; // the caller knows what it asked for
+  return parseJson(await (await request(path, call)).text()) as T; // the caller knows the response type
 }
 
 async function request(path: string, { method = 'GET', accept, body, contentType, signal }: Call): Promise<Response> {
@@ -83,7 +92,10 @@ function messageOf(text: string): string | undefined {
   }
 }
 
-/** A WebSocket to the API. Browsers set no headers on one: who asks stands among its protocols. */
+/**
+ * Opens a WebSocket to the API. Browsers cannot set its headers, so the token is sent as a
+ * subprotocol.
+ */
 export function socket(path: string, protocols: readonly string[] = ['flotilla.local']): WebSocket {
   const bytes = new TextEncoder().encode(token.value ?? '');
   const text = btoa(String.fromCharCode(...bytes))

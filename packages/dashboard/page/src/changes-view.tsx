@@ -8,9 +8,9 @@ import { resourceOf } from './resources.js';
 import { Link, objectPath } from './routing.js';
 
 const minuteMs = 60_000;
-/** As long as a cluster of `flotilla up` remembers. */
+/** The history retention of a cluster created by `flotilla up`. */
 const minutesMax = 60;
-/** What people change, and what tells of it. */
+/** The resources that are compared: mainly those that users edit. */
 const compared: readonly (readonly [group: string, plural: string])[] = [
   ...([
     ['apps', 'deployments'],
@@ -37,7 +37,7 @@ interface Found {
   readonly atMs: number;
 }
 
-/** What changed before it broke: the cluster as it was at a moment, compared with now. */
+/** Compares the cluster at an earlier time with now, to show what changed before a failure. */
 export function ChangesView() {
   const [minutes, setMinutes] = useState(10);
   const [found, setFound] = useState<Found>();

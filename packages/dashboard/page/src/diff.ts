@@ -3,7 +3,7 @@ export interface DiffLine {
   readonly text: string;
 }
 
-/** Lines that two texts have in common, and those that only one has, by the longest common subsequence; long equal stretches are cut. */
+/** A line diff by longest common subsequence, with `context` unchanged lines around each change. */
 export function diffLines(before: string, after: string, context = 3): readonly DiffLine[] {
   const [a, b] = [before.split('\n'), after.split('\n')];
   let start = 0;

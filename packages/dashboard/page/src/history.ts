@@ -7,19 +7,26 @@ interface List {
   readonly items: readonly KubeObject[];
 }
 
-/** What a list is asked for to be as it was at a revision. */
+/** The query parameters for a list at exactly this revision. */
 export function exactlyAt(revision: number): Readonly<Record<string, string>> {
   return { resourceVersion: String(revision), resourceVersionMatch: 'Exact' };
 }
 
 const leases = '/apis/coordination.k8s.io/v1/leases';
 
-/** The objects of a kind as they were at a revision of the store. @throws ApiError 410 when that is forgotten */
+/**
+ * Lists a resource at a store revision.
+ * @throws ApiError 410 if the revision is compacted
+ */
 export async function listAt(resource: Resource, revision: number): Promise<readonly KubeObject[]> {
   return (await api<List>(`${apiPath(resource)}?${new URLSearchParams(exactlyAt(revision))}`)).items;
 }
 
-/** One object as it was. @returns undefined when it was not there. @throws ApiError as `listAt` */
+/**
+ * Reads one object at a store revision.
+ * @returns undefined if it did not exist
+ * @throws ApiError as `listAt`
+ */
 export async function objectAt(
   resource: Resource,
   namespace: string | undefined,
@@ -30,7 +37,9 @@ export async function objectAt(
   return (await api<List>(`${apiPath(resource, namespace)}?${new URLSearchParams(asked)}`)).items[0];
 }
 
-/** The wall clock's time at a revision: something in a cluster always renews a Lease. */
+/**
+ * Estimates a revision's time from the latest Lease renewal; a cluster always renews some Lease.
+ */
 async function timeAt(revision: number): Promise<number | 'forgotten'> {
   try {
     const { items } = await api<List>(`${leases}?${new URLSearchParams(exactlyAt(revision))}`);
@@ -42,9 +51,9 @@ async function timeAt(revision: number): Promise<number | 'forgotten'> {
 }
 
 /**
- * The last revision before a moment, found by halving: the API knows revisions, not times.
- * @param timeOf the time at a revision, or that it is forgotten
- * @returns the oldest one that is remembered, if the moment lies before that
+ * Finds the last revision before a time by binary search, since the API cannot look up times.
+ * @param timeOf returns a revision's time, or `forgotten` if it is compacted
+ * @returns the oldest retained revision if the time is earlier than that
  */
 export async function revisionBefore(
   momentMs: number,
@@ -73,7 +82,7 @@ export async function newestRevision(): Promise<number> {
   return Number((await api<List>(`${leases}?limit=1`)).metadata.resourceVersion);
 }
 
-/** What became of an object between two moments. */
+/** How an object changed between two times. */
 export interface Change {
   readonly resource: Resource;
   readonly kind: 'new' | 'gone' | 'changed';
@@ -81,7 +90,7 @@ export interface Change {
   readonly after: KubeObject | undefined;
 }
 
-/** @returns new, gone and changed objects; those of which only the status differs are no change that anybody made */
+/** @returns the created, deleted and changed objects; status-only changes are ignored */
 export function compare(resource: Resource, before: readonly KubeObject[], after: readonly KubeObject[]): readonly Change[] {
   const old = new Map(before.map((object) => [object.metadata.uid, object]));
   const now = new Map(after.map((object) => [object.metadata.uid, object]));
@@ -96,7 +105,7 @@ export function compare(resource: Resource, before: readonly KubeObject[], after
   ];
 }
 
-/** What people and controllers ask of an object, without what it tells about itself. */
+/** An object's desired state as comparable text: without status and server-managed metadata. */
 function wanted({ metadata: { labels, annotations, deletionTimestamp }, status: _, ...rest }: KubeObject): string {
   return jsonText([labels, annotations, deletionTimestamp, { ...rest }]);
 }

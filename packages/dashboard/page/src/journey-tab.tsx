@@ -3,7 +3,7 @@ import type { KubeObject } from './api.js';
 import { journeyOf } from './journey.js';
 import { useEvents } from './summary-tab.js';
 
-/** A pod's way from the request to its running container, through every process, to step through. */
+/** A step-by-step timeline of a pod from creation to running, with one lane per component. */
 export function JourneyTab({ pod }: { readonly pod: KubeObject }) {
   const { namespace = '', uid, resourceVersion } = pod.metadata;
   const steps = journeyOf(pod, useEvents(namespace, uid, resourceVersion));

@@ -1,12 +1,12 @@
 import type { KubeObject } from './api.js';
 
-/** One step of a pod from the request that made it to its running container. */
+/** One step in a pod's timeline from creation to running. */
 export interface Step {
   readonly atMs: number;
-  /** The process that did it. */
+  /** The component that performed the step. */
   readonly who: string;
   readonly what: string;
-  /** Of the API's own words. */
+  /** Additional text, such as the event's message. */
   readonly detail?: string;
 }
 
@@ -36,7 +36,8 @@ const conditionSteps: Readonly<Record<string, string>> = {
 };
 
 /**
- * What the API remembers of a pod's way, oldest first: its own time stamps, its conditions and its events. Most are exact to the second.
+ * A pod's timeline, oldest first, from its timestamps, conditions and events. Most have a
+ * resolution of one second.
  */
 export function journeyOf(pod: KubeObject, events: readonly KubeObject[]): readonly Step[] {
   const creator = (pod.metadata.managedFields as { manager?: string }[] | undefined)?.[0]?.manager;
@@ -70,7 +71,7 @@ export function journeyOf(pod: KubeObject, events: readonly KubeObject[]): reado
     ];
     steps.push({ atMs: timeOf(event), who, what, detail: event['message'] });
   }
-  // What happened within one second stands in the order in which it can only have happened.
+  // Steps within the same second are sorted in causal order.
   const order = [
     'stored the pod',
     'chose a node',

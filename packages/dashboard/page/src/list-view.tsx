@@ -8,12 +8,12 @@ import { go, Link, objectPath, place, setQuery } from './routing.js';
 import { cellText, matching, type Row, type ShownTable, sorted, widthOf } from './table-rows.js';
 import { useLiveTable } from './use-live-table.js';
 
-/** As high as the style sheet makes it: rows out of sight are one empty space. */
+/** Must match the style sheet's row height: off-screen rows are replaced by a spacer. */
 const rowPixels = 30;
 const spareRows = 12;
-/** Rows come and go so many at a time, not at each step of the wheel. */
+/** The rendered window moves by this many rows at a time, not on every scroll event. */
 const rowsAtOnce = 10;
-/** Between a column and the next. */
+/** The gap between columns. */
 const gapCharacters = 3;
 
 interface ListProps {
@@ -21,7 +21,7 @@ interface ListProps {
   readonly namespace: string;
 }
 
-/** All objects of a kind in the API's own columns, as they are or as they were. */
+/** All objects of a kind as a server-side Table, now or at an earlier time. */
 export function ListView({ resource }: { readonly resource: Resource }) {
   const namespace = place.value.searchParams.get('ns') ?? '';
   const atMs = shownMoment();
@@ -38,11 +38,11 @@ function PastList({ resource, namespace, atMs }: ListProps & { readonly atMs: nu
 
 interface ShownListProps extends ListProps {
   readonly table: ShownTable;
-  /** Absent: now. */
+  /** The time shown. Absent for the live list. */
   readonly atMs?: number;
 }
 
-/** Only what is in sight is in the page, so that ten thousand objects are no more work than ten. */
+/** A virtualized list: only the visible rows are rendered, so that 10,000 objects stay fast. */
 function List({ resource, namespace, table, atMs }: ShownListProps) {
   const query = place.value.searchParams;
   const [text, wide] = [query.get('q') ?? '', query.has('wide')];
@@ -54,7 +54,7 @@ function List({ resource, namespace, table, atMs }: ShownListProps) {
   const columns = table.columns.map((column, index) => ({ ...column, index })).filter(({ priority }) => wide || priority === 0);
   const showsNamespace = resource.namespaced && namespace === '';
   const nameColumn = columns[0]?.index ?? 0;
-  // Scrolling draws anew, but changes nothing of these.
+  // Memoized, because scrolling re-renders without changing the rows or widths.
   const rows = useMemo(() => {
     const byDefault = showsNamespace ? [-1, nameColumn] : [nameColumn];
     const by = order === undefined ? byDefault : [order.column, ...byDefault];
@@ -127,7 +127,7 @@ function List({ resource, namespace, table, atMs }: ShownListProps) {
         <table aria-rowcount={rows.length + 1} style={{ width: `max(100%, ${widths.reduce((sum, width) => sum + width, 0)}ch)` }}>
           <colgroup>
             {widths.map((width, index) => (
-              // Columns have nothing else that tells them apart.
+              // Columns have no other identity.
               <col key={index} style={{ width: `${width}ch` }} />
             ))}
           </colgroup>
@@ -141,7 +141,7 @@ function List({ resource, namespace, table, atMs }: ShownListProps) {
             <tr style={{ height: `${window.first * rowPixels}px` }} />
             {shown.map((row, offset) => (
               <ListRow
-                // A row that leaves at one end comes back at the other, with another text.
+                // Recycles DOM rows: one that scrolls out at one end is reused at the other.
                 key={(window.first + offset) % window.count}
                 {...{ row, resource, columns, showsNamespace, atMs }}
                 problem={problemOf(resource.plural, table.columns, row)}

@@ -8,12 +8,13 @@ import type { Column, Row, ShownTable, TableEvent } from './table-rows.js';
 const retryMs = { first: 500, last: 15_000 } as const;
 
 /**
- * The API's own table of one kind, kept as the cluster is: a list in pages, then one watch. Views that show the same kind share it.
+ * A live server-side Table of one kind: a paginated list, then a watch. Views of the same kind
+ * share it.
  */
 export class LiveTable implements ShownTable {
   readonly resource: Resource;
   readonly namespace: string;
-  /** Another number after every change; at most one a frame, however many events come. */
+  /** Incremented on changes, at most once per animation frame. */
   readonly version = signal(0);
   readonly error = signal<string | undefined>(undefined);
   readonly loaded = signal(false);
@@ -31,7 +32,10 @@ export class LiveTable implements ShownTable {
     this.namespace = namespace;
   }
 
-  /** @returns how to say that it is no longer looked at */
+  /**
+   * Subscribes to the table.
+   * @returns a function that unsubscribes
+   */
   use(): () => void {
     if (this.#users++ === 0) {
       this.#stop = new AbortController();
@@ -53,7 +57,7 @@ export class LiveTable implements ShownTable {
       } catch (error) {
         if (signal.aborted) return;
         this.error.value = error instanceof Error ? error.message : String(error);
-        if (error instanceof ApiError && [401, 403, 404].includes(error.code)) return; // asking again changes nothing
+        if (error instanceof ApiError && [401, 403, 404].includes(error.code)) return; // a retry cannot succeed
         this.#revision = '';
       }
       const delay = Math.min(retryMs.last, retryMs.first * 2 ** this.#failures++);
@@ -77,7 +81,11 @@ export class LiveTable implements ShownTable {
     this.#changed();
   }
 
-  /** Ends when the connection does. @throws ApiError when the past is forgotten, and the list has to be read again */
+  /**
+   * Watches until the connection closes.
+   * @throws ApiError on an ERROR event, such as an expired resourceVersion, which requires a new
+   *   list
+   */
   #watch(signal: AbortSignal): Promise<void> {
     const query = new URLSearchParams({ watch: '1', allowWatchBookmarks: 'true', resourceVersion: this.#revision });
     return new Promise((resolve, reject) => {
@@ -89,7 +97,7 @@ export class LiveTable implements ShownTable {
       };
       opened.onmessage = ({ data }: MessageEvent<string | ArrayBuffer>) => {
         const text = typeof data === 'string' ? data : new TextDecoder().decode(data);
-        const event = parseJson(text) as TableEvent; // a watch of a table sends nothing else
+        const event = parseJson(text) as TableEvent; // a Table watch sends nothing else
         if (event.type === 'ERROR') {
           reject(new ApiError(event.object.code ?? 500, event.object.message ?? 'the watch has ended'));
           opened.close();
@@ -120,7 +128,7 @@ export class LiveTable implements ShownTable {
 
 const tables = new Map<string, LiveTable>();
 
-/** One table, and one watch, for all that look at the same kind in the same namespace. */
+/** Returns the shared table, with a single watch, for a kind and namespace. */
 export function liveTable(resource: Resource, namespace = ''): LiveTable {
   const key = apiPath(resource, namespace);
   let table = tables.get(key);

@@ -13,10 +13,10 @@ interface LogLine {
 const linesMax = 5_000;
 const streamsMax = 20;
 const tailLines = 500;
-/** Until somebody has typed what they look for. */
+/** The debounce delay of the search box. */
 const typedMs = 300;
 
-/** What the containers of one pod, or of all pods of a workload, write: followed, searched, saved. */
+/** Follows, searches and downloads the logs of a pod or of all pods of a workload. */
 export function LogsTab({ resource, object }: { readonly resource: Resource; readonly object: KubeObject }) {
   const [lines, setLines] = useState<readonly LogLine[]>([]);
   const [search, setSearch] = useState('');
@@ -26,7 +26,7 @@ export function LogsTab({ resource, object }: { readonly resource: Resource; rea
   const end = useRef<HTMLDivElement>(null);
   const { uid } = object.metadata;
 
-  // Another object is another log; its changes are not.
+  // Reconnect for a different object, but not when the same object is updated.
   useEffect(() => {
     setLines([]);
     setError(undefined);
@@ -50,7 +50,7 @@ export function LogsTab({ resource, object }: { readonly resource: Resource; rea
     return () => stop.abort();
   }, [uid, previous]);
 
-  // Nodes are asked for what fits the search: they keep more than a page can hold.
+  // Nodes filter the retained logs by the search text, since they hold more than the browser can.
   const asksGone = gone !== undefined;
   useEffect(() => {
     if (!asksGone) return;
@@ -73,7 +73,7 @@ export function LogsTab({ resource, object }: { readonly resource: Resource; rea
     return wanted === '' ? all : all.filter(({ text }) => text.toLowerCase().includes(wanted));
   }, [lines, gone, search]);
   const names = useMemo(() => [...new Set([...(gone ?? []), ...lines].map(({ from }) => from))], [lines, gone]);
-  // New lines are the reason to go to the end.
+  // Scroll to the end when lines arrive, unless the user has scrolled up.
   useEffect(() => {
     const box = end.current?.parentElement;
     if (box && box.scrollHeight - box.scrollTop - box.clientHeight < 200) end.current?.scrollIntoView({ block: 'end' });
@@ -112,7 +112,7 @@ export function LogsTab({ resource, object }: { readonly resource: Resource; rea
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a log that is longer than the page is scrolled by keys */}
       <div class="output" role="log" tabIndex={0}>
         {found.map(({ from, text }, index) => (
-          // Lines have nothing else that tells them apart.
+          // Lines have no other identity.
           <div key={index}>
             {names.length > 1 && <b class={`source-${names.indexOf(from) % 6}`}>{from}</b>}
             {text}
@@ -124,7 +124,10 @@ export function LogsTab({ resource, object }: { readonly resource: Resource; rea
   );
 }
 
-/** What pods of the object, or earlier runs of the pod, wrote that are gone. @throws ApiError */
+/**
+ * The retained logs of the object's deleted pods, or of the pod's earlier runs.
+ * @throws ApiError
+ */
 async function linesOfGone(
   resource: Resource,
   object: KubeObject,
@@ -187,7 +190,7 @@ async function follow(
       for (const text of parts) add({ from, text });
     };
     opened.onclose = () => rest !== '' && add({ from, text: rest });
-    // A browser does not tell why a WebSocket was refused; the same question by HTTP does.
+    // Browsers hide why a WebSocket was rejected, so repeat the request over HTTP for the error.
     opened.onerror = () => api(path, { signal }).catch(({ message }: Error) => signal.aborted || add({ from, text: message }));
     signal.addEventListener('abort', () => opened.close());
   }

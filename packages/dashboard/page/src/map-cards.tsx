@@ -21,7 +21,7 @@ interface HostCardProps {
   readonly name: string;
   readonly processes: readonly LabProcess[];
   readonly title?: ComponentChildren;
-  /** What the API says is wrong with it. */
+  /** The node's status, if it shows a problem. */
   readonly status?: string | undefined;
   readonly children?: ComponentChildren;
 }

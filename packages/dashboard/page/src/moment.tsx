@@ -1,25 +1,25 @@
 import { ageText } from './age.js';
 import { place, setQuery } from './routing.js';
 
-/** As long as a cluster of `flotilla up` remembers. */
+/** The history retention of a cluster created by `flotilla up`. */
 const secondsMax = 3_600;
 const stepSeconds = 10;
-/** Where one begins to look back. */
+/** How far back the History button initially goes. */
 const firstStepMs = 60_000;
 
-/** The moment that the page shows instead of now, from its address. */
+/** The past time that the dashboard shows, from the URL's `at` parameter; undefined for now. */
 export function shownMoment(): number | undefined {
   const at = Number(place.value.searchParams.get('at') ?? '');
   return Number.isSafeInteger(at) && at > 0 ? at : undefined;
 }
 
-/** Goes on in the same moment: for the addresses of other views. */
+/** Adds the current `at` parameter to a link, so that the next view shows the same time. */
 export function inTheSameMoment(path: string): string {
   const at = shownMoment();
   return at === undefined ? path : `${path}${path.includes('?') ? '&' : '?'}at=${at}`;
 }
 
-/** Chooses between now and what the cluster remembers. */
+/** Switches between the live state and an earlier time. */
 export function MomentChoice() {
   const at = shownMoment();
   const show = (atMs: number) => setQuery({ at: String(atMs) });

@@ -16,7 +16,7 @@ interface ObjectViewProps {
   readonly name: string;
 }
 
-/** Kinds whose pods' output can be read at once. */
+/** Resources that get a Logs tab with the combined logs of their pods. */
 const withPods: readonly string[] = ['deployments', 'statefulsets', 'daemonsets', 'replicasets', 'jobs', 'services'];
 
 function tabsOf({ plural }: Resource): readonly (readonly [id: string, label: string])[] {
@@ -87,7 +87,7 @@ function useObject({ resource, namespace, name }: ObjectViewProps) {
   const [error, setError] = useState<string>();
   const [asked, setAsked] = useState(0);
   const path = apiPath(resource, namespace, name);
-  // Another revision, or a wish, is the reason to ask again.
+  // Fetch again when the resourceVersion changes or `reload` is called.
   useEffect(() => {
     const stop = new AbortController();
     api(path, { signal: stop.signal }).then(

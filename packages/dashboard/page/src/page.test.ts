@@ -11,7 +11,7 @@ import { changes } from './raft-changes.js';
 import { type Column, matching, type Row, sorted } from './table-rows.js';
 import { yamlPath } from './yaml-path.js';
 
-/** What modules of the page look at when they are loaded. */
+/** Stubs the browser globals that the dashboard's modules read when they load. */
 Object.assign(globalThis, {
   localStorage: { getItem: () => null },
   addEventListener: () => {},
@@ -31,13 +31,13 @@ const row = (name: string, cells: (string | number)[], more: object = {}): Row =
   object: { metadata: { name, uid: name, ...more } },
 });
 
-test('ages are short', () => {
+test('formats ages in at most two units', () => {
   const cases = { 0: '0s', 119: '119s', 120: '2m', 330: '5m30s', 3600: '1h', 90000: '1d1h', 1000000: '11d' };
   for (const [seconds, text] of Object.entries(cases)) assert.equal(ageText(Number(seconds)), text);
   assert.equal(ageText(-5), '0s', 'a clock that is ahead');
 });
 
-test('what is wrong is seen in the columns of the API', () => {
+test("detects problems from a Table row's columns", () => {
   const pods = columns('Name', 'Ready', 'Status', 'Restarts');
   const problem = (ready: string, status: string) => problemOf('pods', pods, row('a', ['a', ready, status, 0]));
   assert.equal(problem('1/1', 'Running'), undefined);
@@ -49,7 +49,7 @@ test('what is wrong is seen in the columns of the API', () => {
   assert.equal(problemOf('constructor', nodes, row('n', ['n', 'x'])), undefined);
 });
 
-test('rows are found by words and labels, and stand in order', () => {
+test('filters rows by words and labels, and sorts them in natural order', () => {
   const rows = [
     row('web-10', ['web-10', 'Running'], { namespace: 'shop', labels: { app: 'web' } }),
     row('web-9', ['web-9', 'Pending'], { namespace: 'shop', labels: { app: 'web' } }),
@@ -62,7 +62,7 @@ test('rows are found by words and labels, and stand in order', () => {
   assert.deepEqual(names(sorted(rows, [-1, 0], true)), ['web-10', 'web-9', 'db-1']);
 });
 
-test('a difference shows what changes, and a little around it', () => {
+test('a diff shows the changed lines with their context', () => {
   const before = Array.from({ length: 20 }, (_, i) => `line ${i}`);
   const after = before.toSpliced(10, 1, 'new', 'newer');
   const lines = diffLines(before.join('\n'), after.join('\n'), 1).map(({ sign, text }) => `${sign}${text}`);
@@ -74,7 +74,7 @@ test('a difference shows what changes, and a little around it', () => {
   );
 });
 
-test('a line of YAML belongs to a field', () => {
+test('maps a YAML line to its field path', () => {
   const text = [
     'spec:',
     '  template:',
@@ -94,7 +94,7 @@ test('a line of YAML belongs to a field', () => {
   assert.deepEqual(yamlPath('', 0), []);
 });
 
-test('a pod’s way is told in the order in which it can have happened', () => {
+test("a pod's timeline orders steps within one second causally", () => {
   const at = (second: number) => `2026-01-01T10:00:0${second}Z`;
   const pod: KubeObject = {
     apiVersion: 'v1',
@@ -122,7 +122,7 @@ test('a pod’s way is told in the order in which it can have happened', () => {
   assert.equal(steps[0]?.detail, 'requested by kubectl');
 });
 
-test('kinds are what discovery lists, each once, in its preferred version', () => {
+test('discovery yields each listable resource once, in its preferred version', () => {
   const served = (resource: string, verbs = ['list']) => ({ resource, responseKind: { kind: 'K' }, scope: 'Namespaced', verbs });
   const found = resourcesOf({
     metadata: { name: 'apps' },
@@ -138,7 +138,7 @@ test('kinds are what discovery lists, each once, in its preferred version', () =
   assert.equal(apiPath(found[0]!, 'a b', 'x/y'), '/apis/apps/v1/namespaces/a%20b/deployments/x%2Fy');
 });
 
-test('what a pod needs is found in its volumes and variables', () => {
+test("finds a pod's dependencies in its volumes and envFrom, and the pod selector of each kind", () => {
   const kind = (plural: string) => ({
     group: '',
     version: 'v1',
@@ -173,7 +173,7 @@ test('what a pod needs is found in its volumes and variables', () => {
   assert.deepEqual(podSelectorOf({ plural: 'networkpolicies' }, object({})), {}, 'one of a NetworkPolicy selects all');
 });
 
-test('ports that a browser can show, and where it can', () => {
+test('lists TCP ports, and offers pod pages only over HTTP on localhost', () => {
   const object = (spec: object): KubeObject => ({ apiVersion: 'v1', kind: 'X', metadata: { name: 'x', uid: 'x' }, spec });
   const ports = [{ name: 'http', containerPort: 80 }, { containerPort: 53, protocol: 'UDP' }, { containerPort: 81 }];
   assert.deepEqual(portsOf({ plural: 'pods' }, object({ containers: [{ ports }, {}] })), [
@@ -275,7 +275,7 @@ test('lists are titled with the plural of the kind', () => {
   for (const [kind, title] of Object.entries(titles)) assert.equal(titleOf({ kind, plural: title.toLowerCase() }), title);
 });
 
-test('an election is told: who left, who voted for whom, who leads', () => {
+test("reports an election's votes, unreachable members and new roles", () => {
   const member = (address: string, id: string, role: string, term: number, votedFor?: string) => ({
     address,
     state: { id, role, term, log: {}, match: {}, ...(votedFor !== undefined && { votedFor }) },
@@ -293,7 +293,7 @@ test('an election is told: who left, who voted for whom, who leads', () => {
   assert.deepEqual(changes([], now), [], 'the first look is no news');
 });
 
-test('a patch has what was changed, and nothing that others may change meanwhile', () => {
+test('a merge patch contains only the changed fields', () => {
   const before = { spec: { replicas: 1, list: [1, 2], gone: { a: 1 } }, status: { ready: 0 } };
   const after = { spec: { replicas: 2, list: [1, 3], new: { b: 2 } }, status: { ready: 0 } };
   assert.deepEqual(mergePatch(before, after), { spec: { replicas: 2, list: [1, 3], gone: null, new: { b: 2 } } });
@@ -302,9 +302,9 @@ test('a patch has what was changed, and nothing that others may change meanwhile
   assert.deepEqual(mergePatch({ id, ids: [id] }, { id, ids: [next] }), { ids: [next] });
 });
 
-test('a moment has a revision, found without asking for each', async () => {
+test('finds the revision for a time by binary search', async () => {
   const asked: number[] = [];
-  // One revision a second, of which the first hundred are forgotten.
+  // One revision per second; the first 100 are compacted.
   const timeOf = async (revision: number) => {
     asked.push(revision);
     return revision <= 100 ? 'forgotten' : revision * 1_000;
@@ -314,7 +314,7 @@ test('a moment has a revision, found without asking for each', async () => {
   assert.deepEqual(await revisionBefore(5_000, 1_000, timeOf), { revision: 101, atMs: 101_000 }, 'the oldest that is remembered');
 });
 
-test('two moments differ by what somebody asked for, not by what objects say of themselves', () => {
+test('a comparison reports created, deleted and changed objects, and ignores status changes', () => {
   const resource = { group: '', version: 'v1', kind: 'Pod', plural: 'pods', namespaced: true, verbs: [], shortNames: [] };
   const pod = (uid: string, image: string, phase: string): KubeObject => ({
     ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name: uid, uid, resourceVersion: phase } },

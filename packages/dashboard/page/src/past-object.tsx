@@ -15,12 +15,12 @@ interface PastObjectProps {
 }
 
 interface Found {
-  /** Undefined: it was not there. */
+  /** Undefined if the object did not exist then. */
   readonly text: string | undefined;
   readonly sinceThen: readonly DiffLine[];
 }
 
-/** An object as it was at a moment, and what has become different since. */
+/** An object at an earlier time, and its diff to now. */
 export function PastObject({ resource, namespace, name, atMs }: PastObjectProps) {
   const [found, setFound] = useState<Found>();
   const [error, setError] = useState<string>();

@@ -5,7 +5,7 @@ import type { Resource } from './resources.js';
 import { readTable } from './table-pages.js';
 import type { Column, Row, ShownTable } from './table-rows.js';
 
-/** The API's own table of one kind as it was at a moment. */
+/** The server-side Table of one kind at an earlier time. */
 export class PastTable implements ShownTable {
   readonly version = signal(0);
   readonly error = signal<string | undefined>(undefined);
@@ -36,6 +36,6 @@ export function usePastTable(resource: Resource, namespace: string, atMs: number
     void table.load(resource, namespace, atMs, stop.signal);
     return () => stop.abort();
   }, [table]);
-  void table.version.value; // read, so that a change is seen
+  void table.version.value; // subscribes the component to changes
   return table;
 }

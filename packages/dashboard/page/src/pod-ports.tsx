@@ -8,7 +8,7 @@ interface Port {
   readonly port: number;
 }
 
-/** Ports that something may be behind which a browser can show. */
+/** The declared TCP ports of a pod or Service, which may serve web pages. */
 export function portsOf({ plural }: Pick<Resource, 'plural'>, { spec }: KubeObject): readonly Port[] {
   type Declared = Port & { readonly containerPort?: number; readonly protocol?: string };
   const declared: readonly Declared[] =
@@ -21,9 +21,9 @@ export function portsOf({ plural }: Pick<Resource, 'plural'>, { spec }: KubeObje
 }
 
 /**
- * A pod's page has an address of its own, `<name>.localhost`, so that it shares nothing with this one. Browsers find such names by themselves,
- * on their own machine and without encryption.
- * @returns why there can be none
+ * A pod page is served at `<name>.localhost`, so that it has its own origin. Browsers resolve such
+ * names to their own machine, and the page uses plain HTTP.
+ * @returns why pod pages are unavailable at this dashboard URL, or undefined if they work
  */
 export function whyNoPodPages({ protocol, hostname }: Pick<URL, 'protocol' | 'hostname'>): string | undefined {
   if (!/^(127\.\d+\.\d+\.\d+|\[::1\]|localhost)$/.test(hostname))
@@ -76,7 +76,7 @@ export function Ports({ resource, object }: { readonly resource: Resource; reado
   );
 }
 
-/** What such a link shows first: it asks for the port's address, and goes there. */
+/** The target of a port link: opens a pod page on the server, then redirects to it. */
 export function OpenPort() {
   const [error, setError] = useState<string>();
   const [, , plural, namespace = '', name = '', port = ''] = place.value.pathname.split('/').map(decodeURIComponent);

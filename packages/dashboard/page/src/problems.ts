@@ -2,7 +2,7 @@ import { type Column, cellText, type Row } from './table-rows.js';
 
 type Cells = Readonly<Record<string, string>>;
 
-/** By plural: what is wrong with a row as the API shows it; undefined: nothing. */
+/** By resource plural: returns a Table row's problem, or undefined if it is healthy. */
 const rules: Readonly<Record<string, (cells: Cells) => string | undefined>> = {
   pods: ({ Status = '', Ready = '' }) => {
     if (['Completed', 'Succeeded', 'Terminating'].includes(Status)) return undefined;
@@ -19,13 +19,13 @@ const rules: Readonly<Record<string, (cells: Cells) => string | undefined>> = {
   apiservices: ({ Available = '' }) => (Available === 'True' ? undefined : Available),
 };
 
-/** `2/3`: whether all of them are there. */
+/** Whether a ready count such as `2/3` is complete. */
 function allOf(ready: string): boolean {
   const [have, want] = ready.split('/');
   return have === want;
 }
 
-/** Of rows, which never change. */
+/** Caches each row's problem. Rows are immutable. */
 const known = new WeakMap<Row, { readonly problem: string | undefined }>();
 
 export function problemOf(plural: string, columns: readonly Column[], row: Row): string | undefined {

@@ -1,7 +1,7 @@
-/** How one store member sees consensus. */
+/** One store member's view of the Raft state. */
 export interface Member {
   readonly address: string;
-  /** Absent: it does not answer. */
+  /** Absent if the member does not respond. */
   readonly state?: {
     readonly id: string;
     readonly role: string;
@@ -12,7 +12,7 @@ export interface Member {
   };
 }
 
-/** What is worth a line between two looks, votes before what came of them. */
+/** Describes the changes between two polls: votes first, then role, term and reachability. */
 export function changes(before: readonly Member[], now: readonly Member[]): readonly string[] {
   const lines = now.flatMap(({ address, state }) => {
     const old = before.find((one) => one.address === address);

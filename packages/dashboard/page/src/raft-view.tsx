@@ -3,11 +3,11 @@ import { ask } from './api.js';
 import { changes, type Member } from './raft-changes.js';
 
 const everyMs = 700;
-/** Places of the log that are drawn. */
+/** The number of log entries drawn. */
 const shownEntries = 40;
 const newsMax = 30;
 
-/** Consensus as it happens: who leads in which term, how far each log is, who voted for whom. */
+/** The live Raft state: each member's role, term, log position and vote. */
 export function RaftView() {
   const [members, setMembers] = useState<readonly Member[]>([]);
   const [said, setSaid] = useState<readonly string[]>([]);
@@ -73,7 +73,9 @@ export function RaftView() {
   );
 }
 
-/** The end of a log: entries that most members have are full, others are not yet. */
+/**
+ * The tail of a member's Raft log, showing which entries are committed, only written, or missing.
+ */
 function LogStrip({ log, last }: { readonly log: Readonly<Record<string, number>>; readonly last: number }) {
   const places = Array.from({ length: shownEntries }, (_, i) => last - shownEntries + 1 + i).filter((index) => index > 0);
   const stateOf = (index: number) =>

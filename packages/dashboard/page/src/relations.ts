@@ -2,7 +2,7 @@ import { type LabelSelector, matchesLabelSelector } from '@flotilla/api';
 import { api, type KubeObject } from './api.js';
 import { apiPath, type Resource, resourceOf, resourceOfKind } from './resources.js';
 
-/** Something that an object has to do with, and what. */
+/** A related object, and how it is related. */
 export interface Relation {
   readonly resource: Resource;
   readonly namespace: string | undefined;
@@ -11,15 +11,16 @@ export interface Relation {
 }
 
 export interface Relations {
-  /** What made it, or leads to it. */
+  /** The object's owners, and the objects that select or route to it. */
   readonly before: readonly Relation[];
-  /** What it made, or needs. */
+  /** The objects that it owns, selects or depends on. */
   readonly after: readonly Relation[];
 }
 
 /**
- * Which pods an object is about. Services and ReplicationControllers have plain labels, and none of them select nothing.
- * @returns undefined for an object that selects none
+ * An object's pod selector. Services and ReplicationControllers have a plain label map, which
+ * selects no pods if it is empty.
+ * @returns undefined if the object selects no pods
  */
 export function podSelectorOf({ plural }: Pick<Resource, 'plural'>, { spec }: KubeObject): LabelSelector | undefined {
   if (plural === 'networkpolicies') return spec?.podSelector ?? {};
@@ -29,7 +30,7 @@ export function podSelectorOf({ plural }: Pick<Resource, 'plural'>, { spec }: Ku
 
 const relatedMax = 30;
 
-/** @throws ApiError when the person may not look at a neighbour */
+/** @throws ApiError if the user may not read a related resource */
 export async function relationsOf(resource: Resource, object: KubeObject): Promise<Relations> {
   const { metadata } = object;
   const { namespace } = metadata;
@@ -113,7 +114,7 @@ interface PodSpec {
   }[];
 }
 
-/** Where a pod runs, and what it mounts and reads. */
+/** A pod's node, and the objects that it mounts or references. */
 export function needsOf(
   { nodeName, serviceAccountName, volumes = [], containers }: PodSpec,
   namespace: string | undefined,

@@ -28,8 +28,9 @@ interface GroupDiscovery {
 }
 
 /**
- * Every kind that can be listed, custom ones too, in its preferred version. As it was the last time until the API has told, so that a page
- * begins with what somebody wants to see; empty the first time.
+ * Every listable resource, including custom ones, in its preferred version. Until discovery
+ * responds, this is the previous visit's list, so that views render immediately; on the first visit
+ * it is empty.
  */
 export const resources = signal<readonly Resource[]>(JSON.parse(localStorage.getItem(resourcesKey) ?? '[]'));
 
@@ -41,7 +42,7 @@ export async function loadResources(): Promise<void> {
   );
   const found = [...(core?.items ?? []), ...(named?.items ?? [])].flatMap(resourcesOf);
   const text = JSON.stringify(found);
-  if (text === JSON.stringify(resources.value)) return; // nothing has to be drawn anew
+  if (text === JSON.stringify(resources.value)) return; // avoids a re-render
   localStorage.setItem(resourcesKey, text);
   resources.value = found;
 }
@@ -69,7 +70,7 @@ export function resourceOfKind(apiVersion: string, kind: string): Resource | und
   return resources.value.find((one) => one.group === group && one.kind === kind);
 }
 
-/** Where the API has the collection, or one object of it. */
+/** The API path of a collection, or of one object in it. */
 export function apiPath({ group, version, plural, namespaced }: Resource, namespace?: string, name?: string): string {
   const root = group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
   const within = namespaced && namespace ? `/namespaces/${encodeURIComponent(namespace)}` : '';

@@ -2,7 +2,7 @@ import { signal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
 import type { Resource } from './resources.js';
 
-/** Where in the page somebody is; the browser's back button and links from outside work. */
+/** The current URL. Routing uses the History API, so the back button and deep links work. */
 export const place = signal(new URL(location.href));
 
 addEventListener('popstate', () => {
@@ -16,7 +16,7 @@ export function go(path: string, how: 'push' | 'replace' = 'push'): void {
   place.value = url;
 }
 
-/** Changes what the address says after the question mark; empty values leave it. */
+/** Updates the URL's query parameters. An empty value removes its parameter. */
 export function setQuery(changes: Readonly<Record<string, string>>): void {
   const url = new URL(place.value);
   for (const [name, value] of Object.entries(changes)) {
@@ -44,7 +44,7 @@ interface LinkProps {
   readonly children?: ComponentChildren;
 }
 
-/** A link within the page: a click changes the view, everything else that one can do with a link works as well. */
+/** A client-side link. Only a plain click is intercepted, so that opening a new tab still works. */
 export function Link({ to, children, current, ...rest }: LinkProps) {
   const follow = (event: MouseEvent) => {
     if (event.ctrlKey || event.metaKey || event.shiftKey || event.button !== 0) return;

@@ -18,7 +18,7 @@ interface Document {
   readonly components: { readonly schemas: Readonly<Record<string, Schema>> };
 }
 
-/** What the API says of a field. */
+/** A field's OpenAPI type and description. */
 export interface Field {
   readonly path: string;
   readonly type: string;
@@ -81,7 +81,7 @@ export function resolve(schemas: Document['components']['schemas'], schema: Sche
   return target === undefined ? schema : schemas[target.replace('#/components/schemas/', '')];
 }
 
-/** What the members of a list are: a path passes through lists without a word. */
+/** Unwraps array schemas to their item schema, since field paths have no list indexes. */
 function itemOf(schemas: Document['components']['schemas'], schema: Schema | undefined): Schema | undefined {
   const found = resolve(schemas, schema);
   return found?.items === undefined ? found : itemOf(schemas, found.items);

@@ -3,7 +3,7 @@ import { liveTable } from './live-table.js';
 import { type Resource, resourceOf, resources, titleOf } from './resources.js';
 import { go, listPath, objectPath } from './routing.js';
 
-/** Objects that are found by name; every kind is found by its own. */
+/** The resources whose objects are searched by name. Kind names are searched for all resources. */
 const searched: readonly (readonly [group: string, plural: string])[] = [
   ...([
     ['', 'pods'],
@@ -33,7 +33,7 @@ interface Hit {
   readonly path: string;
 }
 
-/** `/` finds anything: kinds by name or short name, objects by name. */
+/** The search box, focused by `/`. Finds kinds by name or short name, and objects by name. */
 export function Search() {
   const [text, setText] = useState('');
   const [isOpen, setOpen] = useState(false);
@@ -50,14 +50,14 @@ export function Search() {
     return () => removeEventListener('keydown', listen);
   }, []);
   const found = searched.flatMap(([group, plural]) => resourceOf(group, plural) ?? []);
-  // The names are looked at only while somebody searches.
+  // Watch the searched resources only while the search is open.
   useEffect(() => {
     if (!isOpen) return undefined;
     const ends = found.map((resource) => liveTable(resource).use());
     return () => {
       for (const end of ends) end();
     };
-    // The kinds are the same as long as the search is open.
+    // `found` does not change while the search is open.
   }, [isOpen]);
   const hits = isOpen && text !== '' ? hitsOf(text.toLowerCase(), found) : [];
   const open = (hit: Hit | undefined) => {

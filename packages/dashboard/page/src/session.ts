@@ -1,10 +1,13 @@
 import { signal } from '@preact/signals';
 
 const key = 'flotilla-token';
-/** What the API serves, as this person was told. */
+/** The localStorage key of the user's cached discovery results. */
 export const resourcesKey = 'flotilla-resources';
 
-/** What the person was given to show to the API. Lives in this browser until it ends or they sign out; never in an address. */
+/**
+ * The user's bearer token. It stays in localStorage until it expires or the user signs out, and
+ * never appears in a URL.
+ */
 export const token = signal<string | undefined>(localStorage.getItem(key) ?? undefined);
 
 export function signIn(value: string): void {
@@ -13,7 +16,7 @@ export function signIn(value: string): void {
 }
 
 export function signOut(): void {
-  // Pages of pods that this person has opened end as well; for one whose token has ended they are of no use any more.
+  // Close the user's pod pages too. If the token has expired this fails, but they no longer work.
   const headers = { authorization: `Bearer ${token.value}` };
   void fetch('/pod-pages', { method: 'DELETE', headers, keepalive: true }).catch(() => {});
   localStorage.removeItem(key);
@@ -21,12 +24,12 @@ export function signOut(): void {
   forget();
 }
 
-/** What the page has read for one person is not for the next. */
+/** Reloads the dashboard, so that the next user sees none of this user's data. */
 function forget(): void {
   location.replace('/');
 }
 
-/** Another tab has signed in or out. */
+/** Reloads when another tab signs in or out. */
 addEventListener('storage', (event) => {
   if (event.key === key) forget();
 });

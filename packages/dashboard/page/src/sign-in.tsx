@@ -9,7 +9,7 @@ function explain(failure: Error): string {
     : `Cannot sign in: ${failure.message}. Check “flotilla status”, then reload this page.`;
 }
 
-/** Signs in by the link that `flotilla up` has printed, or by a token that somebody has been given. */
+/** Signs in with the link that `flotilla up` printed, or with a bearer token. */
 export function SignIn() {
   const code = /^\/login\/([\w-]+)$/.exec(place.value.pathname)?.[1];
   const [error, setError] = useState<string>();

@@ -65,9 +65,9 @@ function Pairs({ title, pairs }: { readonly title: string; readonly pairs: Reado
 function RelationMap({ resource, object }: SummaryProps) {
   const [relations, setRelations] = useState<Relations>();
   const { resourceVersion } = object.metadata;
-  // The revision stands for the object.
+  // Depend on the resourceVersion rather than on the object's identity.
   useEffect(() => {
-    relationsOf(resource, object).then(setRelations, () => setRelations(undefined)); // who may not see neighbours sees none
+    relationsOf(resource, object).then(setRelations, () => setRelations(undefined)); // hidden if the user may not read them
   }, [resource, resourceVersion]);
   if (relations === undefined || relations.before.length + relations.after.length === 0) return null;
   return (
@@ -190,12 +190,12 @@ function Events({ object: { metadata } }: { readonly object: KubeObject }) {
 /** The events of one object, newest first. */
 export function useEvents(namespace: string, uid: string, revision: string | undefined): readonly KubeObject[] {
   const [events, setEvents] = useState<readonly KubeObject[]>([]);
-  // When the object has changed, something has happened.
+  // Reload when the object changes, since there are probably new events.
   useEffect(() => {
     const path = `/api/v1/namespaces/${namespace}/events?fieldSelector=involvedObject.uid=${uid}`;
     api<{ items: readonly KubeObject[] }>(path).then(
       ({ items }) => setEvents([...items].sort((a, b) => timeOf(b) - timeOf(a))),
-      () => {}, // who may see the object need not see its events
+      () => {}, // the user may be allowed to read the object but not its events
     );
   }, [namespace, uid, revision]);
   return events;

@@ -2,14 +2,14 @@ import { ask } from './api.js';
 import { apiPath, type Resource } from './resources.js';
 import type { Table } from './table-rows.js';
 
-/** The first rows come soon, the others in few pieces. */
+/** A small first page renders quickly; large later pages need few requests. */
 const pageRows = { first: 200, next: 2_000 } as const;
 const accept = 'application/json;as=Table;v=v1;g=meta.k8s.io,application/json';
 
 /**
- * The API's own table of a kind, page by page.
- * @param asked what the list is to be like, beside its pages
- * @returns the revision that the whole list shows
+ * Reads a resource's server-side Table, page by page.
+ * @param asked additional query parameters for the first page
+ * @returns the resourceVersion of the whole list
  * @throws ApiError
  */
 export async function readTable(
@@ -20,7 +20,7 @@ export async function readTable(
   take: (page: Table) => void,
 ): Promise<string> {
   for (let next = ''; ; ) {
-    // A later page says by itself of which revision it is.
+    // The continue token already carries the resourceVersion.
     const query = new URLSearchParams(
       next === '' ? { ...asked, limit: String(pageRows.first) } : { limit: String(pageRows.next) },
     );

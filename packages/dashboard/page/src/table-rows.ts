@@ -16,14 +16,14 @@ export interface Row {
 
 export interface Table {
   readonly metadata?: { readonly resourceVersion?: string; readonly continue?: string; readonly remainingItemCount?: number };
-  /** Watches tell them once. */
+  /** A watch sends these only in its first event. */
   readonly columnDefinitions?: readonly Column[] | null;
   readonly rows: readonly Row[];
 }
 
-/** What a list shows: of now, or of another time. */
+/** The data of a list view, either live or from an earlier time. */
 export interface ShownTable {
-  /** Another number after every change. */
+  /** Incremented on changes. */
   readonly version: ReadonlySignal<number>;
   readonly error: ReadonlySignal<string | undefined>;
   readonly loaded: ReadonlySignal<boolean>;
@@ -36,12 +36,12 @@ export interface TableEvent {
   readonly object: Table & { readonly code?: number; readonly message?: string };
 }
 
-/** The text of a cell; what the API leaves open is empty. */
+/** The text of a cell; empty for a null or missing one. */
 export function cellText(cell: Row['cells'][number] | undefined): string {
   return cell === null || cell === undefined ? '' : String(cell);
 }
 
-/** A row never changes, another one takes its place: what is made of thousands of them is made once. */
+/** Caches each row's search text. Rows are immutable: an update replaces the row. */
 const searchTexts = new WeakMap<Row, string>();
 
 function searchTextOf(row: Row): string {
@@ -55,13 +55,13 @@ function searchTextOf(row: Row): string {
   return text;
 }
 
-/** Rows in which every word stands somewhere: in a cell, the namespace, or a label written `key=value`. */
+/** The rows that contain every word in a cell, the namespace, or a `key=value` label. */
 export function matching(rows: readonly Row[], text: string): readonly Row[] {
   const words = text.toLowerCase().split(/\s+/).filter(Boolean);
   return words.length === 0 ? rows : rows.filter((row) => words.every((word) => searchTextOf(row).includes(word)));
 }
 
-/** A text that plain comparison puts where people look for it: `web-9` before `web-10`. A number begins with how long it is. */
+/** A key for natural sorting, `web-9` before `web-10`: each number is prefixed with its length. */
 function orderKey(text: string): string {
   return text
     .toLowerCase()
@@ -70,7 +70,10 @@ function orderKey(text: string): string {
 
 const widthLimits = { min: 5, max: 48 } as const;
 
-/** How many characters a column needs, from all its cells: it stays as wide wherever one scrolls. @param column -1: the namespace */
+/**
+ * A column's width in characters. It considers all rows, so that scrolling does not change it.
+ * @param column a cell index, or -1 for the namespace
+ */
 export function widthOf(rows: readonly Row[], column: number, title: string): number {
   let width = Math.max(title.length, widthLimits.min);
   for (const { cells, object } of rows) {

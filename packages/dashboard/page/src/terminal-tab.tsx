@@ -1,7 +1,10 @@
 import { useState } from 'preact/hooks';
 import type { KubeObject } from './api.js';
 
-/** A shell in a container. It has a document of its own, since the terminal's library writes styles, which this page forbids. */
+/**
+ * A shell in a container. It runs in an iframe, because xterm.js injects inline styles, which the
+ * main page's CSP forbids.
+ */
 export function TerminalTab({ pod }: { readonly pod: KubeObject }) {
   const containers = (pod['spec'].containers as { name: string }[]).map(({ name }) => name);
   const [container, setContainer] = useState(containers[0] ?? '');

@@ -3,7 +3,7 @@ import { socket } from './api.js';
 import { theme } from './theme.js';
 
 const protocol = 'v5.channel.k8s.io';
-/** Kubernetes' channels, the first byte of each message. */
+/** The exec protocol's channels. The first byte of each message is its channel. */
 const channel = { stdin: 0, stdout: 1, stderr: 2, status: 3, resize: 4 } as const;
 
 const query = new URLSearchParams(location.search);
@@ -31,7 +31,7 @@ function send(kind: number, text: string): void {
   if (opened.readyState === WebSocket.OPEN) opened.send(message);
 }
 
-/** As many columns and rows as there is room for; a cell is measured where the library draws it. */
+/** Resizes the terminal to fill the window, using the cell size that xterm.js has rendered. */
 function fit(): void {
   const screen = place.querySelector('.xterm-screen');
   if (screen === null) return;

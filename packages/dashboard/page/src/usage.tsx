@@ -4,23 +4,23 @@ import { api, type KubeObject } from './api.js';
 import { Chart, SpanChoice, type UsagePoint } from './usage-chart.js';
 
 const everyMs = 15_000;
-/** After so long without a look, as in a hidden tab, the past is asked for again. */
+/** After a polling gap this long, as in a hidden tab, the history is requested again. */
 const forgottenMs = 120_000;
 const dayMs = 24 * 3_600_000;
 
 interface Measured {
   readonly name: string;
   readonly usage: { readonly cpu: string; readonly memory: string };
-  /** Unix seconds, cores, bytes. Other metrics servers than ours tell of no past. */
+  /** Unix seconds, cores, bytes. Only Flotilla's metrics server returns history. */
   readonly history?: readonly (readonly [atSeconds: number, cpu: number, memory: number])[];
 }
 
 type Usage = ReadonlyMap<string, readonly UsagePoint[]>;
 
-/** What the metrics API remembers and says, by name. */
+/** Polls the metrics API for history and current usage, by node or container name. */
 function useUsage(path: string, read: (answer: KubeObject) => readonly Measured[]): Usage {
   const [usage, setUsage] = useState<Usage>(new Map());
-  // `read` is the same function in all but name
+  // `read` is not a dependency, because its behavior never changes.
   useEffect(() => {
     let lastMs = 0;
     const load = async () => {
@@ -30,7 +30,7 @@ function useUsage(path: string, read: (answer: KubeObject) => readonly Measured[
       lastMs = atMs;
       setUsage((before) => new Map(measured.map((one) => [one.name, pointsOf(one, before.get(one.name) ?? [], atMs)])));
     };
-    const look = () => void load().catch(() => {}); // there may be no metrics: then there are no charts
+    const look = () => void load().catch(() => {}); // without metrics, no charts are shown
     look();
     const timer = setInterval(() => document.visibilityState === 'visible' && look(), everyMs);
     return () => clearInterval(timer);

@@ -2,10 +2,10 @@ import { useEffect } from 'preact/hooks';
 import { type LiveTable, liveTable } from './live-table.js';
 import type { Resource } from './resources.js';
 
-/** The table of a kind, as long as the component that asks is shown; it is drawn anew at every change. */
+/** Subscribes to a kind's live table while the component is mounted, and re-renders on changes. */
 export function useLiveTable(resource: Resource, namespace = ''): LiveTable {
   const table = liveTable(resource, namespace);
   useEffect(() => table.use(), [table]);
-  void table.version.value; // read, so that a change is seen
+  void table.version.value; // subscribes the component to changes
   return table;
 }

@@ -37,7 +37,7 @@ export function usePoll<T>(path: string | undefined, everyMs: number, revision?:
         if (isDenied(error)) return;
       }
       const tookMs = performance.now() - startMs;
-      // What is polled every second or so shows faults, which slow down its responses.
+      // Fast polls keep their interval: they display faults, which also slow down their responses.
       const pauseMs = everyMs < 2_000 ? everyMs : Math.min(pauseMsMax, Math.max(everyMs, idleFactor * tookMs));
       if (!stop.signal.aborted) timer = setTimeout(poll, pauseMs);
     };

@@ -31,7 +31,7 @@ export function YamlEditor({ resource, loaded, onChange }: YamlEditorProps) {
         () => {},
       );
   }, []);
-  // Before the next keystroke, which would otherwise be an edit of the previous text.
+  // A layout effect runs before the next keystroke, which would otherwise edit the previous text.
   useLayoutEffect(() => editor?.setText(loaded.text), [editor, loaded]);
   return (
     <div class="editor">

@@ -1,7 +1,7 @@
 /**
- * The path of the field that a line of a YAML text is about: `['spec', 'template', 'spec', 'containers', 'image']`. Lists have no place in
- * it, as in `kubectl explain`.
- * @param line counted from 0
+ * The path of the field on a line of YAML: `['spec', 'template', 'spec', 'containers', 'image']`.
+ * It has no list indexes, as in `kubectl explain`.
+ * @param line zero-based
  */
 export function yamlPath(text: string, line: number): readonly string[] {
   const path: string[] = [];
@@ -13,7 +13,7 @@ export function yamlPath(text: string, line: number): readonly string[] {
     const indent = (match[1] ?? '').length;
     if (indent >= within) continue;
     path.unshift((match[2] ?? match[3] ?? match[4] ?? '').trim());
-    // Members of a list stand as deep as the dash allows; their owner may stand where the dash does.
+    // A list item's parent key may be indented as far as the item's dash.
     const dash = (match[1] ?? '').indexOf('-');
     within = dash < 0 ? indent : dash + 1;
     if (within === 0) break;

@@ -42,7 +42,7 @@ function isReady({ metadata, status }: Pod): boolean {
   return metadata?.deletionTimestamp === undefined && ready?.status === 'True';
 }
 
-/** A Service may name its pods' port. */
+/** Resolves a Service's `targetPort`, which may be the name of a container port. */
 function numberOf(port: number | string, { spec }: Pod): number {
   if (typeof port === 'number') return port;
   const named = (spec?.containers ?? []).flatMap(({ ports = [] }) => ports).find(({ name }) => name === port);

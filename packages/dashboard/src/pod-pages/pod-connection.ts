@@ -10,7 +10,7 @@ export interface PodPort {
   readonly port: number;
 }
 
-/** Kubernetes' channels of one forwarded port, the first byte of each message. */
+/** The channels of one forwarded port. The first byte of each message is its channel. */
 const channel = { data: 0, error: 1 } as const;
 /** Each channel begins with the port's number. */
 const portBytes = 2;
@@ -19,8 +19,9 @@ const normalClosure = 1000;
 const messageBytesMax = 64 * 1024;
 
 /**
- * One connection to a port of a pod, through the API and with the rights of the client.
- * @throws StatusError when the person may not, or there is no such pod; the connection itself fails when nobody listens on the port
+ * Opens a port-forward connection to a pod, with the client's permissions. The returned stream
+ * fails if nothing listens on the port.
+ * @throws StatusError if the user is not authorized, or the pod does not exist
  */
 export function connectPod({ transport }: ApiClient, { namespace, pod, port }: PodPort): Promise<Duplex> {
   const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods/${encodeURIComponent(pod)}/portforward?ports=${port}`;
@@ -36,7 +37,7 @@ export function connectPod({ transport }: ApiClient, { namespace, pod, port }: P
     socket.once('open', () => resolve(new PodConnection(socket)));
     socket.once('unexpected-response', (_request, response) => refusalOf(response).then(reject, reject));
     socket.on('error', (error) => {
-      transport.failed(server); // the next one asks another server, if there are several
+      transport.failed(server); // the next connection tries another API server, if there are several
       reject(error);
     });
   });
@@ -44,13 +45,13 @@ export function connectPod({ transport }: ApiClient, { namespace, pod, port }: P
 
 class PodConnection extends Duplex {
   readonly #socket: WebSocket;
-  /** Of each channel's beginning, what is still to come. */
+  /** Per channel, how many bytes of the port number prefix are still to be skipped. */
   readonly #leading = [portBytes, portBytes];
 
   constructor(socket: WebSocket) {
     super();
     this.#socket = socket;
-    this.on('error', () => {}); // whoever asks hears of it; afterwards nobody has to
+    this.on('error', () => {}); // the request in progress reports errors; later ones are ignored
     socket.on('message', (message: Buffer) => this.#receive(message));
     socket.once('error', (error) => this.destroy(error));
     socket.once('close', () => this.push(null));

@@ -5,28 +5,28 @@ import type { ApiClient } from '@flotilla/client';
 import { podPageIdleMs, podPageKeysMax, podPagesMax, podPagesOfPersonMax } from '../limits.js';
 import type { PodPort } from './pod-connection.js';
 
-/** A pod's port that somebody looks at, under a host name of its own. */
+/** A pod's port, proxied to a user's browser under its own host name. */
 export interface PodPage {
-  /** `<name>.localhost` is its host: an origin that shares nothing with the dashboard, nor with other pods. */
+  /** The host is `<name>.localhost`, an origin separate from the dashboard and from other pods. */
   readonly name: string;
   readonly target: PodPort;
-  /** Of the person who opened it. */
+  /** The API client of the user who opened the page. */
   readonly client: ApiClient;
-  /** What the browser that opened it shows with every request. */
+  /** The session cookie that the browser must send with every request. */
   readonly cookie: string;
-  /** Aborts when the page has ended; connections end with it. */
+  /** Aborts when the page is closed, which also closes its connections. */
   readonly ended: AbortSignal;
 }
 
 interface Entry extends PodPage {
-  /** Each lets one browser in, once. */
+  /** Single-use keys that a browser exchanges for the cookie. */
   readonly keys: Set<string>;
   readonly stop: AbortController;
   inUse: number;
   cancel: Cancel;
 }
 
-/** The pages of pods that are open. Each ends when nobody has used it for a while. */
+/** The open pod pages. Each is closed after `podPageIdleMs` without use. */
 export class PodPages {
   readonly #clock: Clock;
   /** By name, in the order of their last use. */
@@ -36,7 +36,10 @@ export class PodPages {
     this.#clock = clock;
   }
 
-  /** @returns its name, and a key that lets one browser in @throws StatusError when there are too many */
+  /**
+   * @returns the page's name, and a single-use key
+   * @throws StatusError if too many pages are open
+   */
   open(client: ApiClient, target: PodPort): { readonly name: string; readonly key: string } {
     const own = [...this.#pages.values()].filter((page) => page.client === client);
     const same = own.find((page) => JSON.stringify(page.target) === JSON.stringify(target));
@@ -52,12 +55,18 @@ export class PodPages {
     return this.#pages.get(name);
   }
 
-  /** @returns whether the key was good; it is not any more */
+  /**
+   * Consumes a single-use key.
+   * @returns whether it was valid
+   */
   enter(name: string, key: string): boolean {
     return this.#pages.get(name)?.keys.delete(key) === true;
   }
 
-  /** Keeps the page while something goes on. @returns how to say that it has ended */
+  /**
+   * Suspends the page's idle timeout during a request.
+   * @returns a function to call when the request ends
+   */
   use(name: string): () => void {
     const page = this.#pages.get(name);
     if (page === undefined) return () => {};
@@ -74,7 +83,7 @@ export class PodPages {
     };
   }
 
-  /** Ends those of one person, who has signed out. */
+  /** Closes the pages of a user who has signed out. */
   endOf(client: ApiClient): void {
     for (const page of this.#pages.values()) if (page.client === client) this.#end(page);
   }
@@ -86,7 +95,7 @@ export class PodPages {
   #add(client: ApiClient, target: PodPort): Entry {
     if (this.#pages.size >= podPagesMax)
       throw new StatusError(429, 'TooManyRequests', 'too many pod web pages are open; try again later');
-    // Names of hosts know no case.
+    // Hex, because host names are case-insensitive.
     const name = randomBytes(16).toString('hex');
     const stop = new AbortController();
     const secrets = { cookie: secret(), keys: new Set<string>() };

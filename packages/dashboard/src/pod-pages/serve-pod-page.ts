@@ -12,14 +12,14 @@ const hosts = /^([0-9a-f]{32})\.localhost(?::\d+)?$/;
 const enterPath = /^\/\.flotilla\/([\w-]{32})$/;
 
 /**
- * What the request's host is called, if that is a pod's page. Whatever such a host is asked for is the pod's: nothing of the dashboard is
- * served there, and nothing of a pod elsewhere.
+ * The name of the pod page that the request's Host header addresses, if any. Such a host serves
+ * only the pod's content, and no other host serves any of it.
  */
 export function podPageNameOf({ headers }: IncomingMessage): string | undefined {
   return hosts.exec(headers.host ?? '')?.[1];
 }
 
-/** Passes a request on to the pod, and the answer back as it comes. */
+/** Proxies a request to the pod, and streams the response back. */
 export function servePodPage(pages: PodPages, name: string, request: IncomingMessage, response: ServerResponse): void {
   const page = pages.get(name);
   const key = enterPath.exec(request.url ?? '')?.[1];
@@ -54,7 +54,7 @@ async function passOn(page: PodPage, request: IncomingMessage, response: ServerR
   });
 }
 
-/** Joins the browser's WebSocket with the pod's. */
+/** Tunnels the browser's WebSocket to the pod. */
 export function upgradePodPage(pages: PodPages, name: string, request: IncomingMessage, client: Duplex, head: Buffer): void {
   const page = pages.get(name);
   if (page === undefined || !isLetIn(page, request.headers)) {
@@ -80,7 +80,7 @@ export function upgradePodPage(pages: PodPages, name: string, request: IncomingM
   join().catch(() => client.destroy());
 }
 
-/** Begins the same request on a connection of its own to the pod; it ends with the page. */
+/** Starts the same request on a new connection to the pod, which closes with the page. */
 async function open(page: PodPage, { method, url, headers }: IncomingMessage, more: IncomingHttpHeaders = {}) {
   const connection = await connectPod(page.client, page.target);
   page.ended.addEventListener('abort', () => connection.destroy(), { once: true });
