@@ -15,7 +15,7 @@ const services = '/apis/apiregistration.k8s.io/v1/apiservices';
 const flunders = '/apis/wardle.example.com/v1alpha1';
 const flunderRef = { $ref: '#/definitions/Flunder' };
 
-/** What the extension API server has been asked, the last last. */
+/** The requests that the extension API server received, oldest first. */
 const asked: { url: string; headers: IncomingMessage['headers']; client: string; body: string }[] = [];
 let extension: Server;
 let server: TestServer;
@@ -54,7 +54,7 @@ async function startExtension(): Promise<Server> {
       if (url.includes('watch=true')) {
         response.writeHead(200, { 'content-type': 'application/json' });
         response.write('{"type":"ADDED"}\n');
-        return; // and goes on for ever
+        return; // the watch stays open
       }
       const path = url.split('?')[0] ?? '';
       if (path.endsWith('/moved')) return void response.writeHead(307, { location: '/elsewhere' }).end();
@@ -92,7 +92,7 @@ async function available(): Promise<Loose> {
   return json.status?.conditions?.[0];
 }
 
-test('the groups that are served here are local APIServices, always available', async () => {
+test('registers built-in and CRD group versions as local APIServices that are always available', async () => {
   const table = { accept: 'application/json;as=Table;v=v1;g=meta.k8s.io' };
   const rows = async () =>
     (await server.call(services, { headers: table })).json.rows.map(({ cells }: Loose) => cells.slice(0, 3));
@@ -106,7 +106,7 @@ test('the groups that are served here are local APIServices, always available', 
   await until(async () => (await server.call(`${services}/v1.stable.example.com`)).code === 404);
 });
 
-test('an APIService whose service is not there is not available, and says why', async () => {
+test('marks an APIService unavailable with ServiceNotFound if its Service is missing', async () => {
   const created = await server.call(services, { method: 'POST', body: apiService() });
   assert.equal(created.code, 201, created.text);
   await until(async () => (await available())?.status === 'False');
@@ -121,7 +121,7 @@ test('an APIService whose service is not there is not available, and says why', 
   assert.equal(group.versions[0].freshness, 'Stale');
 });
 
-test('it becomes available with its endpoints, and is discovered and documented', async () => {
+test('an APIService with a ready endpoint becomes available and appears in discovery and OpenAPI v3', async () => {
   const { port } = extension.address() as AddressInfo;
   const metadata = { name: 'sample' };
   const service = { apiVersion: 'v1', kind: 'Service', metadata, spec: { ports: [{ port: 443, targetPort: port }] } };
@@ -151,7 +151,7 @@ test('it becomes available with its endpoints, and is discovered and documented'
   assert.equal((await server.call(serverRelativeURL)).json.info.title, 'sample');
 });
 
-test('its OpenAPI 2.0 document is a part of ours, and is not sent again while it stays the same', async () => {
+test("merges an extension's OpenAPI v2 document, and refetches it with If-None-Match", async () => {
   const { json: document } = await server.call('/openapi/v2');
   assert.deepEqual(document.definitions.Flunder, { type: 'object', description: 'of the extension' });
   const { get } = document.paths[`${flunders}/namespaces/{namespace}/flunders`];
@@ -170,7 +170,7 @@ test('its OpenAPI 2.0 document is a part of ours, and is not sent again while it
   assert.equal((await server.call('/openapi/v2')).json.definitions.Flunder.description, 'of the extension');
 });
 
-test('a proxy client certificate that is another now is shown from the next request on', async () => {
+test('uses a rotated proxy client certificate from the next request on', async () => {
   const before = server.proxyIdentity.pair;
   const clientOf = async () => {
     assert.equal((await server.call(`${flunders}/namespaces/default/flunders/a`)).code, 200);
@@ -183,7 +183,7 @@ test('a proxy client certificate that is another now is shown from the next requ
   assert.equal(await clientOf(), 'front-proxy-client');
 });
 
-test('requests are passed on with who sends them, and nothing by which they prove it', async () => {
+test("forwards requests with identity headers and without the client's credentials", async () => {
   const path = `${flunders}/namespaces/default/flunders?dryRun=All`;
   const headers = { authorization: 'Bearer x', 'x-remote-user': 'root', 'x-other': 'kept' };
   const reply = await server.call(path, { method: 'POST', body: { a: 1 }, headers });
@@ -198,7 +198,7 @@ test('requests are passed on with who sends them, and nothing by which they prov
   assert.equal((await server.call(path, { as: alicePair })).code, 403);
 });
 
-test('a path that the extension could read as another target is not forwarded', async () => {
+test('does not forward a path that the extension could resolve to another target', async () => {
   const own = `${flunders}/namespaces/default/flunders`;
   for (const [method, target] of [
     ['GET', `${own}/a/../../../other/flunders`],
@@ -213,12 +213,12 @@ test('a path that the extension could read as another target is not forwarded', 
   assert.equal((await server.call(`${own}/a/custom/path`)).code, 200);
 });
 
-test('a redirect of the extension does not reach the client', async () => {
+test('turns a redirect from the extension into 502', async () => {
   const { code, headers } = await server.call(`${flunders}/namespaces/default/flunders/moved`);
   assert.deepEqual([code, headers['location']], [502, undefined]);
 });
 
-test('a watch streams through, event by event', async () => {
+test('streams a proxied watch without buffering', async () => {
   const url = `${server.url}${flunders}/namespaces/default/flunders?watch=true`;
   const first = await new Promise<string>((resolve, reject) => {
     const request = httpsRequest(url, { ...tlsOf(adminPair), agent: false }, (response) => {
@@ -233,7 +233,7 @@ test('a watch streams through, event by event', async () => {
   assert.equal(first, '{"type":"ADDED"}\n');
 });
 
-test('a connection that leaves HTTP is joined with that of the extension', async () => {
+test('tunnels an upgraded connection to the extension', async () => {
   const headers = { connection: 'Upgrade', upgrade: 'echo' };
   const said = await new Promise<string>((resolve, reject) => {
     const request = httpsRequest(`${server.url}${flunders}/namespaces/default/flunders/x/echo`, {
@@ -254,7 +254,7 @@ test('a connection that leaves HTTP is joined with that of the extension', async
   assert.equal(said, 'you said hello');
 });
 
-test('a certificate of another authority is not trusted, unless verification is off', async () => {
+test('rejects a serving certificate from an untrusted CA unless insecureSkipTLSVerify is set', async () => {
   const path = `${services}/v1alpha1.wardle.example.com`;
   const patch = (spec: Loose) =>
     server.call(path, {
@@ -268,7 +268,7 @@ test('a certificate of another authority is not trusted, unless verification is 
   await until(async () => (await available())?.status === 'True');
 });
 
-test('what is wrong with an APIService', async () => {
+test('rejects an APIService with an invalid name, priorities and TLS settings', async () => {
   const bad = apiService({ groupPriorityMinimum: 0, versionPriority: 1_001, insecureSkipTLSVerify: true });
   const { code, json } = await server.call(services, { method: 'POST', body: { ...bad, metadata: { name: 'x' } } });
   assert.equal(code, 422);

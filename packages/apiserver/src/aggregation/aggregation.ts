@@ -23,15 +23,15 @@ export interface AggregationOptions {
   readonly random: Random;
   readonly log: Logger;
   readonly signal: AbortSignal;
-  /** The custom resources'. */
+  /** Loads every CustomResourceDefinition written so far into the catalogue. */
   catchUp(signal: AbortSignal): Promise<void>;
 }
 
-/** A group's version that an extension API server serves. */
+/** A group version that an extension API server serves. */
 export interface ExtensionVersion extends GroupVersion {
   readonly priority: Priority;
   readonly available: boolean;
-  /** The last that was read, however long ago. */
+  /** The last documents fetched, however stale. */
   readonly documents: ExtensionDocuments | undefined;
 }
 
@@ -45,8 +45,9 @@ interface Extension {
 }
 
 /**
- * APIServices: which group versions this server serves itself, and which it passes on to an extension API server, as long as that one
- * can be reached. Every API server follows them and checks for itself.
+ * The aggregation layer. Tracks APIServices and proxies their group versions to extension API
+ * servers while those are available. Each API server watches APIServices and checks availability
+ * independently.
  */
 export class Aggregation {
   readonly #options: AggregationOptions;
@@ -62,16 +63,16 @@ export class Aggregation {
     });
   }
 
-  /** What extension API servers serve, in order of preference. Another array after every change. */
+  /** The aggregated group versions in priority order. Replaced by a new array on every change. */
   get versions(): readonly ExtensionVersion[] {
     return this.#versions;
   }
 
-  /** Resolves once all APIServices are known, and those of this server's own groups have been made. */
+  /** Resolves once all APIServices are loaded and the local ones have been created. */
   async load(): Promise<void> {
     const { signal, registry, catalogue, clock, random, log } = this.#options;
     const follower = {
-      set: (object: KubernetesObject) => this.#learn(object as unknown as APIService), // the definition's own kind
+      set: (object: KubernetesObject) => this.#learn(object as unknown as APIService), // the type of this resource
       delete: (gone: GoneObject) => this.#forget(gone),
     };
     await follow({ registry, definition: apiServiceDefinition, follower, signal, clock, random, log });
@@ -80,7 +81,7 @@ export class Aggregation {
     await this.#registerLocals();
   }
 
-  /** Whether a path is an extension API server's to answer. */
+  /** Whether an extension API server serves the path. */
   serves(path: string): boolean {
     return this.#extensionFor(path) !== undefined;
   }
@@ -112,7 +113,7 @@ export class Aggregation {
       this.#drop(name);
       this.#report(service, alwaysAvailable);
     } else if (before === undefined || JSON.stringify(before.spec) !== JSON.stringify(service.spec)) {
-      const documents = this.#extensions.get(name)?.documents; // until the server has been asked again
+      const documents = this.#extensions.get(name)?.documents; // kept until the next availability check
       this.#drop(name);
       const client = new ExtensionClient(service, this.#options.proxyClient);
       const extension = { service, client, available: false, documents, failures: 0, cancel: undefined };
@@ -126,8 +127,8 @@ export class Aggregation {
     const name = gone.metadata.name ?? '';
     this.#known.delete(name);
     this.#drop(name);
-    // Somebody may have taken away what is served here.
-    this.#registerLocals().catch(() => undefined); // it has been logged
+    // Recreate the APIService if it belongs to a local group version.
+    this.#registerLocals().catch(() => undefined); // already logged
   }
 
   #drop(name: string): void {
@@ -186,7 +187,7 @@ export class Aggregation {
     this.#versions = inOrder(versions);
   }
 
-  /** One run after the other: each sees what the one before has made. */
+  /** Runs are serialized, so each sees the APIServices that the previous one created. */
   #registerLocals(): Promise<void> {
     const { signal, log } = this.#options;
     this.#locals = this.#locals.then(async () => {

@@ -8,7 +8,10 @@ export const apiServiceDefinition = kinds.apiServices as unknown as Definition; 
 
 export const writeOptions = { dryRun: false, fieldValidation: 'Ignore', fieldManager: 'kube-aggregator' } as const;
 
-/** Writes the condition where it says something new. Of several API servers that do so at once, one is enough. */
+/**
+ * Writes the Available condition if it changed. Conflicts are ignored: when several API servers
+ * write concurrently, one write is enough.
+ */
 export async function writeAvailability(
   service: APIService,
   condition: Availability,

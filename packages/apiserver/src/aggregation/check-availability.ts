@@ -10,13 +10,13 @@ export type Availability = Omit<APIServiceCondition, 'lastTransitionTime'>;
 
 export interface Checked {
   readonly condition: Availability;
-  /** What the extension API server publishes; undefined when it could not be asked. */
+  /** Discovery and OpenAPI of the extension API server; undefined if the check failed. */
   readonly documents: ExtensionDocuments | undefined;
 }
 
 /**
- * Whether an extension API server can be reached and serves what it is registered for.
- * @param before what it published the last time
+ * Checks that an extension API server is reachable and serves its registered group version.
+ * @param before the documents from the previous check
  */
 export async function checkAvailability(
   { spec }: APIService,

@@ -6,7 +6,10 @@ import { isUpgraded, type Upgraded } from '../http/streams/join.js';
 import { extensionDocumentBytesMax, extensionTimeoutMs } from '../limits.js';
 import type { Endpoint } from '../services/ready-endpoints.js';
 
-/** By which extension API servers know that it is we who tell them of users: `--proxy-client-cert-file` and its key, as they are now. */
+/**
+ * The current front proxy client certificate (`--proxy-client-cert-file`) and key. Extension API
+ * servers verify it before they trust the identity headers.
+ */
 export interface ProxyClient {
   current(): { readonly cert: Buffer; readonly key: Buffer };
 }
@@ -44,11 +47,11 @@ export class ExtensionClient {
     this.#proxyClient = proxyClient;
   }
 
-  /** @returns once the headers of the answer are there */
+  /** Resolves when the response headers arrive. */
   send({ address, port }: Endpoint, wanted: ExtensionRequest): Promise<IncomingMessage | Upgraded> {
     const { method, path, headers, body, signal } = wanted;
     return new Promise((resolve, reject) => {
-      // Connections are shared by those who come with the same certificate: another one makes new ones.
+      // The agent pools connections by client certificate, so a rotation opens new ones.
       const identity = this.#proxyClient?.current();
       const outgoing = request({ ...this.#options, ...identity, host: address, port, method, path, headers, signal });
       outgoing.on('error', reject);
@@ -60,10 +63,10 @@ export class ExtensionClient {
   }
 
   /**
-   * A document of the server's own, asked for by the API server itself.
-   * @param known the entity tag of the one that is there already
-   * @returns undefined when it is still that one
-   * @throws when there is none, or it takes too long
+   * Fetches a discovery or OpenAPI document as the aggregator's own user.
+   * @param known ETag of the cached document
+   * @returns undefined if the document is not modified
+   * @throws if the request fails or times out
    */
   async fetch(endpoint: Endpoint, path: string, known?: string): Promise<ExtensionDocument | undefined> {
     const signal = AbortSignal.timeout(extensionTimeoutMs);
@@ -91,7 +94,7 @@ export class ExtensionClient {
     return { text, etag: answer.headers.etag };
   }
 
-  /** @throws when there is none, it takes too long, or is not JSON */
+  /** @throws if the request fails or times out, or the response is not JSON */
   async fetchJson(endpoint: Endpoint, path: string): Promise<unknown> {
     return JSON.parse((await this.fetch(endpoint, path))?.text ?? '');
   }

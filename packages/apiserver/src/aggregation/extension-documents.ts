@@ -4,16 +4,16 @@ import type { Discoverable } from '../catalogue/discoverable.js';
 import type { Endpoint } from '../services/ready-endpoints.js';
 import type { ExtensionClient } from './extension-client.js';
 
-/** What an extension API server says of one group version. */
+/** An extension API server's discovery and OpenAPI data for one group version. */
 export interface ExtensionDocuments {
   readonly resources: readonly Discoverable[];
-  /** Of its OpenAPI 3 document, as its index has it; undefined when it publishes none. */
+  /** Hash of the OpenAPI v3 document from the `/openapi/v3` index; undefined if there is none. */
   readonly openApiHash: string | undefined;
-  /** The same object as long as it is the same document; undefined when it publishes none. */
+  /** Keeps its identity while the document is unchanged; undefined if there is none. */
   readonly openApiV2: ExtensionOpenApi | undefined;
 }
 
-/** An OpenAPI 2.0 document: of all that the server serves. */
+/** An OpenAPI v2 document, which covers all groups of the extension API server. */
 interface ExtensionOpenApi {
   readonly etag: string | undefined;
   readonly digest: string;
@@ -21,8 +21,8 @@ interface ExtensionOpenApi {
 }
 
 /**
- * @param before what it said the last time
- * @throws when discovery cannot be read: without it nobody can use the group
+ * @param before the documents from the previous fetch
+ * @throws if discovery fails, since clients cannot use the group without it
  */
 export async function readDocuments(
   client: ExtensionClient,
@@ -37,7 +37,7 @@ export async function readDocuments(
   return { resources: resourcesOf(list, gv), openApiHash: hashOf(index, path), openApiV2 };
 }
 
-/** Most servers tell by the entity tag that it is still the same one; of others it is read again, and compared. */
+/** Detects an unchanged document by ETag or, if the server has no ETags, by content digest. */
 async function readOpenApiV2(
   client: ExtensionClient,
   endpoint: Endpoint,
@@ -73,7 +73,7 @@ interface Entry {
   readonly categories: readonly string[];
 }
 
-/** An APIResourceList, in which subresources stand among the resources, as `pods/log`. */
+/** Parses an APIResourceList, which lists subresources (`pods/log`) alongside resources. */
 function resourcesOf(list: unknown, gv: GroupVersion): readonly Discoverable[] {
   const entries = (isRecord(list) && Array.isArray(list['resources']) ? list['resources'] : []).flatMap((one) =>
     entryOf(one, gv),
@@ -109,7 +109,7 @@ function entryOf(value: unknown, gv: GroupVersion): readonly Entry[] {
       kind: value['kind'],
       group: text('group', gv.group),
       version: text('version', gv.version),
-      verbs: textsOf(value['verbs']) as readonly Verb[], // passed on as they are
+      verbs: textsOf(value['verbs']) as readonly Verb[], // passed through unvalidated
       shortNames: textsOf(value['shortNames']),
       categories: textsOf(value['categories']),
     },

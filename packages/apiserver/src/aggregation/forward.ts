@@ -9,7 +9,7 @@ import type { UserInfo } from '../requests/user-info.js';
 import type { Endpoint } from '../services/ready-endpoints.js';
 import type { ExtensionClient, Headers } from './extension-client.js';
 
-/** Passes a request on to an extension API server, and its answer back: at once, and as a stream. */
+/** Proxies a request to an extension API server and streams the response back unbuffered. */
 export async function forward(exchange: Exchange, client: ExtensionClient, endpoint: Endpoint): Promise<void> {
   const { request, method, signal, upgrade, user } = exchange;
   const headers = extensionHeaders(exchange, user);
@@ -27,18 +27,25 @@ export async function forward(exchange: Exchange, client: ExtensionClient, endpo
   }
   if (isUpgraded(answer)) return join(exchange, answer);
   if (answer.headers.location !== undefined && Math.floor((answer.statusCode ?? 0) / 100) === 3) {
-    answer.destroy(); // the client would follow it with its credentials
+    answer.destroy(); // the client would follow the redirect with its credentials
     return respondText(exchange, 502, 'the backend attempted to redirect this request, which is not permitted');
   }
   await passBack(exchange, { statusCode: answer.statusCode, headers: withoutIdentity(answer.headers), body: answer });
 }
 
-/** Who a user is the extension hears from us alone, and nobody hears it from the extension. */
+/**
+ * Strips `X-Remote-*` headers so that clients cannot spoof an identity and responses cannot leak
+ * one.
+ */
 function withoutIdentity<T extends object>(headers: T): T {
-  return Object.fromEntries(Object.entries(headers).filter(([name]) => !name.startsWith('x-remote-'))) as T; // fewer of the same
+  // A subset of the same headers.
+  return Object.fromEntries(Object.entries(headers).filter(([name]) => !name.startsWith('x-remote-'))) as T;
 }
 
-/** Headers by which a front proxy tells of a user: "Configure the Aggregation Layer" of the Kubernetes reference. */
+/**
+ * Builds the proxied request's headers, including the front proxy identity headers (see "Configure
+ * the Aggregation Layer" in the Kubernetes docs).
+ */
 function extensionHeaders({ request, trace }: Pick<Exchange, 'request' | 'trace'>, user: UserInfo): Headers {
   const headers: Headers = withoutIdentity(forwardedHeaders(request));
   if (hasBody(request) && request.headers['content-length'] === undefined) headers['transfer-encoding'] = 'chunked';
@@ -50,7 +57,7 @@ function extensionHeaders({ request, trace }: Pick<Exchange, 'request' | 'trace'
   return headers;
 }
 
-/** Keys may hold what header names may not: those characters are percent-encoded. */
+/** Percent-encodes the characters of a user extra key that are illegal in a header name. */
 function escapedKey(key: string): string {
   return [...Buffer.from(key.toLowerCase(), 'utf8')]
     .map((byte) => {

@@ -21,11 +21,17 @@ export interface LocalServicesDeps {
   readonly registry: Registry;
   readonly catalogue: Catalogue;
   readonly signal: AbortSignal;
-  /** Before something is taken away: another API server may know of it already. */
+  /**
+   * Loads the latest CRDs. Called before deleting an APIService, which another API server may have
+   * created for a CRD that this one has not seen yet.
+   */
   catchUp(signal: AbortSignal): Promise<void>;
 }
 
-/** The APIServices of what is served here: those of built-in groups made once, those of custom resources kept as these come and go. */
+/**
+ * Creates missing APIServices for locally served group versions, and deletes those of custom
+ * resources that are no longer served.
+ */
 export async function reconcileLocalServices(known: ReadonlyMap<string, APIService>, deps: LocalServicesDeps): Promise<void> {
   const { registry, catalogue, signal } = deps;
   const wanted = new Map(localVersions(catalogue).map((gv) => [nameOf(gv), gv]));
@@ -50,7 +56,10 @@ export async function reconcileLocalServices(known: ReadonlyMap<string, APIServi
   }
 }
 
-/** Of what is stored and of what is only asked. The aggregator's own group has no APIService: it is what they are asked for at. */
+/**
+ * The group versions of stored resources and reviews. apiregistration.k8s.io serves APIServices and
+ * has none itself.
+ */
 function localVersions({ definitions }: Catalogue): readonly GroupVersion[] {
   const versions = new Map<string, GroupVersion>();
   for (const { group, version } of [...definitions, ...reviews]) {
@@ -78,7 +87,7 @@ function nameOf({ group, version }: GroupVersion): string {
   return `${version}.${group}`;
 }
 
-/** What another API server has done at the same time is done. */
+/** Ignores the errors caused by another API server doing the same write concurrently. */
 async function another(write: Promise<unknown>): Promise<void> {
   try {
     await write;

@@ -5,7 +5,10 @@ export interface Priority {
   readonly version: number;
 }
 
-/** Kubernetes' order of its own groups in discovery: where a name is in several groups, clients take the first. */
+/**
+ * Kubernetes' discovery priorities of built-in groups. If a resource name exists in several groups,
+ * clients pick the first.
+ */
 const builtIn: Readonly<Record<string, number>> = {
   'apiregistration.k8s.io': 20_000,
   '': 18_000,
@@ -31,7 +34,7 @@ const builtIn: Readonly<Record<string, number>> = {
   'resource.k8s.io': 16_200,
 };
 
-/** Of most versions it is 15. */
+/** Exceptions to the default version priority of 15. */
 const versionPriorities: Readonly<Record<string, number>> = {
   '/v1': 1,
   'autoscaling/v2': 30,
@@ -39,7 +42,7 @@ const versionPriorities: Readonly<Record<string, number>> = {
   'resource.k8s.io/v1': 21,
 };
 
-/** What custom resources get. */
+/** The priority of custom resource groups. */
 const custom: Priority = { group: 1_000, version: 100 };
 
 export function localPriority({ group, version }: GroupVersion): Priority {
@@ -48,7 +51,7 @@ export function localPriority({ group, version }: GroupVersion): Priority {
   return { group: known, version: versionPriorities[`${group}/${version}`] ?? 15 };
 }
 
-/** Groups by the highest of their versions' priorities, then versions within them. */
+/** Sorts by group priority (the highest among the group's versions), then by version priority. */
 export function inOrder<T extends GroupVersion & { readonly priority: Priority }>(versions: readonly T[]): readonly T[] {
   const groupPriority = new Map<string, number>();
   for (const { group, priority } of versions) {

@@ -9,7 +9,7 @@ export interface ServicePort {
   readonly port: number;
 }
 
-/** Why a service cannot be reached: a reason for a condition, and the sentence. */
+/** Why a Service is unreachable: the reason and message of the Available condition. */
 export interface Unreachable {
   readonly reason: string;
   readonly message: string;
@@ -17,7 +17,7 @@ export interface Unreachable {
 
 const definition = kinds.services as unknown as Definition; // declared with its own object type
 
-/** One of the pods behind a service's port; the API server needs no route to cluster IPs. */
+/** Picks a random ready endpoint of a Service port, so no route to cluster IPs is needed. */
 export async function resolveService(registry: Registry, target: ServicePort, random: Random): Promise<Endpoint | Unreachable> {
   const endpoints = await serviceEndpoints(registry, target);
   return 'reason' in endpoints ? endpoints : pick(random, endpoints);
@@ -26,7 +26,7 @@ export async function resolveService(registry: Registry, target: ServicePort, ra
 /** All ready endpoints of a service's port: at least one. */
 export async function serviceEndpoints(registry: Registry, target: ServicePort): Promise<readonly Endpoint[] | Unreachable> {
   const { namespace, name, port } = target;
-  const service = (await registry.cached(definition)).get(namespace, name) as Service | undefined; // the definition's own kind
+  const service = (await registry.cached(definition)).get(namespace, name) as Service | undefined; // the type of this resource
   const called = `service/${name} in ${JSON.stringify(namespace)}`;
   if (service === undefined) return { reason: 'ServiceNotFound', message: `${called} is not present` };
   const { externalName, type, ports = [] } = service.spec ?? {};

@@ -5,7 +5,7 @@ import { LiveCatalogue } from './catalogue.js';
 
 const widgets = { ...(kinds.configMaps as unknown as Definition), group: 'example.com', plural: 'widgets', kind: 'Widget' };
 
-test('what is added is found by path, resource and kind until it is taken away', () => {
+test('finds an added definition by path, resource and kind until it is removed', () => {
   const catalogue = new LiveCatalogue(definitions);
   const before = catalogue.definitions;
   catalogue.set('widgets.example.com', [widgets]);
@@ -19,7 +19,7 @@ test('what is added is found by path, resource and kind until it is taken away',
   assert.deepEqual(catalogue.definitions, before);
 });
 
-test('listeners hear what is gone, and nothing when nothing changed', () => {
+test('notifies listeners of replaced definitions, and not of no-op changes', () => {
   const catalogue = new LiveCatalogue(definitions);
   const heard: (readonly Definition[])[] = [];
   const unsubscribe = catalogue.onChange((gone) => heard.push(gone));
@@ -31,7 +31,7 @@ test('listeners hear what is gone, and nothing when nothing changed', () => {
   assert.deepEqual(heard, [[], [widgets]]);
 });
 
-test('a built-in kind keeps its place', () => {
+test('an added definition cannot shadow a built-in kind', () => {
   const catalogue = new LiveCatalogue(definitions);
   catalogue.set('intruder', [{ ...widgets, group: '', plural: 'configmaps' }]);
   assert.equal(catalogue.find('', 'v1', 'configmaps'), kinds.configMaps);

@@ -2,22 +2,22 @@ import type { Definition, GroupResource, GroupVersion } from '@flotilla/api';
 import { networkPodsDefinition } from './network-pods.js';
 
 /**
- * Which kinds are served right now: the built-in ones and those that CustomResourceDefinitions have added. Whoever routes,
- * documents, caches or admits asks it at the moment of the request, and never keeps a list of its own.
+ * The kinds currently served: built-in ones and those added by CustomResourceDefinitions. Routing,
+ * discovery, caches and admission query it per request and must not keep their own list.
  */
 export interface Catalogue {
-  /** In the order in which discovery tells of them. Another array after every change, so that it serves as a cache's key. */
+  /** In discovery order. Replaced by a new array on every change, so it can be a cache key. */
   readonly definitions: readonly Definition[];
-  /** By what stands in a URL. */
+  /** Looks up a definition by its URL segments. */
   find(group: string, version: string, plural: string): Definition | undefined;
-  /** In the version that is stored, where several are served. */
+  /** Prefers the storage version if several versions are served. */
   ofResource(resource: GroupResource): Definition | undefined;
-  /** By what an object says of itself. */
+  /** Looks up a definition by an object's apiVersion and kind. */
   ofKind(kind: GroupVersion & { readonly kind: string }): Definition | undefined;
   /**
-   * Runs after every change.
-   * @param listener gets the definitions that are no longer served, or no longer in that form
-   * @returns what ends the subscription
+   * Subscribes to changes.
+   * @param listener receives the definitions that were removed or replaced
+   * @returns a function that unsubscribes
    */
   onChange(listener: (gone: readonly Definition[]) => void): () => void;
 }
@@ -25,7 +25,7 @@ export interface Catalogue {
 /** For Flotilla's own daemons: served by URL, but absent from discovery and OpenAPI. */
 const unlisted: readonly Definition[] = [networkPodsDefinition];
 
-/** The catalogue to which definitions are added while the server runs. */
+/** A catalogue whose definitions can change at runtime. */
 export class LiveCatalogue implements Catalogue {
   readonly #builtIn: readonly Definition[];
   readonly #added = new Map<string, readonly Definition[]>();
@@ -59,8 +59,8 @@ export class LiveCatalogue implements Catalogue {
   }
 
   /**
-   * What `owner`, such as a CustomResourceDefinition's name, serves from now on; nothing, when the list is empty.
-   * @param definitions of one resource, the stored version first
+   * Replaces the definitions of `owner`, such as a CRD name. An empty list removes them.
+   * @param definitions the versions of one resource, storage version first
    */
   set(owner: string, definitions: readonly Definition[]): void {
     const gone = this.#added.get(owner) ?? [];
@@ -72,7 +72,7 @@ export class LiveCatalogue implements Catalogue {
   }
 }
 
-/** Of two definitions with one name, the first counts: nobody takes a built-in kind's place. */
+/** The first definition of a name wins, so a CRD cannot shadow a built-in kind. */
 class Index {
   readonly definitions: readonly Definition[];
   readonly byPath = new Map<string, Definition>();

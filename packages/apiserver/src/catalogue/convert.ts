@@ -1,14 +1,20 @@
 import { type Definition, type KubernetesObject, localConversion } from '@flotilla/api';
 import { defined } from '@flotilla/base';
 
-/** An object as it is stored. @throws StatusError when who converts it does not */
+/**
+ * Converts an object to its storage version.
+ * @throws StatusError if the conversion webhook fails
+ */
 export async function toStorage({ conversion }: Definition, object: KubernetesObject): Promise<KubernetesObject> {
   if (conversion === undefined) return object;
   if (!('remote' in conversion)) return conversion.toStorage(object);
   return only(await conversion.toStorage([object]));
 }
 
-/** An object as another version of its resource has it. @throws StatusError when who converts it does not */
+/**
+ * Converts an object to another version of its resource.
+ * @throws StatusError if the conversion webhook fails
+ */
 export async function convertObject(object: KubernetesObject, from: Definition, to: Definition): Promise<KubernetesObject> {
   if (from === to) return object;
   const stored = await toStorage(from, object);
@@ -17,7 +23,7 @@ export async function convertObject(object: KubernetesObject, from: Definition, 
   return only(await to.conversion.fromStorage([stored]));
 }
 
-/** The same at once: for kinds that nobody else converts. */
+/** Synchronous `convertObject`, for kinds without a conversion webhook. */
 export function convertLocally(object: KubernetesObject, from: Definition, to: Definition): KubernetesObject {
   const stored = localConversion(from)?.toStorage(object) ?? object;
   return localConversion(to)?.fromStorage(stored) ?? stored;

@@ -1,10 +1,13 @@
 import type { Definition, GroupVersionKind } from '@flotilla/api';
 
-/** What discovery publishes of one resource: a Definition has it, and so have the reviews, which are never stored. */
+/**
+ * The discovery information of one resource. Satisfied by a Definition and by the reviews, which
+ * are never stored.
+ */
 export type Discoverable = Pick<
   Definition,
   'group' | 'version' | 'kind' | 'plural' | 'singular' | 'shortNames' | 'categories' | 'namespaced' | 'verbs' | 'subresources'
 > & {
-  /** As what it lies in the store; absent: it does not, or not as anything that is served here. */
+  /** The storage version's kind. Absent if the resource is not stored, or not as a served kind. */
   readonly stored?: GroupVersionKind | undefined;
 };

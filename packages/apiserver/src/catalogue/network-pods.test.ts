@@ -17,14 +17,14 @@ before(async () => {
 });
 after(() => server.close());
 
-test('a proxy sees only what NetworkPolicies select pods by', async () => {
+test('networkpods exposes only the pod fields that NetworkPolicies need', async () => {
   const [{ metadata, spec, status }] = (await server.call(path, { headers })).json.items;
   assert.deepEqual(Object.keys(metadata), ['name', 'namespace', 'uid', 'resourceVersion', 'labels']);
   assert.deepEqual(spec, { nodeName: 'node-2', containers: [{ name: 'c', ports: [port] }], initContainers: [] });
   assert.deepEqual(status, { phase: 'Pending' });
 });
 
-test('no rendering or watch of the view shows more', async () => {
+test('tables, metadata lists, YAML and watches of networkpods expose no other pod fields', async () => {
   const accepts = ['Table', 'PartialObjectMetadataList'].map((as) => `application/json;as=${as};v=v1;g=meta.k8s.io`);
   const requests = [
     ...[...accepts, 'application/yaml'].map((accept) => ({ query: 'includeObject=Object', accept })),
@@ -36,14 +36,14 @@ test('no rendering or watch of the view shows more', async () => {
   }
 });
 
-test('a proxy may read neither pods nor Secrets, and a node may not read the view', async () => {
+test('a proxy may read neither pods nor Secrets, and a node may not read networkpods', async () => {
   for (const other of ['/api/v1/pods', '/api/v1/namespaces/default/pods/web', '/api/v1/secrets'])
     assert.equal((await server.call(other, { headers })).code, 403, other);
   const node = { 'impersonate-user': 'system:node:node-1', 'impersonate-group': 'system:nodes' };
   assert.equal((await server.call(path, { headers: node })).code, 403);
 });
 
-test('the view is read-only and absent from discovery', async () => {
+test('networkpods is read-only and absent from discovery', async () => {
   const collection = '/apis/flotilla.local/v1/namespaces/default/networkpods';
   for (const target of [collection, `${collection}/web`])
     assert.equal((await server.call(target, { method: 'DELETE' })).code, 405);

@@ -38,7 +38,7 @@ const selector = {
   },
 };
 
-/** As operators have them: a schema, a bool, or any JSON, at each place where there may be one of several. */
+/** An operator-style schema with every polymorphic field: schema, boolean or arbitrary JSON. */
 const monitor = {
   type: 'object',
   required: ['spec'],
@@ -83,7 +83,7 @@ const monitor = {
   },
 };
 
-/** 6,000 fields, as definitions have them that hold whole pods several times. */
+/** 6,000 fields, like CRDs that embed several pod specs. */
 const large = {
   type: 'object',
   properties: Object.fromEntries(
@@ -122,7 +122,7 @@ for (const [name, wanted] of [
   ['schemas of every shape', definition('Monitor', monitor, monitor)],
   ['thousands of fields', definition('Vast', large)],
 ] as const)
-  test(`a definition with ${name} is applied, and applied again`, async () => {
+  test(`server-side apply of a CRD with ${name} is lossless and idempotent`, async () => {
     const path = `${crds}/${wanted.metadata.name}`;
     const made = await apply(path, wanted);
     assert.equal(made.code, 201, made.text.slice(0, 1_000));
@@ -139,7 +139,7 @@ for (const [name, wanted] of [
     );
   });
 
-test('what was applied is in force', async () => {
+test('the defaults and CEL rules of an applied CRD take effect', async () => {
   const monitors = '/apis/watch.example.com/v1/namespaces/default/monitors';
   const create = (spec: object) =>
     server.call(monitors, {

@@ -16,7 +16,7 @@ const spec = (rules: readonly Json[], properties: Json = {}): StructuralSchema =
         properties: { min: { type: 'integer' }, max: { type: 'integer' }, name: { type: 'string' }, ...properties },
       },
     },
-  }) as unknown as StructuralSchema; // written down as JSON
+  }) as unknown as StructuralSchema; // a JSON literal
 
 const judged = (schema: StructuralSchema, object: Json, old?: Json) =>
   ruleCheck(schema)(object, old).errors.map(({ field, message, reason }) => `${reason} ${field}: ${message}`);
@@ -115,7 +115,7 @@ for (const [name, schema, object, old, expected] of [
   test(name, () => assert.deepEqual(judged(schema, object, old), expected));
 }
 
-test('one budget for all rules of an object', () => {
+test("stops evaluating an object's rules once one exceeds the cost limit", () => {
   const loops = { rule: 'self.list.all(a, self.list.all(b, self.list.all(c, a + b + c > 0)))' };
   const schema = spec([loops, loops], { list: { type: 'array', items: { type: 'integer' } } });
   const list = Array.from({ length: 300 }, (_, i) => i + 1);
@@ -124,7 +124,7 @@ test('one budget for all rules of an object', () => {
   assert.deepEqual(more, []);
 });
 
-test('rules that cannot be compiled are named, with the reason', () => {
+test('reports the path and reason of each rule that fails to compile', () => {
   const list = { type: 'array', items: { type: 'integer', 'x-kubernetes-validations': [{ rule: 'self > oldSelf' }] } };
   const schema = spec(
     [

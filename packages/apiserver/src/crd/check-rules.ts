@@ -16,7 +16,7 @@ import { ruleMessageBytesMax } from '../limits.js';
 import type { CompiledRule, Rule } from './rule.js';
 import { type RuleNode, ruleTree } from './rule-node.js';
 
-/** What x-kubernetes-validations of a schema say of its objects. Rules are compiled here, once. */
+/** Compiles a schema's `x-kubernetes-validations` once and returns the function that runs them. */
 export function ruleCheck(schema: StructuralSchema): RuleCheck {
   const root = ruleTree(schema, '', []);
   if (root === undefined) return () => ({ errors: [], forgiven: [] });
@@ -27,16 +27,16 @@ export function ruleCheck(schema: StructuralSchema): RuleCheck {
   };
 }
 
-/** One value that rules judge. */
+/** A value to validate. */
 interface Visit {
   readonly value: unknown;
   readonly old: unknown;
   readonly path: string;
-  /** Whether the nearest value around it that can be compared is as it was. */
+  /** For ratcheting: whether the nearest enclosing value that has an old value is unchanged. */
   readonly unchanged: () => boolean;
 }
 
-/** The rules of one object, which share one budget. */
+/** The validation of one object. All its rules share one runtime cost budget. */
 class Run {
   readonly errors: FieldError[] = [];
   readonly forgiven: FieldError[] = [];
@@ -93,7 +93,7 @@ class Run {
       return;
     }
     const detail = this.#message(compiled, node.type, value, old) ?? messageOf(rule);
-    // A rule that is broken as before is not the fault of whoever changes something else.
+    // Ratcheting: tolerate a failing non-transition rule if the value is unchanged.
     const found = !usesOldSelf && unchanged() ? this.forgiven : this.errors;
     found.push(errorOf(rule, fieldOf(path, rule), type, detail));
   }
@@ -169,7 +169,7 @@ function fieldOf(path: string, { fieldPath = '' }: Rule): string {
   return below === '' ? path : below.startsWith('[') ? `${path}${below}` : `${path}.${below}`;
 }
 
-/** In the place of the value stands its type. */
+/** The error reports the schema type instead of the value. */
 function errorOf(rule: Rule, field: string, type: string, detail: string): FieldError {
   switch (rule.reason) {
     case 'FieldValueForbidden':

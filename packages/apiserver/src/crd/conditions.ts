@@ -10,7 +10,7 @@ export function isConditionTrue(crd: CustomResourceDefinition, type: string): bo
   return conditionOf(crd, type)?.status === 'True';
 }
 
-/** The conditions with this one in it; its time of transition is that of the last change of its status. */
+/** Sets a condition. `lastTransitionTime` changes only if the condition's status does. */
 export function withCondition(
   conditions: readonly CustomResourceDefinitionCondition[],
   condition: Condition,

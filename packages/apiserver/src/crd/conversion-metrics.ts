@@ -1,7 +1,7 @@
 import type { Metrics } from '@flotilla/process';
 import { Counter, Histogram } from 'prom-client';
 
-/** Kubernetes' words for what was wrong with a webhook's answer. */
+/** Kubernetes' values of the `failure_type` label. */
 export type ConversionFailure =
   | 'conversion_webhook_call_failure'
   | 'conversion_webhook_malformed_response_failure'
@@ -9,12 +9,12 @@ export type ConversionFailure =
   | 'conversion_webhook_invalid_converted_object_failure';
 
 interface Conversion {
-  /** Of the definition. */
+  /** The CRD's name. */
   readonly name: string;
   readonly from: string;
   readonly to: string;
   readonly seconds: number;
-  /** Undefined: there was none. */
+  /** Undefined on success. */
   readonly failure: ConversionFailure | undefined;
 }
 
@@ -23,7 +23,7 @@ export type CountConversion = (conversion: Conversion) => void;
 const requestSeconds = [0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 30, 45, 60];
 const conversionSeconds = Array.from({ length: 15 }, (_, i) => 0.001 * 2 ** i);
 
-/** Registers them under Kubernetes' names. */
+/** Registers the conversion webhook metrics under Kubernetes' names. */
 export function conversionMetrics({ registry }: Metrics): CountConversion {
   const registers = [registry];
   const requests = new Counter({

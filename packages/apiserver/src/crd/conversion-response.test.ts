@@ -3,11 +3,11 @@ import { describe, test } from 'node:test';
 import type { KubernetesObject } from '@flotilla/api';
 import { acceptConverted, ConvertedObjectError, convertedObjects } from './conversion-response.js';
 
-describe('an answer to a review', () => {
+describe('ConversionReview response', () => {
   const review = (version: string) => ({ kind: 'ConversionReview', apiVersion: `apiextensions.k8s.io/${version}` });
   const response = { result: { status: 'Success' }, convertedObjects: [1] };
 
-  test('of v1 says what it is, and for which review', () => {
+  test('v1 must echo the apiVersion, kind and uid', () => {
     assert.deepEqual(convertedObjects(review('v1'), 'u', { ...review('v1'), response: { ...response, uid: 'u' } }), [1]);
     assert.throws(
       () => convertedObjects(review('v1'), 'u', { response: { ...response, uid: 'u' } }),
@@ -19,7 +19,7 @@ describe('an answer to a review', () => {
     );
   });
 
-  test('of v1beta1 need not', () => {
+  test('v1beta1 may omit the apiVersion, kind and uid, but not the response', () => {
     assert.deepEqual(convertedObjects(review('v1beta1'), 'u', { response }), [1]);
     assert.throws(() => convertedObjects(review('v1beta1'), 'u', {}), /^Error: no response provided$/);
   });
@@ -30,7 +30,7 @@ describe('a converted object', () => {
   const original: KubernetesObject = { apiVersion: 'g/v1', kind: 'K', metadata };
   const wanted = { apiVersion: 'g/v2', kind: 'K' };
 
-  test('keeps its metadata, but for labels and annotations', () => {
+  test('keeps the original metadata except for labels and annotations', () => {
     const converted = { ...wanted, metadata: { ...metadata, finalizers: [], labels: { e: 'f' }, annotations: null }, spec: 1 };
     const { labels: _labels, annotations: _annotations, ...kept } = metadata;
     assert.deepEqual(acceptConverted(original, converted, 'g/v2'), {
@@ -64,13 +64,13 @@ describe('a converted object', () => {
     });
   }
 
-  test('may have labels as wrong as they were', () => {
+  test('may keep invalid labels if they are unchanged', () => {
     const old = { ...original, metadata: { ...metadata, labels: { '-': 'x' } } };
     assert.equal(acceptConverted(old, { ...old, ...wanted }, 'g/v2').metadata.labels?.['-'], 'x');
   });
 });
 
-test('null is absent in the result of a conversion', () => {
+test('treats null fields of a conversion response as absent', () => {
   const review = { kind: 'ConversionReview', apiVersion: 'apiextensions.k8s.io/v1' };
   const respond = (result: object) =>
     convertedObjects(review, 'u', { ...review, response: { uid: 'u', result, convertedObjects: null } });

@@ -13,10 +13,10 @@ interface Review {
   readonly apiVersion: string;
 }
 
-/** @throws Error when what a webhook has answered is no answer to the review, or says that it failed */
+/** @throws Error if the webhook's response does not match the review or reports a failure */
 export function convertedObjects(review: Review, uid: string, answer: unknown): readonly unknown[] {
   const { kind, apiVersion, response } = isRecord(answer) ? answer : {};
-  // Webhooks of the first version never had to repeat these.
+  // v1beta1 webhooks need not echo kind, apiVersion and uid.
   const strict = !review.apiVersion.endsWith('/v1beta1');
   if (strict && (kind !== review.kind || apiVersion !== review.apiVersion)) {
     throw new Error(`expected webhook response of ${kindText(review)}, got ${kindText({ kind, apiVersion })}`);
@@ -30,7 +30,7 @@ export function convertedObjects(review: Review, uid: string, answer: unknown): 
   return Array.isArray(objects) ? objects : [];
 }
 
-/** What is wrong with a converted object, and in which of its parts: Kubernetes' sentences tell them apart. */
+/** An invalid converted object. `part` selects which of Kubernetes' error messages applies. */
 export class ConvertedObjectError extends Error {
   readonly part: 'version' | 'identity' | 'metadata';
 
@@ -41,8 +41,9 @@ export class ConvertedObjectError extends Error {
 }
 
 /**
- * The converted object with the original's metadata: of that, a webhook may change labels and annotations alone.
- * @throws ConvertedObjectError when it is not what was asked for
+ * Validates a converted object and restores the original metadata, of which a webhook may change
+ * only labels and annotations.
+ * @throws ConvertedObjectError if the version, kind, identity or metadata is wrong
  */
 export function acceptConverted(original: KubernetesObject, converted: unknown, apiVersion: string): KubernetesObject {
   if (!isRecord(converted)) throw new ConvertedObjectError('version', 'not an object');
@@ -76,7 +77,7 @@ function checkIdentity({ metadata: original }: KubernetesObject, metadata: Recor
 
 type Texts = Readonly<Record<string, string>>;
 
-/** @throws ConvertedObjectError when a member of the metadata is no map of texts, or has changed to what it may not be */
+/** @throws ConvertedObjectError if the field is not a string map, or was changed and is invalid */
 function textsOf(
   metadata: Record<string, unknown>,
   member: 'labels' | 'annotations',
@@ -91,7 +92,7 @@ function textsOf(
     if (typeof each === 'string') continue;
     throw refused(`metadata.${member}[${key}] must be a string, but is ${goType(each)} in converted object`);
   }
-  const texts = value as Texts; // as just seen
+  const texts = value as Texts; // checked above
   const changed = Object.keys(texts).length !== Object.keys(before ?? {}).length;
   if (changed || Object.entries(texts).some(([key, each]) => before?.[key] !== each)) {
     const wrong = problems(texts).map(fieldErrorText);
@@ -100,7 +101,7 @@ function textsOf(
   return { [member]: texts };
 }
 
-/** What Go calls the type of a decoded JSON value. */
+/** The Go type name of a decoded JSON value. */
 function goType(value: unknown): string {
   if (value === null) return '<nil>';
   if (Array.isArray(value)) return '[]interface {}';

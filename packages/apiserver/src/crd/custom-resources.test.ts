@@ -23,7 +23,7 @@ const tab = (name: string, spec: Loose, more: Loose = {}) => ({
   ...more,
 });
 
-test('a definition is accepted, served, discovered and documented', async () => {
+test('a new CRD is established, served, and published in discovery and OpenAPI', async () => {
   const { json: crd } = await establish(server, cronTabs());
   assert.deepEqual(
     crd.status.conditions.map(({ type, status, reason }: Loose) => `${type} ${status} ${reason}`),
@@ -74,7 +74,7 @@ test('objects are pruned, defaulted and stored under their group', async () => {
 const unchecked =
   '<nil>: Invalid value: null: some validation rules were not checked because the object was invalid; correct the existing errors to complete validation';
 
-test('what the schema forbids is told in the words of Kubernetes', async () => {
+test("rejects custom resources that violate the schema with Kubernetes' error messages", async () => {
   const refused = async (spec: Loose) => {
     const { code, json } = await server.call(tabs, { method: 'POST', body: tab('bad', spec) });
     assert.equal(code, 422, JSON.stringify(json));
@@ -114,7 +114,7 @@ test('what the schema forbids is told in the words of Kubernetes', async () => {
   }
 });
 
-test('status and scale are paths of their own; generation counts changes of the rest', async () => {
+test('status and scale subresources update only their fields, and status does not bump the generation', async () => {
   await server.call(tabs, { method: 'POST', body: tab('scaled', { cronSpec: '* * * * *' }, { status: { replicas: 9 } }) });
   const read = async () => (await server.call(`${tabs}/scaled`)).json;
   assert.equal((await read()).status, undefined);
@@ -130,7 +130,7 @@ test('status and scale are paths of their own; generation counts changes of the 
   assert.deepEqual([scaled.spec.replicas, scaled.metadata.generation], [5, 2]);
 });
 
-test('columns, selectable fields and the age that stands in for missing columns', async () => {
+test('serves additionalPrinterColumns and selectableFields', async () => {
   const table = { accept: 'application/json;as=Table;v=v1;g=meta.k8s.io' };
   const { json } = await server.call(`${tabs}/scaled`, { headers: table });
   assert.deepEqual(
@@ -145,7 +145,7 @@ test('columns, selectable fields and the age that stands in for missing columns'
   );
 });
 
-test('a stricter schema does not stand in the way of changes elsewhere', async () => {
+test('validation ratcheting allows updates that leave a now invalid field unchanged', async () => {
   const { json: crd } = await server.call(`${crds}/crontabs.stable.example.com`);
   const { spec } = crd.spec.versions[0].schema.openAPIV3Schema.properties;
   spec.properties.replicas.maximum = 3;
@@ -155,7 +155,7 @@ test('a stricter schema does not stand in the way of changes elsewhere', async (
   assert.equal((await change({ spec: { policy: 'Allow' } })).code, 200);
 });
 
-test('custom resources are applied as their schema says; a strategic merge has nothing to go by', async () => {
+test("server-side apply follows the CRD's schema, and strategic merge patch gets 415", async () => {
   const applied = (manager: string, spec: Loose, query = '') =>
     server.call(`${tabs}/applied?fieldManager=${manager}${query}`, {
       method: 'PATCH',
@@ -183,7 +183,7 @@ test('custom resources are applied as their schema says; a strategic merge has n
   );
 });
 
-test('deleting a definition deletes its objects, and what they were served under', async () => {
+test('deleting a CRD deletes its custom resources and stops serving its API', async () => {
   const deleted = await server.call(`${crds}/crontabs.stable.example.com`, { method: 'DELETE' });
   assert.deepEqual(deleted.json.metadata.finalizers, ['customresourcecleanup.apiextensions.k8s.io']);
   const pending = deleted.json.status.conditions.find(({ type }: Loose) => type === 'Terminating');
@@ -196,7 +196,7 @@ test('deleting a definition deletes its objects, and what they were served under
   assert.equal((await server.call('/apis/stable.example.com')).code, 404);
 });
 
-test('a name that another definition has is refused until it is free', async () => {
+test('a CRD with a conflicting kind is not established until the name is free', async () => {
   await establish(server, cronTabs());
   const rival = cronTabs({ plural: 'tabs', singular: 'tab', kind: 'CronTab', listKind: 'TabList' });
   await server.call(crds, { method: 'POST', body: rival });
@@ -215,7 +215,7 @@ test('a name that another definition has is refused until it is free', async () 
   await until(async () => (await conditions())[1]?.startsWith('Established True') === true);
 });
 
-test('a definition that is not structural, or not named as it must be, is refused', async () => {
+test('rejects a CRD with a wrong name, a non-structural schema, or an invalid default, rule or storage version', async () => {
   const refused = async (change: (crd: Loose) => void) => {
     const crd: Loose = cronTabs();
     change(crd);
@@ -241,7 +241,7 @@ test('a definition that is not structural, or not named as it must be, is refuse
   assert.deepEqual(await refused((crd) => (crd.spec.versions[0].storage = false)).then((causes) => causes.length), 2);
 });
 
-test('rules that would be too dear are refused, but for those that are stored already', async () => {
+test('rejects new CEL rules above the cost limit, but keeps stored ones while the schema is unchanged', async () => {
   const dear = [{ rule: 'self.all(x, self.all(y, x == y))' }];
   const named = (): Loose => {
     const crd: Loose = cronTabs();

@@ -31,7 +31,7 @@ export interface CustomResourcesOptions {
   readonly random: Random;
   readonly log: Logger;
   readonly signal: AbortSignal;
-  /** For definitions whose versions a webhook converts. */
+  /** Calls conversion webhooks. */
   readonly webhooks: WebhookClient;
   readonly countConversion?: CountConversion;
 }
@@ -39,8 +39,9 @@ export interface CustomResourcesOptions {
 const definition = kinds.customResourceDefinitions as unknown as Definition; // declared with its own object type
 
 /**
- * Serves what CustomResourceDefinitions define: follows them like any client, keeps the catalogue as they say, and is the controller
- * of their status and of their deletion. Every API server does this; of two that write a status at once one loses, and looks again.
+ * Serves custom resources. Watches CRDs, keeps the catalogue in sync, and acts as their status and
+ * finalizer controller. Every API server runs it; one that loses a status update conflict
+ * reconciles again on the next watch event.
  */
 export class CustomResources {
   readonly #options: CustomResourcesOptions;
@@ -55,26 +56,26 @@ export class CustomResources {
     });
   }
 
-  /** Resolves once everything is served that is established now. */
+  /** Resolves once all currently established CRDs are served. */
   load(): Promise<void> {
     const { signal, registry, clock, random, log } = this.#options;
     const follower = {
-      set: (object: KubernetesObject) => this.#learn(object as unknown as CustomResourceDefinition), // the definition's own kind
+      set: (object: KubernetesObject) => this.#learn(object as unknown as CustomResourceDefinition), // the type of this resource
       delete: (gone: GoneObject) => this.#forget(gone),
     };
     return follow({ registry, definition, follower, signal, clock, random, log });
   }
 
-  /** Learns of all definitions that have been written by now, wherever that was. */
+  /** Loads every CRD written so far through any API server, without waiting for the watch. */
   async catchUp(signal: AbortSignal): Promise<void> {
     const { items } = await this.#options.registry.list(definition, { ...wholeResource, user: apiServerUser, signal });
-    for (const { object } of items) this.#learn(object as unknown as CustomResourceDefinition); // the definition's own kind
+    for (const { object } of items) this.#learn(object as unknown as CustomResourceDefinition); // the type of this resource
   }
 
   #learn(crd: CustomResourceDefinition): void {
     const name = crd.metadata.name ?? '';
     const before = this.#known.get(name);
-    // What catchUp has seen is newer than events that are still on their way.
+    // Ignore watch events older than the version that `catchUp` listed.
     if (before !== undefined && revisionOf(before) >= revisionOf(crd)) return;
     this.#known.set(name, crd);
     if (before === undefined || before.metadata.uid !== crd.metadata.uid || isServedOtherwise(before, crd)) this.#serve(crd);
@@ -89,7 +90,7 @@ export class CustomResources {
     this.#retries.get(name)?.cancel();
     this.#retries.delete(name);
     this.#options.catalogue.set(name, []);
-    // Its names are free now.
+    // Other CRDs of the group may now claim the freed names.
     for (const other of this.#known.values())
       if (other.spec.group === before.spec.group) this.#reconcile(other.metadata.name ?? '');
   }
@@ -129,14 +130,14 @@ export class CustomResources {
     };
     const tools = { webhooks, reads, clock, random, count: countConversion, signal };
     return ({ name }) => {
-      // Objects of the only version that was ever stored need nobody to be shown in it.
+      // No webhook is needed to serve the only version that was ever stored.
       const asStored = name === storage?.name && crd.status?.storedVersions?.every((stored) => stored === name) === true;
       if (conversion?.strategy !== 'Webhook' || asStored) return shape(name);
       return webhookConversion(crd, name, storage?.name ?? name, shape, tools);
     };
   }
 
-  /** One run at a time for each definition; what changes meanwhile comes as an event of its own. */
+  /** Reconciles of one CRD never overlap. A change during a reconcile triggers another. */
   #reconcile(name: string): void {
     if (this.#busy.has(name) || this.#options.signal.aborted) return;
     const crd = this.#known.get(name);
@@ -182,7 +183,7 @@ export class CustomResources {
   }
 }
 
-/** Anything but conditions that change nothing about how it is served. */
+/** Whether the update affects serving: the spec, accepted names or Established changed. */
 function isServedOtherwise(before: CustomResourceDefinition, after: CustomResourceDefinition): boolean {
   if (before.metadata.generation !== after.metadata.generation) return true;
   if (JSON.stringify(before.status?.acceptedNames) !== JSON.stringify(after.status?.acceptedNames)) return true;

@@ -27,8 +27,9 @@ export function awaitsDeletion({ metadata }: CustomResourceDefinition): boolean 
 }
 
 /**
- * Ends a definition that is being deleted: its objects first, then, once none is left, the finalizer that holds it.
- * @throws what kept it from being finished, after the status says so; the caller tries again
+ * Finalizes a terminating CRD: deletes its custom resources, then removes the cleanup finalizer
+ * once none is left.
+ * @throws if custom resources remain, after recording why in the status; the caller retries
  */
 export async function finishDeletion(crd: CustomResourceDefinition, deps: DeletionDeps): Promise<void> {
   const begun = await writeStatus(crd, deps, inProgress);
@@ -40,8 +41,9 @@ export async function finishDeletion(crd: CustomResourceDefinition, deps: Deleti
 }
 
 /**
- * Takes the finalizer away. Only what others still hold is told how it went, and only then: of API servers that finish at the same
- * time, none may write what another takes for news.
+ * Removes the cleanup finalizer. The final Terminating condition is written afterwards, and only if
+ * other finalizers keep the CRD. Otherwise API servers that finalize concurrently would keep
+ * retriggering each other with status updates.
  */
 async function release(crd: CustomResourceDefinition, deps: DeletionDeps): Promise<void> {
   const finalizers = (crd.metadata.finalizers ?? []).filter((name) => name !== customResourceCleanupFinalizer);
@@ -64,11 +66,11 @@ const ended: Condition = {
   message: 'removed all instances',
 };
 
-/** @returns what is wrong, if anything */
+/** @returns the Terminating condition that describes a failure, or undefined on success */
 async function deleteInstances(crd: CustomResourceDefinition, deps: DeletionDeps): Promise<Condition | undefined> {
   const { registry, catalogue, clock, signal } = deps;
   const served = catalogue.ofResource({ group: crd.spec.group, resource: crd.spec.names.plural });
-  // Without a served version nobody can reach the objects; they lie in the store as they would under Kubernetes.
+  // With no served version the objects are unreachable. They stay in the store, as in Kubernetes.
   if (served === undefined) return undefined;
   const request = { ...wholeResource, user: apiServerUser, signal };
   try {
@@ -81,7 +83,7 @@ async function deleteInstances(crd: CustomResourceDefinition, deps: DeletionDeps
     const { items } = await registry.list(served, { ...request, limit: 1 });
     if (items.length === 0) return undefined;
     if (clock.monotonicMs() >= untilMs) break;
-    await sleep(clock, instancesGonePollMs, signal); // finalizers of others hold them: there is no one event to wait for
+    await sleep(clock, instancesGonePollMs, signal); // blocked by other finalizers; no single event marks the end
   }
   const message = 'could not confirm zero CustomResources remaining: timed out waiting for the condition';
   return { ...inProgress, reason: 'InstanceDeletionCheck', message };
@@ -96,7 +98,9 @@ function writeStatus(
   return write({ ...crd, status: { ...crd.status, conditions } }, deps, 'status');
 }
 
-/** @returns the definition as written; undefined when it has changed or gone meanwhile, of which a watch event tells */
+/**
+ * @returns the updated CRD, or undefined on Conflict or NotFound, which a watch event will follow
+ */
 async function write(
   body: CustomResourceDefinition,
   { registry, signal }: DeletionDeps,
@@ -106,7 +110,7 @@ async function write(
   const target = { user: apiServerUser, signal, name: body.metadata.name ?? '', subresource };
   try {
     const { object } = await registry.update(definition, { ...target, body, options });
-    return object as unknown as CustomResourceDefinition; // the definition's own kind
+    return object as unknown as CustomResourceDefinition; // the type of this resource
   } catch (error) {
     if (hasReason(error, 'NotFound', 'Conflict')) return undefined;
     throw error;

@@ -7,8 +7,8 @@ export interface Naming {
 }
 
 /**
- * Which of the wanted names a definition gets: those that no other definition of its group has been given before.
- * What it has been given it keeps, until it wants another.
+ * Computes `status.acceptedNames`. A requested name is accepted unless another CRD of the group
+ * already has it; on a conflict the previously accepted name is kept.
  */
 export function acceptNames(crd: CustomResourceDefinition, others: readonly CustomResourceDefinition[]): Naming {
   const taken = namesTaken(crd, others);

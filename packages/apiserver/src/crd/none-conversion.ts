@@ -11,8 +11,8 @@ import {
 } from '@flotilla/api';
 
 /**
- * conversion.strategy None: only the apiVersion differs. What is read is pruned and defaulted as the version's schema now is, which
- * may be another than when the object was written.
+ * Conversion strategy None: only apiVersion changes. Objects are pruned and defaulted on read with
+ * the version's current schema, which may have changed since they were written.
  */
 export function noneConversion(
   group: string,

@@ -5,10 +5,10 @@ import { acceptNames } from './naming.js';
 type Status = NonNullable<CustomResourceDefinition['status']>;
 
 /**
- * The status that a definition should have: its names accepted or not, served or not, and for the Kubernetes project's own groups
- * whether it has been approved.
+ * Computes a CRD's status: accepted names, the NamesAccepted and Established conditions and, for
+ * protected Kubernetes groups, the API approval condition.
  * @param now RFC 3339
- * @returns undefined when it has that status already
+ * @returns undefined if the status is up to date
  */
 export function planStatus(
   crd: CustomResourceDefinition,
@@ -22,7 +22,7 @@ export function planStatus(
   return equalJson(status, crd.status) ? undefined : status;
 }
 
-/** Once served, always served: names that are lost later only mean that new ones are not given. */
+/** An established CRD stays established. A later name conflict only blocks the new names. */
 function established(crd: CustomResourceDefinition, accepted: boolean): Condition {
   const before = conditionOf(crd, 'Established');
   if (before !== undefined && isConditionTrue(crd, 'Established')) return before;

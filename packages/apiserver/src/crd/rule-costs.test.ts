@@ -49,8 +49,8 @@ function costOf(schema: StructuralSchema, rule: string): number {
   return compile(rule, variables).estimatedCost(new SchemaSizes().declared(schema, false));
 }
 
-describe('the worst case of a rule, as Kubernetes 1.34 estimates it', () => {
-  /** The shape, the rule, its cost when nothing is bounded, and when the lists, maps and texts are bounded to `limit`. */
+describe('the estimated worst-case cost of a rule matches Kubernetes 1.34', () => {
+  /** Schema shape, rule, unbounded cost, size limit, and the cost with that limit. */
   const cases: readonly (readonly [Shape, string, number, number, number])[] = [
     [listOf(scalar('number')), 'self.all(x, true)', 4718591, 10, 32],
     [listOf(scalar('string')), 'self.all(x, true)', 3145727, 20, 62],
@@ -118,14 +118,15 @@ describe('the worst case of a rule, as Kubernetes 1.34 estimates it', () => {
   }
 });
 
-describe('macros and functions, of lists of at most ten and texts of at most five characters', () => {
+describe('estimated cost of macros and functions with maxItems 10 and maxLength 5', () => {
   const schema: StructuralSchema = {
     type: 'object',
     properties: { list: listOf(text(5))(10), map: mapOf(text(5))(10), word: text(5), number: { type: 'integer' } },
   };
-  /** Worked out by hand from cel-go's macros; a text of five characters counts for twenty bytes. */
+  /** Derived by hand from cel-go's macros. A string of five characters counts as twenty bytes. */
   const cases: readonly (readonly [string, number])[] = [
-    // The range 2, a result 1, and ten turns of: two calls and two reads, a comparison of nothing but a bound and a written text, `x`.
+    // Range 2, result 1, and ten iterations of: two calls and two reads, one comparison with a
+    // literal, and reading `x`.
     ['self.list.exists(x, x == "a")', 2 + 1 + 10 * (4 + 1 + 1)],
     ['self.list.exists_one(x, x == "a")', 2 + 2 + 10 * (2 + 1 + 1)],
     ['self.list.filter(x, true).size() == 1', 1 + 1 + (2 + 10 + 1 + 10 * 13)],
@@ -162,7 +163,7 @@ describe('macros and functions, of lists of at most ten and texts of at most fiv
   for (const [rule, cost] of cases) test(rule, () => assert.equal(costOf(schema, rule), cost));
 });
 
-describe('rules that would be too dear', () => {
+describe('CEL cost limits', () => {
   const twice = { rule: 'self.all(x, self.all(y, x == y))' };
   const numbers = (more: object = {}): StructuralSchema => ({ type: 'array', items: { type: 'integer' }, ...more });
 
@@ -181,7 +182,7 @@ describe('rules that would be too dear', () => {
   const advice =
     '(try simplifying the rule, or adding maxItems, maxProperties, and maxLength where arrays, maps, and strings are declared)';
 
-  test('are refused, with how much too dear they are, and so is all of them together', () => {
+  test('rejects a rule and a schema total above the limits, and reports the factor', () => {
     const rules = 'schema.properties[spec].properties[list].x-kubernetes-validations[0].rule';
     assert.deepEqual(judged(spec({ list: numbers({ 'x-kubernetes-validations': [twice] }) })), [
       `${rules}: Forbidden: estimated rule cost exceeds budget by factor of more than 100x ${advice}`,
@@ -191,7 +192,7 @@ describe('rules that would be too dear', () => {
     assert.deepEqual(judged(spec({ list: numbers({ maxItems: 100, 'x-kubernetes-validations': [twice] }) })), []);
   });
 
-  test('the factor has one digit, and six when it is hardly more than one', () => {
+  test('prints the factor with one decimal, or six if it is below 1.5', () => {
     const factors = [1500, 2500].map(
       (maxItems) => judged(spec({ list: numbers({ maxItems, 'x-kubernetes-validations': [twice] }) }))[0],
     );
@@ -199,7 +200,7 @@ describe('rules that would be too dear', () => {
     assert.match(factors[1] ?? '', /by factor of 3\.1x /);
   });
 
-  test('what stands in lists and maps counts for each of their elements', () => {
+  test('multiplies the cost of a rule by the size of the enclosing lists and maps', () => {
     const rule = { rule: 'self.matches("^[a-z]{2,4}$")' };
     const word: StructuralSchema = { type: 'string', maxLength: 2500, 'x-kubernetes-validations': [rule] };
     assert.deepEqual(judged(spec({ word })), []);
@@ -214,7 +215,7 @@ describe('rules that would be too dear', () => {
     assert.match(judged(spec({ unbounded }))[0] ?? '', /by factor of more than 100x/);
   });
 
-  test('a message is asked for once; at most four rules are blamed for a total', () => {
+  test('limits the cost of a messageExpression, and reports at most four rules for an exceeded total', () => {
     const message = { rule: 'true', messageExpression: '[self].map(x, x.map(y, x.map(z, "a").join()).join()).join()' };
     const said = judged(spec({ list: numbers({ 'x-kubernetes-validations': [message] }) }));
     assert.match(
@@ -233,7 +234,7 @@ describe('rules that would be too dear', () => {
     ]);
   });
 
-  test('a schema that is not changed keeps its single rules', () => {
+  test('skips the per-rule limit for an unchanged schema', () => {
     const schema = spec({ list: numbers({ maxItems: 2000, 'x-kubernetes-validations': [twice] }) });
     assert.equal(judged(schema).length, 1);
     assert.deepEqual(judged(schema, true), []);

@@ -3,16 +3,20 @@ import { times } from '@flotilla/cel';
 import type { RuleNode } from './rule-node.js';
 import { SchemaSizes } from './schema-sizes.js';
 
-/** Kubernetes' bounds of what rules may cost in the worst case: each of them, and all that a schema has. */
+/** Kubernetes' limits on the estimated worst-case CEL cost, per rule and per schema. */
 const ruleCostMax = 10_000_000;
 const schemaCostMax = 100_000_000;
-/** When a schema is too dear, so many rules are named, of those that take a hundredth of what is allowed. */
+/**
+ * How many rules to report when a schema exceeds its limit. Only rules that cost at least 1% of the
+ * limit qualify.
+ */
 const namedRulesMax = 4;
 
 /**
- * What is said of rules that could take too long, before there is any object to try them on.
- * @param path of the schema
- * @param unchanged the schema is as it was: its single rules have been let in once, perhaps by an older Kubernetes
+ * Checks the estimated cost of a schema's CEL rules against the limits.
+ * @param path field path of the schema
+ * @param unchanged skips the per-rule limit: the rules were accepted before, possibly by an older
+ *   Kubernetes version
  */
 export function costErrors(root: RuleNode, path: string, unchanged: boolean): FieldError[] {
   const costs = costsOf(root, { path, root: true, occurrences: 1, sizes: new SchemaSizes() });
@@ -37,7 +41,9 @@ interface RuleCost {
 interface Spot {
   readonly path: string;
   readonly root: boolean;
-  /** How often the schema's values can stand in one object. Undefined: no limit that the schemas around it set. */
+  /**
+   * Maximum cardinality of the value in one object. Undefined if enclosing schemas set no bound.
+   */
   readonly occurrences: number | undefined;
   readonly sizes: SchemaSizes;
 }
@@ -72,7 +78,7 @@ function ownCosts({ schema, rules }: RuleNode, spot: Spot): RuleCost[] {
   });
 }
 
-/** How many values each value of the schema holds. Undefined: as many as anyone likes. */
+/** The maximum number of items or map entries (1 for other types); undefined if unbounded. */
 function elementsMax(schema: StructuralSchema): number | undefined {
   const { type, additionalProperties, maxProperties, maxItems } = schema;
   const limit = type === 'array' ? maxItems : type === 'object' && additionalProperties !== undefined ? maxProperties : 1;

@@ -2,7 +2,7 @@ import { additionalSchema, type StructuralSchema } from '@flotilla/api';
 import { type CelType, structuralType } from '@flotilla/cel';
 import { type CompiledRule, compileRule, type Rule } from './rule.js';
 
-/** A place in a schema with the rules that stand there, and the places below it that have some. */
+/** A schema node with its CEL rules and those of its children that contain rules. */
 export interface RuleNode {
   readonly schema: StructuralSchema;
   readonly type: CelType;
@@ -12,7 +12,7 @@ export interface RuleNode {
   readonly items: RuleNode | undefined;
 }
 
-/** A rule that does not compile: where, and why. */
+/** A rule that failed to compile. */
 export interface BrokenRule {
   readonly path: string;
   readonly rule: Rule;
@@ -21,8 +21,8 @@ export interface BrokenRule {
 
 /**
  * Compiles all rules of a schema.
- * @param broken gets those that cannot be, which then are not part of the tree
- * @returns undefined when there are none, here or below
+ * @param broken collects the rules that fail to compile; they are omitted from the tree
+ * @returns undefined if the schema contains no rules
  */
 export function ruleTree(schema: StructuralSchema, path: string, broken: BrokenRule[]): RuleNode | undefined {
   return nodeOf(schema, { path, root: true, transitions: true }, broken);
@@ -31,7 +31,10 @@ export function ruleTree(schema: StructuralSchema, path: string, broken: BrokenR
 interface Spot {
   readonly path: string;
   readonly root: boolean;
-  /** Whether an old value can be found for each new one: not for the items of most lists. */
+  /**
+   * Whether old and new values can be correlated, as transition rules require. False within atomic
+   * maps and within lists that are not of type `map`.
+   */
   readonly transitions: boolean;
 }
 

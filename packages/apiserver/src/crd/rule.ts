@@ -3,22 +3,24 @@ import { CelCompileError, CelError, type CelType, celTypes, compile, optionalOf,
 
 export type Rule = NonNullable<StructuralSchema['x-kubernetes-validations']>[number];
 
-/** A rule of a schema, ready to be asked. */
+/** A compiled `x-kubernetes-validations` rule. */
 export interface CompiledRule {
   readonly rule: Rule;
   readonly program: Program;
-  /** A transition rule: asked only where there is something to compare with. */
+  /**
+   * Marks a transition rule, which is skipped without an old value unless `optionalOldSelf` is set.
+   */
   readonly usesOldSelf: boolean;
   readonly message: Program | undefined;
 }
 
-/** Why a rule cannot be compiled, and which of its members is to blame. */
+/** A compilation error and the field of the rule that caused it. */
 export interface RuleProblem {
   readonly member: 'rule' | 'messageExpression';
   readonly detail: string;
 }
 
-/** @param type of `self` */
+/** @param type the CEL type of `self` */
 export function compileRule(rule: Rule, type: CelType): CompiledRule | RuleProblem {
   const source = rule.rule;
   const old = rule.optionalOldSelf === true ? optionalOf(type) : type;

@@ -2,31 +2,35 @@ import { additionalSchema, type StructuralSchema } from '@flotilla/api';
 import { type DeclaredSize, escapedName, type Path, upTo } from '@flotilla/cel';
 import { bodyBytesMax } from '../limits.js';
 
-/** How much JSON takes, in bytes, of what has a form of its own. */
+/** JSON sizes in bytes of strings with a fixed format. */
 const durationBytes = { min: 3, max: 32 };
 const timeBytes = { min: 21, max: 32 };
 const dateBytes = 12;
-/** What stands around an array, an object, or a text; and of an entry of a map all but its value. */
+/** JSON overhead: the brackets or quotes around a value, and a map entry without its value. */
 const bracketBytes = 2;
 const entryBytes = 6;
-/** A character can take as many bytes. */
+/** The longest UTF-8 encoding of a character. */
 const characterBytesMax = 4;
 
-/** Kubernetes takes the names in maps for empty when it estimates. */
+/** Kubernetes' cost estimator treats map keys as empty strings. */
 const keySchema: StructuralSchema = { type: 'string', maxLength: 0 };
 const nameSchema: StructuralSchema = { type: 'string' };
 const metadataSchema: StructuralSchema = { type: 'object', properties: { name: nameSchema, generateName: nameSchema } };
 
 type Members = ReadonlyMap<string, StructuralSchema>;
 
-/** How large values can be by what their schemas say, and where these say nothing, by what a request can hold. */
+/**
+ * Size bounds for CEL cost estimation. They come from the schema or, where it sets none, from the
+ * maximum request size.
+ */
 export class SchemaSizes {
   readonly #members = new Map<StructuralSchema, Members>();
   readonly #bytesMin = new Map<StructuralSchema, number>();
 
   /**
-   * Of what can be reached from `self`, whose schema this is.
-   * @param root whether its objects have apiVersion, kind and metadata whatever the schema says
+   * Returns the size bounds of the values reachable from `self`.
+   * @param schema the schema of `self`
+   * @param root whether the object implicitly has apiVersion, kind and metadata
    */
   declared(schema: StructuralSchema, root: boolean): DeclaredSize {
     return (path) => {
@@ -35,7 +39,7 @@ export class SchemaSizes {
     };
   }
 
-  /** How often a value can stand in one request when nothing but its own size bounds it. */
+  /** How many minimal values of the schema fit into one request. */
   occurrencesMax(schema: StructuralSchema, root: boolean): number {
     return Math.floor(bodyBytesMax / (this.#jsonBytesMin(schema, root) + 1));
   }
@@ -53,7 +57,7 @@ export class SchemaSizes {
     return values === undefined ? this.#membersOf(schema, root).get(step) : undefined;
   }
 
-  /** By the names that expressions have for them. */
+  /** The schema's properties, keyed by their escaped CEL names. */
   #membersOf(schema: StructuralSchema, root: boolean): Members {
     const known = this.#members.get(schema);
     if (known !== undefined) return known;
@@ -83,7 +87,7 @@ export class SchemaSizes {
     return this.#jsonBytesMin(schema, isEmbedded(schema));
   }
 
-  /** How short a value can be in JSON. */
+  /** The minimum JSON size of a value. */
   #jsonBytesMin(schema: StructuralSchema, root: boolean): number {
     const { type, format } = schema;
     if (isIntOrString(schema) || type === 'number' || type === 'integer') return 1;
@@ -94,7 +98,7 @@ export class SchemaSizes {
     return format === 'date' ? dateBytes : format === 'date-time' ? timeBytes.min : bracketBytes;
   }
 
-  /** With the members that clients must send: each a name in quotes, a colon, its value, and a comma. */
+  /** Counts required properties without a default: quoted name, colon, value and comma for each. */
   #objectBytesMin(schema: StructuralSchema, root: boolean): number {
     const known = this.#bytesMin.get(schema);
     if (known !== undefined) return known;

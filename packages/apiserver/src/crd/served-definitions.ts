@@ -14,20 +14,20 @@ import {
 import { costErrors } from './rule-costs.js';
 import { type BrokenRule, ruleTree } from './rule-node.js';
 
-/** The built-in kinds as this server serves them: it also compiles the rules in CEL of CustomResourceDefinitions. */
+/** The built-in kinds, with CRD validation extended to compile CEL rules. */
 export const servedDefinitions: readonly Definition[] = definitions.map((definition) =>
   definition.group === kinds.customResourceDefinitions.group && definition.kind === kinds.customResourceDefinitions.kind
     ? withRules(definition)
     : definition,
 );
 
-/** Rules take the schema for granted: they are compiled only where nothing else is wrong with it. */
+/** CEL rules assume a valid schema, so they are compiled only if it has no other errors. */
 function withRules(definition: Definition): Definition {
   return {
     ...definition,
     validate(draft, old) {
       const errors = definition.validate?.(draft, old) ?? [];
-      const { spec } = draft as Draft<CustomResourceDefinition>; // of that kind
+      const { spec } = draft as Draft<CustomResourceDefinition>; // the type of this resource
       const before = schemasOf((old as CustomResourceDefinition | undefined)?.spec.versions ?? []);
       const broken = schemasOf(spec?.versions ?? []).flatMap((placed) => {
         if (errors.some(({ field }) => field === 'spec.versions' || field.startsWith(placed.path))) return [];
@@ -46,7 +46,10 @@ function brokenRules(path: string, schema: StructuralSchema, unchanged: boolean)
   return rules === undefined ? errors : [...errors, ...costErrors(rules, path, unchanged)];
 }
 
-/** Kubernetes shows the whole rule as its server holds it, but for what concerns one member of it. */
+/**
+ * The bad value to report. Like Kubernetes, prints the whole rule as a Go struct, except in errors
+ * about `optionalOldSelf`.
+ */
 function blamed(path: string, rule: BrokenRule['rule']): unknown {
   if (path.endsWith('.optionalOldSelf')) return rule.optionalOldSelf;
   return ruleForm(rule);

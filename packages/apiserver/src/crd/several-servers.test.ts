@@ -9,7 +9,7 @@ import { type Loose, Registries } from '../testing/registries.js';
 import { WebhookClient } from '../webhooks/webhook-client.js';
 import { CustomResources } from './custom-resources.js';
 
-test('what one API server has accepted, another serves when it is asked', async () => {
+test('a CRD created through one API server is served by another after it catches up', async () => {
   const registries = new Registries(2);
   const stop = new AbortController();
   const random = seededRandom(1);

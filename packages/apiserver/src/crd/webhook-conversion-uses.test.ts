@@ -6,7 +6,8 @@ import { establish } from '../testing/custom-resources.js';
 import type { Loose } from '../testing/registries.js';
 import { WebhookServer } from '../testing/webhook-server.js';
 
-// What else meets a converted object: admission, other stored versions, dry runs, scales, lists by watches, metrics.
+// Webhook conversion combined with admission, storage version changes, dry runs, scale, streaming
+// lists and metrics.
 
 const group = 'crews.example.com';
 const crds = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
@@ -25,7 +26,7 @@ before(async () => {
 after(() => Promise.all([server.close(), hook.close()]));
 beforeEach(() => hook.reset(answer));
 
-/** v1 counts the crew as a number in `crew`, v1beta1 in `hands.count`. */
+/** The crew size is `crew` in v1 and `hands.count` in v1beta1. */
 function crd(): Loose {
   const version = (name: string, storage: boolean, spec: Loose, replicas: string) => ({
     ...{ name, storage, served: true },
@@ -82,7 +83,7 @@ async function stored(name: string): Promise<Loose> {
   return JSON.parse(Buffer.from(kvs[0]?.value ?? []).toString());
 }
 
-/** While an object of a kind is there. A list waits until caches know of every write. */
+/** Runs `run` while the object exists. The lists wait for the watch cache to catch up. */
 async function having(url: string, body: Loose, run: () => Promise<void>): Promise<void> {
   const made = await server.call(url, { method: 'POST', body });
   assert.equal(made.code, 201, made.text);
@@ -95,7 +96,7 @@ async function having(url: string, body: Loose, run: () => Promise<void>): Promi
   }
 }
 
-test('a webhook that wants the other version is shown it', async () => {
+test('an admission webhook with matchPolicy Equivalent receives objects converted to its version', async () => {
   const webhook = (matchPolicy: string, name: string) => ({
     ...{ name: `${name}.example.com`, matchPolicy, sideEffects: 'None', admissionReviewVersions: ['v1'] },
     clientConfig: hook.client(admitPath),
@@ -124,7 +125,7 @@ test('a webhook that wants the other version is shown it', async () => {
   });
 });
 
-test('what a mutating webhook changes in its version arrives in that of the request', async () => {
+test("a mutating webhook's patch is converted back to the request's version", async () => {
   const webhooks = [
     {
       ...{ name: 'more.example.com', matchPolicy: 'Equivalent', sideEffects: 'None', admissionReviewVersions: ['v1'] },
@@ -144,7 +145,7 @@ test('what a mutating webhook changes in its version arrives in that of the requ
   });
 });
 
-test('a policy judges the version that its constraints name', async () => {
+test('a ValidatingAdmissionPolicy evaluates objects in the version of its matchConstraints', async () => {
   const policy = {
     metadata: { name: 'crew' },
     spec: {
@@ -166,7 +167,7 @@ test('a policy judges the version that its constraints name', async () => {
   );
 });
 
-test('a dry run in another version is converted, and nothing of it is kept', async () => {
+test('a dry run in a non-storage version succeeds and stores nothing', async () => {
   const body = boat('v1beta1', 'dry', { hands: { count: 2 } });
   const { code, json } = await server.call(`${path('v1beta1')}?dryRun=All`, { method: 'POST', body });
   assert.deepEqual([code, json.spec], [201, { hands: { count: 2 } }]);
@@ -178,7 +179,7 @@ test('a dry run in another version is converted, and nothing of it is kept', asy
   assert.deepEqual((await server.call(path('v1', 'wet'))).json.spec, { crew: 1 });
 });
 
-test('a scale is that of its version', async () => {
+test('the scale subresource uses the replica path of the requested version', async () => {
   await create('scaled', 2);
   const read = await server.call(`${path('v1beta1', 'scaled')}/scale`);
   assert.deepEqual([read.code, read.json.spec], [200, { replicas: 2 }], read.text);
@@ -188,7 +189,7 @@ test('a scale is that of its version', async () => {
   assert.deepEqual((await stored('scaled')).spec, { crew: 5 });
 });
 
-test('a watch begins with what there is, in its version', async () => {
+test('sendInitialEvents delivers the existing objects in the requested version', async () => {
   await create('listed', 3);
   const query = 'watch=1&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true&timeoutSeconds=1';
   const { text } = await server.call(`${path('v1beta1')}?${query}&fieldSelector=metadata.name%3Dlisted`);
@@ -205,7 +206,7 @@ test('a watch begins with what there is, in its version', async () => {
   );
 });
 
-test('what a list is told of a wrong answer', async () => {
+test('a list fails with 500 and the reason if the conversion response is invalid', async () => {
   const list = async (name: string, change: (objects: Loose[]) => Loose[]) => {
     for (const i of [1, 2]) await create(`${name}-${i}`);
     hook.reset((review) => {
@@ -232,7 +233,7 @@ test('what a list is told of a wrong answer', async () => {
   );
 });
 
-test('conversions are counted', async () => {
+test('records metrics for successful and failed conversions', async () => {
   const metric = async (line: string) => {
     const { text } = await server.call('/metrics');
     return Number(
@@ -257,7 +258,7 @@ test('conversions are counted', async () => {
   assert.deepEqual(changed, [1, 1, 1, 1]);
 });
 
-test('a Service leads to the webhook', async () => {
+test('calls a conversion webhook through a Service reference', async () => {
   const { caBundle } = hook.client() as { caBundle: string };
   const ports = [{ port: 443, targetPort: hook.port }];
   await server.call('/api/v1/namespaces/default/services', {
@@ -300,7 +301,7 @@ test('a Service leads to the webhook', async () => {
   assert.equal(asked, '/by/service?timeout=30s');
 });
 
-test('objects stay as they were stored when another version is stored from now on', async () => {
+test('after a storage version change, objects keep their stored version until they are updated', async () => {
   await create('old', 4);
   const { json: definition } = await server.call(`${crds}/boats.${group}`);
   for (const version of definition.spec.versions) version.storage = version.name === 'v1beta1';

@@ -27,7 +27,7 @@ before(async () => {
 after(() => Promise.all([server.close(), hook.close()]));
 beforeEach(() => hook.reset(convert));
 
-/** v1 has host and port apart, v1beta1 together. */
+/** v1 has separate `host` and `port` fields; v1beta1 has `hostPort`. */
 function crd(): Loose {
   const version = (name: string, storage: boolean, spec: Loose) => ({
     ...{ name, storage, served: true, subresources: { status: {} } },
@@ -98,7 +98,7 @@ async function create(name: string): Promise<Loose> {
   return json;
 }
 
-test('an object is shown in the version that is asked for, and each is converted once', async () => {
+test('converts an object to the requested version once and caches the result', async () => {
   const stored = await create('a');
   assert.deepEqual(asked(), [], 'the version of the store needs no webhook');
   await server.call(path('v1'));
@@ -114,7 +114,7 @@ test('an object is shown in the version that is asked for, and each is converted
   assert.equal(review.request.objects[0].apiVersion, `${group}/v1`);
 });
 
-test('a list is one review of what has not been converted yet; tables show the version', async () => {
+test('converts the uncached items of a list in one review, and tables use the requested version', async () => {
   await create('b');
   await create('c');
   await server.call(path('v1beta1', 'b'));
@@ -126,7 +126,7 @@ test('a list is one review of what has not been converted yet; tables show the v
   assert.deepEqual(table.json.rows[0].cells, ['a', 'a:1']);
 });
 
-test('writes in another version are stored in the stored one, and answered as they came', async () => {
+test('writes in a non-storage version are stored in the storage version and returned in the requested one', async () => {
   const created = await server.call(path('v1beta1'), { method: 'POST', body: endpoint('v1beta1', 'w', { hostPort: 'w:1' }) });
   assert.deepEqual([created.code, created.json.spec], [201, { hostPort: 'w:1' }]);
   const { kvs } = await server.registries.store.range({ key: Buffer.from(`/registry/${group}/endpoints/default/w`) });
@@ -149,7 +149,7 @@ test('writes in another version are stored in the stored one, and answered as th
   assert.equal((await server.call(path('v1', 'w'))).code, 404);
 });
 
-test('owners of fields in one version are in conflict with appliers in another', async () => {
+test('server-side apply detects conflicts with field managers of another version', async () => {
   const url = (version: string, manager: string) => `${path(version, 'owned')}?fieldManager=${manager}`;
   const one = endpoint('v1', 'owned', { host: 'owned', port: 1 });
   assert.equal((await server.call(url('v1', 'one'), { method: 'PATCH', headers: apply, body: one })).code, 201);
@@ -162,7 +162,7 @@ test('owners of fields in one version are in conflict with appliers in another',
   assert.equal(refused.json.message, 'Apply failed with 1 conflict: conflict with "one": .spec.port');
 });
 
-test('a watch shows events in its version, the same to all, and ends when one cannot be converted', async () => {
+test('watchers share converted events, and a failed conversion ends the watch with an ERROR', async () => {
   const { json } = await server.call(path('v1'));
   const from = `?watch=1&timeoutSeconds=2&resourceVersion=${json.metadata.resourceVersion}`;
   const watching = [1, 2].map(() => server.call(`${path('v1beta1')}${from}`));
@@ -186,7 +186,7 @@ test('a watch shows events in its version, the same to all, and ends when one ca
   );
 });
 
-test('a field that only the webhook knows selects from lists, chunks and deletions', async () => {
+test('field selectors on converted fields work for lists, pagination and deletecollection', async () => {
   const { code, json } = await server.call(`${path('v1beta1')}?fieldSelector=metadata.name%3Da`);
   assert.deepEqual([code, json.items.length], [200, 1]);
   for (const name of ['field-1', 'field-2', 'field-3']) await create(name);
@@ -204,7 +204,7 @@ test('a field that only the webhook knows selects from lists, chunks and deletio
   assert.equal((await server.call(path('v1', 'field-1'))).code, 200);
 });
 
-test('a watch by a field that only the webhook knows tells of objects that come into sight and vanish', async () => {
+test('a watch with a selector on a converted field sends ADDED and DELETED as objects start and stop matching', async () => {
   await create('roams');
   await create('stays');
   const revision = (await server.call(path('v1'))).json.metadata.resourceVersion;
@@ -275,7 +275,7 @@ for (const [what, answer, message] of [
   ['loses the metadata', changing({ metadata: undefined }), returned('invalid object: must have the same name: bad != ')],
   ['changes the name', changing({ metadata: { name: 'x' } }), returned('invalid object: must have the same name: bad != x')],
 ] as const) {
-  test(`a webhook that ${what} is the server's failure`, async () => {
+  test(`responds with 500 if the conversion webhook ${what}`, async () => {
     const name = 'bad';
     if ((await server.call(path('v1', name))).code === 404) await create(name);
     hook.reset(answer as Parameters<typeof hook.reset>[0]);
@@ -287,7 +287,7 @@ for (const [what, answer, message] of [
   });
 }
 
-test("a webhook that does not answer in time is the server's failure too", async () => {
+test('fails with 500 if the conversion webhook times out', async () => {
   const clock = new ManualClock();
   const random = seededRandom(1);
   const webhooks = new WebhookClient(clock, random);
@@ -319,7 +319,7 @@ test("a webhook that does not answer in time is the server's failure too", async
   await webhooks.close();
 });
 
-test('labels and annotations may be changed, other metadata may not', async () => {
+test('a conversion webhook can change labels, but not finalizers', async () => {
   await create('meta');
   hook.reset((review) => {
     const { convertedObjects } = convert(review);
@@ -330,7 +330,7 @@ test('labels and annotations may be changed, other metadata may not', async () =
   assert.deepEqual([json.metadata.labels, json.metadata.finalizers], [{ by: 'webhook' }, undefined]);
 });
 
-test('a webhook that nobody listens at is the reason that is told', async () => {
+test('reports the connection error of an unreachable conversion webhook', async () => {
   await create('nobody');
   await server.call(`/apis/apiextensions.k8s.io/v1/customresourcedefinitions/endpoints.${group}`, {
     ...{ method: 'PATCH', headers: merge },

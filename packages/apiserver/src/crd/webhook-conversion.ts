@@ -14,7 +14,7 @@ import type { ServiceReads, WebhookClient } from '../webhooks/webhook-client.js'
 import type { ConversionFailure, CountConversion } from './conversion-metrics.js';
 import { acceptConverted, ConvertedObjectError, convertedObjects } from './conversion-response.js';
 
-/** What it takes to ask conversion webhooks. */
+/** The dependencies for calling conversion webhooks. */
 export interface ConversionTools {
   readonly webhooks: WebhookClient;
   readonly reads: ServiceReads;
@@ -24,14 +24,14 @@ export interface ConversionTools {
   readonly signal: AbortSignal;
 }
 
-/** In the order of preference of whoever wrote the definition; both have the same shape. */
+/** Supported ConversionReview versions. Both have the same shape; the CRD's order decides. */
 const knownReviews = ['v1', 'v1beta1'];
 
 /**
- * conversion.strategy Webhook (apiextensions.k8s.io/v1 ConversionReview): objects that are not of the wanted version already are sent to the
- * definition's webhook, all that are asked for at a time in one review. What comes back is brought into the shape of its version's schema,
- * like everything that is read.
- * @param shape of the versions, by name
+ * Conversion strategy Webhook. Sends all objects that are not yet in the target version to the
+ * CRD's webhook in one ConversionReview. The results are pruned and defaulted like any object that
+ * is read.
+ * @param shape returns the pruning and defaulting conversion of a version
  */
 export function webhookConversion(
   crd: CustomResourceDefinition,
@@ -55,7 +55,7 @@ export function webhookConversion(
   };
 }
 
-/** What a failed conversion is to a client, and to those who count failures. */
+/** A failed conversion: a 500 for the client, with the failure type for metrics. */
 class ConversionError extends StatusError {
   readonly failure: ConversionFailure;
 
@@ -65,7 +65,10 @@ class ConversionError extends StatusError {
   }
 }
 
-/** Asks, and counts it. @throws StatusError with what went wrong: for a client it is the server's failure */
+/**
+ * Calls the webhook and records metrics.
+ * @throws StatusError 500 if the conversion fails
+ */
 async function ask(
   crd: CustomResourceDefinition,
   objects: readonly KubernetesObject[],
@@ -133,14 +136,14 @@ function answersOf(kinds: Parameters<typeof convertedObjects>[0], uid: string, a
   }
 }
 
-/** Kubernetes' words differ for an object and for one of a list. */
+/** Kubernetes words the error differently for a single object and for a list item. */
 function invalidText({ part }: ConvertedObjectError, index: number, ofList: boolean): string {
   if (part === 'metadata') return `invalid metadata${ofList ? ` in object at index ${index}` : ''}`;
   if (ofList) return `invalid converted object at index ${index}`;
   return part === 'version' ? `invalid object at index ${index}` : 'invalid object';
 }
 
-/** `stable.example.com/v1, Kind=CronTab`, of one object; of several, their list's. */
+/** Formats as `stable.example.com/v1, Kind=CronTab`, with the list kind for several objects. */
 function kindText({ spec }: CustomResourceDefinition, objects: readonly KubernetesObject[]): string {
   const { kind, listKind = `${kind}List` } = spec.names;
   return groupVersionKindText({ ...parseApiVersion(objects[0]?.apiVersion ?? ''), kind: objects.length === 1 ? kind : listKind });

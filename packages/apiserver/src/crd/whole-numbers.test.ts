@@ -7,7 +7,7 @@ import { establish } from '../testing/custom-resources.js';
 import type { Loose } from '../testing/registries.js';
 import { patchOf, WebhookServer } from '../testing/webhook-server.js';
 
-/** Whole numbers that JavaScript would round are kept, whichever way an object takes. */
+/** An integer that a JavaScript number would round. Every code path must preserve it. */
 
 const id = 1234567890123456789n;
 const [lowest, highest] = [-9223372036854775808n, 9223372036854775807n];
@@ -84,7 +84,7 @@ const create = (name: string, spec: Loose) =>
 const patch = (name: string, type: string, body: Loose, query = '') =>
   server.call(`${accounts}/${name}${query}`, { method: 'PATCH', headers: { 'content-type': `application/${type}` }, body });
 
-test('created, read, listed, paged and watched', async () => {
+test('preserves 64-bit integers through create, get, list, watch and YAML output', async () => {
   const spec = { id, ids: [lowest, highest, 5], any: { deep: [{ id }] } };
   const { code, json, text } = await create('first', spec);
   assert.equal(code, 201, text);
@@ -101,14 +101,14 @@ test('created, read, listed, paged and watched', async () => {
   assert.match((await server.call(crd)).text, /"default":9223372036854775807/);
 });
 
-test('read from the store by a server that has not seen them before', async () => {
+test('preserves 64-bit integers when decoding from the store', async () => {
   const key = '/registry/example.com/accounts/default/first';
   const { kvs } = await server.registries.store.range({ key: Buffer.from(key) });
   const read = new StoredObject(key, kvs[0]?.value ?? Buffer.alloc(0), 7).object as Loose;
   assert.deepEqual([read.spec.id, read.spec.ids], [id, [lowest, highest, 5]]);
 });
 
-test('in tables and field selectors', async () => {
+test('preserves 64-bit integers in tables and field selectors', async () => {
   await create('shown', { id, members: [{ id, name: 'a' }] });
   const accept = 'application/json;as=Table;v=v1;g=meta.k8s.io';
   const { json } = await server.call(`${accounts}?fieldSelector=metadata.name=shown,spec.id=${id}`, { headers: { accept } });
@@ -116,7 +116,7 @@ test('in tables and field selectors', async () => {
   assert.equal((await server.call(`${accounts}?fieldSelector=spec.id=${id + 1n}`)).json.items.length, 0);
 });
 
-test('updated and patched; one that differs in its last digit is a change, and the same one is none', async () => {
+test('updates and patches compare 64-bit integers exactly', async () => {
   const { json: created } = await create('changed', { id });
   const put = (body: Loose) => server.call(`${accounts}/changed`, { method: 'PUT', body });
   const { json: same } = await put(created);
@@ -135,7 +135,7 @@ test('updated and patched; one that differs in its last digit is a change, and t
   assert.deepEqual([patched.spec.id, patched.spec.any.copy], [lowest, id - 1n]);
 });
 
-test('applied, and owned by their digits', async () => {
+test('server-side apply keeps 64-bit integers exact in values and managedFields keys', async () => {
   const apply = (manager: string, members: Loose) =>
     patch('applied', 'apply-patch+yaml', account('applied', { members }), `?fieldManager=${manager}`);
   assert.equal((await apply('one', [{ id, name: 'a' }])).code, 201);
@@ -165,27 +165,27 @@ for (const [spec, message] of [
   [{ id: 2 ** 63 }, /spec.id: Invalid value: "number": spec.id in body must be of type integer: "number"/],
   [{ id: String(id) }, /must be of type integer: "string"/],
 ] as const) {
-  test(`refused: ${message.source}`, async () => {
+  test(`rejects an invalid 64-bit value: ${message.source}`, async () => {
     const { code, json } = await create('refused', spec);
     assert.equal(code, 422);
     assert.match(json.message, message);
   });
 }
 
-test('what the schema allows to the digit', async () => {
+test('accepts 64-bit integers that satisfy the schema exactly', async () => {
   const spec = { id: id / 2n, twice: (id / 2n) * 2n, even: id - 1n, bounded: id, one: lowest, ids: [id, id + 1n] };
   const { code, text } = await create('allowed', spec);
   assert.equal(code, 201, text);
 });
 
-test('beyond 64 bits a number is a float, as in Kubernetes', async () => {
+test('treats a number beyond 64 bits as a float, as in Kubernetes', async () => {
   const any = '{"far":9223372036854775808,"farther":1e20,"farthest":1000000000000000000000}';
   const body = `{"apiVersion":"example.com/v1","kind":"Account","metadata":{"name":"float"},"spec":{"any":${any}}}`;
   const { text } = await server.call(accounts, { method: 'POST', headers: { 'content-type': 'application/json' }, body });
   assert.match(text, /"any":\{"far":9223372036854776000,"farther":100000000000000000000,"farthest":1e\+21\}/);
 });
 
-test('shown to webhooks, and as they answer', async () => {
+test('preserves 64-bit integers in admission webhook requests and patches', async () => {
   const hook = await WebhookServer.start();
   const configurations = '/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations';
   const webhook = {
@@ -198,7 +198,7 @@ test('shown to webhooks, and as they answer', async () => {
   try {
     hook.reset(({ request }) => patchOf({ op: 'add', path: '/spec/twice', value: request.object.spec.id * 2n }));
     await server.call(configurations, { method: 'POST', body: { metadata: { name: 'hooks' }, webhooks: [webhook] } });
-    await server.call(configurations); // a list waits until the cache, which admission reads, knows of every write
+    await server.call(configurations); // a list waits for the cache that admission reads
     const { json, text } = await create('admitted', { id: -id });
     assert.equal(json.spec?.twice, -id * 2n, text);
   } finally {
@@ -208,7 +208,7 @@ test('shown to webhooks, and as they answer', async () => {
   }
 });
 
-test('in built-in kinds', async () => {
+test('preserves 64-bit integers in built-in kinds', async () => {
   const revisions = '/apis/apps/v1/namespaces/default/controllerrevisions';
   const body = { metadata: { name: 'r', generation: id }, revision: highest, data: { id } };
   const { code, json } = await server.call(revisions, { method: 'POST', body });
@@ -221,7 +221,7 @@ test('in built-in kinds', async () => {
   );
 });
 
-test('a pod that may take for ever to end is deleted', async () => {
+test('deletes a pod whose grace period is the maximum int64', async () => {
   const pods = '/api/v1/namespaces/default/pods';
   const spec = { containers: [{ name: 'c', image: 'i' }], nodeName: 'n', terminationGracePeriodSeconds: highest };
   const { code, text } = await server.call(pods, { method: 'POST', body: { metadata: { name: 'eternal' }, spec } });
