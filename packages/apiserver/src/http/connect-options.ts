@@ -13,7 +13,7 @@ const streams: Readonly<Record<string, Reader>> = {
   container: 'text',
 };
 
-/** The subresources that lead on to a pod, a node or a Service: the kind of their options, and where those stand in the query. */
+/** The connect subresources, with the kind of their options and its query parameters. */
 const connections: Readonly<Record<string, { readonly kind: string; readonly fields: Readonly<Record<string, Reader>> }>> = {
   'pods/exec': { kind: 'PodExecOptions', fields: { ...streams, command: 'texts' } },
   'pods/attach': { kind: 'PodAttachOptions', fields: streams },
@@ -30,7 +30,11 @@ export function admittedQuery(exchange: Exchange): URLSearchParams {
   return admittedQueries.get(exchange) ?? exchange.query;
 }
 
-/** Asks admission about a request that leads on; does nothing for any other. @throws StatusError when it is refused */
+/**
+ * Runs admission for a connect request (exec, attach, port-forward, proxy). Does nothing for other
+ * requests.
+ * @throws StatusError if the request is denied
+ */
 export async function admitConnection(exchange: Exchange, definition: Definition, registry: Registry): Promise<void> {
   const { info, query, user, signal } = exchange;
   const key = `${info.resource}/${info.subresource}`;

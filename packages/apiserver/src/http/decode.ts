@@ -29,10 +29,9 @@ const patchTypes: readonly string[] = [
 ];
 
 /**
- * Reads and decodes the body of a write.
- * @param wanted the kind, for the message about a body that cannot be read
- * @param model its schema's name, where that is not the kind's
- * @returns an object: `null` is an empty one
+ * Reads and decodes the body of a write request. A `null` body decodes to an empty object.
+ * @param wanted the expected kind, for error messages
+ * @param model the schema name, if it differs from the kind
  * @throws StatusError 400, 413 or 415
  */
 export async function decodeBody(exchange: Exchange, wanted: string, model: string = wanted): Promise<Body> {
@@ -41,7 +40,7 @@ export async function decodeBody(exchange: Exchange, wanted: string, model: stri
   return decodeBytes(exchange, type, bytes, wanted, model);
 }
 
-/** DeleteOptions, which need not be there. */
+/** Decodes the optional DeleteOptions body. */
 export async function decodeDeleteOptions(exchange: Exchange): Promise<Body> {
   const { type, bytes } = await typedBody(exchange);
   return bytes.length === 0 ? noBody : decodeBytes(exchange, type, bytes, 'DeleteOptions', 'DeleteOptions');
@@ -62,7 +61,7 @@ function decodeBytes(exchange: Exchange, type: string, bytes: Buffer, wanted: st
   return { value: object, problems, fields };
 }
 
-/** What Go reads first of a body. */
+/** The Go type that Kubernetes decodes first, as it appears in error messages. */
 const intoType =
   'into Go value of type struct { APIVersion string "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" }';
 
@@ -94,13 +93,13 @@ function problemsOfJsonPatch(patch: unknown, problems: readonly string[]): reado
 
 const openingBrace = 0x7b;
 
-/** Most programs send JSON as the YAML that it is too: reading it as JSON is many times faster. */
+/** Most clients send JSON as their apply YAML, and parsing it as JSON is many times faster. */
 function parseConfig(bytes: Buffer, wanted: string): Body {
   if (bytes[0] !== openingBrace) return parse(bytes, yamlType, wanted);
   try {
     return parse(bytes, jsonType, wanted);
   } catch {
-    return parse(bytes, yamlType, wanted); // a flow mapping that is no JSON
+    return parse(bytes, yamlType, wanted); // a YAML flow mapping that is not valid JSON
   }
 }
 
@@ -108,7 +107,7 @@ function mediaTypeOf(exchange: Exchange): string {
   const header = exchange.header('content-type');
   if (header === undefined) return '';
   const end = header.indexOf(';');
-  // A header without a type in it is a wrong type, not a missing one.
+  // A Content-Type with parameters but no media type is unsupported, not missing.
   return (end < 0 ? header : header.slice(0, end)).trim().toLowerCase() || header;
 }
 
@@ -151,7 +150,7 @@ function readJson(text: string, bytes: Buffer, wanted: string): Body {
   } catch (error) {
     throw unrecognized(bytes, wanted, notParsed(errorMessage(error)));
   }
-  // Counting is cheap, naming the duplicates is not: only a body that has some pays for it.
+  // Counting fields is cheap and locating duplicates is not, so do that only if the counts differ.
   if (countMembers(value) === members) return { value, problems: [] };
   const fields = fieldsOf(text);
   return { value, problems: duplicateFields(fields).map((path) => `duplicate field ${JSON.stringify(path)}`), fields };

@@ -6,8 +6,8 @@ import { booleanParameter, numberParameter } from './query-parameters.js';
 import { dryRunProblems } from './write-options.js';
 
 /**
- * DeleteOptions from the body when there is one, else from the query.
- * @throws StatusError BadRequest for what is none, Invalid with everything that is wrong in it
+ * Reads DeleteOptions from the body or, if there is none, from the query.
+ * @throws StatusError BadRequest if they cannot be decoded; Invalid with all validation errors
  */
 export function deleteOptions(exchange: Exchange, body: Body): DeleteOptions {
   const source = isRecord(body.value) ? checkedBody(body.value) : fromQuery(exchange.query);
@@ -28,7 +28,7 @@ export function deleteOptions(exchange: Exchange, body: Body): DeleteOptions {
 
 const definition = { group: '', version: 'v1', kind: 'DeleteOptions', model: 'DeleteOptions' };
 
-/** They are known to every group version, and no more is asked of the one that they name. */
+/** DeleteOptions exist in every group version, so the body's apiVersion is ignored. */
 function checkedBody({ apiVersion: _, ...body }: Record<string, unknown>): Record<string, unknown> {
   return decodeObject(definition, body, { fieldValidation: 'Ignore' }).object;
 }

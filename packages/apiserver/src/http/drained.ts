@@ -4,7 +4,7 @@ import { readerStallMs } from '../limits.js';
 import { ClientGoneError } from './exchange.js';
 
 /**
- * Waits for a full connection to empty; cuts it when its reader has stopped reading.
+ * Waits for a stream's `drain` event. Destroys the stream if its reader stalls for `readerStallMs`.
  * @throws ClientGoneError
  */
 export function drained(stream: Writable, clock: Clock): Promise<void> {

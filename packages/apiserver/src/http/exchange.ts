@@ -13,9 +13,9 @@ export interface Upgrade {
   detach(): void;
 }
 
-/** What is recorded of a request while it is answered: the audit log's side of it. */
+/** The audit record of a request in flight. */
 export interface RequestRecord {
-  /** Whether the answer is to be given to `responseText`. */
+  /** Whether the audit level records the response body, which is passed to `responseText`. */
   readonly wantsResponse: boolean;
   impersonated(user: UserInfo): void;
   decided(decision: { readonly verdict: string; readonly reason: string }): void;
@@ -36,7 +36,7 @@ export interface ExchangeTrace {
   end(code: number): void;
 }
 
-/** One request on its way through the pipeline, with what the steps have found out so far. */
+/** A request and its response, with the state that the pipeline's steps have added. */
 export class Exchange {
   readonly request: Request;
   readonly response: Response;
@@ -46,25 +46,28 @@ export class Exchange {
   readonly auditId: string;
   readonly clock: Clock;
   readonly startMs: number;
-  /** Of a request that asks to leave HTTP: the connection, what was read after the headers, and how to take it from `response`. */
+  /**
+   * Set for an upgrade request: the socket, the bytes read past the headers, and a function that
+   * detaches the socket from `response`.
+   */
   readonly upgrade: Upgrade | undefined;
   /** Set by authentication, and again by impersonation. */
   user: UserInfo = anonymousUser;
   /** Set by authentication, which precedes `audit`: audit annotations about the credential. */
   credentialAnnotations: Readonly<Record<string, string>> | undefined;
-  /** Set once the sender is known, when something is recorded of the request. */
+  /** Set after authentication if the request is audited. */
   audit: RequestRecord | undefined;
-  /** Set once the sender is known, when the request is traced. */
+  /** Set after authentication if the request is traced. */
   trace: ExchangeTrace | undefined;
-  /** Set by the pipeline: what is to be done when an answer that lasts has begun. */
+  /** Set by the pipeline. Called when a long-running response has started. */
   onStarted: (() => void) | undefined;
-  /** Set by routing: the resource is one that is served. */
+  /** Set by routing if the requested resource is served. */
   known = false;
-  /** Of the answer's body, before it is compressed; unknown for what passes through. */
+  /** Size of the response body before compression. Not counted for proxied responses. */
   sentBytes = 0;
-  /** How long it was waited for others: in a queue, and for webhooks. */
+  /** Time spent in the flow control queue and in webhooks. */
   elsewhereMs = 0;
-  /** What the answer warns of. */
+  /** Sent as Warning headers. */
   readonly warnings = new Set<string>();
   /** Run when the request is complete. */
   readonly cleanups: (() => void)[] = [];
@@ -86,7 +89,7 @@ export class Exchange {
     this.info = parseRequestInfo(this.method, path.includes('%') ? decodeURIComponent(path) : path, this.query);
   }
 
-  /** Aborts when the client goes away before it has its answer. */
+  /** Aborts if the client disconnects before the response is complete. */
   get signal(): AbortSignal {
     if (this.#abort === undefined) {
       const abort = new AbortController();
@@ -108,7 +111,7 @@ export class Exchange {
     if (this.#isClientGone()) throw clientGone();
   }
 
-  /** Waits for others, whose time this is. */
+  /** Awaits `work` and adds the wait to `elsewhereMs`. */
   async elsewhere<T>(work: Promise<T>): Promise<T> {
     const startMs = this.clock.monotonicMs();
     try {
@@ -130,14 +133,14 @@ export class Exchange {
     return this.trace?.uidFor(object);
   }
 
-  /** The headers of an answer that lasts have gone out. */
+  /** Call when the headers of a long-running response have been sent. */
   started(): void {
     this.audit?.started();
-    this.trace?.end(this.response.statusCode); // whoever looks for it does not want to wait for hours
+    this.trace?.end(this.response.statusCode); // export the span now, since the response may last for hours
     this.onStarted?.();
   }
 
-  /** Ends the work on the request from this side. */
+  /** Cancels the request from the server side. */
   abort(reason: Error): void {
     if (this.#abort === undefined) void this.signal;
     this.#abort?.abort(reason);
@@ -155,7 +158,7 @@ export class Exchange {
 
 const noQuery = new URLSearchParams();
 
-/** Why a request's signal aborts when the connection closes: nobody is left to answer. */
+/** The abort reason of a request whose client has disconnected. */
 export class ClientGoneError extends Error {
   override readonly name = 'ClientGoneError';
 }

@@ -5,7 +5,7 @@ import type { KeyValueStore } from '@flotilla/store-client';
 import { storeHealthTtlMs } from '../limits.js';
 import { storeCheck } from './health.js';
 
-test('the store is asked once for many probes, and may take as long as it is said', async () => {
+test('the store check caches its result across probes and fails at its timeout', async () => {
   const clock = new ManualClock();
   let asked = 0;
   let answers = true;

@@ -3,7 +3,7 @@ import type { HealthCheck } from '@flotilla/process';
 import type { KeyValueStore } from '@flotilla/store-client';
 import { storeHealthTtlMs } from '../limits.js';
 
-/** Named checks per endpoint: a live server is not restarted, and a ready one gets traffic. */
+/** The named checks of each health endpoint. */
 export interface HealthChecks {
   readonly healthz: Readonly<Record<string, HealthCheck>>;
   readonly livez: Readonly<Record<string, HealthCheck>>;
@@ -17,7 +17,7 @@ export function storeCheck(store: KeyValueStore, clock: Clock, timeoutMs: number
   return () => {
     if (last === undefined || clock.monotonicMs() - last.atMs > storeHealthTtlMs) {
       const result = ask();
-      result.catch(() => {}); // the probe that waits for it reports it
+      result.catch(() => {}); // reported by the probe that awaits it
       last = { result, atMs: clock.monotonicMs() };
     }
     return last.result;

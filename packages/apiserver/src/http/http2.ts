@@ -18,7 +18,7 @@ import type { Request, Response } from './message.js';
 export interface Http2Options {
   /** `--http2-max-streams-per-connection` */
   readonly maxStreams: number;
-  /** `--goaway-chance`: how likely a request is the last of its connection, so that clients spread over API servers anew. */
+  /** `--goaway-chance`: the probability of a GOAWAY per request, to rebalance clients. */
   readonly goawayChance: number;
   /** Connections without requests are closed after this time. */
   readonly idleMs: number;
@@ -28,15 +28,15 @@ export interface Http2Options {
   answer(request: Request, response: Response): void;
 }
 
-/** HTTP/2 (RFC 9113) on connections whose client has chosen it in the handshake. */
+/** Serves HTTP/2 (RFC 9113) on connections that negotiated it by ALPN. */
 export interface Http2Server {
   take(socket: TLSSocket): void;
-  /** Tells clients to go elsewhere; requests under way may finish. */
+  /** Sends GOAWAY on all connections. Requests in flight may finish. */
   close(): void;
   destroy(): void;
 }
 
-/** What a session shows of its socket is gone when the connection is; this is not. */
+/** The real sockets: `session.socket` is a proxy that is unusable once the connection closes. */
 const sockets = new WeakMap<Http2Session, TLSSocket>();
 
 export function createHttp2Server({ maxStreams, goawayChance, idleMs, bodyStallMs, random, answer }: Http2Options): Http2Server {
@@ -64,7 +64,7 @@ export function createHttp2Server({ maxStreams, goawayChance, idleMs, bodyStallM
         open -= 1;
       });
     });
-    // A watch may be silent for as long as it likes.
+    // Close on timeout only if no stream is open: a watch may be quiet indefinitely.
     session.setTimeout(idleMs);
     session.on('timeout', () => {
       if (open === 0) session.close();
@@ -79,7 +79,7 @@ export function createHttp2Server({ maxStreams, goawayChance, idleMs, bodyStallM
       });
     }
     if (goawayChance > 0 && random.next() < goawayChance) stream.session?.close();
-    answer(request, response as unknown as Response); // more of a Writable than its class says
+    answer(request, response as unknown as Response); // a Writable at runtime, despite its declared type
   });
   return {
     take(socket) {
@@ -96,8 +96,9 @@ export function createHttp2Server({ maxStreams, goawayChance, idleMs, bodyStallM
 }
 
 /**
- * What has not been read of a request that is answered: nobody wants it. A client that goes on sending is told to stop (RFC 9113 §8.1), but not
- * at once, for that would overtake the end of the answer, and clients of Go would take it for broken.
+ * Discards the unread body of a finished request. A client that keeps sending gets RST_STREAM (RFC
+ * 9113 §8.1), but only after a delay: an immediate reset would overtake the end of the response,
+ * and Go clients would treat that as an error.
  */
 function throwAway(request: MultiplexedRequest): void {
   const { stream } = request;
@@ -109,12 +110,12 @@ function throwAway(request: MultiplexedRequest): void {
   stream.resume(); // Node.js resets a stream that was never read
 }
 
-/** The answer that is under way is the last on its connection: others that are under way may finish, and new ones go elsewhere. */
+/** Sends GOAWAY on the request's connection. Open streams finish; new requests must reconnect. */
 export function goaway(request: Request): void {
   if (request instanceof MultiplexedRequest) request.stream.session?.close();
 }
 
-/** One of the requests of a connection, with the members that `Request` has of HTTP/1.1. */
+/** An HTTP/2 request, with the HTTP/1.1 properties that `Request` requires. */
 class MultiplexedRequest extends Http2ServerRequest {
   override readonly headers: IncomingHttpHeaders;
   readonly headersDistinct: NodeJS.Dict<string[]>;
@@ -148,7 +149,7 @@ function distinct(rawHeaders: readonly string[]): NodeJS.Dict<string[]> {
   return all;
 }
 
-/** Its answer, which knows when its stream is gone. */
+/** An HTTP/2 response that sets `destroyed` when its stream closes. */
 class MultiplexedResponse extends Http2ServerResponse<MultiplexedRequest> {
   override destroyed = false;
 
@@ -159,14 +160,14 @@ class MultiplexedResponse extends Http2ServerResponse<MultiplexedRequest> {
     });
   }
 
-  /** The other answers of the connection go on, unless its client reads nothing at all. */
+  /** Resets only this stream. Closes the connection if the reset is unsent after `resetWaitMs`. */
   override destroy(): this {
     this.destroyed = true;
     const { stream } = this;
     if (stream.destroyed) return this;
     const timer = setTimeout(() => this.req.socket.destroy(), resetWaitMs);
     stream.once('close', () => clearTimeout(timer));
-    stream._final = (done) => done(); // or `close` would send what looks like the answer's end before it tells that there is none
+    stream._final = (done) => done(); // otherwise `close` sends END_STREAM before the reset, and the response looks complete
     stream.close(constants.NGHTTP2_INTERNAL_ERROR);
     return this;
   }

@@ -11,8 +11,8 @@ export function isLongRunning(info: RequestInfo): boolean {
 }
 
 /**
- * Bounds how many requests are worked on at a time, reads and writes apart, so that neither starves the other.
- * Beyond that a client is told to come back rather than queued.
+ * The max-in-flight limiter. Reads and writes have separate limits, so neither starves the other.
+ * Excess requests get 429 instead of being queued.
  */
 export class InFlight {
   readonly #readsMax: number;
@@ -33,7 +33,10 @@ export class InFlight {
     return this.#writes;
   }
 
-  /** @throws StatusError TooManyRequests; otherwise `leave` has to follow */
+  /**
+   * Takes a slot, which the caller must release with `leave`.
+   * @throws StatusError TooManyRequests
+   */
   enter(info: RequestInfo): void {
     if (mutatingVerbs.has(info.verb)) {
       if (this.#writes >= this.#writesMax) throw tooMany();

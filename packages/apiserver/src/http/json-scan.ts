@@ -10,8 +10,8 @@ interface JsonSize {
 }
 
 /**
- * Nesting, number of objects and of `key: value` pairs of a JSON text, counted without parsing it. Only means something when
- * `JSON.parse` accepts the text. Stops counting beyond `depthMax`.
+ * Counts the nesting depth, objects and `key: value` pairs of a JSON text without parsing it.
+ * Meaningful only for valid JSON. Stops once the depth exceeds `depthMax`.
  */
 export function scanJson(text: string, depthMax: number): JsonSize {
   let depth = 0;
@@ -59,7 +59,7 @@ interface Level {
   readonly isObject: boolean;
   readonly keys: Set<string>;
   readonly path: string;
-  /** Of the member that is being read, or the index in a list. */
+  /** The current key in an object; `index` is the current position in a list. */
   key: string;
   index: number;
 }
@@ -110,7 +110,7 @@ function enterMember(level: Level, key: string, found: BodyField[]): void {
   level.keys.add(key);
 }
 
-/** The path of what is being read inside `level`. */
+/** The path of the current value inside `level`. */
 function pathOf(level: Level | undefined): string {
   if (level === undefined) return '';
   if (!level.isObject) return `${level.path}[${level.index}]`;

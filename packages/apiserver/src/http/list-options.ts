@@ -7,8 +7,8 @@ import { type RequestInfo, selectedName } from './request-info.js';
 /** ListOptions from the query. They can only narrow the target that was authorized. */
 export function listParameters(exchange: Exchange): Omit<ListRequest, 'user' | 'signal' | 'namespace'> {
   const { query, info } = exchange;
-  const limit = Math.max(0, Number(numberParameter(query, 'limit') ?? 0)); // Kubernetes takes a negative one for none
-  numberParameter(query, 'timeoutSeconds'); // means nothing to a list, and is checked all the same
+  const limit = Math.max(0, Number(numberParameter(query, 'limit') ?? 0)); // a negative limit means no limit, as in Kubernetes
+  numberParameter(query, 'timeoutSeconds'); // unused by lists, but still validated
   return {
     labelSelector: query.get('labelSelector') ?? '',
     fieldSelector: selectorWithin(info, query.get('fieldSelector') ?? ''),

@@ -16,7 +16,7 @@ const post = (path: string, type: string, body: string | Buffer) =>
   server.call(path, { method: 'POST', body, headers: { 'content-type': type } });
 const configMaps = '/api/v1/namespaces/default/configmaps';
 
-/** In Kubernetes' envelope, a ConfigMap with that many empty `metadata.ownerReferences`. */
+/** A protobuf ConfigMap with `count` empty `metadata.ownerReferences`. */
 function withOwners(count: number): Buffer {
   const field = (number: number, bytes: Buffer) => {
     const length: number[] = [];
@@ -29,7 +29,7 @@ function withOwners(count: number): Buffer {
   return Buffer.concat([Buffer.from('k8s\0'), field(1, type), field(2, field(1, metadata))]);
 }
 
-test('a body of more objects than can be stored is too large, whatever it is written in', async () => {
+test('rejects a JSON, YAML or protobuf body with too many nested objects with 413', async () => {
   const count = bodyObjectsMax + 1;
   const replies = [
     await post(configMaps, 'application/json', `{"metadata":{"ownerReferences":[{}${many(count, () => ',{}')}]}}`),
@@ -43,7 +43,7 @@ test('a body of more objects than can be stored is too large, whatever it is wri
   assert.equal((await post(configMaps, 'application/vnd.kubernetes.protobuf', withOwners(3))).code, 422);
 });
 
-test('of very many unknown fields a client is told as many as a header has room for', async () => {
+test('truncates the warnings for a body with very many unknown fields', async () => {
   await establish(server, cronTabs());
   const unknown = many(200_000, (i) => `,"u${i}":1`);
   const body = `{"apiVersion":"stable.example.com/v1","kind":"CronTab","metadata":{"name":"x"},"spec":{"cronSpec":"* * * * *"}${unknown}}`;

@@ -4,30 +4,33 @@ import { isLongRunning } from './in-flight.js';
 import type { RequestInfo } from './request-info.js';
 import { labelsOf, type RequestLabels, requestLabelNames } from './request-labels.js';
 
-/** Kubernetes' names and labels, so that dashboards made for it work. */
+/** Request metrics with Kubernetes' names and labels, so that existing dashboards work. */
 export interface RequestMetrics {
-  /** For requests that last: watches and streams of resources that are served. */
+  /** Counts a long-running request (watch or stream) for a served resource. */
   started(info: RequestInfo): void;
-  /** @param known whether the resource is one that is served */
+  /** @param known whether the resource is served */
   finished(info: RequestInfo, known: boolean, answer: Answer): void;
-  /** @returns to be told of the events of a watch that are sent */
+  /** Returns a callback that records each batch of events sent on a watch. */
   watching(info: RequestInfo): (events: readonly { readonly chunk: Uint8Array }[]) => void;
-  /** Whether it is known who sends a request. @param username undefined: no credential was accepted */
+  /**
+   * Counts an authentication attempt.
+   * @param username undefined if authentication failed
+   */
   identified(username: string | undefined): void;
   authorized(verdict: 'allowed' | 'denied'): void;
-  /** Whether anybody has asked for a resource in this version. */
+  /** Whether any client has requested this version of the resource. */
   wasRequested(group: string, version: string, resource: string): boolean;
 }
 
 interface Answer {
   readonly code: number;
   readonly seconds: number;
-  /** Of those, how many it waited in a queue or for webhooks. */
+  /** The part of `seconds` spent in the flow control queue or in webhooks. */
   readonly elsewhereSeconds: number;
-  /** Of the body. */
+  /** The size of the response body. */
   readonly bytes: number;
   readonly dryRun: boolean;
-  /** A server-side apply. */
+  /** Whether the request is a server-side apply. */
   readonly applies: boolean;
 }
 
@@ -36,21 +39,21 @@ const secondsBuckets = [0.005, 0.025, ...sliSecondsBuckets];
 const responseBytesBuckets = [1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9];
 const eventBytesBuckets = [1_024, 2_048, 4_096, 8_192, 16_384, 32_768, 65_536, 131_072];
 
-/** How large answers are, is told of what reads objects. */
+/** The verbs whose response sizes are recorded. */
 const isRead: ReadonlySet<string> = new Set(['get', 'list']);
 
-/** What is counted of requests with the same labels. */
+/** The counters and histograms of one label set. */
 class Series {
   readonly labels: RequestLabels;
   readonly codes = new Map<number, number>();
   readonly seconds = new Buckets(secondsBuckets);
-  /** Without what it waited for others. */
+  /** Excludes time spent in the flow control queue and in webhooks. */
   readonly sliSeconds = new Buckets(sliSecondsBuckets);
-  /** Writes that were not to be kept: they are told apart in some metrics only. */
+  /** Dry runs, kept separately for the metrics that have a `dry_run` label. */
   readonly dryRun = { codes: new Map<number, number>(), seconds: new Buckets(secondsBuckets) };
   readonly responseBytes = new Buckets(responseBytesBuckets);
   readonly eventBytes = new Buckets(eventBytesBuckets);
-  /** Of requests that last; undefined while there was none. */
+  /** Open long-running requests; undefined until the first one. */
   running: number | undefined;
 
   constructor(labels: RequestLabels) {
@@ -99,7 +102,7 @@ export function requestMetrics(metrics: Metrics, inFlight: { readonly reads: num
     },
     identified(username) {
       add(attempts, username === undefined ? 'failure' : 'success');
-      // Names are without end: those of people are counted together.
+      // Bound the label cardinality: all non-system users count as "other".
       if (username !== undefined) add(users, username.startsWith('system:') ? compressed(username) : 'other');
     },
     authorized: (verdict) => add(verdicts, verdict),
@@ -114,7 +117,7 @@ function add<Key>(counts: Map<Key, number>, key: Key): void {
   counts.set(key, (counts.get(key) ?? 0) + 1);
 }
 
-/** `system:serviceaccount:ns:name` and `system:node:name` are as many as there are of them. */
+/** Collapses service account and node user names to bound the label cardinality. */
 function compressed(username: string): string {
   if (username.startsWith('system:serviceaccount:')) return ':serviceaccount:';
   return username.startsWith('system:node:') ? 'system:node' : username;
@@ -216,7 +219,7 @@ function* durations(series: ReadonlyMap<string, Series>) {
   }
 }
 
-/** Watches of a namespace and of all are told together. */
+/** Merges the namespaced and cluster-wide watches of each resource. */
 function* watchEvents(series: ReadonlyMap<string, Series>) {
   const merged = new Map<string, readonly [{ group: string; version: string; resource: string }, Buckets]>();
   for (const [{ group, version, resource }, { counts, sum, count }] of counted(series, 'eventBytes')) {

@@ -31,7 +31,7 @@ for (const [accept, expected] of [
   });
 }
 
-test('what is no row of a table is never one', () => {
+test('never negotiates a Table for a response without a Table form', () => {
   assert.equal(negotiateObject(`${table},application/yaml;q=0.5,application/json;q=0.1`).contentType, 'application/yaml');
   assert.equal(negotiateObject(undefined).contentType, 'application/json');
   assert.throws(

@@ -1,12 +1,12 @@
 import { type Definition, statusErrors } from '@flotilla/api';
 import { acceptCacheEntriesMax } from '../limits.js';
 
-/** What the client wants an answer to look like, from its Accept header. */
+/** The response format negotiated from the Accept header. */
 export interface Rendering {
   readonly format: 'json' | 'yaml' | 'protobuf';
-  /** A transformation by the server: a table for people, or metadata alone. */
+  /** The server-side transformation: a Table, or metadata only. */
   readonly as: 'Table' | 'PartialObjectMetadata' | undefined;
-  /** Of meta.k8s.io, for the transformed answer: `v1` or `v1beta1`. */
+  /** The meta.k8s.io version of the transformed response: `v1` or `v1beta1`. */
   readonly metaVersion: string;
   readonly contentType: string;
 }
@@ -24,7 +24,10 @@ export interface MediaRange {
   readonly quality: number;
 }
 
-/** What a response can be besides JSON, YAML and metadata, which has all three formats. */
+/**
+ * The optional formats of a response. JSON, YAML and PartialObjectMetadata (in all three encodings)
+ * are always available.
+ */
 interface Offer {
   readonly protobuf: boolean;
   readonly tables: boolean;
@@ -45,12 +48,12 @@ export function negotiate(accept: string | undefined): Rendering {
   return choose(accept, builtIn);
 }
 
-/** Like `negotiate`, for responses that have no table: those of reviews, bindings and tokens. */
+/** Like `negotiate`, for responses without a Table form: reviews, bindings and tokens. */
 export function negotiateObject(accept: string | undefined): Rendering {
   return choose(accept, tableless);
 }
 
-/** Like `negotiate`, for any resource. Of a custom resource, only the scale has protobuf. */
+/** Like `negotiate`, for any resource. Custom resources support protobuf only for `scale`. */
 export function negotiateResource(
   accept: string | undefined,
   { schema }: Pick<Definition, 'schema'>,

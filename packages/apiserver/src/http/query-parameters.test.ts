@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { numberParameter } from './query-parameters.js';
 
-test('a number of the query has 64 bits', () => {
+test('parses integer query parameters as int64', () => {
   const read = (text: string) => numberParameter(new URLSearchParams({ n: text }), 'n');
   assert.deepEqual(['5', '+5', '-07'].map(read), [5, 5, -7]);
   assert.deepEqual(['9223372036854775807', '-9223372036854775808'].map(read), [2n ** 63n - 1n, -(2n ** 63n)]);

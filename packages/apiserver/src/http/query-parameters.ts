@@ -6,7 +6,7 @@ export function booleanParameter(query: URLSearchParams, name: string): boolean 
   return value === null ? undefined : value !== '0' && value.toLowerCase() !== 'false';
 }
 
-/** @throws StatusError BadRequest when the text is no whole number of 64 bits, in Go's words */
+/** @throws StatusError BadRequest, worded like Go's error, if the value is not a 64-bit integer */
 export function numberParameter(query: URLSearchParams, name: string): number | bigint | undefined {
   const text = query.get(name);
   if (text === null) return undefined;

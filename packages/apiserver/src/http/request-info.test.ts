@@ -2,7 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseRequestInfo } from './request-info.js';
 
-/** Method and URL, and what is read from it: verb, group/version, namespace, resource, name, subresource, subpath. */
+/**
+ * A request and its expected verb, group/version, namespace, resource, name, subresource and
+ * subpath.
+ */
 const resources: readonly (readonly [string, string])[] = [
   ['GET /api/v1/pods', 'list /v1 - pods - - -'],
   ['GET /api/v1/pods?watch=1', 'watch /v1 - pods - - -'],
@@ -29,7 +32,7 @@ const resources: readonly (readonly [string, string])[] = [
 ];
 
 for (const [line, expected] of resources) {
-  test(`request: ${line}`, () => {
+  test(`parses the resource request ${line}`, () => {
     const [method = '', url = ''] = line.split(' ');
     const [path = '', query = ''] = url.split('?');
     const info = parseRequestInfo(method, path, new URLSearchParams(query));
@@ -57,7 +60,7 @@ for (const path of [
   '/healthz',
   '/version/',
 ]) {
-  test(`no resource: ${path}`, () => {
+  test(`parses ${path} as a non-resource request`, () => {
     const info = parseRequestInfo('GET', path, new URLSearchParams());
     assert.deepEqual([info.isResourceRequest, info.verb, info.path], [false, 'get', path]);
   });

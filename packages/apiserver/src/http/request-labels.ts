@@ -1,7 +1,7 @@
 import { isLongRunning } from './in-flight.js';
 import type { RequestInfo } from './request-info.js';
 
-/** What Kubernetes tells requests apart by. */
+/** The labels of Kubernetes' request metrics. */
 export const requestLabelNames = ['verb', 'group', 'version', 'resource', 'subresource', 'scope', 'component'] as const;
 
 export type RequestLabels = Readonly<Record<(typeof requestLabelNames)[number], string>>;
@@ -14,7 +14,7 @@ const unknownResource: RequestLabels = {
 
 const servedPaths = /^\/(api|apis|healthz|livez|readyz|version|metrics|openapi)?(?=\/|$)/;
 
-/** Kubernetes' verbs for HTTP methods, and what they are counted as. */
+/** Maps API verbs and HTTP methods to values of the `verb` label. */
 const verbs: Readonly<Record<string, string>> = {
   ...{ get: 'GET', list: 'LIST', watch: 'WATCH' },
   ...{ create: 'POST', post: 'POST', update: 'PUT', put: 'PUT', patch: 'PATCH' },
@@ -22,9 +22,9 @@ const verbs: Readonly<Record<string, string>> = {
 };
 
 /**
- * Labels take their values from what the server serves, never from what a client may invent without end.
- * @param known whether the resource is one that is served
- * @param applies a patch that is a server-side apply
+ * Label values come only from what the server serves, so clients cannot inflate the cardinality.
+ * @param known whether the resource is served
+ * @param applies whether the request is a server-side apply
  */
 export function labelsOf(info: RequestInfo, known: boolean, applies: boolean): RequestLabels {
   const { isResourceRequest, name, namespace, apiGroup, apiVersion, resource, subresource, path } = info;

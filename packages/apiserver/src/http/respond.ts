@@ -28,7 +28,7 @@ import { setWarnings } from './warning-header.js';
 
 const gzipAsync = promisify(gzip);
 
-/** Answers with one object, as the client wants it: as it is, as a table or as metadata alone. */
+/** Responds with one object in the negotiated form: unchanged, a Table, or metadata only. */
 export async function respondObject(exchange: Exchange, definition: Definition, answer: ObjectAnswer): Promise<void> {
   const rendering = negotiateResource(exchange.header('accept'), definition, exchange.info.subresource);
   if (exchange.audit !== undefined && exchange.method !== 'GET' && answer.object.kind === 'Status') {
@@ -45,12 +45,15 @@ export async function respondObject(exchange: Exchange, definition: Definition, 
   return respondValue(exchange, answer.code, { ...value, apiVersion: `meta.k8s.io/${rendering.metaVersion}` }, rendering);
 }
 
-/** None of what was not written. */
+/** Empty for an object that was not stored and so has no resourceVersion. */
 function versionOf({ metadata: { resourceVersion } }: KubernetesObject): ListMeta {
   return resourceVersion === undefined ? {} : { resourceVersion };
 }
 
-/** Answers with a list. Plain JSON is made of the items' cached bytes, never of one string. */
+/**
+ * Responds with a list. Plain JSON is streamed from the items' cached bytes, not built as one
+ * string.
+ */
 export async function respondList(exchange: Exchange, definition: Definition, answer: ListAnswer): Promise<void> {
   const rendering = negotiateResource(exchange.header('accept'), definition, exchange.info.subresource);
   if (rendering.format === 'protobuf') return respondProtobufList(exchange, definition, answer, rendering);
@@ -134,7 +137,7 @@ function encode(value: TypeMeta, { format }: Rendering, definition?: Definition)
   return format === 'protobuf' ? encodeObject(value, modelOf(value, definition)) : Buffer.from(stringifyYaml(value));
 }
 
-/** The one place where a failure becomes bytes. `error` may be anything that was thrown. */
+/** Sends any thrown value as a Status, or aborts the response if it has already started. */
 export function respondError(exchange: Exchange, error: unknown): void {
   const failure = asStatusError(error);
   const { response } = exchange;
@@ -150,17 +153,17 @@ function errorRendering(exchange: Exchange): Rendering {
   try {
     return negotiate(exchange.header('accept'));
   } catch {
-    return plainJson; // it may be what has failed
+    return plainJson; // negotiation itself may be the failure
   }
 }
 
-/** Writes a Status; used too where there is no exchange yet, such as for a path that cannot be decoded. */
+/** Writes a Status. Also used before an Exchange exists, such as for an undecodable path. */
 export function sendStatus(response: Response, failure: StatusError, { headOnly = false, rendering = plainJson } = {}): void {
   const bytes =
     rendering.format === 'json' ? Buffer.from(`${JSON.stringify(failure.status)}\n`) : encode(failure.status, rendering);
   const { retryAfterSeconds = 0 } = failure.details ?? {};
   if (retryAfterSeconds > 0) response.setHeader('retry-after', String(retryAfterSeconds));
-  // A body that was refused halfway would be taken for the next request; HTTP/2 keeps them apart.
+  // In HTTP/1.1 the unread rest of the body would be parsed as the next request.
   const refusedHalfway = !response.req.complete && response.req.httpVersionMajor < 2;
   if (refusedHalfway) response.setHeader('connection', 'close');
   response.setHeader('content-type', rendering.contentType);
@@ -172,8 +175,8 @@ export function sendStatus(response: Response, failure: StatusError, { headOnly 
 }
 
 /**
- * Closing on a client that still sends would reset the connection, and the client might never read the answer: what it
- * sends is thrown away until it stops, for a moment.
+ * Lingering close: discards the request body for up to `lingerMs`. Closing while the client is
+ * still sending would reset the connection, possibly before it has read the response.
  */
 function linger(response: Response, bytes: Uint8Array): void {
   const { req } = response;
@@ -198,7 +201,7 @@ export function respondText(
   return sendBytes(exchange, code, contentType, Buffer.from(text));
 }
 
-/** A complete answer; compressed when it is large and the client accepts that. */
+/** Sends a complete response, gzipped if it is large and the client accepts gzip. */
 export async function sendBytes(
   exchange: Exchange,
   code: number,
@@ -226,14 +229,14 @@ export async function sendBytes(
 }
 
 /**
- * An answer of many pieces, sent no faster than the client takes them: what memory holds of it is one piece, however long it is.
+ * Streams a response with backpressure, so that memory use does not grow with its length.
  * @throws ClientGoneError
  */
 async function sendPieces(exchange: Exchange, code: number, contentType: string, pieces: Iterator<Uint8Array>): Promise<void> {
   const first = pieces.next();
   const second = first.done === true ? first : pieces.next();
   if (first.done === true || second.done === true) return sendBytes(exchange, code, contentType, first.value ?? new Uint8Array());
-  // The audit log tells the answer in one piece.
+  // The audit log needs the whole response body.
   if (exchange.audit?.wantsResponse === true)
     return sendBytes(exchange, code, contentType, Buffer.concat([...inOrder([first.value, second.value], pieces)]));
   const { response } = exchange;
@@ -260,7 +263,7 @@ async function sendPieces(exchange: Exchange, code: number, contentType: string,
     if (held !== undefined && !response.write(held)) await drained(response, exchange.clock);
     held = piece;
   }
-  response.end(held); // the last piece and the end of the answer are one write
+  response.end(held); // one write for the last piece and the end of the response
 }
 
 function* measured(exchange: Exchange, pieces: Iterable<Uint8Array>): Generator<Uint8Array> {
@@ -279,7 +282,7 @@ function acceptsGzip(exchange: Exchange): boolean {
   return /(^|[\s,])gzip($|[\s,;])/.test(exchange.header('accept-encoding') ?? '');
 }
 
-/** Asked for, or a person is likely to read it: curl, wget and browsers, as in Kubernetes. */
+/** True for `?pretty=true`. As in Kubernetes, it is the default for curl, wget and browsers. */
 function wantsPretty(exchange: Exchange): boolean {
   const asked = exchange.query.get('pretty') ?? '';
   if (asked !== '') return /^(1|t|true)$/i.test(asked);

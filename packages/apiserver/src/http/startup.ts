@@ -1,13 +1,13 @@
 import type { Clock } from '@flotilla/base';
 
-/** How far this server has come: what `/readyz` tells, and what a request that came too early waits for. */
+/** The server's lifecycle state. `/readyz` reports it, and early requests wait on it. */
 export class Startup {
   #ready = false;
   #waiting: (() => void)[] = [];
-  /** The process has been told to stop. */
+  /** Set once shutdown has begun. */
   stopping = false;
 
-  /** Roles, namespaces and what decisions rest on are there and loaded. */
+  /** Whether the default roles and namespaces exist and the authorization data is loaded. */
   get ready(): boolean {
     return this.#ready;
   }

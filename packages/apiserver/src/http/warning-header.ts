@@ -10,7 +10,10 @@ export function setWarnings({ response, warnings }: Exchange): void {
   );
 }
 
-/** As many as a header has room for, as in Kubernetes: when they are too long together, each is cut, and the last ones are left out. */
+/**
+ * Truncates warnings like Kubernetes: if their total length exceeds the limit, each is shortened
+ * and those that still do not fit are dropped.
+ */
 function shownWarnings(texts: readonly string[]): readonly string[] {
   if (texts.reduce((sum, text) => sum + text.length, 0) <= warningCharactersMax) return texts;
   const shown: string[] = [];

@@ -7,7 +7,7 @@ import type { Rendering } from './negotiation.js';
 import { encodeWatchEvent, modelOf } from './protobuf/responses.js';
 import { includeObjectOf } from './respond.js';
 
-/** An event as it is sent. */
+/** An encoded watch event. */
 export type Frame = Pick<WatchEvent, 'bytes' | 'chunk'>;
 
 type Encode<Result> = (batch: readonly WatchEvent[]) => readonly Result[];
@@ -18,7 +18,7 @@ export function watchEncoder(exchange: Exchange, definition: Definition, renderi
   if (rendering.format !== 'protobuf') return transform;
   const frames: Encode<Frame> = (batch) => transform(batch).map((event) => protobufFrame(event, definition));
   if (exchange.upgrade === undefined) return frames;
-  // A WebSocket message has a length of its own.
+  // WebSocket messages are already framed, so drop the length prefix.
   return (batch) => frames(batch).map(({ bytes, chunk }) => ({ bytes: bytes.subarray(lengthBytes), chunk }));
 }
 
@@ -46,7 +46,7 @@ function transformed(event: WatchEvent, transform: (object: KubernetesObject) =>
   if (event.type === 'ERROR') return event;
   // Only an ERROR carries a Status; every other event carries an object of the kind that is watched.
   const object = transform(event.object as KubernetesObject);
-  return watchEvent(event.type, encodedOnce(object as KubernetesObject)); // written, and never looked into
+  return watchEvent(event.type, encodedOnce(object as KubernetesObject)); // only serialized, never inspected
 }
 
 /** In an HTTP stream, each protobuf event follows its big-endian length. */

@@ -16,7 +16,7 @@ after(() => server.close());
 
 const configMaps = '/api/v1/namespaces/default/configmaps';
 
-/** A watch over chunked HTTP: its events one after the other, undefined at the end. */
+/** Opens a watch over chunked HTTP. `next` returns each event, then undefined at the end. */
 async function watchLines(path: string, headers: Record<string, string> = {}) {
   const request = httpsRequest(`${server.url}${path}`, { ...tlsOf(adminPair), agent: false, headers });
   request.end();
@@ -40,7 +40,7 @@ async function* lines(stream: AsyncIterable<Buffer>): AsyncGenerator<Loose, unde
   return undefined;
 }
 
-/** The same over a WebSocket. */
+/** Opens a watch over a WebSocket. */
 function webSocket(path: string, as: KeyPair | null = adminPair, protocols: string[] = []) {
   const socket = new WebSocket(`${server.url.replace('https', 'wss')}${path}`, protocols, tlsOf(as));
   const frames: { text: string; binary: boolean }[] = [];
@@ -67,7 +67,7 @@ function webSocket(path: string, as: KeyPair | null = adminPair, protocols: stri
 
 const create = (name: string) => server.call(configMaps, { method: 'POST', body: configMap(name, { a: '1' }) });
 
-test('a watch streams what is there and then what happens, each event a line', async () => {
+test('a watch streams the existing objects and then changes, one event per line', async () => {
   await create('first');
   const watch = await watchLines(`${configMaps}?watch=1`);
   assert.deepEqual([watch.code, watch.type], [200, 'application/json']);
@@ -91,7 +91,7 @@ test('a watch streams what is there and then what happens, each event a line', a
   watch.leave();
 });
 
-test('legacy paths, selectors and timeoutSeconds', async () => {
+test('a watch supports legacy /watch paths, field selectors and timeoutSeconds', async () => {
   await create('third');
   const one = await watchLines(`/api/v1/watch/namespaces/default/configmaps/third?timeoutSeconds=1`);
   assert.equal((await one.next()).object.metadata.name, 'third');
@@ -101,7 +101,7 @@ test('legacy paths, selectors and timeoutSeconds', async () => {
   assert.equal(await selected.next(), undefined);
 });
 
-test('tables: the columns come with the first event only', async () => {
+test('a Table watch sends column definitions only with the first event', async () => {
   await create('fourth');
   const accept = 'application/json;as=Table;v=v1;g=meta.k8s.io,application/json';
   const watch = await watchLines(`${configMaps}?watch=1&fieldSelector=metadata.name%3Dfourth`, { accept });
@@ -116,7 +116,7 @@ test('tables: the columns come with the first event only', async () => {
   watch.leave();
 });
 
-test('a WebSocket on the same URL gets one event a text frame', async () => {
+test('a WebSocket watch sends one text frame per event', async () => {
   const { socket, next } = webSocket(`${configMaps}?watch=1&fieldSelector=metadata.name%3Dfifth`);
   await once(socket, 'open');
   await create('fifth');
@@ -126,7 +126,7 @@ test('a WebSocket on the same URL gets one event a text frame', async () => {
   await once(socket, 'close');
 });
 
-test('a WebSocket may bring its token as a subprotocol, which is not echoed', async () => {
+test('a WebSocket watch accepts a bearer token as a subprotocol and does not echo it', async () => {
   const token = `base64url.bearer.authorization.k8s.io.${Buffer.from('secret-of-bob').toString('base64url')}`;
   const refused = webSocket(`${configMaps}?watch=1`, null, [token, 'v1.watch']);
   const [request, response] = await once(refused.socket, 'unexpected-response');
@@ -151,12 +151,12 @@ test('a WebSocket may bring its token as a subprotocol, which is not echoed', as
   socket.terminate();
 });
 
-/** Roles are followed, so a new one counts a moment after its creation. */
+/** Waits for a new RoleBinding to reach the authorizer through its watch. */
 async function authorized(call: () => Promise<{ code: number }>): Promise<void> {
   await until(async () => (await call()).code !== 403);
 }
 
-test('reading one object is no watch, and no WebSocket', async () => {
+test('a get of one object ignores watch=1 and rejects a WebSocket upgrade', async () => {
   const { json } = await server.call(`${configMaps}/first?watch=1`);
   assert.equal(json.kind, 'ConfigMap');
   const { socket } = webSocket(`${configMaps}/first`);
@@ -165,7 +165,7 @@ test('reading one object is no watch, and no WebSocket', async () => {
   socket.terminate();
 });
 
-test('a stopping server ends its watches, and the streams are whole', async () => {
+test('shutdown ends open watches cleanly', async () => {
   const own = await TestServer.start();
   const request = httpsRequest(`${own.url}/api/v1/namespaces?watch=1&resourceVersion=0`, { ...tlsOf(adminPair), agent: false });
   request.end();
@@ -180,7 +180,7 @@ test('a stopping server ends its watches, and the streams are whole', async () =
   await closed;
 });
 
-test('a WebSocket handshake that is broken is refused, and its watch ends', async () => {
+test('rejects an invalid WebSocket handshake with 400 and closes its watch', async () => {
   const request = httpsRequest(`${server.url}${configMaps}?watch=1`, {
     ...tlsOf(adminPair),
     agent: false,
@@ -198,7 +198,7 @@ test('a WebSocket handshake that is broken is refused, and its watch ends', asyn
   } while (open !== '0');
 });
 
-test('a reader that does not read gets all of it when it does', async () => {
+test('a paused watch client receives all events after it resumes', async () => {
   for (let i = 0; i < 20; i++) {
     await server.call(configMaps, { method: 'POST', body: configMap(`big-${i}`, { a: 'x'.repeat(200_000) }) });
   }

@@ -19,7 +19,7 @@ interface Sink {
   /** Resolves when the connection can take more; rejects when it is gone or its reader has stalled. */
   send(events: readonly Frame[]): Promise<void> | undefined;
   end(): void;
-  /** Cuts the connection: what was sent is not all there was. */
+  /** Aborts the connection, so that the client sees the stream as truncated. */
   fail(): void;
 }
 
@@ -88,7 +88,7 @@ export class WatchStreams {
     for (const answer of this.#open) answer.close();
   }
 
-  /** Ends every watch; later ones end at once. */
+  /** Ends every watch. Watches started later end immediately. */
   close(): void {
     this.#closing = true;
     this.endOpen();
@@ -104,7 +104,7 @@ export class WatchStreams {
   #accept({ upgrade }: Exchange, answer: WatchAnswer, isBinary: boolean): Promise<Sink> {
     return new Promise((resolve, reject) => {
       if (upgrade === undefined || upgrade.socket.destroyed) return reject(new ClientGoneError('the watch client disconnected'));
-      // A handshake that fails is answered on the socket, which then closes.
+      // `ws` rejects a bad handshake on the socket and closes it, without calling back.
       upgrade.socket.once('close', () => {
         answer.close();
         reject(new ClientGoneError('the watch client disconnected'));
@@ -125,7 +125,8 @@ function responseSink(response: Response, clock: Clock, isBinary: boolean): Sink
   response.setHeader('cache-control', 'no-cache, private');
   response.writeHead(200);
   response.flushHeaders();
-  // Chunks that were made once for all watchers go past the response, which would frame each anew and copy it to do so.
+  // Write the shared, pre-framed chunks directly to the socket. The response would frame and copy
+  // each one again.
   const { socket } = response;
   const out = socket !== null && response.chunkedEncoding === true ? socket : response;
   return {
@@ -157,7 +158,7 @@ function webSocketSink(
       if (socket.readyState !== WebSocket.OPEN) return Promise.reject(new ClientGoneError('the watch client disconnected'));
       const last = events.length - 1;
       if (socket.bufferedAmount < watchBufferBytesMax) {
-        connection.cork(); // all of a batch in one record
+        connection.cork(); // one TLS record per batch
         for (const { bytes } of events) socket.send(bytes, options);
         connection.uncork();
         return undefined;

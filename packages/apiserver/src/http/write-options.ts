@@ -18,9 +18,9 @@ type OptionsKind = 'CreateOptions' | 'UpdateOptions' | 'PatchOptions';
 const kinds: Readonly<Record<string, OptionsKind>> = { create: 'CreateOptions', update: 'UpdateOptions', patch: 'PatchOptions' };
 
 /**
- * CreateOptions, UpdateOptions and PatchOptions from the query.
+ * Reads CreateOptions, UpdateOptions or PatchOptions from the query.
  * @param patchType the media type of a patch; absent for other writes
- * @throws StatusError Invalid, with everything that is wrong
+ * @throws StatusError Invalid, with all validation errors
  */
 export function writeOptions(exchange: Exchange, patchType?: string): WriteOptions & { readonly force: boolean | undefined } {
   const { query } = exchange;
@@ -60,7 +60,7 @@ function isFieldValidation(value: string): value is FieldValidation | '' {
   return value === '' || value === 'Ignore' || value === 'Warn' || value === 'Strict';
 }
 
-/** As Kubernetes names a manager that did not name itself: the first part of its user agent. */
+/** The default field manager, as in Kubernetes: the User-Agent up to its first slash. */
 function managerOfUserAgent(userAgent: string): string {
   let name = '';
   for (const character of userAgent.split('/')[0] ?? '') {

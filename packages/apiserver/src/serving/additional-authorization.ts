@@ -8,7 +8,10 @@ import type { Registry } from '../requests/registry.js';
 export interface SessionOptions {
   readonly authorizer: Authorizer;
   readonly registry: Registry;
-  /** The feature gate AuthorizePodWebsocketUpgradeCreatePermission; if unset, the cluster decides. */
+  /**
+   * The feature gate AuthorizePodWebsocketUpgradeCreatePermission. If unset, the cluster's
+   * `execWithGet` legacy behavior decides.
+   */
   readonly sessionsNeedCreate: boolean | undefined;
   readonly log: Logger;
 }

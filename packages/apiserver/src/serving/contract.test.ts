@@ -5,8 +5,8 @@ import type { Loose } from '../testing/registries.js';
 import { sampleNames, sampleObjects, sampleReviews } from '../testing/sample-objects.js';
 
 /**
- * Every endpoint that the OpenAPI documents name, walked in the order of an object's life: what they promise is served, and what
- * they do not name is refused as Kubernetes refuses it.
+ * Calls every endpoint of the OpenAPI documents in the order of an object's lifecycle. Documented
+ * methods must be served, and others rejected as in Kubernetes.
  */
 
 const namespace = 'walk';
@@ -29,7 +29,7 @@ interface Walk {
 const server = await TestServer.start();
 after(() => server.close());
 
-/** Paths of the deprecated watches, and of documents that belong to no resource. */
+/** The deprecated `/watch/` paths; `reads` has the non-resource paths. */
 const watches: string[] = [];
 const reads: string[] = [];
 const walks = await readWalks();
@@ -63,7 +63,9 @@ async function readWalks(): Promise<readonly Walk[]> {
   }));
 }
 
-/** Collections before objects, objects before subresources, and what ends a life last. */
+/**
+ * Sorts operations into lifecycle order: create first, objects before subresources, deletes last.
+ */
 function inLifeOrder(operations: readonly Operation[]): readonly Operation[] {
   const order = ['post', 'list', 'get', 'put', 'patch', 'connect', 'delete', 'deletecollection'];
   const rank = ({ path, action }: Operation) => {
@@ -76,7 +78,7 @@ function inLifeOrder(operations: readonly Operation[]): readonly Operation[] {
 
 const merge = { 'content-type': 'application/merge-patch+json' };
 
-/** Bodies of subresources that take another kind than their object's. */
+/** Request bodies of the subresources that have their own kind. */
 const subresourceBodies: Readonly<Record<string, Loose>> = {
   binding: { apiVersion: 'v1', kind: 'Binding', target: { kind: 'Node', name: 'walked' } },
   eviction: { apiVersion: 'policy/v1', kind: 'Eviction' },
@@ -92,17 +94,17 @@ describe('every endpoint of the OpenAPI documents', () => {
     await server.call(`/api/v1/namespaces/${namespace}/pods`, { method: 'POST', body: pod });
   });
 
-  test('there are as many as Kubernetes has of these kinds', () => {
+  test('the documents list more than 500 operations', () => {
     const count = walks.reduce((sum, { operations }) => sum + operations.length, 0);
     assert.ok(count > 500, `${count} operations`);
   });
 
-  test('documents that belong to no resource', async () => {
+  test('serves the non-resource paths', async () => {
     assert.ok(reads.length > 35, `${reads.length} paths`);
     for (const path of reads) assert.equal((await server.call(path)).code, 200, path);
   });
 
-  test('watches of old, beside each other', async () => {
+  test('serves the deprecated /watch/ paths', async () => {
     assert.ok(watches.length > 120, `${watches.length} paths`);
     const call = async (path: string) => {
       const url = path.replace('{namespace}', namespace).replace('{name}', 'walked');
@@ -114,7 +116,7 @@ describe('every endpoint of the OpenAPI documents', () => {
 
   for (const walk of walks) {
     const { id, apiVersion } = walk;
-    test(`${apiVersion} ${id}: what is promised is served`, async () => {
+    test(`${apiVersion} ${id}: serves the documented operations`, async () => {
       const name = sampleNames[id] ?? 'walked';
       const at = (path: string) => path.replace('{namespace}', namespace).replace('{name}', name).replace('{path}', 'x');
       for (const { path, method, action } of inLifeOrder(walk.operations)) {
@@ -137,11 +139,11 @@ describe('every endpoint of the OpenAPI documents', () => {
       }
     });
 
-    test(`${apiVersion} ${id}: what is not promised is refused`, async () => {
+    test(`${apiVersion} ${id}: rejects undocumented methods with 405`, async () => {
       const paths = new Map<string, Set<string>>();
       for (const { path, method } of walk.operations) paths.set(path, (paths.get(path) ?? new Set()).add(method));
       for (const [path, methods] of paths) {
-        if (/\/proxy(\/|$)/.test(path)) continue; // every method there is goes on to the other side
+        if (/\/proxy(\/|$)/.test(path)) continue; // proxies forward every method
         const url = path.replace('{namespace}', namespace).replace('{name}', 'walked').replace('{path}', 'x');
         for (const method of ['GET', 'POST', 'PUT', 'PATCH', 'DELETE']) {
           if (methods.has(method)) continue;
@@ -163,7 +165,7 @@ function callInLife(walk: Walk, { path, method, action }: Operation, url: string
   if (action === 'post') return server.call(url, { method, body: bodyToPost(walk, subresource, name) });
   if (action === 'put') return putBack(url);
   if (action === 'patch') return server.call(url, { method, headers: merge, body: { metadata: { labels: { walked: 'yes' } } } });
-  // Some kinds have objects that nobody may delete.
+  // Some kinds have built-in objects that cannot be deleted.
   return server.call(action === 'deletecollection' ? `${url}?fieldSelector=metadata.name=${name}` : url, { method });
 }
 
@@ -174,7 +176,7 @@ function bodyToPost({ id, apiVersion }: Walk, subresource: string | undefined, n
   return { apiVersion, ...sample, metadata: { ...sample.metadata, ...(id in sampleObjects ? { name } : {}) } };
 }
 
-/** An update with what is there. */
+/** Updates an object with its current content. */
 async function putBack(url: string) {
   const read = await server.call(url.replace(/\/(finalize)$/, ''));
   return server.call(url, { method: 'PUT', body: read.json });

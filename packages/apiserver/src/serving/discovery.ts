@@ -5,25 +5,27 @@ import type { ServedVersion } from './served-versions.js';
 
 const discoveryGroup = 'apidiscovery.k8s.io';
 
-/** A document, its media type's parameters for aggregated discovery, and its entity tag. */
+/** An encoded discovery document with its Content-Type and ETag. */
 export interface DiscoveryDocument {
   readonly contentType: string;
   readonly body: string;
   readonly etag: string;
 }
 
-/** All discovery documents of what is served; they change only when that does. */
+/** Builds the discovery documents and caches them until the served resources change. */
 export class Discovery {
   readonly #served: () => readonly ServedVersion[];
   readonly #documents = new Map<string, DiscoveryDocument>();
   #versions: readonly ServedVersion[] = [];
 
-  /** @param served in order of preference; another array after every change */
+  /**
+   * @param served returns the group versions in priority order, as a new array after every change
+   */
   constructor(served: () => readonly ServedVersion[]) {
     this.#served = served;
   }
 
-  /** Without the core group, which has no name. */
+  /** The named groups, which excludes the core group. */
   get groups(): readonly string[] {
     this.#refresh();
     return [...new Set(this.#versions.map(({ group }) => group))].filter((group) => group !== '');
@@ -38,9 +40,10 @@ export class Discovery {
   }
 
   /**
+   * Returns the discovery document at a path, or undefined if there is none.
    * @param path without trailing slash: `/api`, `/apis`, `/api/v1`, `/apis/apps`, `/apis/apps/v1`
    * @param aggregated the version of aggregated discovery that the client accepts, if any
-   * @param hostPort where the client reached the server, for `/api`
+   * @param hostPort the address at which the client reached the server, for `/api`
    */
   document(path: string, aggregated: string | undefined, hostPort: string): DiscoveryDocument | undefined {
     this.#refresh();
@@ -97,7 +100,7 @@ export class Discovery {
     if (served === undefined) return undefined;
     return {
       kind: 'APIResourceList',
-      ...(group === '' ? {} : { apiVersion: 'v1' }), // the core group's is older than that
+      ...(group === '' ? {} : { apiVersion: 'v1' }), // the legacy core group's list has no apiVersion
       groupVersion: apiVersionOf({ group, version }),
       resources: served.resources.flatMap(plainResources),
     };
@@ -144,12 +147,12 @@ function plainResources(resource: Discoverable): readonly object[] {
   return [main, ...below];
 }
 
-/** Only what is of another group or version than the document says so. */
+/** A subresource lists its group and version only if they differ from its parent's. */
 function foreignVersion({ group, version }: GroupVersion, within: GroupVersion): Partial<GroupVersion> {
   return group === within.group && version === within.version ? {} : { group, version };
 }
 
-/** By which clients see that objects are stored in another version now (KEP-2339); what it is made of is nobody's business but ours and Kubernetes'. */
+/** Lets clients detect a change of the storage version (KEP-2339). The value is opaque to them. */
 function storageVersionHash({ group, version, kind }: GroupVersionKind): string {
   return createHash('sha256').update(`${group}/${version}/${kind}`).digest().subarray(0, 8).toString('base64');
 }
@@ -158,7 +161,7 @@ function aggregatedResource(resource: Discoverable): object {
   const { kind, plural, singular, shortNames, categories, namespaced, verbs } = resource;
   return {
     resource: plural,
-    responseKind: { group: '', version: '', kind }, // of the group's version that it stands in
+    responseKind: { group: '', version: '', kind }, // empty means the enclosing group version
     scope: namespaced ? 'Namespaced' : 'Cluster',
     singularResource: singular,
     verbs,

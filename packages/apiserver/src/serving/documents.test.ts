@@ -25,7 +25,7 @@ test('discovery: groups, versions and resources', async () => {
   const pods = core.json.resources.find((resource: Loose) => resource.name === 'pods');
   assert.deepEqual([pods.kind, pods.namespaced, pods.shortNames, pods.categories], ['Pod', true, ['po'], ['all']]);
   assert.equal(core.json.apiVersion, undefined, 'as in Kubernetes, of this one list');
-  // Those of Kubernetes.
+  // The hashes that kube-apiserver publishes.
   for (const [path, name, hash] of [
     ['/api/v1', 'configmaps', 'qFsyl6wFWjQ='],
     ['/api/v1', 'pods/status', undefined],
@@ -42,7 +42,7 @@ test('discovery: groups, versions and resources', async () => {
   assert.equal((await server.call('/apis/nope')).code, 404);
 });
 
-test('aggregated discovery, in both versions, with an entity tag', async () => {
+test('serves aggregated discovery v2 and v2beta1 with an ETag', async () => {
   for (const version of ['v2', 'v2beta1']) {
     const reply = await server.call('/apis', { headers: aggregated(version) });
     assert.equal(reply.headers['content-type'], `application/json;g=apidiscovery.k8s.io;v=${version};as=APIGroupDiscoveryList`);
@@ -56,7 +56,7 @@ test('aggregated discovery, in both versions, with an entity tag', async () => {
   }
 });
 
-test('OpenAPI: an index whose addresses change with their documents', async () => {
+test('serves OpenAPI v3 at immutable hashed URLs, and v2 as JSON and protobuf', async () => {
   const index = await server.call('/openapi/v3');
   const { serverRelativeURL } = index.json.paths['apis/apps/v1'];
   const document = await server.call(serverRelativeURL);
@@ -72,7 +72,7 @@ test('OpenAPI: an index whose addresses change with their documents', async () =
   assert.equal((await server.call('/openapi/v3/apis/nope/v1')).code, 404);
 });
 
-test('version, paths, health and metrics', async () => {
+test('serves /version, the path index, health checks and metrics', async () => {
   const { json: version } = await server.call('/version');
   assert.deepEqual([version.major, version.minor, version.gitVersion], ['1', '34', 'v1.34.0+flotilla']);
   const { json: root } = await server.call('/');
@@ -91,7 +91,7 @@ test('version, paths, health and metrics', async () => {
   assert.match(text, /kubernetes_build_info\{major="1",minor="34",/);
 });
 
-test('tables, metadata alone, YAML and indented JSON of the same object', async () => {
+test('renders an object as a Table, PartialObjectMetadata, YAML and pretty JSON', async () => {
   await server.call(configMaps, { method: 'POST', body: configMap('shown', { a: '1', b: '2' }) });
   const as = (kind: string) => ({ accept: `application/json;as=${kind};v=v1;g=meta.k8s.io,application/json` });
   const { json: one } = await server.call(`${configMaps}/shown`, { headers: as('Table') });
@@ -118,7 +118,7 @@ test('tables, metadata alone, YAML and indented JSON of the same object', async 
   }
 });
 
-test('a YAML body, a HEAD, warnings and an audit id', async () => {
+test('accepts YAML bodies and HEAD requests, and sets the Warning and Audit-ID headers', async () => {
   const body = 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: from-yaml}\ndata: {"yes": "y"}\nfoo: 1\n---\n';
   const reply = await server.call(configMaps, { method: 'POST', body, headers: { 'content-type': 'application/yaml' } });
   assert.equal(reply.code, 201, reply.text);
@@ -137,13 +137,13 @@ test('a YAML body may be UTF-16, and a second document gets a warning', async ()
   assert.match(String(reply.headers['warning']), /only the first YAML document/);
 });
 
-test('what could not be shown to the client is not done', async () => {
+test('a create with an unsupported Accept header gets 406 and stores nothing', async () => {
   const refused = await server.call(configMaps, { method: 'POST', body: configMap('unseen'), headers: { accept: 'text/plain' } });
   assert.equal(refused.code, 406);
   assert.equal((await server.call(`${configMaps}/unseen`)).code, 404);
 });
 
-test('a list of many pieces arrives whole', async () => {
+test('a list sent in several chunks arrives complete', async () => {
   const names = Array.from({ length: 12 }, (_, i) => `piece-${i}`);
   for (const name of names) await server.call(configMaps, { method: 'POST', body: configMap(name, { a: name.repeat(4_000) }) });
   const { json, headers } = await server.call(configMaps);
@@ -155,7 +155,7 @@ test('a list of many pieces arrives whole', async () => {
   );
 });
 
-test('a large list is compressed for those who take it', async () => {
+test('gzips a large list if the client accepts gzip', async () => {
   await server.call(configMaps, { method: 'POST', body: configMap('large', { a: 'x'.repeat(300_000) }) });
   const path = `${configMaps}?fieldSelector=metadata.name%3Dlarge`;
   const plain = await server.call(path);

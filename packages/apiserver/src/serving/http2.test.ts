@@ -58,14 +58,14 @@ async function ask(session: ClientHttp2Session, method: string, path: string, { 
 async function answerOf(stream: ClientHttp2Stream): Promise<Answer> {
   const [headers] = (await once(stream, 'response')) as [IncomingHttpHeaders & { readonly ':status'?: number }];
   const pieces: Buffer[] = [];
-  // Not as an iterator, which wants the request to be sent to its end.
+  // An async iterator would wait for the request side of the stream to end too.
   stream.on('data', (piece: Buffer) => pieces.push(piece));
   await once(stream, 'end');
   return { code: headers[':status'], headers, body: Buffer.concat(pieces) };
 }
 
 function jsonOf({ body }: Answer) {
-  return JSON.parse(body.toString()) as Record<string, never>; // whatever a test expects
+  return JSON.parse(body.toString()) as Record<string, never>; // the shape depends on the test
 }
 
 async function watch(session: ClientHttp2Session, query = ''): Promise<{ stream: ClientHttp2Stream; next(): Promise<string> }> {
@@ -87,7 +87,7 @@ async function watch(session: ClientHttp2Session, query = ''): Promise<{ stream:
   };
 }
 
-test('unknown paths and methods pass authentication first, or are rejected', async () => {
+test('unknown paths and methods are authenticated before they get 404 or 405, except non-HTTP methods', async () => {
   const codes = async (pair: KeyPair | null) => {
     const found = [];
     for (const [method, path] of [
@@ -106,7 +106,7 @@ test('unknown paths and methods pass authentication first, or are rejected', asy
   assert.deepEqual(await codes(null), [401, 403, 401, 405]);
 });
 
-test('one connection carries all verbs, many requests at a time', async () => {
+test('serves concurrent requests with different verbs on one connection', async () => {
   const session = await open();
   const names = Array.from({ length: 50 }, (_, i) => `verbs-${i}`);
   const made = await Promise.all(names.map((name) => ask(session, 'POST', maps, { body: configMap(name, { a: name }) })));
@@ -131,7 +131,7 @@ test('one connection carries all verbs, many requests at a time', async () => {
   session.close();
 });
 
-test('watches share a connection with everything else, and end one by one', async () => {
+test('watches share a connection with other requests and can be cancelled individually', async () => {
   const session = await open();
   const one = await watch(session, '&fieldSelector=metadata.name=shared');
   const other = await watch(session, '&fieldSelector=metadata.name=shared');
@@ -147,7 +147,7 @@ test('watches share a connection with everything else, and end one by one', asyn
   await once(session, 'close');
 });
 
-test('long answers come whole, compressed or not, though the client reads slowly', async () => {
+test('large responses arrive complete, for a slow reader and with gzip', async () => {
   const session = await open();
   const text = 'abcdefgh'.repeat(32 * 1024);
   const names = Array.from({ length: 8 }, (_, i) => `long-${i}`);
@@ -167,10 +167,10 @@ test('long answers come whole, compressed or not, though the client reads slowly
   session.close();
 });
 
-test('a body too large is refused, one that breaks off is dropped, and the connection goes on', async () => {
+test('the connection survives an oversized body, an aborted body and oversized headers', async () => {
   const session = await open();
   const large = session.request({ ':method': 'POST', ':path': maps, 'content-type': 'application/json' });
-  large.on('error', () => {}); // what is written after the refusal
+  large.on('error', () => {}); // from data written after the rejection
   large.write(Buffer.alloc(bodyBytesMax + 1, ' '));
   const refused = await answerOf(large);
   assert.deepEqual([refused.code, jsonOf(refused)['reason']], [413, 'RequestEntityTooLarge']);
@@ -187,7 +187,7 @@ test('a body too large is refused, one that breaks off is dropped, and the conne
   session.close();
 });
 
-/** A string of HPACK that is not compressed (RFC 7541 §5.2). */
+/** An HPACK string literal without Huffman coding (RFC 7541 §5.2). */
 const text = (value: string) => Buffer.from(`${String.fromCharCode(value.length)}${value}`, 'latin1');
 const frame = (type: number, flags: number, stream: number, payload: Buffer) => {
   const head = Buffer.alloc(9);
@@ -198,8 +198,8 @@ const frame = (type: number, flags: number, stream: number, payload: Buffer) => 
   return Buffer.concat([head, payload]);
 };
 
-// In frames of our own (RFC 9113 §4.1): Node.js does not tell a client in which order they come.
-test('an answer ends before the client is told to stop sending', async () => {
+// Uses raw frames (RFC 9113 §4.1), because the Node.js client hides their order.
+test('sends END_STREAM before RST_STREAM when the request body is unfinished', async () => {
   const { hostname: host, port } = new URL(server.url);
   const socket = connectTls({ host, port: Number(port), ALPNProtocols: ['h2'], ...tlsOf(adminPair) });
   const requests = 50;
@@ -226,7 +226,7 @@ test('an answer ends before the client is told to stop sending', async () => {
   assert.deepEqual([...seen.values()], Array(requests).fill(['end', 'reset 0']));
 });
 
-test('each value of a repeated header counts', async () => {
+test('uses every value of a repeated impersonation header', async () => {
   const session = await open();
   const headers = { 'impersonate-user': 'alice', 'impersonate-group': ['devs', 'ops'], 'impersonate-extra-team': ['a', 'b'] };
   const body = { apiVersion: 'authentication.k8s.io/v1', kind: 'SelfSubjectReview' };
@@ -241,7 +241,7 @@ for (const [who, headers, path, code] of [
   ['whose token is wrong', { authorization: 'Bearer wrong' }, maps, 401],
   ['who is anonymous', {}, '/livez', 200],
 ] as const) {
-  test(`a client ${who} may not keep the connection`, async () => {
+  test(`sends GOAWAY to a client ${who}`, async () => {
     const session = await open(null);
     const left = once(session, 'goaway');
     assert.equal((await ask(session, 'GET', path, { headers })).code, code);
@@ -250,7 +250,7 @@ for (const [who, headers, path, code] of [
   });
 }
 
-test('a body without a length is passed on to a node', async () => {
+test('proxies a body without Content-Length to a node', async () => {
   const session = await open();
   const node = createServer((request, response) => {
     let text = '';
@@ -261,7 +261,7 @@ test('a body without a length is passed on to a node', async () => {
   });
   node.listen(0, '127.22.7.4');
   await once(node, 'listening');
-  const { port } = node.address() as AddressInfo; // of a TCP server
+  const { port } = node.address() as AddressInfo; // a TCP server
   const body = { apiVersion: 'v1', kind: 'Node', metadata: { name: 'h2' } };
   assert.equal((await ask(session, 'POST', '/api/v1/nodes', { body })).code, 201);
   const status = { addresses: [{ type: 'InternalIP', address: '127.22.7.4' }] };
@@ -274,7 +274,7 @@ test('a body without a length is passed on to a node', async () => {
   session.close();
 });
 
-test('only HTTP/1.1 can be left', async () => {
+test('rejects exec over HTTP/2 with 400', async () => {
   const session = await open();
   const pod = {
     apiVersion: 'v1',
@@ -290,7 +290,7 @@ test('only HTTP/1.1 can be left', async () => {
   session.close();
 });
 
-test('flags bound the requests of a connection, and send clients elsewhere by chance', async () => {
+test('honors --http2-max-streams-per-connection and --goaway-chance', async () => {
   const bounded = await TestServer.start('--http2-max-streams-per-connection=7', '--goaway-chance=0.02');
   const session = await open(adminPair, bounded);
   assert.equal(session.remoteSettings.maxConcurrentStreams, 7);
@@ -305,7 +305,7 @@ test('flags bound the requests of a connection, and send clients elsewhere by ch
   await bounded.close();
 });
 
-test('an answer that breaks off is told apart from its end; a client that reads nothing loses its connection', async () => {
+test('resets the stream of an aborted response, and closes the connection if the client reads nothing', async () => {
   const responses: Response[] = [];
   let taken: TLSSocket | undefined;
   const answer = (request: Request, response: Response) => {
@@ -320,7 +320,7 @@ test('an answer that breaks off is told apart from its end; a client that reads 
   });
   front.listen(0, '127.22.7.5');
   await once(front, 'listening');
-  const { port } = front.address() as AddressInfo; // of a TCP server
+  const { port } = front.address() as AddressInfo; // a TCP server
   const relay = createTcpServer((near) => {
     const far = connectTcp(port, '127.22.7.5');
     near.on('error', () => {}).pipe(far);
@@ -331,7 +331,7 @@ test('an answer that breaks off is told apart from its end; a client that reads 
   await once(relay, 'listening');
   const settings = { initialWindowSize: 2 ** 30 };
   const at = (to: number) => `https://127.22.7.5:${to}`;
-  const session = connect(at((relay.address() as AddressInfo).port), { rejectUnauthorized: false, settings }); // of a TCP server
+  const session = connect(at((relay.address() as AddressInfo).port), { rejectUnauthorized: false, settings }); // a TCP server
   session.on('error', () => {});
   await once(session, 'remoteSettings');
   session.setLocalWindowSize(2 ** 30);
@@ -358,7 +358,7 @@ test('an answer that breaks off is told apart from its end; a client that reads 
   for (const server of [front, relay]) server.close();
 });
 
-test('a connection is closed when it has had no requests for a while, and only then', async () => {
+test('closes an idle connection only when it has no open streams', async () => {
   let answerLast = () => {};
   const answer = (_: unknown, response: Response) => {
     response.writeHead(200);
@@ -370,7 +370,7 @@ test('a connection is closed when it has had no requests for a while, and only t
   );
   front.listen(0, '127.22.7.5');
   await once(front, 'listening');
-  const { port } = front.address() as AddressInfo; // of a TCP server
+  const { port } = front.address() as AddressInfo; // a TCP server
   const session = connect(`https://127.22.7.5:${port}`, { rejectUnauthorized: false });
   const closed = once(session, 'close');
   const stream = session.request({ ':path': '/silent' });
@@ -383,7 +383,7 @@ test('a connection is closed when it has had no requests for a while, and only t
   front.close();
 });
 
-test('a server that stops ends watches whole and connections politely', async () => {
+test('shutdown ends watches cleanly and sends GOAWAY', async () => {
   const stopping = await TestServer.start();
   const session = await open(adminPair, stopping);
   const { stream } = await watch(session);

@@ -8,7 +8,7 @@ const info = (method: string, path: string, query = '') => parseRequestInfo(meth
 const get = info('GET', '/api/v1/pods');
 const post = info('POST', '/api/v1/namespaces/a/pods');
 
-test('reads and writes in flight are bounded apart, and leave room when they end', () => {
+test('limits reads and writes in flight separately, and frees a slot when a request ends', () => {
   const inFlight = new InFlight(2, 1);
   const refused = (error: unknown) =>
     error instanceof StatusError && error.code === 429 && error.details?.retryAfterSeconds === 1;
@@ -22,7 +22,7 @@ test('reads and writes in flight are bounded apart, and leave room when they end
   assert.deepEqual([inFlight.reads, inFlight.writes], [2, 1]);
 });
 
-test('watches and streams are not counted', () => {
+test('watches and log streams are long-running', () => {
   assert.equal(isLongRunning(get), false);
   assert.equal(isLongRunning(info('GET', '/api/v1/pods', 'watch=1')), true);
   assert.equal(isLongRunning(info('GET', '/api/v1/namespaces/a/pods/b/log')), true);

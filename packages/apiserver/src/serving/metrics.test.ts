@@ -11,7 +11,7 @@ after(() => server.close());
 
 const configMaps = '/api/v1/namespaces/default/configmaps';
 
-/** Of a metric, the value of the series that has these labels; undefined: there is none. */
+/** The value of the metric's series with these labels, or undefined if there is none. */
 async function metric(name: string, labels: Readonly<Record<string, string>>): Promise<number | undefined> {
   const { text } = await server.call('/metrics');
   const lines = text.split('\n').filter((line) => line.startsWith(`${name}{`));
@@ -21,7 +21,7 @@ async function metric(name: string, labels: Readonly<Record<string, string>>): P
 
 const labels = { verb: 'GET', group: '', version: 'v1', resource: 'configmaps', scope: 'resource' };
 
-test('requests are counted by code, and measured by time and size', async () => {
+test('counts requests by code, and records their duration and response size', async () => {
   await server.call(configMaps, { method: 'POST', body: configMap('a', { a: 'x'.repeat(2_000) }) });
   await server.call(`${configMaps}/a`);
   await server.call(`${configMaps}/a`);
@@ -36,7 +36,7 @@ test('requests are counted by code, and measured by time and size', async () => 
   assert.equal(await metric('apiserver_response_sizes_count', { ...labels, verb: 'POST' }), undefined, 'of reads only');
 });
 
-test('writes are told by their methods, dry runs and applies apart', async () => {
+test('labels writes by HTTP method, and distinguishes dry runs and applies', async () => {
   const write = { version: 'v1', resource: 'configmaps', scope: 'namespace', component: 'apiserver', dry_run: '' };
   assert.equal(await metric('apiserver_request_total', { ...write, verb: 'POST', code: '201' }), 1);
   await server.call(`${configMaps}?dryRun=All`, { method: 'POST', body: configMap('dry', {}) });
@@ -52,7 +52,7 @@ test('writes are told by their methods, dry runs and applies apart', async () =>
   assert.ok(((await metric('apiserver_request_total', { ...write, verb: 'LIST', code: '200' })) ?? 0) > 0);
 });
 
-test('certificates are told by how long they are valid still', async () => {
+test('records the remaining lifetime of client certificates', async () => {
   await server.call(configMaps);
   const { text } = await server.call('/metrics');
   const value = (bound: string) =>
@@ -61,7 +61,7 @@ test('certificates are told by how long they are valid still', async () => {
   assert.ok(value('86400') > 0, 'those of tests are good for a day');
 });
 
-test('a watch counts its events while it lasts', async () => {
+test('counts open watches and their events', async () => {
   const watch = { ...labels, verb: 'WATCH', scope: 'namespace' };
   const { metadata } = (await server.call(configMaps)).json;
   const watching = server.call(`${configMaps}?watch=1&timeoutSeconds=1&resourceVersion=${metadata.resourceVersion}`);
@@ -74,7 +74,7 @@ test('a watch counts its events while it lasts', async () => {
   assert.equal(await metric('apiserver_watch_events_sizes_count', { group, version, resource }), 1);
 });
 
-test('who asks, and whether they may, is counted', async () => {
+test('counts authentication and authorization attempts', async () => {
   const before = (await metric('authentication_attempts', { result: 'success' })) ?? 0;
   await server.call(configMaps, { as: null, headers: { authorization: 'Bearer wrong' } });
   await server.call(configMaps, { as: null, headers: { authorization: 'Bearer secret-of-bob' } });
@@ -84,14 +84,14 @@ test('who asks, and whether they may, is counted', async () => {
   assert.ok(((await metric('authenticated_user_requests', { username: 'other' })) ?? 0) > 0, 'people are counted together');
 });
 
-test('what is deprecated is told of when somebody has asked for it', async () => {
+test('reports a deprecated API once it has been requested', async () => {
   const endpoints = { group: '', version: 'v1', resource: 'endpoints', subresource: '', removed_release: '' };
   assert.equal(await metric('apiserver_requested_deprecated_apis', endpoints), undefined);
   await server.call('/api/v1/endpoints');
   assert.equal(await metric('apiserver_requested_deprecated_apis', endpoints), 1);
 });
 
-test('watch caches count how often they were filled, and their events', async () => {
+test('counts watch cache initializations and events', async () => {
   const secrets = { group: '', resource: 'secrets' };
   assert.equal(await metric('apiserver_watch_cache_initializations_total', secrets), undefined, 'nobody has read them');
   const path = '/api/v1/namespaces/default/secrets';

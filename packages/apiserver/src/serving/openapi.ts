@@ -8,7 +8,7 @@ import { jsonType, parseAccept } from '../http/negotiation.js';
 import { respondText, sendBytes } from '../http/respond.js';
 import { versionInfo } from '../version.js';
 
-/** What clients are told that the protobuf document is; they would not parse a type with an `@` in it. */
+/** The protobuf response's Content-Type. Clients request a form with `@` but cannot parse it. */
 const protobufType = 'application/com.github.proto-openapi.spec.v2.v1.0+protobuf';
 
 interface Document {
@@ -17,12 +17,15 @@ interface Document {
 }
 
 interface Remembered {
-  /** Its parts: while they are the same ones, so is the document. */
+  /** The document's inputs. It is rebuilt when any of them changes identity. */
   readonly from: readonly unknown[];
   readonly document: Promise<Document>;
 }
 
-/** `/openapi/v2` and `/openapi/v3`: made when first asked for, and kept as long as the kinds that they tell of stay the same. */
+/**
+ * Serves `/openapi/v2` and `/openapi/v3`. Documents are built on first request and cached until
+ * their kinds change.
+ */
 export class OpenApi {
   readonly #catalogue: Catalogue;
   readonly #reviews: readonly Documented[];
@@ -31,7 +34,7 @@ export class OpenApi {
   #rootDocuments: Promise<ReadonlyMap<string, Document>> | undefined;
   readonly #documents = new Map<string, Remembered>();
 
-  /** @param reviews kinds that are asked and never stored */
+  /** @param reviews the review kinds, which are never stored */
   constructor(catalogue: Catalogue, reviews: readonly Documented[], aggregation: Pick<Aggregation, 'versions'>) {
     this.#catalogue = catalogue;
     this.#reviews = reviews;
@@ -50,7 +53,7 @@ export class OpenApi {
     return send(exchange, jsonType, document, exchange.query.get('hash') === document.hash);
   }
 
-  /** Everything that documents tell of; the same array as long as it is the same. */
+  /** All documented kinds. Returns the same array until the catalogue changes. */
   get #definitions(): readonly Documented[] {
     const { definitions } = this.#catalogue;
     if (this.#known?.from !== definitions) this.#known = { from: definitions, all: [...definitions, ...this.#reviews] };
@@ -77,18 +80,21 @@ export class OpenApi {
     throw statusErrors.notAcceptable([jsonType, protobufType]);
   }
 
-  /** Names of shared models come from the built-in kinds, so that a document changes with the kinds of its own group alone. */
+  /**
+   * Shared model names derive from the built-in kinds only, so CRDs in other group versions do not
+   * affect the document.
+   */
   #v3(groupVersion: GroupVersion): Promise<Document> {
     const definitions = this.#definitions;
     const own = definitions.filter(({ group, version }) => group === groupVersion.group && version === groupVersion.version);
     return this.#remember(pathOf(groupVersion), own, async () => {
-      const { openApiV3 } = await import('@flotilla/api/openapi'); // large, and few clients ask
+      const { openApiV3 } = await import('@flotilla/api/openapi'); // a large module that few clients need
       const builtIn = definitions.filter(({ schema }) => schema === undefined);
       return encode(openApiV3(groupVersion, [...builtIn, ...own.filter(({ schema }) => schema !== undefined)], info));
     });
   }
 
-  /** Clients cache each document by the hash in its address. */
+  /** Builds the v3 index. Each URL includes the document's hash, by which clients cache it. */
   async #index(): Promise<Uint8Array> {
     const paths: Record<string, { readonly serverRelativeURL: string }> = {};
     for (const [path, { hash }] of await this.#roots()) paths[path] = { serverRelativeURL: `/openapi/v3/${path}?hash=${hash}` };
@@ -115,7 +121,7 @@ export class OpenApi {
     return groupVersion === undefined ? (await this.#roots()).get(path) : this.#v3(groupVersion);
   }
 
-  /** They tell of what is built in, which never changes. */
+  /** The root documents describe only built-in kinds, so they are built once. */
   #roots(): Promise<ReadonlyMap<string, Document>> {
     this.#rootDocuments ??= import('@flotilla/api/openapi').then(({ openApiV3Roots }) => {
       const builtIn = this.#definitions.filter(({ schema }) => schema === undefined);
@@ -141,7 +147,7 @@ function hashed(bytes: Uint8Array): Document {
   return { bytes, hash: createHash('sha256').update(bytes).digest('hex').toUpperCase() };
 }
 
-/** Those of extension API servers stay in it while these cannot be reached. */
+/** Merges in the last known documents of extension API servers, even of unavailable ones. */
 async function v2Of(definitions: readonly Documented[], extensions: readonly ExtensionVersion[]) {
   const { mergeOpenApiV2, openApiV2 } = await import('@flotilla/api/openapi');
   const published = extensions.map(({ group, version, documents }) => ({

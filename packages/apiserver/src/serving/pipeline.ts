@@ -56,8 +56,9 @@ const unauthenticated: UserInfo = { username: '', uid: '', groups: [], extra: {}
 const alwaysAllowed = /^\/(healthz|livez|readyz)(\/|$)/;
 
 /**
- * The life of a request: authenticate, authorize, wait for capacity, and only then read the body and run the handler. The hooks apply
- * to every route and to unknown paths. An error in any step becomes a Status.
+ * The handler chain: authenticate, authorize, wait for capacity, and only then read the body and
+ * run the handler. The hooks apply to every route and to unknown paths. An error in any step
+ * becomes a Status.
  */
 export function usePipeline(app: FastifyInstance, options: PipelineOptions): void {
   const { tracer, log } = options;
@@ -104,8 +105,8 @@ async function run(exchange: Exchange, serve: () => Promise<void>, options: Pipe
 }
 
 /**
- * Takes the request's seat.
- * @throws StatusError 429 if there is no room
+ * Acquires a max-in-flight slot and an API Priority and Fairness seat.
+ * @throws StatusError 429 if the server is at capacity
  */
 async function acquireCapacity(exchange: Exchange, options: PipelineOptions): Promise<void> {
   const { inFlight, flowControl } = options;

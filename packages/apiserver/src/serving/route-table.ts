@@ -21,10 +21,10 @@ const proxyMethods: readonly string[] = ['GET', 'HEAD', 'OPTIONS', 'POST', 'PUT'
 const connectSubresources: ReadonlySet<string> = new Set(['exec', 'attach', 'portforward', 'proxy']);
 
 /**
- * Checks that the method and path are a route of the resource. After it, the verb, namespace, name
- * and subresource that were authorized describe everything that the handler does.
- * @throws StatusError 404 for a path that the resource does not have, 405 for such a method, and
- * 400 for a name that cannot be part of a storage key, and for a dry run of a connection
+ * Checks that the method and path are a route of the resource. Once it passes, the authorized verb,
+ * namespace, name and subresource describe everything that the handler does.
+ * @throws StatusError 404 for an unknown path; 405 for an unsupported method; 400 for a name that
+ *   cannot be part of a storage key, or for a dry run of a connect request
  */
 export function checkRoute({ method, info, query }: Pick<Exchange, 'method' | 'info' | 'query'>, resource: Routable): void {
   const { shape, verb } = info;
@@ -71,7 +71,7 @@ function checkKeySegment(parameter: string, value: string): void {
 
 /**
  * Whether a request may go to an extension API server, which defines its own resources and methods.
- * It must not be able to read the path as another target than the one that was authorized.
+ * Rejects paths that it could resolve to a target other than the authorized one.
  */
 export function isForwardable(method: string, info: RequestInfo): boolean {
   if (/\/\.\.?(\/|$)/.test(info.path)) return false;

@@ -25,7 +25,7 @@ export interface RouterOptions extends SessionOptions {
   readonly watchList: boolean;
   readonly watches: WatchStreams;
   readonly metrics: RequestMetrics;
-  /** Resolves once the catalogue has every kind that was defined before the call, on whichever API server. */
+  /** Resolves once the catalogue has every CRD created before the call, through any API server. */
   catchUp(signal: AbortSignal): Promise<void>;
   notFound(exchange: Exchange): Promise<void>;
 }
@@ -48,7 +48,7 @@ export class Router {
     const review = this.#reviews.get(`${info.apiGroup}/${info.apiVersion}/${info.resource}`);
     if (review !== undefined) return this.#routeReview(exchange, review);
     if (info.apiGroup === '') return this.#options.notFound(exchange);
-    // Another API server may have begun to serve it just now, and the client may already have discovered it.
+    // The client may have discovered a new CRD through another API server that saw it first.
     await this.#options.catchUp(exchange.signal);
     const added = this.#definitionFor(info);
     return added === undefined ? this.#options.notFound(exchange) : this.#routeKind(exchange, added);

@@ -5,19 +5,25 @@ import type { Catalogue } from '../catalogue/catalogue.js';
 type Resource = GroupVersion & { readonly plural: string };
 
 const stages = ['api/all', 'api/ga', 'api/beta', 'api/alpha'];
-/** As in Kubernetes, these belong to other servers than the one that `api/all=false` switches off. */
+/** As in Kubernetes, `api/all=false` does not disable the CRD and aggregator groups. */
 const extensionGroups = ['apiextensions.k8s.io', 'apiregistration.k8s.io'];
 
 /** Which built-in APIs clients see, by `--runtime-config` and `--feature-gates`. The server itself can still use all of them. */
 export class RuntimeConfig {
   /** Whether a watch may begin with the current objects (`sendInitialEvents`). */
   readonly watchList: boolean;
-  /** Whether exec, attach and port-forward need `create`. Undefined: unless the cluster is older. */
+  /**
+   * Whether exec, attach and port-forward require the `create` verb. If undefined, they do unless
+   * the cluster keeps the `execWithGet` legacy behavior.
+   */
   readonly sessionsNeedCreate: boolean | undefined;
   readonly #resize: boolean;
   readonly #settings = new Map<string, boolean>();
 
-  /** @param entries `batch/v1=false`, `apps/v1/daemonsets=false`, `api/all=true` @throws ConfigError */
+  /**
+   * @param entries such as `batch/v1=false`, `apps/v1/daemonsets=false`, `api/all=true`
+   * @throws ConfigError
+   */
   constructor(entries: readonly string[] = [], gates: FeatureGates = new Map()) {
     this.watchList = gates.get('WatchList') ?? true;
     this.sessionsNeedCreate = gates.get('AuthorizePodWebsocketUpgradeCreatePermission');

@@ -4,14 +4,17 @@ import { inOrder, localPriority, type Priority } from '../aggregation/priorities
 import type { Catalogue } from '../catalogue/catalogue.js';
 import type { Discoverable } from '../catalogue/discoverable.js';
 
-/** What discovery tells of one version of a group. */
+/** The discovery information of one group version. */
 export interface ServedVersion extends GroupVersion {
   readonly resources: readonly Discoverable[];
-  /** An extension API server's, of which the last is told that is known. */
+  /** Set while the extension API server is unavailable; `resources` is then the last known list. */
   readonly stale: boolean;
 }
 
-/** Everything that is served, here and by extension API servers, in the order in which clients prefer it. Another array after a change. */
+/**
+ * Returns a getter for all local and aggregated group versions in priority order. The array is
+ * replaced after each change.
+ */
 export function servedVersions(
   catalogue: Catalogue,
   asked: readonly Discoverable[],
@@ -39,7 +42,8 @@ export function servedVersions(
 }
 
 function withStored(definitions: readonly Definition[]): readonly Discoverable[] {
-  const isStored = ({ conversion, verbs }: Definition) => conversion === undefined && verbs.includes('watch'); // what is only asked cannot be watched
+  // Virtual resources cannot be watched.
+  const isStored = ({ conversion, verbs }: Definition) => conversion === undefined && verbs.includes('watch');
   const stored = new Map(definitions.filter(isStored).map((definition) => [definition.storagePath, definition]));
   return definitions.map((definition) => {
     const { storageVersion: version, storagePath } = definition;

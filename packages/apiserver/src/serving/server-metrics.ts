@@ -7,17 +7,17 @@ import type { CacheCounts } from '../requests/registry.js';
 import { versionInfo } from '../version.js';
 
 export interface Counted {
-  /** Kinds come and go. */
+  /** The kinds currently served, which change with CRDs. */
   definitions(): readonly Definition[];
-  /** Of a kind that somebody has read since the server started; 0 of others. */
+  /** The number of stored objects. For an uncached kind, 0 until the first count completes. */
   objectCount(definition: Definition): number;
   cacheCounts(definition: Definition): CacheCounts | undefined;
   wasRequested: RequestMetrics['wasRequested'];
-  /** Of extension API servers. */
+  /** The aggregated group versions. */
   extensions(): readonly Pick<ExtensionVersion, 'group' | 'version' | 'available'>[];
 }
 
-/** What does not change with a request: read when somebody asks. */
+/** Registers the metrics that are collected at scrape time instead of per request. */
 export function serverMetrics(metrics: Metrics, counted: Counted): void {
   const { registry } = metrics;
   const { definitions, objectCount } = counted;
@@ -78,7 +78,7 @@ export function serverMetrics(metrics: Metrics, counted: Counted): void {
 
 const cacheLabels = ['group', 'resource'] as const;
 
-/** What administrators want to be warned of: versions that will go, and versions that cannot be reached. */
+/** Registers the gauges for requested deprecated APIs and unavailable APIServices. */
 function versionMetrics({ registry }: Metrics, { definitions, wasRequested, extensions }: Counted): void {
   const registers = [registry];
   new Gauge({
@@ -144,7 +144,7 @@ function watchCacheMetrics({ registry }: Metrics, { definitions, cacheCounts }: 
   read(
     'apiserver_watch_cache_events_dispatched_total',
     'Counter of events dispatched in watch cache broken by resource type.',
-    ({ received }) => received, // each is offered to all watchers as it comes
+    ({ received }) => received, // every event is dispatched on receipt
   );
   read(
     'apiserver_terminated_watchers_total',

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { ManualClock } from '@flotilla/base';
 import { Startup } from '../http/startup.js';
 
-test('those who wait go on when the server is ready, or when their time is up', async () => {
+test('wait resolves when the server is ready or the timeout expires', async () => {
   const clock = new ManualClock();
   const startup = new Startup();
   const first = startup.wait(clock, 100);

@@ -18,14 +18,14 @@ export interface VerbOptions {
   readonly authorizer: Authorizer;
 }
 
-/** Turns a routed request into one call of the registry and responds with the answer. */
+/** Turns a routed request into one registry call and sends the response. */
 export async function runVerb(
   exchange: Exchange,
   definition: Definition,
   { registry, watches, authorizer }: VerbOptions,
 ): Promise<void> {
   const { info } = exchange;
-  // What could not be answered is not done either.
+  // Negotiate first, so that a request that gets 406 has no side effects.
   negotiateResource(exchange.header('accept'), definition, info.subresource);
   const mayCreate = () => authorizeCreate(exchange, authorizer);
   const context: RequestContext = { user: exchange.user, signal: exchange.signal, notes: exchange, mayCreate };

@@ -9,7 +9,7 @@ import type { Dispatcher } from 'undici';
 import { kubeletHeadersTimeoutMs } from '../../limits.js';
 import type { Upgraded } from '../streams/join.js';
 
-/** Whom a server behind this one sees, and whether it has to prove who it is. */
+/** The client certificate and server verification settings for a backend. */
 export interface BackendTls {
   readonly rejectUnauthorized: boolean;
   readonly cert?: Buffer;
@@ -26,9 +26,9 @@ export interface BackendRequest {
   readonly signal: AbortSignal;
 }
 
-/** HTTP and HTTPS to the servers that requests are passed on to. Connections are kept alive. */
+/** An HTTP and HTTPS client for proxy backends. Connections are kept alive. */
 export class BackendClient {
-  /** Further headers of every request. */
+  /** Additional headers for every request. */
   moreHeaders: () => Readonly<Record<string, string>> = () => ({});
   readonly #tls: BackendTls;
   #agent: LazyAgent | undefined;
@@ -52,14 +52,17 @@ export class BackendClient {
     return asked.catch((error: unknown) => Promise.reject(unreachable(error, url)));
   }
 
-  /** A request to leave HTTP, on a connection of its own. @returns once the answer's headers are there, whatever they say */
+  /**
+   * Sends an upgrade request on a dedicated connection. Resolves when the response headers arrive,
+   * whatever the status.
+   */
   upgrade(url: string, { method, headers, signal }: Omit<BackendRequest, 'body'>): Promise<IncomingMessage | Upgraded> {
     const send = url.startsWith('https:') ? httpsRequest : httpRequest;
     const all = { ...headers, ...this.moreHeaders() } as OutgoingHttpHeaders; // node does not change them
     const { hostname, protocol, port } = new URL(url);
     const origin = { hostname: hostname.replace(/^\[|\]$/g, ''), protocol, port };
     const createConnection = (_: unknown, created: (error: Error | null, socket: Socket) => void) => {
-      this.#connector()(origin, (error, socket) => created(error, socket as Socket)); // without a socket there is an error
+      this.#connector()(origin, (error, socket) => created(error, socket as Socket)); // `socket` is null only on error
       return undefined;
     };
     const connection = this.#tls.verify === undefined ? { ...this.#tls, agent: false } : { createConnection };
@@ -111,7 +114,7 @@ export class BackendClient {
   }
 }
 
-/** People know these failures in Go's words. */
+/** Rewords a network error like Go's, which Kubernetes users recognize. */
 function unreachable(error: unknown, url: string): Error {
   return new Error(networkErrorText(error, new URL(url).host), { cause: error });
 }

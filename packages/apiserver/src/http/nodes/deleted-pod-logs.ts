@@ -6,12 +6,13 @@ import type { KubeletClient } from './kubelet-client.js';
 import { kubeletUrl } from './node-location.js';
 
 const passed = ['container', 'labelSelector', 'sinceTime', 'grep', 'tailLines'] as const;
-/** No pod can have this name: who may read all logs of the namespace asks for it. */
+/** Not a valid pod name. Selects all pods, for users who may read every log in the namespace. */
 const allPods = '-';
 
 /**
- * `pods/<name or ->/log?ended=true`: what pods that are gone wrote, which their nodes keep for a while. One JSON object a line, node after
- * node; a node that does not answer, or keeps none, is left out.
+ * Serves `pods/<name or ->/log?ended=true`: the logs of deleted pods, which nodes keep for a while.
+ * Responds with one JSON object per line, node by node. Skips nodes that are unreachable or keep no
+ * such logs.
  */
 export async function endedLogs(exchange: Exchange, registry: Registry, kubelets: KubeletClient): Promise<void> {
   const { info, query, response, user, signal } = exchange;
@@ -23,7 +24,7 @@ export async function endedLogs(exchange: Exchange, registry: Registry, kubelets
   const nodes = await registry.cached(kinds.nodes as unknown as Definition); // declared with its own object type
   const answers = await Promise.all(
     [...nodes.list()].map(async (node) => {
-      const { name = '' } = (node as Node).metadata; // the definition's own kind
+      const { name = '' } = (node as Node).metadata; // the type of this resource
       try {
         const url = `${await kubeletUrl(registry, kubelets, name, { user, signal })}/endedLogs/${encodeURIComponent(info.namespace)}?${asked}`;
         const answer = await kubelets.of(name).request(url, { method: 'GET', headers: {}, body: undefined, signal });

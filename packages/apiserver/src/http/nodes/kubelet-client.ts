@@ -12,16 +12,19 @@ export interface KubeletTls {
   readonly ca: string | undefined;
 }
 
-/** Names of hosts may not resolve where the API server runs, addresses always work. */
+/** IP addresses come first, because host names may not resolve on the API server's host. */
 export const addressTypesByDefault = ['InternalIP', 'ExternalIP', 'Hostname', 'InternalDNS', 'ExternalDNS'];
 
-/** HTTPS to kubelets, as the API server's own identity. */
+/** HTTPS connections to kubelets, authenticated with the API server's client certificate. */
 export class KubeletClient {
   /** Additional headers of every request to a kubelet. */
   moreHeaders: BackendClient['moreHeaders'] = () => ({});
-  /** By which of a node's addresses its kubelet is reached: the first that the node has. */
+  /** Node address types in order of preference, from `--kubelet-preferred-address-types`. */
   readonly addressTypes: readonly string[];
-  /** To pods, and to what else a host serves: they learn nothing of who we are, and nobody vouches for their certificates. */
+  /**
+   * For pods and non-kubelet node ports: sends no client certificate and does not verify the
+   * server.
+   */
   readonly strangers = new BackendClient({ rejectUnauthorized: false });
 
   readonly #material: ReloadingTls | undefined;

@@ -18,7 +18,7 @@ export async function kubeletUrl(
   const nodes = kinds.nodes as unknown as Definition; // declared with its own object type
   const { user, signal } = context;
   const { object } = await registry.get(nodes, { user, signal, name: nodeName, resourceVersion: '0' });
-  const { status } = object as Node; // the definition's own kind
+  const { status } = object as Node; // the type of this resource
   const address = addressTypes
     .map((type) => status?.addresses?.find((candidate) => candidate.type === type)?.address)
     .find((found) => found !== undefined && found !== '');

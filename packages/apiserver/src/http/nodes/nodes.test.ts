@@ -9,7 +9,7 @@ import { TestServer, tlsOf } from '../../testing/api-servers.js';
 import { adminPair, serverPair } from '../../testing/certificates.js';
 
 let server: TestServer;
-/** What the kubelet is asked, and its answer. */
+/** The fake kubelet's request handler. */
 let serve: (request: IncomingMessage, response: ServerResponse) => void = () => {};
 const kubelet = createServer({ cert: serverPair.cert, key: serverPair.key }, (request, response) => serve(request, response));
 const pods = '/api/v1/namespaces/default/pods';
@@ -58,7 +58,7 @@ function pod(name: string, nodeName: string | undefined, containers: readonly st
   return { apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec };
 }
 
-test('logs come from the kubelet, with the options it takes', async () => {
+test('fetches pod logs from the kubelet and passes on the log options', async () => {
   const asked: string[] = [];
   serve = (request, response) => {
     asked.push(request.url ?? '');
@@ -73,7 +73,7 @@ test('logs come from the kubelet, with the options it takes', async () => {
   ]);
 });
 
-test('what pods that are gone wrote is asked of every node', async () => {
+test('queries the kubelets for the logs of deleted pods with ended=true', async () => {
   const asked: string[] = [];
   serve = (request, response) => {
     asked.push(request.url ?? '');
@@ -103,13 +103,13 @@ for (const [query, code, message] of [
   ],
   ['web/log?sinceTime=yesterday', 400, 'parsing time "yesterday": want RFC 3339'],
 ] as const) {
-  test(`logs refused: ${query}`, async () => {
+  test(`rejects the log request ${query}`, async () => {
     const { json } = await server.call(`${pods}/${query}`);
     assert.deepEqual([json.code, json.message], [code, message]);
   });
 }
 
-test('what the kubelet refuses is told in its words; a pod without a node has no log', async () => {
+test("passes on the kubelet's log error, and responds with 204 for an unscheduled pod", async () => {
   serve = (_request, response) => response.writeHead(400).end('container "c" in pod "web" is waiting to start: ErrImagePull\n');
   const { json } = await server.call(`${pods}/web/log`);
   assert.deepEqual([json.code, json.reason], [400, 'BadRequest']);
@@ -117,7 +117,7 @@ test('what the kubelet refuses is told in its words; a pod without a node has no
   assert.equal((await server.call(`${pods}/unbound/log`)).code, 204);
 });
 
-test('a followed log streams, and ends at the kubelet when the client leaves', async () => {
+test('streams a followed log, and closes the kubelet request when the client disconnects', async () => {
   let gone: Promise<unknown> = Promise.resolve();
   serve = (_request, response) => {
     gone = once(response, 'close');
@@ -155,7 +155,7 @@ for (const [protocols, first, text] of [
     assert.equal(messages.map(({ data }) => text(data)).join(''), 'a line\nhäß\n');
   });
 
-test('whoever leaves a log over a WebSocket ends it', async () => {
+test('closing a log WebSocket closes the kubelet request', async () => {
   let gone: Promise<unknown> = Promise.resolve();
   serve = (request, response) => {
     gone = new Promise((resolve) => request.on('error', () => {}).on('close', resolve));
@@ -167,7 +167,7 @@ test('whoever leaves a log over a WebSocket ends it', async () => {
   await gone;
 });
 
-test('a proxied request keeps its method, path, query and body, and shows no credential', async () => {
+test('the node proxy forwards method, path, query and body, but no credentials', async () => {
   serve = (request, response) => {
     const { authorization, 'impersonate-user': user } = request.headers;
     request.setEncoding('utf8').on('data', (text: string) => {
@@ -184,19 +184,19 @@ test('a proxied request keeps its method, path, query and body, and shows no cre
   assert.deepEqual(JSON.parse(reply.text), ['POST', '/some/path%20x?q=1', 'payload', null, null]);
 });
 
-test('the name by which a client knows the API server is no name of the kubelet', async () => {
+test('the node proxy forwards the Host header without verifying the kubelet against it', async () => {
   serve = (request, response) => response.end(request.headers.host);
   const { code, text } = await server.call('/api/v1/nodes/n/proxy/metrics', { headers: { host: 'kubernetes.default.svc' } });
   assert.deepEqual([code, text], [200, 'kubernetes.default.svc']);
 });
 
-test('an unreachable kubelet is an error of the gateway, told at once', async () => {
+test('the node proxy responds with 503 for a node without addresses', async () => {
   await made('/api/v1/nodes', { apiVersion: 'v1', kind: 'Node', metadata: { name: 'silent' } });
   const { json } = await server.call('/api/v1/nodes/silent/proxy/healthz');
   assert.deepEqual([json.code, json.message], [503, 'no preferred addresses found for node "silent"']);
 });
 
-test('a kubelet that does not listen is told of in the words that people know', async () => {
+test("reports a refused kubelet connection with Go's error message", async () => {
   await made('/api/v1/nodes', { apiVersion: 'v1', kind: 'Node', metadata: { name: 'stopped' } });
   const status = {
     addresses: [{ type: 'InternalIP', address: '127.22.7.2' }],

@@ -1,6 +1,9 @@
 import { type Pod, statusErrors } from '@flotilla/api';
 
-/** The container that a request about a pod means. @throws StatusError BadRequest, in the words that kubectl shows */
+/**
+ * Resolves the container of a log, exec or attach request; an empty `wanted` means the only one.
+ * @throws StatusError BadRequest if the container is unknown or ambiguous
+ */
 export function containerOf({ metadata, spec }: Pod, wanted: string): string {
   const containers = spec?.containers ?? [];
   const names = [...(spec?.initContainers ?? []), ...containers, ...(spec?.ephemeralContainers ?? [])].map(({ name }) => name);

@@ -13,7 +13,7 @@ import type { KubeletClient } from './kubelet-client.js';
 import { kubeletUrl } from './node-location.js';
 import { containerOf } from './pod-container.js';
 
-/** `pods/log`: streams what a container wrote from the kubelet of its node, for as long as the client listens. */
+/** `pods/log`: streams a container's log from the kubelet until it ends or the client leaves. */
 export function podLogHandler(registry: Registry, kubelets: KubeletClient): SubresourceHandler {
   const webSockets = new WebSocketReader();
   return async (exchange) => {
@@ -24,7 +24,7 @@ export function podLogHandler(registry: Registry, kubelets: KubeletClient): Subr
     const context = { user: exchange.user, signal: exchange.signal };
     const pods = kinds.pods as unknown as Definition; // declared with its own object type
     const answer = await registry.get(pods, { ...context, namespace: info.namespace, name: info.name, resourceVersion: '' });
-    const pod = answer.object as Pod; // the definition's own kind
+    const pod = answer.object as Pod; // the type of this resource
     const container = containerOf(pod, exchange.query.get('container') ?? '');
     const node = pod.spec?.nodeName ?? '';
     if (node === '') {
@@ -57,7 +57,7 @@ async function open({ signal }: Exchange, kubelet: BackendClient, url: string): 
   return answer.body;
 }
 
-/** The options that the kubelet takes, checked. */
+/** Validates the PodLogOptions and returns them as the kubelet's query parameters. */
 function logParameters({ query, info }: Exchange): URLSearchParams {
   const parameters = new URLSearchParams();
   const errors: FieldError[] = [];

@@ -2,13 +2,13 @@ import { posix } from 'node:path';
 import { PassThrough, pipeline, type Readable } from 'node:stream';
 import { createUnzip } from 'node:zlib';
 
-/** Where a page that came through the proxy is for its reader, and where it really is. */
+/** The client-side and backend locations of a proxied page. */
 export interface ProxiedPlace {
-  /** The path up to `proxy`, which stands for the root of the other server: `/api/v1/namespaces/default/pods/web/proxy`. */
+  /** The path that maps to the backend's root: `/api/v1/namespaces/default/pods/web/proxy`. */
   readonly root: string;
-  /** The other server, as `10.0.0.7:80`. */
+  /** The backend, such as `10.0.0.7:80`. */
   readonly host: string;
-  /** By which the client knows the API server, or the `kubectl proxy` in front of it. */
+  /** The client's Host header: the API server, or a `kubectl proxy` in front of it. */
   readonly clientHost: string;
 }
 
@@ -30,10 +30,13 @@ const urlAttributes: ReadonlyMap<string, readonly string[]> = new Map(
   }).map(([tag, names]) => [tag, names.split(' ')]),
 );
 
-/** RFC 3986, appendix B: scheme, authority, path, and what is behind it. */
+/** Splits a URL into scheme, authority, path and the rest (RFC 3986, appendix B). */
 const parts = /^([a-z][a-z0-9+.-]*:)?(?:\/\/([^/?#]*))?([^?#]*)(.*)$/is;
 
-/** Leads a link to the other server back through the proxy. Links that are relative, or lead elsewhere, stay as they are. */
+/**
+ * Rewrites a link to the backend so that it goes through the proxy. Relative and external links are
+ * unchanged.
+ */
 export function proxiedLink(link: string, { root, host, clientHost }: ProxiedPlace): string {
   const [, scheme = '', authority = '', path = '', rest = ''] = parts.exec(link) ?? [];
   const elsewhere = authority !== '' && authority !== host && authority !== clientHost;
@@ -43,17 +46,21 @@ export function proxiedLink(link: string, { root, host, clientHost }: ProxiedPla
   return server + escaped(inside) + rest;
 }
 
-/** What could end a link, or begin a tag. */
+/** Percent-encodes characters that could end the attribute value or start a tag. */
 function escaped(path: string): string {
   return path.replace(/[\0-\x20"<>\\^`{|}]/g, encodeURIComponent);
 }
 
-/** An attribute as it is written: up to its value, the value, and a quote. */
+/**
+ * Splits an attribute's source text into the part before the value, the value and the closing
+ * quote.
+ */
 const attributeText = /^([^=]*=\s*["']?)(.*?)(["']?)$/s;
 
 /**
- * A page whose links lead through the proxy; of anything else every byte stays as it was, whatever its charset.
- * @param encoding its Content-Encoding, `gzip`, `deflate` or none; the result has none
+ * Rewrites the links of an HTML page to go through the proxy. All other bytes are preserved,
+ * whatever the charset.
+ * @param encoding the Content-Encoding: `gzip`, `deflate` or empty; the result is uncompressed
  */
 export async function proxiedPage(page: Readable, encoding: string, place: ProxiedPlace): Promise<Readable> {
   const { RewritingStream } = await import('parse5-html-rewriting-stream'); // few requests need it
@@ -74,16 +81,16 @@ export async function proxiedPage(page: Readable, encoding: string, place: Proxi
     rewriting.emitRaw(text + raw.slice(at));
   });
   const unpacked = encoding === '' ? page : pipeline(page, createUnzip(), ignored);
-  // The parser goes on whether anybody reads it or not: it needs its reader at once.
+  // The parser emits output even without a consumer, so it must be piped onward immediately.
   return pipeline(unpacked, bytesAsText, rewriting, textAsBytes, new PassThrough(), ignored);
 }
 
-/** Of a start tag, in the parser's words. */
+/** parse5's source location of a start tag. */
 interface TagLocation {
   readonly attrs?: Readonly<Record<string, { readonly startOffset: number; readonly endOffset: number }>>;
 }
 
-/** Whoever reads the end of a pipeline learns of its failure. */
+/** Pipeline errors reach the consumer through the last stream. */
 const ignored = () => {};
 
 async function* bytesAsText(chunks: AsyncIterable<Buffer>): AsyncIterable<string> {

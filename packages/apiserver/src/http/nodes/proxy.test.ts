@@ -14,7 +14,7 @@ const answer = (request: IncomingMessage, response: ServerResponse) => {
   response.end(`${request.socket.localPort} ${request.url}`);
 };
 const plain = [createServer(answer), createServer(answer)] as const;
-/** Nobody knows who vouches for a pod. */
+/** Signed by an untrusted CA: the proxy does not verify pod certificates. */
 const serverPair = new TestAuthority('unknown').issue({ commonName: 'pod', hosts: [] });
 const secure = createSecureServer({ cert: serverPair.cert, key: serverPair.key }, answer);
 const lowPorts = requires(rootUser);
@@ -62,7 +62,7 @@ after(async () => {
   }
 });
 
-test('pods and Services are reached on every port, the usual ones too', lowPorts, async (t) => {
+test('proxies to pods and Services on any port, including 80 and 443', lowPorts, async (t) => {
   for (const [each, port] of [
     [plain[0], 80],
     [plain[1], 8_080],
@@ -92,7 +92,7 @@ test('pods and Services are reached on every port, the usual ones too', lowPorts
     });
 });
 
-describe('what a pod answers', () => {
+describe('proxied pod responses', () => {
   const page = createServer((request, response) => serve(request, response));
   let serve: (request: IncomingMessage, response: ServerResponse) => void = () => {};
   let root = '';
@@ -106,7 +106,7 @@ describe('what a pod answers', () => {
     page.close();
   });
 
-  /** With `~` where the root of the proxy belongs. */
+  /** `~` marks where the proxy's root path should be inserted. */
   const marked =
     '<!doctype html>\r\n<A class=x HREF = "~/a?b=1&amp;c"  >à</a><a href="b">b</a><IMG src=~/i.png alt="/<"><form action=\'~/é&eacute;/\'>' +
     '<script>if (a<b) "<a href=/x>"</script><!-- <a href="/no"> --><a href>&nbsp;</a><a title=href>';
@@ -117,17 +117,17 @@ describe('what a pod answers', () => {
     ['with gzip', { 'content-encoding': 'gzip' }, gzipSync(html)],
     ['with deflate', { 'content-encoding': 'deflate' }, deflateSync(html)],
   ] as const)
-    test(`links of a page lead through the proxy: ${name}`, async () => {
+    test(`rewrites HTML links to go through the proxy: ${name}`, async () => {
       serve = (_request, response) => {
         response.writeHead(200, { 'content-type': 'text/html; charset=utf-8', 'access-control-allow-origin': '*', ...headers });
-        response.write(body.slice(0, 30), () => response.end(body.slice(30))); // amid a tag
+        response.write(body.slice(0, 30), () => response.end(body.slice(30))); // splits a tag
       };
       const reply = await server.call(`${root}/`);
       assert.equal(reply.text, marked.replaceAll('~', root));
       assert.deepEqual([reply.headers['content-encoding'], reply.headers['access-control-allow-origin']], [undefined, undefined]);
     });
 
-  test('what is no page, or in an encoding that we do not know, stays as it is', async () => {
+  test('leaves non-HTML bodies and unknown content encodings unchanged', async () => {
     for (const headers of [{ 'content-type': 'text/plain' }, { 'content-type': 'text/html', 'content-encoding': 'own' }]) {
       serve = (_request, response) => {
         response.writeHead(200, headers).end(html);
@@ -136,7 +136,7 @@ describe('what a pod answers', () => {
     }
   });
 
-  test('redirections stay inside, and the root is a folder', async () => {
+  test('rewrites redirects to stay in the proxy, and redirects the root to a trailing slash', async () => {
     serve = ({ headers }, response) => {
       response.writeHead(302, { location: '/login?to=/a' }).end(`${headers['x-forwarded-uri']} ${headers.host}`);
     };
@@ -147,7 +147,7 @@ describe('what a pod answers', () => {
     assert.deepEqual([bare.code, bare.headers.location], [301, `${root}/?q=1`]);
   });
 
-  test('a port that has no number is told of as Go does', async () => {
+  test("rejects a named pod port with 503 and Go's error message", async () => {
     const { code, json } = await server.call('/api/v1/namespaces/default/pods/p:web/proxy/');
     const message = 'error trying to reach service: dial tcp: lookup tcp/web: unknown port';
     assert.deepEqual([code, json.message], [503, message]);

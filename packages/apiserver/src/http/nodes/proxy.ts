@@ -14,14 +14,14 @@ import type { KubeletClient } from './kubelet-client.js';
 import { kubeletUrl } from './node-location.js';
 import { type ProxiedPlace, proxiedLink, proxiedPage } from './proxied-links.js';
 
-/** What a proxy path names: `https:web:8443` → scheme, name and port; the outer two may be missing. */
+/** The name segment of a proxy path, such as `https:web:8443`. Scheme and port are optional. */
 interface ProxyTarget {
   readonly scheme: string;
   readonly name: string;
   readonly port: string;
 }
 
-/** Where requests go, and by whom. */
+/** A proxy destination and the client that connects to it. */
 interface Backend {
   /** `http://10.0.0.7:80` */
   readonly url: string;
@@ -30,7 +30,7 @@ interface Backend {
 
 type Locate = (target: ProxyTarget, exchange: Exchange, context: RequestContext) => Promise<Backend>;
 
-/** `nodes/proxy`, `pods/proxy` and `services/proxy`: passes any HTTP request on, and the answer back. */
+/** `nodes/proxy`, `pods/proxy` and `services/proxy`: reverse proxies for any HTTP request. */
 export function proxyHandlers(
   registry: Registry,
   kubelets: KubeletClient,
@@ -55,7 +55,10 @@ export function proxyHandlers(
   ]);
 }
 
-/** @param kind of what it names, in lower case. @throws StatusError BadRequest */
+/**
+ * @param kind the target's kind in lower case, for the error message
+ * @throws StatusError BadRequest
+ */
 function parseTarget(text: string, kind: string): ProxyTarget {
   const match = /^(?:(https?)?:(?=[^:]+:))?([^:]+)(?::([^:]*))?$/.exec(text);
   if (match === null) throw statusErrors.badRequest(`invalid ${kind} request ${JSON.stringify(text)}`);
@@ -63,7 +66,7 @@ function parseTarget(text: string, kind: string): ProxyTarget {
   return { scheme, name, port };
 }
 
-/** The kubelet's own port, or another of its host. */
+/** Resolves to the kubelet, or to another port on its node. */
 async function nodeBackend(
   registry: Registry,
   kubelets: KubeletClient,
@@ -77,7 +80,10 @@ async function nodeBackend(
     : { url: `${scheme}://${host}:${portNumber(port)}`, client: kubelets.strangers };
 }
 
-/** @throws StatusError ServiceUnavailable, in the words of Go, which knows the names of well-known ports alone */
+/**
+ * Parses a port number, or the names `http` and `https`.
+ * @throws StatusError ServiceUnavailable, worded like Go's dial errors
+ */
 function portNumber(text: string): number {
   const port = /^\d{1,5}$/.test(text) ? Number(text) : { http: 80, https: 443 }[text];
   if (port !== undefined && port < 65_536) return port;
@@ -88,7 +94,7 @@ function portNumber(text: string): number {
 async function podUrl(registry: Registry, target: ProxyTarget, { info }: Exchange, context: RequestContext): Promise<string> {
   const pods = kinds.pods as unknown as Definition; // declared with its own object type
   const answer = await registry.get(pods, { ...context, namespace: info.namespace, name: target.name, resourceVersion: '0' });
-  const pod = answer.object as Pod; // the definition's own kind
+  const pod = answer.object as Pod; // the type of this resource
   const address = pod.status?.podIP ?? '';
   if (address === '') throw statusErrors.badRequest('address not allowed');
   const declared = pod.spec?.containers.find(({ ports = [] }) => ports.length > 0)?.ports?.[0]?.containerPort;
@@ -105,7 +111,7 @@ async function serviceUrl(
   const services = kinds.services as unknown as Definition; // declared with its own object type
   const { namespace } = info;
   const answer = await registry.get(services, { ...context, namespace, name: target.name, resourceVersion: '0' });
-  const ports = (answer.object as Service).spec?.ports ?? []; // the definition's own kind
+  const ports = (answer.object as Service).spec?.ports ?? []; // the type of this resource
   const port =
     target.port === '' ? ports[0] : ports.find((item) => item.name === target.port || String(item.port) === target.port);
   const unavailable = statusErrors.serviceUnavailable(`no endpoints available for service ${JSON.stringify(target.name)}`);
@@ -130,7 +136,7 @@ async function forward(exchange: Exchange, { url: backend, client }: Backend): P
   const target = backend + path + query;
   if (exchange.upgrade !== undefined) return passOnUpgrade(exchange, client, target);
   if (info.path === root && (method === 'GET' || method === 'HEAD')) {
-    // Relative links of the page would lead out of the proxy.
+    // Without the trailing slash, the page's relative links would resolve outside the proxy path.
     response.setHeader('location', `${root}/${query}`);
     response.writeHead(301).end();
     return;
@@ -153,7 +159,10 @@ async function forward(exchange: Exchange, { url: backend, client }: Backend): P
 
 type Answer = Parameters<typeof passBack>[1];
 
-/** The answer as it is right for whoever is outside: links lead through the proxy, and which sites may ask is ours to say. */
+/**
+ * Rewrites a backend response: redirects and HTML links go through the proxy, and CORS headers are
+ * removed because the API server decides which origins are allowed.
+ */
 async function fromInside({ statusCode, headers: sent, body }: Answer, method: string, place: ProxiedPlace): Promise<Answer> {
   const headers = { ...sent };
   for (const name of ['credentials', 'headers', 'methods', 'origin']) delete headers[`access-control-allow-${name}`];

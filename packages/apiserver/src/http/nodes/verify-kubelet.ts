@@ -4,11 +4,11 @@ import { checkServerIdentity, type TLSSocket } from 'node:tls';
 const serverAuth = '1.3.6.1.5.5.7.3.1';
 
 /**
- * Verifies a kubelet's serving certificate as kube-apiserver would. That dials the node's host name, so certificates often have no other name;
- * here an IP address is dialled, and the certificate may name either.
+ * Verifies a kubelet's serving certificate. kube-apiserver dials the node's host name, so
+ * certificates often have no other SAN. Flotilla dials an IP address and accepts either.
  * @param socket connected with `rejectUnauthorized: false` and no identity check
  * @param ca PEM bundle that the socket trusts
- * @returns why the connection must not be used
+ * @returns the verification error, or undefined if the certificate is valid
  */
 export function verifyKubelet(socket: TLSSocket, host: string, nodeName: string, ca: Buffer): Error | undefined {
   const certificate = socket.getPeerCertificate();

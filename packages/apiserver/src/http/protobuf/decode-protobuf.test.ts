@@ -10,7 +10,7 @@ import { type Message, messageOf } from './messages.js';
 
 const decode = (model: string, ...raw: Buffer[]) => decodeProtobuf(openEnvelope(protobufBody('', '', ...raw)), model);
 
-test('every field of every request body has a field number of its own', () => {
+test('every field of every request body has a unique field number', () => {
   const seen = new Set<string>();
   const namesOf = ({ fields }: Message): string[] =>
     [...fields.values()].flatMap((entry) => ('fields' in entry ? namesOf(entry) : [entry.name]));

@@ -13,7 +13,7 @@ after(() => server.close());
 const send = (method: string, path: string, body: Buffer) =>
   server.call(path, { method, body, headers: { 'content-type': protobufType } });
 
-test('stores a budget with a maxUnavailable of 0', async () => {
+test('stores a PodDisruptionBudget with a maxUnavailable of 0', async () => {
   const spec = field(2, field(3, integer(1, 0), integer(2, 0), field(3)));
   const body = protobufBody('policy/v1', 'PodDisruptionBudget', field(1, field(1, 'none')), spec);
   const { json } = await send('POST', '/apis/policy/v1/namespaces/default/poddisruptionbudgets', body);

@@ -79,7 +79,7 @@ test('objects, lists, reviews and errors are the same in protobuf as in JSON', a
   assert.equal(decode((await server.call(`${maps}/a`, { method: 'DELETE', headers })).bytes).status, 'Success');
 });
 
-test('a watch sends events after their lengths, and over a WebSocket as binary messages', async () => {
+test('a protobuf watch sends length-prefixed events, or binary messages over a WebSocket', async () => {
   const { json: created } = await server.call(maps, { method: 'POST', body: { metadata: { name: 'watched' } } });
   const watch = `${maps}?watch=1&fieldSelector=metadata.name=watched&timeoutSeconds=1`;
   const socket = new WebSocket(`${server.url.replace('https', 'wss')}${watch}`, { headers, ...tlsOf(adminPair) });
@@ -90,7 +90,7 @@ test('a watch sends events after their lengths, and over a WebSocket as binary m
   assert.deepEqual([decodeEvent(message), isBinary], [{ type: 'ADDED', object: created }, true]);
 });
 
-test('a custom resource has protobuf only for its metadata', async () => {
+test('a custom resource supports protobuf only as PartialObjectMetadata', async () => {
   await establish(server, cronTabs());
   const path = '/apis/stable.example.com/v1/namespaces/default/crontabs';
   const body = { apiVersion: 'stable.example.com/v1', kind: 'CronTab', metadata: { name: 'x' }, spec: { cronSpec: '* * * * *' } };

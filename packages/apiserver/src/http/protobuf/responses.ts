@@ -4,7 +4,7 @@ import { WireWriter } from '@flotilla/protobuf';
 import { writeModel } from './encode-protobuf.js';
 import { envelopeStart, type TypeMeta } from './envelope.js';
 
-/** The model of a response. Subresources and errors respond with kinds that are named like theirs. */
+/** The model of a response. For subresource and error kinds, the model name is the kind. */
 export function modelOf({ kind = '' }: TypeMeta, definition?: Pick<Definition, 'kind' | 'model'>): string {
   return kind === definition?.kind ? definition.model : kind;
 }
@@ -46,7 +46,7 @@ export async function encodeList<Item>(
   objectOf: (item: Item) => object,
   model: string,
 ): Promise<readonly Buffer[]> {
-  // Only this version's list has its fields the other way round.
+  // The v1beta1 PartialObjectMetadataList has items as field 1 and metadata as field 2.
   const isSwapped = head.apiVersion === 'meta.k8s.io/v1beta1';
   const pieces: Buffer[] = [];
   let writer = new WireWriter();

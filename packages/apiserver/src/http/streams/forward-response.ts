@@ -5,14 +5,14 @@ import { endToEndHeaders } from '@flotilla/http';
 import type { Exchange } from '../exchange.js';
 import { isOwnHeader } from './forwarded-headers.js';
 
-/** Another server's answer, of whose body nothing has been read. */
+/** A backend response whose body is still unread. */
 interface Answer {
   readonly statusCode: number | undefined;
   readonly headers: IncomingHttpHeaders;
   readonly body: Readable;
 }
 
-/** Gives the client another server's answer, as it comes. */
+/** Streams a backend response to the client. */
 export function passBack(exchange: Exchange, { statusCode = 502, headers, body }: Answer): Promise<void> {
   const { response } = exchange;
   for (const [name, value] of Object.entries(endToEndHeaders(headers, isOwnHeader))) response.setHeader(name, value);
@@ -21,7 +21,7 @@ export function passBack(exchange: Exchange, { statusCode = 502, headers, body }
   return pour(exchange, body);
 }
 
-/** A client that leaves closes the response, and that ends the other side too: no failure of anybody's. */
+/** Pipes a body to the response. A client disconnect also closes the body and is not an error. */
 export async function pour({ response }: Exchange, body: Readable): Promise<void> {
   await pipeline(body, response).catch((error: unknown) => {
     if (!response.destroyed) throw error;

@@ -7,7 +7,9 @@ import { passBack } from './forward-response.js';
 import { forwardedHeaders } from './forwarded-headers.js';
 import { isUpgraded, join, type Upgraded } from './join.js';
 
-/** Passes a request that asks to leave HTTP on to a kubelet or a pod, and from its agreement on every byte, both ways. */
+/**
+ * Forwards an upgrade request to a kubelet or pod. After a 101, tunnels bytes in both directions.
+ */
 export async function passOnUpgrade(exchange: Exchange, client: BackendClient, url: string): Promise<void> {
   const { request, method, signal } = exchange;
   const headers = { ...forwardedHeaders(request), connection: 'Upgrade', upgrade: request.headers.upgrade ?? 'websocket' };
@@ -18,7 +20,7 @@ export async function passOnUpgrade(exchange: Exchange, client: BackendClient, u
     if (signal.aborted) throw signal.reason;
     throw statusErrors.internalError(`error dialing backend: ${errorMessage(error)}`);
   }
-  // A server that stays with HTTP says why.
+  // If the backend declines the upgrade, its response explains why.
   return isUpgraded(answer)
     ? join(exchange, answer)
     : passBack(exchange, { statusCode: answer.statusCode, headers: answer.headers, body: answer });

@@ -6,7 +6,10 @@ const protocolHeader = 'sec-websocket-protocol';
 /** A backend may take these for an identity that the API server has verified. */
 const frontProxyHeader = /^x-remote-(?:user|uid|group|extra-.*)$/;
 
-/** Headers that are meant for the API server itself, above all the client's credentials. @param name in lower case */
+/**
+ * Whether a header is meant for the API server only, notably the client's credentials.
+ * @param name in lower case
+ */
 export function isOwnHeader(name: string): boolean {
   return /^(?:proxy-.*|host|authorization|impersonate-.*)$/.test(name);
 }

@@ -4,12 +4,12 @@ import { tunnel } from '@flotilla/http/streams';
 import type { Exchange } from '../exchange.js';
 import { FrameCutter } from './web-socket-frames.js';
 
-/** The answer of a server that has agreed to leave HTTP. */
+/** A backend's response to an accepted upgrade. */
 export interface Upgraded {
-  /** The 101. */
+  /** The 101 Switching Protocols response. */
   readonly response: IncomingMessage;
   readonly socket: Duplex;
-  /** What came behind the headers. */
+  /** Bytes already read past the headers. */
   readonly head: Buffer;
 }
 

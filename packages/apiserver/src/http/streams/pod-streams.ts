@@ -9,12 +9,12 @@ import { containerOf } from '../nodes/pod-container.js';
 import { booleanParameter } from '../query-parameters.js';
 import { passOnUpgrade } from './forward-upgrade.js';
 
-/** What the API calls a stream, and what the kubelet does. */
+/** Maps the API's stream parameters to the kubelet's. */
 const streamFlags = { stdin: 'input', stdout: 'output', stderr: 'error', tty: 'tty' } as const;
 
 /**
- * `pods/exec`, `pods/attach` and `pods/portforward`: finds the kubelet of the pod's node and makes the client's connection one with it.
- * What is spoken on it (SPDY, or WebSocket in any of its protocols) is a matter of client and kubelet alone.
+ * `pods/exec`, `pods/attach` and `pods/portforward`: tunnels the client's connection to the pod's
+ * kubelet. The client and the kubelet negotiate the protocol (SPDY or a WebSocket subprotocol).
  */
 export function podStreamHandlers(
   registry: Registry,
@@ -27,7 +27,7 @@ export function podStreamHandlers(
       if (info.verb !== 'create' && info.verb !== 'get') throw statusErrors.methodNotAllowed();
       const pods = kinds.pods as unknown as Definition; // declared with its own object type
       const target = { user, signal, namespace: info.namespace, name: info.name, resourceVersion: '' };
-      const pod = (await registry.get(pods, target)).object as Pod; // the definition's own kind
+      const pod = (await registry.get(pods, target)).object as Pod; // the type of this resource
       const { path, query } = locate(exchange, pod);
       const node = pod.spec?.nodeName ?? '';
       if (node === '') throw statusErrors.badRequest(`pod ${info.name} does not have a host assigned`);

@@ -10,7 +10,7 @@ import { adminPair, serverPair } from '../../testing/certificates.js';
 
 let server: TestServer;
 const asked: IncomingMessage[] = [];
-/** A kubelet that agrees to whatever it is asked, says hello and then echoes. */
+/** A fake kubelet. By default it accepts an upgrade, sends `hello` and then echoes. */
 const kubelet = createServer({ cert: serverPair.cert, key: serverPair.key }, (request, response) => {
   // Without a length, the end of the connection ends the body.
   if (request.url === '/unframed')
@@ -50,9 +50,9 @@ kubelet.on('upgrade', (request: IncomingMessage, socket: Duplex) => {
   socket.on('error', () => {});
   socket.pipe(socket);
 });
-/** More than connections hold. */
+/** More than the socket buffers hold. */
 const much = Buffer.alloc(16_000_000, 'much');
-/** Of a WebSocket: `one`, `two` and a close. */
+/** WebSocket frames: `one`, `two` and a close frame. */
 const frames = ['\x82\x03one', '\x82\x03two', '\x88\x00'];
 const pods = '/api/v1/namespaces/default/pods';
 
@@ -97,7 +97,9 @@ interface Answer {
   readonly headers: IncomingMessage['headers'];
 }
 
-/** Asks to leave HTTP; on agreement says `and back`, and returns all that came until that was echoed. */
+/**
+ * Sends an upgrade request. After a 101, writes `and back` and returns everything up to its echo.
+ */
 function upgrade(path: string, pair: typeof adminPair | null = adminPair, headers: object = {}): Promise<Answer> {
   return new Promise((resolve, reject) => {
     const request = httpsRequest(`${server.url}${path}`, {
@@ -135,7 +137,7 @@ for (const [path, wanted] of [
   ['web/portforward', '/portForward/default/web'],
   ['web/portforward?ports=80,81', '/portForward/default/web?port=80&port=81'],
 ] as const) {
-  test(`passed on: ${path}`, async () => {
+  test(`tunnels ${path} to the kubelet`, async () => {
     const answer = await upgrade(`${pods}/${path}`, adminPair, { 'x-stream-protocol-version': 'v4' });
     assert.deepEqual([answer.code, answer.text, answer.headers['x-chosen']], [101, 'helloand back', 'v4']);
     const request = asked.at(-1);
@@ -144,7 +146,7 @@ for (const [path, wanted] of [
   });
 }
 
-test('each frame of a WebSocket is a TLS record, for clients that poll the connection', async () => {
+test('sends each WebSocket frame in its own TLS record, for clients that poll the socket', async () => {
   const records: string[] = [];
   await new Promise<void>((resolve, reject) => {
     const headers = { connection: 'Upgrade', upgrade: 'websocket' };
@@ -162,7 +164,7 @@ test('each frame of a WebSocket is a TLS record, for clients that poll the conne
   assert.deepEqual(records, frames);
 });
 
-test('a server that leaves has been heard to the end, by a slow client too', async () => {
+test('a slow client receives all tunneled data after the backend closes', async () => {
   const headers = { connection: 'Upgrade', upgrade: 'SPDY/3.1' };
   const request = httpsRequest(`${server.url}/api/v1/nodes/n/proxy/much`, { ...tlsOf(adminPair), agent: false, headers });
   request.end();
@@ -204,7 +206,7 @@ for (const [what, path, headers] of [
   });
 }
 
-test('a proxied request may leave HTTP too', async () => {
+test('the node proxy tunnels upgrade requests', async () => {
   const answer = await upgrade('/api/v1/nodes/n/proxy/some/path?q=1');
   assert.deepEqual([answer.code, answer.text, asked.at(-1)?.url], [101, 'helloand back', '/some/path?q=1']);
 });
@@ -216,7 +218,7 @@ test('a backend gets neither a bearer token from a subprotocol nor front proxy h
   assert.deepEqual([received?.['sec-websocket-protocol'], received?.['x-remote-user']], ['chat', undefined]);
 });
 
-test('what the kubelet says instead gets to the client', async () => {
+test("passes on the kubelet's response if it declines the upgrade", async () => {
   const answer = await upgrade(`${pods}/two/exec?container=refused&stdout=true`);
   assert.deepEqual([answer.code, answer.text], [500, 'not today']);
 });
@@ -227,14 +229,14 @@ for (const [path, code, message] of [
   ['unbound/attach', 400, 'pod unbound does not have a host assigned'],
   ['gone/portforward', 404, 'pods "gone" not found'],
 ] as const) {
-  test(`refused: ${path}`, async () => {
+  test(`rejects ${path}`, async () => {
     const { text } = await upgrade(`${pods}/${path}`);
     const status = JSON.parse(text) as { code: number; message: string };
     assert.deepEqual([status.code, status.message], [code, message]);
   });
 }
 
-test('without an upgrade there is nothing to stream; without a credential nothing at all', async () => {
+test('rejects exec without an upgrade with 400, and without credentials with 401', async () => {
   const { json } = await server.call(`${pods}/web/exec?command=ls&stdout=true`, { method: 'POST' });
   assert.deepEqual([json.code, json.message], [400, 'Upgrade request required']);
   assert.equal((await upgrade(`${pods}/web/exec?command=ls`, null)).code, 401);

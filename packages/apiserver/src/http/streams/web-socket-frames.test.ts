@@ -15,11 +15,11 @@ function frame(payloadBytes: number, mask = 0): Buffer {
 const frames = [0, 1, 125, 126, 65_535, 65_536, 0].flatMap((bytes) => [frame(bytes), frame(bytes, 0x80)]);
 const all = Buffer.concat(frames);
 
-test('what comes together is cut into frames', () => {
+test('splits a chunk with several frames at the frame boundaries', () => {
   assert.deepEqual(new FrameCutter().cut(all), frames);
 });
 
-test('however it comes, no piece has bytes of two frames, and none is kept back', () => {
+test('never joins two frames or holds back bytes, whatever the chunk size', () => {
   for (const chunkBytes of [1, 2, 3, 7, 1_000, 65_537]) {
     const cutter = new FrameCutter();
     const ends = new Set(frames.map((_, i) => Buffer.concat(frames.slice(0, i + 1)).length));

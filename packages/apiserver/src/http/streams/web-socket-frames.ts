@@ -2,14 +2,14 @@ const shortLengthMax = 125;
 const mediumLength = 126;
 const maskBytes = 4;
 
-/** Cuts what comes over a WebSocket where a frame ends (RFC 6455 §5.2). */
+/** Splits a WebSocket byte stream at frame boundaries (RFC 6455 §5.2). */
 export class FrameCutter {
   readonly #header = Buffer.alloc(14);
   #headerBytes = 0;
-  /** Of the payload that is under way. */
+  /** Remaining payload bytes of the current frame. */
   #bytesLeft = 0;
 
-  /** @returns the same bytes; no piece has some of two frames */
+  /** Splits a chunk so that no piece spans two frames. */
   cut(chunk: Buffer): readonly Buffer[] {
     const pieces: Buffer[] = [];
     let start = 0;

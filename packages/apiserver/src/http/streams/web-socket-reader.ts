@@ -2,16 +2,19 @@ import type { Readable } from 'node:stream';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { ClientGoneError, type Exchange } from '../exchange.js';
 
-/** What is sent to browsers that cannot read bytes: each message is base64 text. */
+/** The subprotocol for clients that cannot read binary messages: each message is base64 text. */
 const base64Protocol = 'base64.binary.k8s.io';
 const protocolsKnown: readonly string[] = ['binary.k8s.io', base64Protocol];
 
-/** Sends a stream to clients that ask for a WebSocket: one way, an empty message first, and bytes unless they want base64. */
+/**
+ * Sends a stream over a one-way WebSocket, starting with an empty message. Messages are binary
+ * unless the client negotiates base64.
+ */
 export class WebSocketReader {
   readonly #sockets = new WebSocketServer({
     noServer: true,
     perMessageDeflate: false,
-    maxPayload: 4_096, // clients have nothing to say
+    maxPayload: 4_096, // client messages are ignored
     handleProtocols: (protocols) => protocolsKnown.find((protocol) => protocols.has(protocol)) ?? false,
   });
 
@@ -26,17 +29,17 @@ export class WebSocketReader {
     const message = (bytes: Buffer) => (encoded ? bytes.toString('base64') : bytes);
     try {
       await sent(socket, message(Buffer.alloc(0)));
-      for await (const chunk of stream) await sent(socket, message(chunk as Buffer)); // of a stream without encoding
+      for await (const chunk of stream) await sent(socket, message(chunk as Buffer)); // the stream has no encoding set
       socket.close(1000);
     } catch {
-      socket.terminate(); // that it is not closed properly tells that there was more
+      socket.terminate(); // the abnormal close tells the client that the stream is truncated
     }
   }
 
   #accept({ upgrade }: Exchange): Promise<WebSocket> {
     return new Promise((resolve, reject) => {
       if (upgrade === undefined || upgrade.socket.destroyed) return reject(new ClientGoneError('the client disconnected'));
-      // A handshake that fails is answered on the socket, which then closes.
+      // `ws` rejects a bad handshake on the socket and closes it, without calling back.
       upgrade.socket.once('close', () => reject(new ClientGoneError('the client disconnected')));
       upgrade.detach();
       this.#sockets.handleUpgrade(upgrade.request, upgrade.socket, upgrade.head, resolve);
