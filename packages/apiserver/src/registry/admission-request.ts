@@ -2,10 +2,10 @@ import type { Definition } from '@flotilla/api';
 import type { AdmissionRequest } from '../admission/admission.js';
 import type { Target } from '../requests/registry.js';
 
-/** What a verb knows of a request beyond whom and what it is about. */
+/** The attributes of an admission request that depend on the verb. */
 type Particulars = Pick<AdmissionRequest, 'operation' | 'kind' | 'object' | 'old' | 'dryRun' | 'options'>;
 
-/** A request as admission sees it: whose it is and what it is about come from the request itself. */
+/** Builds an admission request. The user and the target come from the API request. */
 export function admissionRequest(
   definition: Definition,
   { subresource = '', namespace = '', name = '', user, signal, notes }: Target & { readonly name?: string | undefined },

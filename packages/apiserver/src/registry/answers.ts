@@ -17,7 +17,7 @@ export function answer(code: number, encoded: EncodedObject): ObjectAnswer {
   };
 }
 
-/** @throws StatusError when it cannot be converted to the version that is to be shown */
+/** @throws StatusError if the object cannot be converted to the requested version */
 export async function shownAnswer(code: number, view: View, stored: StoredObject): Promise<ObjectAnswer> {
   if (view.prepare !== undefined) await view.prepare([stored]);
   return answer(code, view.of(stored));
@@ -28,14 +28,14 @@ export function plainAnswer(code: number, object: KubernetesObject): ObjectAnswe
   return answer(code, encodedOnce(object));
 }
 
-/** What a finished delete says. */
+/** The Status response of a completed delete. */
 export function successStatus(definition: Definition, object: KubernetesObject, code = 200): ObjectAnswer {
   const { name = '', uid = '' } = object.metadata;
   const details = { name, ...(definition.group === '' ? {} : { group: definition.group }), kind: definition.plural, uid };
   return plainAnswer(code, status('Success', details));
 }
 
-/** What a subresource says that only takes an order, such as a binding. */
+/** The Status response of an action subresource, such as a binding. */
 export function createdStatus(): ObjectAnswer {
   return plainAnswer(201, status('Success', undefined, 201));
 }
@@ -48,5 +48,5 @@ function status(outcome: string, details?: object, code?: number): KubernetesObj
     status: outcome,
     ...(details === undefined ? {} : { details }),
     ...(code === undefined ? {} : { code }),
-  } as KubernetesObject; // Status has more members than every object has
+  } as KubernetesObject; // Status has fields beyond those of KubernetesObject
 }

@@ -7,7 +7,10 @@ import { type Client, configMap, failure, type Loose, Registries, writeOptions }
 const contentType = 'application/apply-patch+yaml';
 const options = (fieldManager: string, more: object = {}) => ({ options: { ...writeOptions, fieldManager, ...more } });
 
-/** What each owns: `{ 'ci Apply': { 'f:data': … } }`, with the subresource behind the operation. */
+/**
+ * The managed fields, keyed by `manager operation[/subresource]`: `{ 'ci Apply': { 'f:data': … }
+ * }`.
+ */
 function owners(object: Loose): Loose {
   const entries: Loose[] = object.metadata.managedFields ?? [];
   const nameOf = (entry: Loose) => `${entry.manager} ${entry.operation}${entry.subresource ? `/${entry.subresource}` : ''}`;
@@ -16,7 +19,7 @@ function owners(object: Loose): Loose {
 
 const data = (...names: string[]) => ({ 'f:data': Object.fromEntries(names.map((name) => [`f:${name}`, {}])) });
 const config = (values: Loose, metadata: Loose = {}) => configMap('settings', { data: values, metadata });
-/** A configuration has no members that it says nothing of. */
+/** A ConfigMap apply configuration that omits labels unless they are given. */
 const named = (values: Loose, labels?: Loose) => ({
   ...config(values),
   metadata: { name: 'settings', ...(labels === undefined ? {} : { labels }) },
@@ -48,7 +51,7 @@ describe('server-side apply', () => {
   const apply = (definition: Loose, body: Loose, manager: string, more: object = {}): Promise<Loose> =>
     client.patch(definition, body.metadata.name, body, { contentType, ...options(manager), ...more });
 
-  test('creates what is not there; defaults have no owner', async () => {
+  test('creates a missing object and leaves defaulted fields unowned', async () => {
     const created = await apply(kinds.deployments, deployment({ replicas: 2 }), 'ci');
     assert.equal(created.spec.revisionHistoryLimit, 10);
     assert.deepEqual(owners(created), {
@@ -72,7 +75,7 @@ describe('server-side apply', () => {
     assert.deepEqual(again, first);
   });
 
-  test('a create owns what it sends, structs and lists too', async () => {
+  test("a create's manager owns the fields it sets, including optional structs", async () => {
     const created = await client.create(kinds.deployments, deployment(), options('kubectl-create'));
     const { 'f:spec': spec } = owners(created)['kubectl-create Update'];
     assert.deepEqual(spec['f:strategy'], {
@@ -84,7 +87,7 @@ describe('server-side apply', () => {
     assert.equal(owners(created)['kubectl-create Update']['f:status'], undefined);
   });
 
-  test('a field of somebody else is a conflict, in the words of Kubernetes', async () => {
+  test("changing a field of another manager is a conflict with Kubernetes' message", async () => {
     await client.create(kinds.deployments, deployment({ replicas: 1 }), options('kubectl-create'));
     const error: unknown = await apply(kinds.deployments, deployment({ replicas: 3 }), 'ci').catch((caught: unknown) => caught);
     assert.ok(error instanceof StatusError);
@@ -105,7 +108,7 @@ describe('server-side apply', () => {
     );
   });
 
-  test('force takes the field; the same value is shared', async () => {
+  test('force takes ownership of a field, and applying the same value shares it', async () => {
     await apply(kinds.configMaps, named({ a: '1', b: '2' }), 'one');
     await apply(kinds.configMaps, named({ b: '2', c: '3' }), 'two');
     const forced = await apply(kinds.configMaps, named({ a: '9' }), 'three', { force: true });
@@ -113,7 +116,7 @@ describe('server-side apply', () => {
     assert.deepEqual(owners(forced), { 'one Apply': data('b'), 'two Apply': data('b', 'c'), 'three Apply': data('a') });
   });
 
-  test('what an applier leaves out goes, unless somebody else owns it', async () => {
+  test('removes fields that the manager omits, unless another manager owns them', async () => {
     await apply(kinds.configMaps, named({ a: '1', b: '2', c: '3' }, { x: 'y' }), 'one');
     await apply(kinds.configMaps, named({ b: '2' }), 'two');
     const left = await apply(kinds.configMaps, named({ a: '1' }), 'one');
@@ -122,7 +125,7 @@ describe('server-side apply', () => {
     assert.deepEqual(owners(left), { 'one Apply': data('a'), 'two Apply': data('b') });
   });
 
-  test('items of map lists are merged by their keys, the protocol of a port by default', async () => {
+  test("merges list map items by key, using the default protocol in a port's key", async () => {
     const service = (ports: Loose[]) => ({ apiVersion: 'v1', kind: 'Service', metadata: { name: 'web' }, spec: { ports } });
     await apply(kinds.services, service([{ name: 'a', port: 80 }]), 'one');
     const both = await apply(kinds.services, service([{ name: 'b', port: 80, protocol: 'UDP' }]), 'two');
@@ -137,7 +140,7 @@ describe('server-side apply', () => {
     );
   });
 
-  test('updates take over what they change, and give up what they remove', async () => {
+  test('an update takes ownership of changed fields and releases removed ones', async () => {
     const applied = await apply(kinds.configMaps, named({ a: '1', b: '2' }), 'ci');
     const updated = await client.update(kinds.configMaps, { ...applied, data: { a: '5', d: '4' } }, options('editor'));
     assert.deepEqual(owners(updated), { 'editor Update': data('a', 'd') });
@@ -145,7 +148,7 @@ describe('server-side apply', () => {
     assert.deepEqual(owners(patched), { 'editor Update': data('a') });
   });
 
-  test('an update that changes nothing changes no timestamps either', async () => {
+  test('a no-op update leaves the managedFields timestamps unchanged', async () => {
     const created = await client.create(kinds.configMaps, config({ a: '1' }), options('one'));
     clock.advance(60_000);
     assert.deepEqual(await client.update(kinds.configMaps, created, options('two')), created);
@@ -156,7 +159,7 @@ describe('server-side apply', () => {
     );
   });
 
-  test('status and scale are owned apart from the object', async () => {
+  test('tracks status and scale updates as separate managers', async () => {
     await client.create(kinds.deployments, deployment({ replicas: 1 }), options('kubectl'));
     const scale = {
       apiVersion: 'autoscaling/v1',
@@ -181,7 +184,7 @@ describe('server-side apply', () => {
     );
   });
 
-  test('a scale is applied on its own path', async () => {
+  test('applies a Scale through the scale subresource', async () => {
     await client.create(kinds.deployments, deployment({ replicas: 1 }), options('kubectl'));
     const body = (replicas: number) => ({
       apiVersion: 'autoscaling/v1',
@@ -204,7 +207,7 @@ describe('server-side apply', () => {
     );
   });
 
-  test('a status is applied on its own path; the spec in it counts for nothing', async () => {
+  test('an apply to the status subresource ignores the spec', async () => {
     await client.create(kinds.deployments, deployment({ replicas: 1 }), options('kubectl'));
     const body = {
       apiVersion: 'apps/v1',
@@ -223,7 +226,7 @@ describe('server-side apply', () => {
     );
   });
 
-  test('managedFields can be written, emptied and left out', async () => {
+  test('clients can replace, clear or omit managedFields', async () => {
     const created = await client.create(kinds.configMaps, config({ a: '1' }), options('one'));
     const { managedFields, ...metadata } = created.metadata;
     const without = await client.update(kinds.configMaps, { ...created, metadata }, options('two'));
@@ -252,7 +255,7 @@ describe('server-side apply', () => {
     assert.deepEqual(Object.keys(owners(kept)), ['someone Apply']);
   });
 
-  test('of those who update, the oldest are forgotten by name', async () => {
+  test('merges the oldest Update managers into ancient-changes', async () => {
     await client.create(kinds.configMaps, config({ first: '' }), options('creator'));
     for (let i = 0; i < 11; i++) {
       clock.advance(1_000);
@@ -263,7 +266,7 @@ describe('server-side apply', () => {
     assert.deepEqual(found['ancient-changes Update'], { 'f:data': { '.': {}, 'f:first': {}, 'f:k0': {}, 'f:k1': {} } });
   });
 
-  test('kubectl goes over from client-side apply without conflicts', async () => {
+  test('kubectl migrates from client-side apply without conflicts', async () => {
     const annotation = 'kubectl.kubernetes.io/last-applied-configuration';
     const before = named({ a: '1', b: '2' });
     const annotations = { [annotation]: `${JSON.stringify(before)}\n` };
@@ -283,7 +286,7 @@ describe('server-side apply', () => {
     assert.deepEqual(JSON.parse(applied.metadata.annotations[annotation]).data, { a: '3' });
   });
 
-  test('a dry run decides all the same, and writes nothing', async () => {
+  test('a dry run detects conflicts and writes nothing', async () => {
     const dry = options('ci', { dryRun: true });
     assert.equal((await apply(kinds.configMaps, named({ a: '1' }), 'ci', dry)).data.a, '1');
     assert.match(await failure(client.get(kinds.configMaps, 'settings')), /^404/);
@@ -291,7 +294,7 @@ describe('server-side apply', () => {
     assert.match(await failure(apply(kinds.configMaps, named({ a: '2' }), 'ci', dry)), /^409 Conflict: Apply failed/);
   });
 
-  test('what is no configuration of the kind is refused', async () => {
+  test('rejects an invalid apply configuration', async () => {
     const bad: readonly (readonly [Loose, RegExp])[] = [
       [{ ...named({}), kind: 'Pod' }, /^400 BadRequest: invalid object type: \/v1, Kind=Pod$/],
       [
@@ -317,12 +320,12 @@ describe('server-side apply', () => {
     );
   });
 
-  test('may need the right to create', async () => {
+  test('requires the create permission if the object does not exist', async () => {
     const mayCreate = () => Promise.reject(new StatusError(403, 'Forbidden', 'no'));
     assert.equal(await failure(apply(kinds.configMaps, named({}), 'ci', { mayCreate })), '403 Forbidden: no');
   });
 
-  test('appliers of another version keep what they own', async () => {
+  test("a write in another API version keeps an applier's ownership", async () => {
     const reporter = { reportingComponent: 'c', reportingInstance: 'i', eventTime: '2026-01-01T00:00:00.000000Z' };
     const involvedObject = { kind: 'Pod', name: 'p', namespace: 'default' };
     const event = { metadata: { name: 'e' }, involvedObject, reason: 'r', action: 'a', type: 'Normal', ...reporter };

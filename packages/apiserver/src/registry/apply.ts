@@ -26,8 +26,8 @@ import { updateStep } from './update.js';
 import { writeLoop } from './write-loop.js';
 
 /**
- * Server-side apply: the object becomes what the configuration says, in those fields that it names. An object that is not there
- * is created, unless the path is a subresource's.
+ * Server-side apply. Creates the object if it does not exist, unless the request is for a
+ * subresource.
  */
 export async function applyObject(
   context: RegistryContext,
@@ -44,7 +44,7 @@ export async function applyObject(
     try {
       return await applyToNothing(context, definition, request, config);
     } catch (error) {
-      if (!hasReason(error, 'AlreadyExists')) throw error; // somebody else has just created it
+      if (!hasReason(error, 'AlreadyExists')) throw error; // lost a race with another create
     }
   }
   throw statusErrors.serverTimeout(resourceOf(definition), 'patch', 1);
@@ -65,8 +65,9 @@ async function applyToPresent(
 }
 
 /**
- * The object with the configuration in it, and with its new owners.
- * @param request `owners`: the subresource that the fields belong to, where it is not the one that is written
+ * Merges the apply configuration into `old` and updates managedFields.
+ * @param request `owners` is the subresource to record in managedFields, if it differs from the one
+ *   being written
  * @throws StatusError Conflict, BadRequest
  */
 export async function appliedDraft(
@@ -95,7 +96,7 @@ async function applyToNothing(
     throw statusErrors.conflict(resourceOf(definition), request.name, why);
   }
   await request.mayCreate?.();
-  const nothing = { metadata: {}, ...emptyObjectOf(definition) } as KubernetesObject; // of the right kind, as far as anything is there
+  const nothing = { metadata: {}, ...emptyObjectOf(definition) } as KubernetesObject; // an empty object of the kind
   const { managedFields } = await apply(context, definition, request, nothing, config);
   return createObject(context, definition, { ...request, subresource: undefined, body: config }, { managedFields });
 }
@@ -111,7 +112,7 @@ function apply(
   return owning(context, definition, owners, (ownership) => applyConfig(ownership, live, config, how));
 }
 
-/** @throws StatusError BadRequest for what is no configuration of the kind */
+/** @throws StatusError BadRequest if the body is not a valid apply configuration for the kind */
 export function checkedConfig(definition: GroupVersionKind, schema: Ownership['schema'], body: unknown): Record<string, unknown> {
   if (!isRecord(body)) throw statusErrors.badRequest('error decoding YAML: the configuration is not an object');
   const kind = kindText(body);

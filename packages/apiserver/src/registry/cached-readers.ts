@@ -6,7 +6,10 @@ import type { View } from '../storage/view.js';
 
 const nothing: readonly KubernetesObject[] = [];
 
-/** Live views of the caches. Every write looks into a dozen of them: one is made for each definition, and is there at once. */
+/**
+ * Live readers of the watch caches, like listers. A write consults about a dozen, so each is
+ * created once per definition and returned synchronously.
+ */
 export class CachedReaders {
   readonly #keys: Keys;
   readonly #caches: Caches;
@@ -17,7 +20,9 @@ export class CachedReaders {
     this.#caches = caches;
   }
 
-  /** @returns a promise where the cache has to be filled first, or its objects have to be converted by somebody else */
+  /**
+   * @returns a promise if the cache must be filled first, or its objects need a conversion webhook
+   */
   of(definition: Definition): CachedReader | Promise<CachedReader> {
     const cache = this.#caches.of(definition);
     const view = this.#caches.view(definition);
@@ -46,7 +51,7 @@ export class CachedReaders {
     };
   }
 
-  /** Of what is there now: what comes later nobody has converted. */
+  /** Reads from a fixed snapshot, because objects added later would not be converted. */
   async #converted(definition: Definition, view: View, prepare: NonNullable<View['prepare']>): Promise<CachedReader> {
     const keys = this.#keys;
     const { objects } = await this.#caches.of(definition).snapshot();

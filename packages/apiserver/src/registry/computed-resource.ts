@@ -5,7 +5,7 @@ import { selectorsOf } from '../storage/selection.js';
 import { plainAnswer } from './answers.js';
 import { encodedList } from './encoded-list.js';
 
-/** Objects of one resource that are found out when somebody asks, and never stored. */
+/** A resource whose objects are computed on request and never stored. */
 export interface ComputedResource {
   get(name: string, signal: AbortSignal): Promise<KubernetesObject | undefined>;
   list(signal: AbortSignal): Promise<readonly KubernetesObject[]>;
@@ -21,7 +21,7 @@ export async function getComputed(
   return plainAnswer(200, object);
 }
 
-/** All at once, whatever the limit: there are few, and no later page would be of the same moment. */
+/** Ignores `limit`: there are few objects, and a later page would not be consistent. */
 export async function listComputed(
   resource: ComputedResource,
   definition: Definition,

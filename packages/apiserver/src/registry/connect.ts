@@ -4,7 +4,10 @@ import { admissionRequest } from './admission-request.js';
 import { writeOptionsObject } from './options-object.js';
 import type { RegistryContext } from './registry-context.js';
 
-/** @throws StatusError when a plugin refuses the connection */
+/**
+ * Runs admission for a connect request and returns the possibly mutated options.
+ * @throws StatusError if a plugin denies the request
+ */
 export async function admitConnection(
   { admission }: RegistryContext,
   definition: Definition,

@@ -1,27 +1,28 @@
 import { isRecord, readJson, statusErrors } from '@flotilla/api';
 
-/** Where the next page of a list begins, and of which state. */
+/** The start key and revision of a list's next page. */
 export interface Continuation {
-  /** Undefined: whatever is current, for those who go on although the state that they began with is gone. */
+  /** Undefined for an inconsistent continuation: the latest revision, after a compaction. */
   readonly revision: number | undefined;
   /** The first key that may belong to the page. */
   readonly startKey: string;
 }
 
 const version = 'meta.k8s.io/v1';
-/** In a token: the list goes on with what is current. */
+/** The token's `rv` value that means "continue at the latest revision". */
 const currentRevision = -1;
 
 /**
- * @param prefix of the list's keys; left out of the token, so that a token cannot lead out of its collection
- * @param revision undefined: the list goes on with what is current
+ * @param prefix the list's key prefix; omitted from the token, so that a token cannot escape its
+ *   collection
+ * @param revision undefined to continue at the latest revision
  */
 export function continueToken(prefix: string, startKey: string, revision: number | undefined): string {
   const token = { v: version, rv: revision ?? currentRevision, start: startKey.slice(prefix.length) };
   return Buffer.from(JSON.stringify(token), 'utf8').toString('base64url');
 }
 
-/** @throws StatusError BadRequest for what is none of our tokens */
+/** @throws StatusError BadRequest if the token is invalid */
 export function parseContinue(prefix: string, token: string): Continuation {
   const illegal = token.search(/[^\w-]/);
   if (illegal >= 0 || token.length % 4 === 1) {
@@ -42,7 +43,7 @@ export function parseContinue(prefix: string, token: string): Continuation {
   return { revision: rv < 0 ? undefined : rv, startKey: prefix + start };
 }
 
-/** A path that leads nowhere but down, without detours. */
+/** Whether the path has no empty, `.` or `..` segment. */
 function isCleanPath(path: string): boolean {
   return path.split('/').every((part) => part !== '' && part !== '.' && part !== '..');
 }

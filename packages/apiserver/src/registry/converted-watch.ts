@@ -3,13 +3,16 @@ import { errorEvent } from '../storage/cache-event.js';
 import type { RemoteView } from '../storage/remote-view.js';
 import type { WatchAnswer, WatchEvent } from '../storage/watch-event.js';
 
-/** A watch of stored objects, shown in a version that somebody else converts to. What cannot be converted is its last event, an ERROR. */
+/**
+ * A watch whose objects a conversion webhook converts. A failed conversion ends it with an ERROR
+ * event.
+ */
 export class ConvertedWatch implements WatchAnswer {
   readonly #stored: WatchAnswer;
   readonly #view: RemoteView;
   readonly #matches: ((object: KubernetesObject) => boolean) | undefined;
 
-  /** @param matches which of the converted objects it is about; absent: all */
+  /** @param matches an optional filter on the converted objects */
   constructor(stored: WatchAnswer, view: RemoteView, matches?: (object: KubernetesObject) => boolean) {
     this.#stored = stored;
     this.#view = view;

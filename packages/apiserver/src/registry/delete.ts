@@ -9,7 +9,7 @@ import type { RegistryContext } from './registry-context.js';
 import { removal } from './update.js';
 import { type Step, type WriteOutcome, writeLoop } from './write-loop.js';
 
-/** @param request `admitted`: plugins have been asked already, in another form */
+/** @param request `admitted` skips admission, which the caller has already run for another kind */
 export async function deleteObject(
   context: RegistryContext,
   definition: Definition,
@@ -22,7 +22,7 @@ export async function deleteObject(
   return successStatus(definition, deleted.object);
 }
 
-/** @param name the one that the client gave: none for the objects of a collection, and so admission sees none, as in Kubernetes */
+/** @param name the name that admission sees; empty for deletecollection, as in Kubernetes */
 async function remove(
   context: RegistryContext,
   definition: Definition,
@@ -39,7 +39,7 @@ async function remove(
     }
     const plan = planDeletion(definition, old, options, context.clock.wallMs());
     if (!plan.vanishes) return { write: plan.marked };
-    // Pods are the only kind that is given time to end: they are shown as if they had been given none.
+    // Only pods have a grace period. A removed pod is reported with a grace period of 0.
     const last = definition.storagePath === 'pods' ? plan.marked : old;
     return { remove: last, companion: removal(context, definition, old) };
   });
@@ -47,7 +47,10 @@ async function remove(
 
 const parallelDeletes = 8;
 
-/** Not atomic: each object goes by itself, and what was deleted meanwhile is no failure. @returns the objects as they were */
+/**
+ * Deletes the objects one by one, not atomically. Ignores those that are already gone.
+ * @returns the objects as listed before the deletion
+ */
 export async function deleteCollection(
   context: RegistryContext,
   definition: Definition,

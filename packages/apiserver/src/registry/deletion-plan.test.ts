@@ -8,7 +8,10 @@ const nowMs = Date.parse('2026-01-01T00:00:00Z');
 const given = (finalizers: readonly string[]): KubernetesObject =>
   ({ apiVersion: 'v1', kind: 'X', metadata: { name: 'x', generation: 3, finalizers }, spec: {} }) as KubernetesObject;
 
-/** What was there, what was asked for, and which finalizers hold the object; none: it goes at once. */
+/**
+ * Kind, existing finalizers, propagation policy, and the resulting finalizers (none: removed
+ * immediately).
+ */
 const policies: readonly (readonly [Definition, readonly string[], DeleteOptions['propagationPolicy'], readonly string[]])[] = [
   [kinds.deployments, [], undefined, []],
   [kinds.deployments, [], 'Background', []],
@@ -27,7 +30,7 @@ const policies: readonly (readonly [Definition, readonly string[], DeleteOptions
 
 for (const [definition, finalizers, propagationPolicy, expected] of policies) {
   const what = `${definition.plural} with [${finalizers}], deleted ${propagationPolicy ?? 'without a policy'}`;
-  test(`${what}: [${expected}]`, () => {
+  test(`${what}, has the finalizers [${expected}]`, () => {
     const plan = planDeletion(definition, given(finalizers), { dryRun: false, propagationPolicy }, nowMs);
     assert.deepEqual(plan.vanishes ? [] : plan.marked.metadata.finalizers, expected);
     if (!plan.vanishes) assert.equal(plan.marked.metadata.generation, 4);
@@ -43,7 +46,10 @@ const pod = (left: number | undefined, grace: number): KubernetesObject => {
   return { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'x', ...deletion }, spec } as KubernetesObject;
 };
 
-/** Seconds left and grace, those asked for, and those left and granted after it; undefined: it goes at once. */
+/**
+ * Seconds left, current grace period, requested grace period, and the resulting seconds left and
+ * grace period (undefined: removed immediately).
+ */
 const graces: readonly (readonly [number | undefined, number, number | undefined, readonly [number, number] | undefined])[] = [
   [undefined, 0, undefined, [30, 30]],
   [undefined, 0, 5, [5, 5]],
@@ -57,7 +63,7 @@ const graces: readonly (readonly [number | undefined, number, number | undefined
 ];
 
 for (const [left, grace, asked, expected] of graces) {
-  test(`a pod with ${left ?? 'all'} of ${grace} s left, deleted with ${asked ?? 'its own'}: ${expected ?? 'gone'}`, () => {
+  test(`deleting a pod (${left ?? 'all'} of ${grace} s left), grace ${asked ?? 'its own'}: ${expected ?? 'gone'}`, () => {
     const options = { dryRun: false, gracePeriodSeconds: asked };
     const plan = planDeletion(kinds.pods as unknown as Definition, pod(left, grace), options, nowMs);
     if (plan.vanishes || expected === undefined) {
@@ -69,7 +75,7 @@ for (const [left, grace, asked, expected] of graces) {
   });
 }
 
-test('a Namespace that is emptied first says nothing of finalizers that it has not', () => {
+test('a Namespace held by spec.finalizers gets a deletionTimestamp and no empty metadata.finalizers', () => {
   const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'x' }, spec: { finalizers: ['kubernetes'] } };
   const { marked, vanishes } = planDeletion(kinds.namespaces, namespace as KubernetesObject, { dryRun: false }, nowMs);
   assert.equal(vanishes, false);

@@ -9,7 +9,7 @@ describe('delete', () => {
   before(() => client.namespace());
   after(() => registries.close());
 
-  test('an object without finalizers goes at once, with a Status that names it', async () => {
+  test('removes an object without finalizers immediately and returns a Status', async () => {
     const { metadata } = await client.create(kinds.configMaps, configMap('plain'));
     const status = await client.delete(kinds.configMaps, 'plain');
     assert.deepEqual(
@@ -19,7 +19,7 @@ describe('delete', () => {
     assert.match(await failure(client.get(kinds.configMaps, 'plain')), /^404/);
   });
 
-  test('finalizers keep it until the last one is removed', async () => {
+  test('keeps an object until its last finalizer is removed', async () => {
     await client.create(kinds.configMaps, configMap('held', { metadata: { finalizers: ['example.com/a', 'example.com/b'] } }));
     const marked = await client.delete(kinds.configMaps, 'held');
     assert.ok(marked.metadata.deletionTimestamp);
@@ -36,7 +36,7 @@ describe('delete', () => {
     assert.match(await failure(client.get(kinds.configMaps, 'held')), /^404/);
   });
 
-  test('the propagation policy decides which of the collector’s finalizers it bears', async () => {
+  test('sets the garbage collector finalizer from the propagation policy', async () => {
     const cases = [
       ['Foreground', ['foregroundDeletion']],
       ['Orphan', ['orphan']],
@@ -52,7 +52,7 @@ describe('delete', () => {
     }
   });
 
-  test('preconditions name the object that is meant', async () => {
+  test('enforces UID and resourceVersion preconditions', async () => {
     const { metadata } = await client.create(kinds.configMaps, configMap('pre'));
     assert.match(
       await failure(client.delete(kinds.configMaps, 'pre', { preconditions: { uid: 'other' } })),
@@ -67,7 +67,7 @@ describe('delete', () => {
     });
   });
 
-  test('a pod without a node goes at once; one with a node waits for its kubelet', async () => {
+  test('removes an unscheduled pod immediately, and a scheduled one gracefully', async () => {
     await client.create(kinds.pods, pod('unbound'));
     assert.equal((await client.delete(kinds.pods, 'unbound')).kind, 'Pod');
     assert.match(await failure(client.get(kinds.pods, 'unbound')), /^404/);
@@ -84,7 +84,7 @@ describe('delete', () => {
     assert.match(await failure(client.get(kinds.pods, 'bound')), /^404/);
   });
 
-  test('an evicted pod goes as a deleted one does', async () => {
+  test('an eviction deletes the pod with the grace period of its deleteOptions', async () => {
     await client.create(kinds.pods, pod('evicted', { spec: { nodeName: 'node-1' } }));
     const body = {
       apiVersion: 'policy/v1',
@@ -97,7 +97,7 @@ describe('delete', () => {
     assert.equal((await client.get(kinds.pods, 'evicted')).metadata.deletionGracePeriodSeconds, 7);
   });
 
-  test('a namespace terminates, takes nothing new, and goes when it is finalized', async () => {
+  test('a terminating namespace rejects new objects and is removed once finalized', async () => {
     await client.create(kinds.namespaces, { metadata: { name: 'team' } });
     const marked = await client.delete(kinds.namespaces, 'team');
     assert.deepEqual([marked.status.phase, marked.spec.finalizers], ['Terminating', ['kubernetes']]);

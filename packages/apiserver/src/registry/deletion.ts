@@ -14,10 +14,13 @@ import type { DeleteOptions, DeleteRequest } from '../requests/registry.js';
 const orphan = 'orphan';
 const foreground = 'foregroundDeletion';
 
-/** What a delete does to an object: it goes at once, or it is marked and goes when its finalizers and its kubelet are done. */
+/**
+ * The effect of a delete: the object is removed immediately, or marked for deletion and removed
+ * once its finalizers and its kubelet are done.
+ */
 export interface Deletion {
   readonly vanishes: boolean;
-  /** The object as one that is being deleted. */
+  /** The object with its deletionTimestamp set. */
   readonly marked: KubernetesObject;
 }
 
@@ -36,9 +39,9 @@ export function checkPreconditions(definition: Definition, object: KubernetesObj
   }
 }
 
-/** Pure: what `options` mean for this object now. */
+/** Computes the effect of a delete on the object, without side effects. */
 export function planDeletion(definition: Definition, object: KubernetesObject, options: DeleteOptions, nowMs: number): Deletion {
-  // Members are replaced, and nothing below them is changed in place: what is large need not be copied.
+  // Shallow copies are enough: fields are replaced, never mutated in place.
   const metadata = { ...object.metadata } as Mutable<KubernetesObject['metadata']>;
   const marked = { ...object, metadata } as Mutable<KubernetesObject>;
   metadata.finalizers = finalizersAfter(definition, object.metadata.finalizers ?? [], options);
@@ -54,7 +57,10 @@ export function planDeletion(definition: Definition, object: KubernetesObject, o
   return { vanishes: readyToVanish(marked), marked };
 }
 
-/** A deletion under way can only be hurried: its end moves back as far as its time is cut, but never into the past. */
+/**
+ * A repeated delete can only shorten the grace period. The deletionTimestamp moves earlier by the
+ * same amount, but never into the past.
+ */
 function shortenGrace(metadata: Mutable<KubernetesObject['metadata']>, wanted: number | bigint | undefined, nowMs: number): void {
   const { deletionTimestamp = '', deletionGracePeriodSeconds: before = 0 } = metadata;
   if (wanted === undefined || before <= 0) return;
@@ -62,20 +68,23 @@ function shortenGrace(metadata: Mutable<KubernetesObject['metadata']>, wanted: n
   if (seconds >= before) return;
   const endMs = (parseTime(deletionTimestamp) ?? nowMs) + durationMs(seconds) - durationMs(before);
   metadata.deletionTimestamp = timeText(Math.max(endMs, nowMs));
-  // With no time left, it still takes the kubelet to end the pod, unless it shall end by force.
+  // Keep 1 s if the period has already passed, so the kubelet still stops the pod. Only a force
+  // delete gets 0.
   metadata.deletionGracePeriodSeconds = endMs < nowMs && seconds > 0 ? 1 : seconds;
 }
 
-/** Deleted, and nobody is left who wanted to do something first. */
+/** Whether the object is marked for deletion and has no finalizers or grace period left. */
 export function readyToVanish(object: KubernetesObject): boolean {
   const { deletionTimestamp, deletionGracePeriodSeconds = 0, finalizers = [] } = object.metadata;
   if (deletionTimestamp === undefined || finalizers.length > 0 || deletionGracePeriodSeconds > 0) return false;
   return namespaceFinalizers(object).length === 0;
 }
 
-/** Kinds whose dependents outlive them unless a deletion says otherwise: what their first API versions promised. */
+/**
+ * Kinds that orphan their dependents by default, for compatibility with their early API versions.
+ */
 const orphaning: ReadonlySet<string> = new Set(['jobs', 'controllers']);
-/** What who deletes a job is told that does not say what becomes of its pods. */
+/** The warning for deleting a Job without a propagationPolicy. */
 const preserved =
   'child pods are preserved by default when jobs are deleted; ' +
   'set propagationPolicy=Background to remove them or set propagationPolicy=Orphan to suppress this warning';
@@ -87,7 +96,10 @@ export function warnOfOrphans({ storagePath }: Definition, { options, notes }: P
 /** Kinds that can have no dependents. */
 const childless: ReadonlySet<string> = new Set(['events']);
 
-/** The finalizers that make the garbage collector act before the object goes: what was asked for, what is there already, or the kind's default. */
+/**
+ * Sets the garbage collector's finalizer from the propagationPolicy. Without a policy, keeps an
+ * existing one or uses the kind's default.
+ */
 function finalizersAfter(definition: Definition, finalizers: readonly string[], { propagationPolicy }: DeleteOptions): string[] {
   const others = finalizers.filter((finalizer) => finalizer !== orphan && finalizer !== foreground);
   if (childless.has(definition.storagePath)) return others;
@@ -105,7 +117,7 @@ function namespaceFinalizers(object: KubernetesObject): readonly unknown[] {
 }
 
 function markTerminating(namespace: Mutable<KubernetesObject>): void {
-  const { deletionGracePeriodSeconds: _, ...metadata } = namespace.metadata; // its end depends on what is in it
+  const { deletionGracePeriodSeconds: _, ...metadata } = namespace.metadata; // a namespace has no grace period
   const status = 'status' in namespace ? namespace.status : {};
   Object.assign(namespace, { metadata, status: { ...(status as object), phase: 'Terminating' } });
 }

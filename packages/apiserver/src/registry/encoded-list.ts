@@ -5,8 +5,8 @@ const comma = Buffer.from(',');
 const end = Buffer.from(']}\n');
 
 /**
- * A list whose text is put together from the texts of its items.
- * @param texts of the items in larger runs, where there are such
+ * Builds a list response from its items' already encoded JSON.
+ * @param texts the same JSON in larger blocks, if available
  */
 export function encodedList(
   list: Pick<ListAnswer, 'apiVersion' | 'kind' | 'metadata' | 'items'>,
@@ -22,7 +22,7 @@ export function encodedList(
   };
 }
 
-/** Small texts are copied together; a large one goes out as it is. */
+/** Concatenates small buffers into chunks, and yields a large one without copying it. */
 function* inPieces(head: Uint8Array, texts: readonly Uint8Array[]): Generator<Uint8Array, undefined> {
   let piece = [head];
   let bytes = head.length;

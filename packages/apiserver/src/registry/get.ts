@@ -20,7 +20,7 @@ export async function readObject(
   const key = keys.object(definition, request.namespace, request.name);
   const freshness = freshnessOfGet(request.resourceVersion);
   const cache = caches.existing(definition);
-  // A resource of which nobody lists or watches anything is not worth a cache.
+  // Do not start a watch cache for a get: read the store unless a cache already exists.
   if (cache === undefined) return objects.get(key);
   if (freshness.kind === 'any') return (await cache.snapshot()).objects.get(key);
   const revision = freshness.kind === 'consistent' ? await caches.revision.read() : freshness.revision;

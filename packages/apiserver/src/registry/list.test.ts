@@ -24,7 +24,7 @@ for (const [way, open] of Registries.ways)
     });
     after(() => registries.close());
 
-    test('has all objects in key order, of one namespace or of all', async () => {
+    test('returns all objects in key order, in one namespace or in all', async () => {
       const list = await client.list(kinds.configMaps, { namespace: 'default' });
       assert.deepEqual(names(list), numbered(10));
       assert.deepEqual([list.kind, list.apiVersion], ['ConfigMapList', 'v1']);
@@ -33,7 +33,7 @@ for (const [way, open] of Registries.ways)
       assert.deepEqual(names(await client.list(kinds.configMaps, { namespace: 'none' })), []);
     });
 
-    test('selectors select', async () => {
+    test('filters by label and field selectors', async () => {
       const cases: readonly (readonly [object, readonly string[]])[] = [
         [{ labelSelector: 'even=true' }, ['cm-00', 'cm-02', 'cm-04', 'cm-06', 'cm-08']],
         [{ labelSelector: 'even notin (true,false)' }, ['elsewhere']],
@@ -48,7 +48,7 @@ for (const [way, open] of Registries.ways)
     });
 
     for (const at of [0, 1]) {
-      test(`pages show one state, whatever is written meanwhile (API server ${at})`, async () => {
+      test(`pages form a consistent snapshot despite concurrent writes (API server ${at})`, async () => {
         const first = await client.list(kinds.configMaps, { namespace: 'default', limit: 4 });
         assert.deepEqual([names(first), first.metadata.remainingItemCount], [numbered(10).slice(0, 4), 6]);
         await client.create(kinds.configMaps, configMap('cm-04a'));
@@ -71,7 +71,7 @@ for (const [way, open] of Registries.ways)
       });
     }
 
-    test('pages of a selection are full, and end', async () => {
+    test('paginates a filtered list in full pages without remainingItemCount', async () => {
       const selected = { labelSelector: 'even=true', namespace: 'default', limit: 2 };
       const pages: string[][] = [];
       let token = '';
@@ -87,7 +87,7 @@ for (const [way, open] of Registries.ways)
       );
     });
 
-    test('the past is read exactly; the future is awaited, then refused', async () => {
+    test('serves Exact and NotOlderThan resourceVersions, and responds with 504 for a future one', async () => {
       const before = await client.list(kinds.configMaps, { namespace: 'default' });
       await client.delete(kinds.configMaps, 'cm-09');
       const past = { namespace: 'default', resourceVersion: before.metadata.resourceVersion, resourceVersionMatch: 'Exact' };
@@ -102,7 +102,7 @@ for (const [way, open] of Registries.ways)
       );
     });
 
-    test('contradictory options are refused', async () => {
+    test('rejects invalid or contradictory list options', async () => {
       const cases: readonly (readonly [object, RegExp])[] = [
         [
           { resourceVersionMatch: 'Exact' },
@@ -131,7 +131,7 @@ for (const [way, open] of Registries.ways)
       for (const [request, expected] of cases) assert.match(await failure(client.list(kinds.configMaps, request)), expected);
     });
 
-    test('a page from before a compaction is expired; its token goes on with what is current', async () => {
+    test('a compacted continue token gets 410 with a token that resumes at the latest revision', async () => {
       const { metadata } = await client.list(kinds.configMaps, { limit: 2 });
       await client.create(kinds.configMaps, configMap('zz'));
       const { metadata: written } = await client.create(kinds.configMaps, configMap('zzz'));
@@ -150,7 +150,7 @@ for (const [way, open] of Registries.ways)
     });
   });
 
-test('many objects: caches are filled and the past is read page by page', async () => {
+test('fills the cache and serves exact lists across several store pages', async () => {
   const registries = new Registries(1);
   const client = registries.at();
   const count = 2 * rangePageObjectsMax + 5;
@@ -177,7 +177,7 @@ for (const [way, open] of Registries.ways)
     before(() => registries.at().namespace());
     after(() => registries.close());
 
-    test('what was written through one is read through every other', async () => {
+    test('a write through one server is immediately visible through the others', async () => {
       for (let i = 0; i < 3; i++) await registries.at(i).list(kinds.configMaps);
       for (let i = 0; i < 60; i++) {
         const name = `ryw-${i}`;
@@ -188,14 +188,14 @@ for (const [way, open] of Registries.ways)
       }
     });
 
-    test('a cache hears of revisions that other resources took', async () => {
+    test('the list resourceVersion advances with writes to other resources', async () => {
       const { metadata } = await registries.at(0).list(kinds.secrets);
       await registries.at(1).create(kinds.configMaps, configMap('unrelated'));
       const list = await registries.at(0).list(kinds.secrets);
       assert.ok(Number(list.metadata.resourceVersion) > Number(metadata.resourceVersion));
     });
 
-    test('concurrent patches all take effect; concurrent updates with one resourceVersion do so once', async () => {
+    test('concurrent patches all succeed, but only one of concurrent updates at a resourceVersion does', async () => {
       const start = await registries.at().create(kinds.configMaps, configMap('counter'));
       const patches = Array.from({ length: 12 }, (_, i) =>
         registries.at(i % 3).patch(kinds.configMaps, 'counter', { data: { [`k${i}`]: 'x' } }),
@@ -210,7 +210,7 @@ for (const [way, open] of Registries.ways)
       assert.equal(updates.filter(({ status }) => status === 'fulfilled').length, 1);
     });
 
-    test('an object deleted and made anew is not taken for the old one', async () => {
+    test('a recreated object fails preconditions on the old UID', async () => {
       const old = await registries.at(0).create(kinds.pods, pod('phoenix'));
       await registries.at(1).delete(kinds.pods, 'phoenix');
       await registries.at(2).create(kinds.pods, pod('phoenix'));
@@ -222,7 +222,7 @@ for (const [way, open] of Registries.ways)
     });
   });
 
-test('while a cache lags, the store serves a consistent get, and other reads that need the present time out', async (t) => {
+test('while the cache lags, a consistent get falls back to the store and other fresh reads time out', async (t) => {
   const watches = breakableWatches();
   const registries = new Registries(1, undefined, watches.wrap);
   t.after(() => registries.close());

@@ -15,9 +15,9 @@ interface Page {
   readonly objects: readonly StoredObject[];
   readonly revision: number;
   readonly more: boolean;
-  /** How many follow, where that is known. */
+  /** The number of objects after this page, if known. */
   readonly remaining?: number;
-  /** The objects' texts in few pieces, where the cache has them like that. */
+  /** The objects' JSON in a few blocks, if the watch cache has them. */
   readonly texts?: readonly Buffer[];
 }
 
@@ -58,12 +58,12 @@ async function readPage(
     return pageFromStore(context, selection, selection.prefix, request.limit, freshness.revision, 'exact');
   }
   if (!context.caches.isCached(definition)) return pageOfPresent(context, selection, freshness, request.limit);
-  // Who takes whatever is in memory gets all of it: pages of it would be read from the store.
+  // resourceVersion=0 ignores the limit, since later pages would have to be read from the store.
   const limit = freshness.kind === 'any' ? 0 : request.limit;
   return pageFromCache(await freshSnapshot(context, definition, freshness, request.signal), selection, limit);
 }
 
-/** The cache, once it is as fresh as wanted. */
+/** Returns a snapshot of the watch cache once it satisfies `freshness`. */
 export async function freshSnapshot(
   { caches }: RegistryContext,
   definition: Definition,
@@ -88,7 +88,7 @@ async function pageFromCache(snapshot: Snapshot, selection: Selection, limit: nu
   let candidates: Iterable<StoredObject> =
     exact === undefined ? snapshot.objects.withPrefix(prefix) : snapshot.objects.withIndexed(exact.name, exact.read, exact.value);
   if (selection.prepare !== undefined) {
-    // The snapshot moves on while somebody converts: these are what there is at its revision.
+    // The cache keeps changing during the webhook call, so copy the objects at this revision.
     const all = [...candidates];
     await selection.prepare(all);
     candidates = all;
@@ -102,7 +102,7 @@ async function pageFromCache(snapshot: Snapshot, selection: Selection, limit: nu
   return { objects, revision, more: following > 0, remaining: following };
 }
 
-/** Of a resource without a cache: the present, as the store has it. */
+/** Lists an uncached resource from the store at the latest revision. */
 export async function pageOfPresent(
   context: RegistryContext,
   selection: Selection,
@@ -114,10 +114,10 @@ export async function pageOfPresent(
   return page;
 }
 
-/** Where a revision is meant, as in the store. */
+/** Revision 0 means the latest revision, as in etcd. */
 const present = 0;
 
-/** Caches only know the present: the past is read from the store, page by page at the same revision. */
+/** Reads from the store page by page at one revision. Watch caches hold only the latest state. */
 async function pageFromStore(
   { objects: store }: RegistryContext,
   selection: Selection,
@@ -130,7 +130,7 @@ async function pageFromStore(
   let revision = wantedRevision;
   try {
     for (let start = startKey; ; ) {
-      // Nobody knows how many of them a selector leaves.
+      // With a selector the number of matches is unknown, so read full pages.
       const wanted = limit === 0 || selection.filtered ? rangePageObjectsMax : limit - objects.length;
       const page = await store.page(selection.prefix, start, Math.min(wanted, rangePageObjectsMax), revision);
       if (revision === present) revision = page.revision;
@@ -152,7 +152,7 @@ async function pageFromStore(
   }
 }
 
-/** @param token goes on where the list was interrupted, with what is current then */
+/** @param token resumes the list where it stopped, at the latest revision */
 function expired(why: 'continue' | 'exact', token: string): Error {
   if (why === 'exact') return statusErrors.expired('The resourceVersion for the provided list is too old.');
   const advice =

@@ -5,9 +5,9 @@ import { setOwners } from './ownership.js';
 import type { RegistryContext } from './registry-context.js';
 
 /**
- * Mutating admission of an object on its way to the store. Webhooks may replace all of it, metadata included: what was
- * taken from the draft before is to be taken anew.
- * @throws StatusError BadRequest when it is of another namespace afterwards
+ * Runs mutating admission on the draft. Webhooks may replace any part of it, including metadata, so
+ * callers must not reuse references taken earlier.
+ * @throws StatusError BadRequest if admission changes the namespace
  */
 export async function mutateObject(
   context: RegistryContext,

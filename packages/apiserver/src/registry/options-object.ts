@@ -2,7 +2,10 @@ import type { DeleteOptions, WriteOptions } from '../requests/registry.js';
 
 const apiVersion = 'meta.k8s.io/v1';
 
-/** The options of a write in the form in which webhooks and policies see them: those of a patch as an update's, as in Kubernetes. */
+/**
+ * The write options as admission webhooks and policies see them. As in Kubernetes, a patch has
+ * UpdateOptions.
+ */
 export function writeOptionsObject(kind: 'CreateOptions' | 'UpdateOptions', options: WriteOptions): object {
   const { dryRun, fieldManager, fieldValidation, stated = { fieldManager, fieldValidation } } = options;
   return { kind, apiVersion, ...(dryRun ? { dryRun: ['All'] } : {}), ...stated };

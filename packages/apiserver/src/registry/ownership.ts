@@ -17,15 +17,19 @@ import {
 import { convertLocally, convertObject } from '../catalogue/convert.js';
 import type { RegistryContext } from './registry-context.js';
 
-/** Who owns what after a write: worked out from what it changes on this path, or already said by the draft's managedFields. */
+/**
+ * How a write gets its managedFields: computed from its changes on this subresource, or `decided`
+ * if the draft already has them.
+ */
 export type Owners = { readonly subresource: string } | 'decided';
 
 type Convert = (object: KubernetesObject, from: Definition, to: Definition) => KubernetesObject;
 
 /**
- * What `work` makes of the owners of an object's fields, for a request on one path of a kind. Owners that used another version are looked at
- * in that version; where somebody else converts, `work` runs again with what it lacked: it has to be pure.
- * @throws StatusError, also when an object cannot be converted
+ * Runs a managedFields computation for a kind and subresource. Managers that used another API
+ * version are compared in that version. If that needs a conversion webhook, `work` is aborted and
+ * rerun with the converted object, so it must be pure.
+ * @throws StatusError from `work`, or if a conversion fails
  */
 export async function owning<Result>(
   context: RegistryContext,
@@ -50,7 +54,7 @@ export async function owning<Result>(
   }
 }
 
-/** Not for clients: what `owning` has to have converted before it goes on. */
+/** Internal control flow: makes `owning` convert an object and rerun its computation. */
 class ConversionWanted extends Error {
   readonly object: KubernetesObject;
   readonly from: Definition;
@@ -95,13 +99,13 @@ function ownershipOf(
 function otherVersion(own: Definition, other: Definition, convert: Convert): OtherVersion {
   return {
     schema: applySchemaOf(other),
-    // Whole objects alone are compared.
+    // Only complete objects are converted.
     from: (object) => convert(object as KubernetesObject, own, other),
     back: (object) => convert(object as KubernetesObject, other, own),
   };
 }
 
-/** Writes to the draft of a new object that `manager` owns what is in it. */
+/** Sets a new object's managedFields so that `manager` owns the fields it sent. */
 export async function ownCreated(
   context: RegistryContext,
   definition: Definition,
@@ -112,7 +116,7 @@ export async function ownCreated(
   setOwners(draft, await owning(context, definition, '', (ownership) => ownersAfterUpdate(ownership, nothing, draft, manager)));
 }
 
-/** Writes to the draft of an object, changed on the path of `subresource`, that `manager` owns what it has changed. */
+/** Updates managedFields so that `manager` owns the fields it changed through `subresource`. */
 export async function ownChanged(
   context: RegistryContext,
   definition: Definition,
@@ -130,10 +134,10 @@ export function setOwners(draft: Draft<KubernetesObject>, managedFields: ReturnT
   const meta = draft.metadata ?? {};
   draft.metadata = meta;
   if (managedFields === undefined) delete meta.managedFields;
-  else meta.managedFields = managedFields as NonNullable<typeof meta.managedFields>; // sets are shared, and nobody writes to them
+  else meta.managedFields = managedFields as NonNullable<typeof meta.managedFields>; // field sets are shared but never mutated
 }
 
-/** Whether a write would change nothing, or nothing but since when somebody owns something. */
+/** Whether an update is a no-op, ignoring managedFields timestamps. */
 export function changesNothing(draft: Draft<KubernetesObject>, old: KubernetesObject): boolean {
   if (!equalJson(withoutBookkeeping(draft), withoutBookkeeping(old))) return false;
   const owners = draft.metadata?.managedFields as KubernetesObject['metadata']['managedFields']; // just set

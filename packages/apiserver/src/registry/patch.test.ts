@@ -73,12 +73,12 @@ describe('patches', () => {
   ];
 
   for (const [contentType, body, expected] of refused) {
-    test(`${contentType} ${JSON.stringify(body).slice(0, 50)} is refused`, async () => {
+    test(`rejects ${contentType} ${JSON.stringify(body).slice(0, 50)}`, async () => {
       assert.match(await failure(patch(contentType, body)), expected);
     });
   }
 
-  test('warns of unknown fields, or ignores them', async () => {
+  test('warns of or ignores unknown fields according to fieldValidation', async () => {
     const { notes, warnings } = noted();
     const request = { ...client.context, notes, namespace: 'default', name: 'there', contentType: merge, body: { dta: {} } };
     const options = { ...writeOptions, fieldValidation: 'Warn' } as const;
@@ -91,7 +91,7 @@ describe('patches', () => {
     assert.deepEqual(warnings, []);
   });
 
-  test('a dry run answers with what would be, and leaves what is', async () => {
+  test('a dry run returns the patched object without storing it', async () => {
     const dry = await patch(strategic, { data: { b: '2' } }, { dryRun: true });
     assert.deepEqual(dry.data, { a: '1', b: '2' });
     assert.deepEqual((await client.get(kinds.configMaps, 'there')).data, { a: '1' });

@@ -21,8 +21,8 @@ import { updateStep } from './update.js';
 import { writeLoop } from './write-loop.js';
 
 /**
- * A patch is applied to whatever is there when it is written: a lost race only means that it is applied again.
- * A resourceVersion in it makes it conditional, as in an update.
+ * Patches the latest version of the object, reapplying the patch after a write conflict. A
+ * resourceVersion in the patch is a precondition, as in an update.
  */
 export function patchObject(context: RegistryContext, definition: Definition, request: PatchRequest): Promise<ObjectAnswer> {
   return request.contentType === applyPatchType
@@ -41,7 +41,10 @@ async function patchPresent(context: RegistryContext, definition: Definition, re
   return answer(200, written);
 }
 
-/** The patched object, decoded. @throws StatusError */
+/**
+ * Applies the patch and decodes the result.
+ * @throws StatusError
+ */
 export function patched(
   definition: Pick<Definition, 'group' | 'version' | 'kind' | 'model'>,
   type: PatchType,
@@ -50,7 +53,7 @@ export function patched(
 ) {
   const target = namesOwners(type, request.body) ? old : withoutOwners(old);
   const patchedObject = applyPatch(definition, type, target, request.body);
-  // A strategic merge cannot change what an object is.
+  // A strategic merge patch cannot change apiVersion or kind.
   const own = { apiVersion: apiVersionOf(definition), kind: definition.kind };
   const result = type === patchTypes.strategic && isRecord(patchedObject) ? { ...patchedObject, ...own } : patchedObject;
   return decodeBody(definition, result, request, (why) => {
@@ -60,7 +63,7 @@ export function patched(
   });
 }
 
-/** managedFields are large, and few patches touch them: those that do not are spared the copy. */
+/** Whether the patch may touch managedFields. If not, they are omitted to save a large copy. */
 function namesOwners(type: PatchType, patch: unknown): boolean {
   if (type === patchTypes.json)
     return Array.isArray(patch) && patch.some((operation) => isRecord(operation) && pointsAtOwners(operation));
@@ -79,7 +82,8 @@ function withoutOwners(object: KubernetesObject): KubernetesObject {
 }
 
 /**
- * @param definition of what is patched: lists of custom resources have no keys that a strategic merge could go by
+ * @param definition the patched kind; custom resources have no merge keys and so do not support
+ *   strategic merge patch
  * @throws StatusError UnsupportedMediaType
  */
 export function patchType(contentType: string, definition: Pick<Definition, 'schema'>): PatchType {

@@ -8,7 +8,7 @@ import type { ObjectStore } from '../storage/object-store.js';
 import type { WriteHook } from '../storage/write-hook.js';
 import type { CachedReaders } from './cached-readers.js';
 
-/** What the verbs work with. */
+/** The dependencies of the verb implementations. */
 export interface RegistryContext {
   readonly catalogue: Catalogue;
   readonly keys: Keys;

@@ -1,17 +1,20 @@
 import { type FieldError, forbidden, notSupported, statusErrors } from '@flotilla/api';
 import type { ListRequest } from '../requests/registry.js';
 
-/** Which state a read wants. */
+/** The consistency that a read requires. */
 export type Freshness = LatestFreshness | { readonly kind: 'exact'; readonly revision: number };
 
 export type LatestFreshness =
-  /** One that has every write acknowledged before the read began. */
+  /** Includes every write acknowledged before the read began. */
   | { readonly kind: 'consistent' }
-  /** Whatever is in memory. */
+  /** Any cached state, however stale. */
   | { readonly kind: 'any' }
   | { readonly kind: 'notOlderThan'; readonly revision: number };
 
-/** @throws StatusError BadRequest; resource versions are opaque to clients, and ours are whole numbers */
+/**
+ * Parses a resourceVersion, which is opaque to clients but is the store's integer revision.
+ * @throws StatusError BadRequest
+ */
 export function parseRevision(text: string): number {
   if (/^\d{1,20}$/.test(text) && BigInt(text) < 2n ** 64n) return Math.min(Number(text), Number.MAX_SAFE_INTEGER);
   const quoted = JSON.stringify(text);
@@ -26,14 +29,17 @@ export function freshnessOfGet(resourceVersion: string): LatestFreshness {
   return revision === 0 ? { kind: 'any' } : { kind: 'notOlderThan', revision };
 }
 
-/** The table "resourceVersion in list" of the Kubernetes API concepts. @throws StatusError Invalid, BadRequest */
+/**
+ * Implements the resourceVersion semantics of list from "Kubernetes API Concepts".
+ * @throws StatusError Invalid, BadRequest
+ */
 export function freshnessOfList(request: ListRequest): Freshness {
   const { resourceVersion, resourceVersionMatch, limit } = request;
   raise(listProblems(request));
   if (request.continue !== '' || resourceVersion === '') return { kind: 'consistent' };
   const revision = parseRevision(resourceVersion);
   if (revision === 0) return { kind: 'any' };
-  // Without a match, a limit makes it exact: that is what it meant before there were matches.
+  // Legacy behavior: a limit without resourceVersionMatch means Exact.
   const exact = resourceVersionMatch === 'Exact' || (resourceVersionMatch === '' && limit > 0);
   return { kind: exact ? 'exact' : 'notOlderThan', revision };
 }

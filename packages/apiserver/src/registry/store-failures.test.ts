@@ -13,7 +13,7 @@ describe('when the store fails', () => {
     return { failures, registries, client };
   }
 
-  test('a write that was not sent is refused at once, in the words of the store', async () => {
+  test("a write that was never sent gets 503 with the store's message and no Retry-After", async () => {
     const { failures, registries, client } = await start();
     failures.fail('unavailable');
     const call = client.create(kinds.configMaps, configMap('a'));
@@ -28,7 +28,7 @@ describe('when the store fails', () => {
   });
 
   for (const lost of ['answer-lost', 'request-lost'] as const) {
-    test(`a write of unknown outcome is tried once, and the client is told so (${lost})`, async () => {
+    test(`a write of unknown outcome gets 504 and is not retried (${lost})`, async () => {
       const { failures, registries, client } = await start();
       const object = await client.create(kinds.configMaps, configMap('a', { data: { n: '1' } }));
       const calls = [
@@ -38,7 +38,7 @@ describe('when the store fails', () => {
         () => client.delete(kinds.configMaps, 'a'),
       ];
       for (const call of calls) {
-        await client.list(kinds.configMaps); // the cache knows what the call before did
+        await client.list(kinds.configMaps); // waits for the cache to see the previous call
         failures.fail(lost);
         const before = failures.sent;
         assert.match(
@@ -51,7 +51,7 @@ describe('when the store fails', () => {
     });
   }
 
-  test('a lost answer can be looked up: the write is there, exactly once', async () => {
+  test('a create whose response was lost is stored exactly once', async () => {
     const { failures, registries, client } = await start();
     failures.fail('answer-lost');
     await failure(client.create(kinds.configMaps, configMap('once', { data: { n: '1' } })));

@@ -11,9 +11,12 @@ import {
   statusErrors,
 } from '@flotilla/api';
 
-/** Which part of an object an update may change, and what is checked of it. */
+/** Defines which fields an update may change and how they are validated. */
 export interface UpdateStrategy {
-  /** Takes back what this path cannot change. `now`: RFC 3339. */
+  /**
+   * Resets the fields that this resource or subresource may not change.
+   * @param now RFC 3339
+   */
   prepare(definition: Definition, draft: Draft<KubernetesObject>, old: KubernetesObject, now: string): void;
   check(definition: Definition, draft: Draft<KubernetesObject>, old: KubernetesObject): void;
 }
@@ -21,7 +24,7 @@ export interface UpdateStrategy {
 const main: UpdateStrategy = { prepare: prepareForUpdate, check: checkUpdate };
 const status: UpdateStrategy = { prepare: prepareForStatusUpdate, check: checkStatusUpdate };
 
-/** @throws StatusError NotFound for a subresource that is no part of the object */
+/** @throws StatusError NotFound if the subresource does not update a part of the object */
 export function updateStrategy(definition: Definition, subresource: string | undefined): UpdateStrategy {
   if (subresource === undefined) return main;
   const found = definition.subresources.find(({ name }) => name === subresource);

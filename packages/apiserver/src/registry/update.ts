@@ -41,16 +41,18 @@ export async function updateObject(
     const creates = definition.allowCreateOnUpdate && subresource === undefined && hasReason(error, 'NotFound');
     if (!creates) throw error;
     await request.mayCreate?.();
-    const { resourceVersion: _, ...metadata } = sent.metadata ?? {}; // of an object that is gone
+    const { resourceVersion: _, ...metadata } = sent.metadata ?? {}; // the object no longer exists
     return createObject(context, definition, { ...request, body: { ...sent, metadata } });
   }
 }
 
 /**
- * From what the client wants and what is there to what is written.
- * @param request `admitted`: plugins have seen the change already, in another form
- * @param draft of this attempt alone; with the managedFields to be stored when the owners are decided, else with those that the client sent
- * @throws StatusError Conflict when the client has seen another version, Invalid, Forbidden
+ * Runs one update attempt (preconditions, defaulting, admission, validation) and decides whether to
+ * write, remove or keep the object.
+ * @param request `admitted` skips admission, which the caller has already run for another kind
+ * @param draft mutated by this attempt; has the final managedFields if `owners` is `decided`,
+ *   otherwise those that the client sent
+ * @throws StatusError Conflict if the resourceVersion or UID differs; Invalid; Forbidden
  */
 export async function updateStep(
   context: RegistryContext,
@@ -82,7 +84,7 @@ export async function updateStep(
   strategy.check(definition, draft, old);
   if (request.subresource === undefined) warnOfObject(definition, request, draft, old);
   if (request.admitted !== true) await context.admission.validate(admitted);
-  const object = draft as KubernetesObject; // the checks have made sure
+  const object = draft as KubernetesObject; // validated above
   if (readyToVanish(object)) return { remove: object, companion: removal(context, definition, object) };
   if (companion !== undefined && companion.operations.length > 0) return { write: object, companion };
   return changesNothing(draft, old) ? { keep: true } : { write: object };

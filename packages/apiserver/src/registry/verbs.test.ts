@@ -6,7 +6,7 @@ import { eventTtlSeconds, leaseReuseMs, objectCountFreshMs } from '../limits.js'
 import { configMap, failure, type Loose, noted, pod, Registries, seen, take, writeOptions } from '../testing/registries.js';
 
 describe('events', () => {
-  test('vanish after their time, and those who watch see it', async () => {
+  test('expire after their TTL, and watchers see the deletion', async () => {
     const clock = new ManualClock();
     const registries = new Registries(1, clock);
     const client = registries.at();
@@ -22,7 +22,7 @@ describe('events', () => {
     await registries.close();
   });
 
-  test('come straight from the store: no server keeps them all in memory', async () => {
+  test('are listed, watched and counted from the store, without a watch cache', async () => {
     const clock = new ManualClock();
     const registries = new Registries(1, clock);
     const client = registries.at();
@@ -58,7 +58,7 @@ describe('verbs', () => {
   before(() => client.namespace());
   after(() => registries.close());
 
-  test('create fills in what the server decides, and get answers the same text', async () => {
+  test('create sets system metadata and defaults, and get returns the same object', async () => {
     const created = await client.create(kinds.pods, pod('web-1'));
     assert.match(created.metadata.uid, /^[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$/);
     assert.match(created.metadata.resourceVersion, /^\d+$/);
@@ -84,7 +84,7 @@ describe('verbs', () => {
     assert.match(created.metadata.name, /^cm-[a-z0-9]{5}$/);
   });
 
-  test('what a client does wrong has a Status', async () => {
+  test('invalid requests fail with the matching Status', async () => {
     await client.create(kinds.configMaps, configMap('there'));
     const cases: readonly (readonly [Promise<unknown>, RegExp])[] = [
       [client.create(kinds.configMaps, configMap('there')), /^409 AlreadyExists: configmaps "there" already exists$/],
@@ -133,7 +133,7 @@ describe('verbs', () => {
     for (const [call, expected] of cases) assert.match(await failure(call), expected);
   });
 
-  test('warnings tell of unknown and duplicate fields', async () => {
+  test('warns of unknown and duplicate fields', async () => {
     const { notes, warnings } = noted();
     await client.registry.create(kinds.configMaps, {
       ...client.context,
@@ -147,7 +147,7 @@ describe('verbs', () => {
     assert.equal((await client.get(kinds.configMaps, 'warned')).dota, undefined);
   });
 
-  test('warnings tell of what is strange about pods and templates, once they are fine otherwise', async () => {
+  test('warns about valid but suspicious pods, pod templates and TLS Secrets', async () => {
     const { notes, warnings } = noted();
     const [{ name, image }] = pod('x').spec.containers;
     const spec = { containers: [{ name, image, ports: [{ containerPort: 80 }, { containerPort: 80 }] }] };
@@ -167,7 +167,7 @@ describe('verbs', () => {
     assert.deepEqual(warnings, ['tls: failed to find any PEM data in certificate input']);
   });
 
-  test('an update with a stale resourceVersion is refused; without one it overwrites', async () => {
+  test('an update with a stale resourceVersion conflicts, and one without it overwrites', async () => {
     const first = await client.create(kinds.configMaps, configMap('versions', { data: { n: '1' } }));
     const second = await client.update(kinds.configMaps, { ...first, data: { n: '2' } });
     assert.notEqual(second.metadata.resourceVersion, first.metadata.resourceVersion);
@@ -185,7 +185,7 @@ describe('verbs', () => {
     assert.deepEqual(await client.patch(kinds.configMaps, 'same', { data: { a: 'b' } }), before);
   });
 
-  test('metadata of nothing is not written, as Go has it', async () => {
+  test("omits empty metadata maps and lists, like Go's omitempty", async () => {
     const empty = { labels: {}, annotations: {}, ownerReferences: [], finalizers: [] };
     const created = await client.create(kinds.configMaps, { ...configMap('bare'), metadata: { name: 'bare', ...empty } });
     for (const part of Object.keys(empty)) assert.ok(!(part in created.metadata), part);
@@ -200,7 +200,7 @@ describe('verbs', () => {
     assert.equal(same.metadata.resourceVersion, bare.metadata.resourceVersion);
   });
 
-  test('status and spec are written through their own paths; only the spec counts generations', async () => {
+  test('status and spec are updated separately, and only spec changes bump the generation', async () => {
     const created = await client.create(kinds.deployments, deployment('split'));
     const status = { ...created, spec: { ...created.spec, replicas: 9 }, status: { replicas: 2 } };
     const afterStatus = await client.update(kinds.deployments, status, { subresource: 'status' });

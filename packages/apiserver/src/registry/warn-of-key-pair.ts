@@ -1,14 +1,17 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import type { Draft, Secret } from '@flotilla/api';
 
-/** What Go says of a certificate and a key with which nobody can serve TLS. Such Secrets are stored all the same. */
+/**
+ * Returns Go's error for an unusable key pair in a TLS Secret as a warning. The Secret is still
+ * stored.
+ */
 export function warnOfKeyPair({ type, data = {} }: Draft<Secret>): string[] {
   if (type !== 'kubernetes.io/tls') return [];
   const problem = problemOf(blocksOf(data['tls.crt']), blocksOf(data['tls.key']));
   return problem === undefined ? [] : [problem];
 }
 
-/** One part of a PEM file. */
+/** A PEM block. */
 interface Block {
   readonly type: string;
   readonly text: string;

@@ -3,7 +3,11 @@ import { warningCharactersMax } from '../limits.js';
 import type { RequestContext } from '../requests/registry.js';
 import { warnOfKeyPair } from './warn-of-key-pair.js';
 
-/** Tells whoever writes an object what its kind warns of, and of keys, which no kind can look into. `old`: what an update of the main resource changes. */
+/**
+ * Adds the kind's warnings to the response, plus the TLS key pair check, which needs crypto that
+ * kind definitions lack.
+ * @param old the previous object in an update of the main resource
+ */
 export function warnOfObject(
   definition: Definition,
   { notes }: RequestContext,

@@ -15,7 +15,7 @@ for (const [way, open] of Registries.ways)
     before(() => client.namespace());
     after(() => registries.close());
 
-    test('tells of changes after a resourceVersion, in order, with their own resourceVersions', async () => {
+    test('sends the changes after a resourceVersion in order, each with its own resourceVersion', async () => {
       const first = await client.create(kinds.configMaps, configMap('one'));
       const watch = await client.watch(kinds.configMaps, { resourceVersion: revisionOf(first) });
       const second = await client.patch(kinds.configMaps, 'one', { data: { a: 'b' } });
@@ -30,7 +30,7 @@ for (const [way, open] of Registries.ways)
       assert.ok(Buffer.from(events[0]!.bytes).toString().endsWith('}\n'));
     });
 
-    test('without a resourceVersion it begins with what is there', async () => {
+    test('starts with the existing objects if resourceVersion is unset or 0', async () => {
       await client.create(kinds.secrets, { metadata: { name: 's1' } });
       await client.create(kinds.secrets, { metadata: { name: 's2' } });
       for (const resourceVersion of ['', '0']) {
@@ -52,7 +52,7 @@ for (const [way, open] of Registries.ways)
       assert.match(await failure(client.watch(kinds.secrets, { sendInitialEvents: true })), /^422 Invalid: .*sendInitialEvents/);
     });
 
-    test('objects that enter or leave the selector are added and deleted', async () => {
+    test('sends ADDED and DELETED when an object starts or stops matching the selector', async () => {
       const start = await client.create(kinds.configMaps, configMap('wanderer'));
       const watch = await client.watch(kinds.configMaps, { labelSelector: 'in=yes', resourceVersion: revisionOf(start) });
       await client.patch(kinds.configMaps, 'wanderer', { metadata: { labels: { in: 'yes' } } });
@@ -66,7 +66,7 @@ for (const [way, open] of Registries.ways)
       assert.equal(left.metadata.labels.in, 'yes', 'a vanished object is shown as it was last seen');
     });
 
-    test('a kubelet sees the pods of its node, from their binding to their end', async () => {
+    test("a spec.nodeName selector sees a node's pods from binding to deletion", async () => {
       const { metadata } = await client.list(kinds.pods);
       const selector = { fieldSelector: 'spec.nodeName=node-1', resourceVersion: metadata.resourceVersion };
       const mine = await client.watch(kinds.pods, selector);
@@ -80,7 +80,7 @@ for (const [way, open] of Registries.ways)
       assert.deepEqual(seen(await take(others, 2)), ['ADDED p2', 'DELETED p2']);
     });
 
-    test('resumes at another API server without gap or duplicate, also from before its cache began', async () => {
+    test('resumes on another API server without gaps or duplicates, even from before its cache started', async () => {
       const start = await client.create(kinds.serviceAccounts, { metadata: { name: 'sa-0' } });
       const expected: string[] = [];
       for (let i = 1; i <= 30; i++) {
@@ -102,7 +102,7 @@ for (const [way, open] of Registries.ways)
       assert.deepEqual(all, expected);
     });
 
-    test('names of other resources that share a prefix stay apart', async () => {
+    test('an Endpoints watch does not see Services, whose keys share a prefix', async () => {
       const { metadata } = await client.list(kinds.services);
       const watch = await client.watch(kinds.endpoints, { resourceVersion: metadata.resourceVersion });
       await client.create(kinds.services, { metadata: { name: 'svc' }, spec: { ports: [{ port: 80 }] } });
@@ -110,7 +110,7 @@ for (const [way, open] of Registries.ways)
       assert.deepEqual(seen(await take(watch, 1)), ['ADDED ep']);
     });
 
-    test('what is no object is not taken for one, and harms nothing else', async () => {
+    test('skips a stored value that is not an object', async () => {
       const start = await client.create(kinds.configMaps, configMap('tidy'));
       const watch = await client.watch(kinds.configMaps, { resourceVersion: revisionOf(start) });
       await registries.store.put({ key: Buffer.from('/registry/configmaps/default/garbage'), value: Buffer.from('garbage') });
@@ -128,7 +128,7 @@ for (const [way, open] of Registries.ways)
       await reading;
     });
 
-    test('a reader that falls behind is told to list again, and the others go on', async () => {
+    test('terminates a slow watcher with 410 without affecting the others', async () => {
       const { metadata } = await client.list(kinds.leases);
       const slow = await client.watch(kinds.leases, { resourceVersion: metadata.resourceVersion });
       const quick = await client.watch(kinds.leases, { resourceVersion: metadata.resourceVersion });
@@ -150,7 +150,7 @@ for (const [way, open] of Registries.ways)
 
 describe('watch and the store’s history', () => {
   for (const [way, open] of Registries.ways)
-    test(`410 when the past has been compacted, ${way}`, async () => {
+    test(`a compacted resourceVersion gets 410, ${way}`, async () => {
       const registries = open(2);
       const client = registries.at();
       await client.namespace();
@@ -169,7 +169,7 @@ describe('watch and the store’s history', () => {
       await registries.close();
     });
 
-  test('a store watch that was compacted away ends the watches with 410 and fills the cache again', async () => {
+  test('a compacted store watch ends client watches with 410 and refills the cache', async () => {
     const broken = breakableWatches();
     const registries = new Registries(1, undefined, broken.wrap);
     const client = registries.at();
@@ -184,7 +184,7 @@ describe('watch and the store’s history', () => {
     await registries.close();
   });
 
-  test('a store watch that breaks goes on where it was', async () => {
+  test('a disconnected store watch resumes without losing events', async () => {
     const broken = breakableWatches();
     const registries = new Registries(1, undefined, broken.wrap);
     const client = registries.at();

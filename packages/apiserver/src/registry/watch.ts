@@ -11,8 +11,9 @@ import type { RegistryContext } from './registry-context.js';
 import { checkWatchOptions, type LatestFreshness, parseRevision } from './resource-version.js';
 
 /**
- * The table "Semantics for watch" of the Kubernetes API concepts: without a resourceVersion, or with 0, the watch begins with
- * the objects that are there; with another one, with the change after it. sendInitialEvents overrides that.
+ * Implements "Semantics for watch" from "Kubernetes API Concepts". With an unset resourceVersion or
+ * 0, the watch starts with the existing objects; otherwise with the first change after that
+ * version. `sendInitialEvents` overrides this.
  */
 export async function watchObjects(
   context: RegistryContext,
@@ -23,7 +24,8 @@ export async function watchObjects(
   try {
     return await startWatch(context, definition, request);
   } catch (error) {
-    // Like in Kubernetes, it is refused no more once its resourceVersion has been understood: why it cannot begin there is its only event.
+    // As in Kubernetes, a watch that cannot start at a well-formed resourceVersion gets a single
+    // ERROR event instead of an HTTP error.
     if (hasReason(error, 'Expired', 'Timeout')) return failedWatch(error);
     throw error;
   }
@@ -43,7 +45,7 @@ async function startWatch(context: RegistryContext, definition: Definition, requ
   if (!(view instanceof RemoteView)) return watchWith(context, definition, view, request);
   const { prepare } = selectionOf(definition, view, '', request);
   if (prepare === undefined) return new ConvertedWatch(await watchWith(context, definition, asStored, request), view);
-  // Which objects it is about is known when they are converted.
+  // The field selector can only be evaluated after conversion.
   const { matches } = selectorsOf(definition, { ...request, labelSelector: '' });
   const stored = await watchWith(context, definition, asStored, { ...request, fieldSelector: '' });
   return new ConvertedWatch(stored, view, matches);

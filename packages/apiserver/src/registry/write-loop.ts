@@ -7,10 +7,10 @@ import { type StoredObject, storable } from '../storage/stored-object.js';
 import type { EncodedObject } from '../storage/watch-event.js';
 import { type RegistryContext, resourceOf } from './registry-context.js';
 
-/** What one attempt wants to do with the object that it was shown. */
+/** The outcome that one attempt requests for the current object. */
 export type Step =
   | { readonly write: KubernetesObject; readonly companion?: Companion }
-  /** `as`: the object's last state, as clients will see it. */
+  /** `remove` is the object's final state, as returned to the client. */
   | { readonly remove: KubernetesObject; readonly companion?: Companion }
   | { readonly keep: true };
 
@@ -24,11 +24,11 @@ export interface WriteOutcome extends EncodedObject {
 }
 
 /**
- * Changes an object by compare-and-swap: shows the current one to `attempt`, and shows it again whenever somebody else was faster.
+ * Updates an object by compare-and-swap, calling `attempt` again after each conflict.
  *
- * The first attempt may be shown the cache's object, which saves a read. What it decides is only believed when the
- * store agrees: a failure is thrown, and an unchanged object answered, after the store was asked.
- * @param attempt gets the object in the definition's version; may throw StatusErrors
+ * The first attempt may get the cached object, which saves a read. That object may be stale, so an
+ * error or a no-op is returned only after the store confirms its revision.
+ * @param attempt receives the object in the definition's version; may throw a StatusError
  */
 export async function writeLoop(
   context: RegistryContext,
@@ -60,7 +60,7 @@ export async function writeLoop(
   throw statusErrors.serverTimeout(resourceOf(definition), 'update', 1);
 }
 
-/** What holds if the store still has the object that an attempt was shown. */
+/** A result that is valid only if the store still has the revision that the attempt saw. */
 interface Undecided {
   readonly decided: () => WriteOutcome;
 }
@@ -87,7 +87,7 @@ async function tryOnce(
       },
     };
   }
-  // What is encrypted with a key of the past is written again, though it says the same.
+  // Rewrite an unchanged object if it is encrypted with an old key.
   if ('keep' in step && certain && !dryRun && objects.isStale(current)) step = { write: shown.object };
   const kept = () => outcome(shown, false);
   if ('keep' in step) return certain ? kept() : { decided: kept };

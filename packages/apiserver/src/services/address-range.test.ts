@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { AddressRange } from './address-range.js';
 
-test('a range gives out all addresses but its first and last', () => {
+test('a range allocates every address except the first and last', () => {
   const range = new AddressRange('10.96.0.0/29');
   assert.deepEqual(
     Array.from({ length: range.size }, (_, i) => range.at(i)),
@@ -20,7 +20,7 @@ test('a range gives out all addresses but its first and last', () => {
   for (const [address, inside] of cases) assert.equal(range.contains(address), inside, address);
 });
 
-test('the lower addresses are left to those who choose', () => {
+test('reserves a static band at the start of the range', () => {
   const cases = [
     ['10.96.0.0/16', 256],
     ['10.96.0.0/24', 16],

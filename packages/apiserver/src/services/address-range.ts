@@ -1,6 +1,6 @@
 import { addressAt, type Ipv4Range, inRange, ipv4Range } from '@flotilla/base';
 
-/** An IPv4 range whose first and last address are not given out. */
+/** An IPv4 range whose network and broadcast addresses are never allocated. */
 export class AddressRange {
   readonly #range: Ipv4Range;
   readonly cidr: string;
@@ -12,7 +12,7 @@ export class AddressRange {
     if (this.#range.size < 4) throw new RangeError(`the Service CIDR ${cidr} is too small`);
   }
 
-  /** How many addresses can be given out. */
+  /** The number of allocatable addresses. */
   get size(): number {
     return this.#range.size - 2;
   }
@@ -27,8 +27,8 @@ export class AddressRange {
   }
 
   /**
-   * How many of the first addresses are left to those who choose their own: Kubernetes keeps min(max(16, size/16), 256)
-   * for them as long as others are free.
+   * The size of the static band at the start of the range, min(max(16, size/16), 256) as in
+   * Kubernetes. Dynamic allocation uses it only when the rest is full.
    */
   get reserved(): number {
     return Math.min(Math.max(16, Math.floor(this.#range.size / 16)), 256, this.size - 1);

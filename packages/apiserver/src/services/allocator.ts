@@ -7,23 +7,23 @@ import { throughStore } from '../storage/store-failure.js';
 const randomTries = 8;
 
 /**
- * Gives out names from a range, each to one owner. A name that is taken is a key in the store, written in the same
- * transaction as its owner and only if it is not there: two API servers cannot give out one name twice, and no crash
- * can leave a name without an owner.
+ * Allocates names (cluster IPs or node ports) from a range. Each allocation is a store key, created
+ * in the same transaction as its owner and only if absent. So two API servers cannot allocate the
+ * same name, and a crash cannot leak one.
  */
 export class Allocator {
   readonly #store: KeyValueStore;
   readonly #prefix: string;
   readonly #random: Random;
 
-  /** @param prefix of the keys of taken names; ends with a slash */
+  /** @param prefix the key prefix of allocations, ending with a slash */
   constructor(store: KeyValueStore, prefix: string, random: Random) {
     this.#store = store;
     this.#prefix = prefix;
     this.#random = random;
   }
 
-  /** Who has the name now. */
+  /** Returns the name's current owner, or undefined if it is free. */
   async owner(name: string): Promise<string | undefined> {
     const { kvs } = await throughStore(this.#store.range({ key: this.#key(name) }));
     const kv = kvs[0];
@@ -31,9 +31,9 @@ export class Allocator {
   }
 
   /**
-   * Some free one of `at(from) … at(size - 1)`, else of the rest.
-   * @param except names that the caller has chosen already
-   * @returns undefined when all are taken
+   * Picks a free name, preferring `at(from) … at(size - 1)`. Does not reserve it.
+   * @param except names that the caller has already picked
+   * @returns undefined if the range is full
    */
   async choose(
     size: number,
@@ -48,7 +48,7 @@ export class Allocator {
     return this.#search(size, from, at, except);
   }
 
-  /** What has to be written along with an owner that had the names `before` and is to have those `after`. */
+  /** Returns the transaction parts that change an owner's allocations from `before` to `after`. */
   exchange(before: readonly string[], after: readonly string[], owner: string): Companion {
     const taken = after.filter((name) => !before.includes(name)).map((name) => this.#key(name));
     const left = before.filter((name) => !after.includes(name));
@@ -62,7 +62,7 @@ export class Allocator {
     return { compare: [], operations: names.map((name) => ({ deleteRange: { key: this.#key(name) } })) };
   }
 
-  /** Chance found none, so the range is almost full: look at all that is taken. */
+  /** The fallback when random probes fail in a nearly full range: lists all allocations. */
   async #search(
     size: number,
     from: number,

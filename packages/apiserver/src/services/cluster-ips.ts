@@ -3,18 +3,22 @@ import type { Companion } from '../storage/object-store.js';
 import type { AddressRange } from './address-range.js';
 import type { Allocator } from './allocator.js';
 
-/** Cluster addresses: each belongs to one Service at a time. */
+/** Allocates the cluster IPs of Services. */
 export class ClusterIps {
   readonly #ranges: () => Promise<readonly AddressRange[]>;
   readonly #taken: Allocator;
 
-  /** @param ranges in the order in which they are used up */
+  /** @param ranges returns the Service CIDRs in allocation order */
   constructor(ranges: () => Promise<readonly AddressRange[]>, taken: Allocator) {
     this.#ranges = ranges;
     this.#taken = taken;
   }
 
-  /** Fills in the address of a Service that has none, and says what must be written along. @throws StatusError Invalid */
+  /**
+   * Assigns a cluster IP if the Service needs one.
+   * @returns the allocation changes to commit together with the Service
+   * @throws StatusError Invalid
+   */
   async complete(service: Draft<Service>, old: Service | undefined, owner: string): Promise<Companion> {
     const before = addressOf(old);
     if (service.spec?.type !== 'ExternalName') await this.#choose(service, before);
@@ -31,12 +35,13 @@ export class ClusterIps {
     service.spec = spec;
     checkFamilies(service);
     const wanted = spec.clusterIP ?? '';
-    // One that is to replace another is refused by validation, wherever it is from.
+    // Validation rejects a change of the cluster IP, so only a first one is checked here.
     if (wanted !== '' && wanted !== 'None' && before.length === 0) await this.#check(service, wanted);
     const address = wanted || (await this.#free());
     spec.clusterIP = address;
     if (wanted === '' || (spec.clusterIPs ?? []).length === 0) spec.clusterIPs = [address];
-    // Whoever writes the endpoints of a service without selector may do so for every family.
+    // A headless Service without a selector defaults to dual-stack: its endpoints are managed
+    // manually.
     const open = address === 'None' && Object.keys(spec.selector ?? {}).length === 0;
     if ((spec.ipFamilies ?? []).length === 0)
       spec.ipFamilies = open && spec.ipFamilyPolicy === undefined ? ['IPv4', 'IPv6'] : ['IPv4'];
@@ -65,8 +70,8 @@ export class ClusterIps {
 }
 
 /**
- * All addresses here are of IPv4. A headless service without selector may have both families: its endpoints are written by
- * whoever made it, and no address is allotted.
+ * Rejects IPv6 and required dual-stack, since cluster IPs are IPv4 only. Headless Services without
+ * a selector are exempt: they get no IP, and their endpoints are managed manually.
  * @throws StatusError Invalid
  */
 function checkFamilies({ metadata, spec = {} }: Draft<Service>): void {

@@ -11,20 +11,24 @@ import {
 import type { Companion } from '../storage/object-store.js';
 import type { Allocator } from './allocator.js';
 
-/** Node ports: each belongs to one Service at a time. */
+/** Allocates the node ports of Services. */
 export class NodePorts {
   readonly #from: number;
   readonly #to: number;
   readonly #taken: Allocator;
 
-  /** @param range both ends belong to it */
+  /** @param range inclusive at both ends */
   constructor(range: { readonly from: number; readonly to: number }, taken: Allocator) {
     this.#from = range.from;
     this.#to = range.to;
     this.#taken = taken;
   }
 
-  /** Fills in the node ports of a Service that needs some, and says what must be written along. @throws StatusError Invalid */
+  /**
+   * Assigns the node ports that the Service needs.
+   * @returns the allocation changes to commit together with the Service
+   * @throws StatusError Invalid
+   */
   async complete(service: Draft<Service>, old: Service | undefined, owner: string): Promise<Companion> {
     const before = portsOf(old);
     const spec = service.spec ?? {};
@@ -52,7 +56,9 @@ export class NodePorts {
     }
   }
 
-  /** The port on which the nodes say whether they have pods of the service. */
+  /**
+   * Picks or checks `healthCheckNodePort`, on which nodes report whether they have local endpoints.
+   */
   async #health(service: Draft<Service>, before: readonly string[]): Promise<number> {
     const wanted = service.spec?.healthCheckNodePort ?? 0;
     if (wanted === 0) return Number(await this.#free([...portsOf(service), ...before]));
@@ -80,7 +86,7 @@ export class NodePorts {
 
 function portsOf(service: Draft<Service> | Service | undefined): string[] {
   const { type, ports = [], healthCheckNodePort = 0 } = service?.spec ?? {};
-  // Elsewhere they are a mistake that validation reports: nothing is taken for them.
+  // Validation rejects node ports on other Service types, so none are allocated.
   if (type !== 'NodePort' && type !== 'LoadBalancer') return [];
   const numbers = [...ports.map(({ nodePort = 0 }) => nodePort), healthCheckNodePort].filter((port) => port !== 0);
   // One number may serve several protocols of one Service.

@@ -8,7 +8,7 @@ export interface Endpoint {
 
 const definition = kinds.endpointSlices as unknown as Definition; // declared with its own object type
 
-/** Where the pods of a service listen that are ready, on the port of that name; undefined when the service has no slices at all. */
+/** Returns a Service's ready endpoints for a named port; undefined if it has no EndpointSlices. */
 export async function readyEndpoints(
   registry: Registry,
   namespace: string,
@@ -19,7 +19,7 @@ export async function readyEndpoints(
   const found: Endpoint[] = [];
   let any = false;
   for (const object of slices.list(namespace)) {
-    const slice = object as unknown as EndpointSlice; // the definition's own kind
+    const slice = object as unknown as EndpointSlice; // the type of this resource
     if (slice.metadata?.labels?.['kubernetes.io/service-name'] !== service) continue;
     any = true;
     const port = slice.ports?.find((item) => (item.name ?? '') === portName)?.port;

@@ -15,11 +15,11 @@ export interface ServiceHookOptions {
   readonly clusterIpRange: string;
   /** Their IPv4 ranges are used once `clusterIpRange` is full, or on request. */
   serviceCidrs(): Promise<readonly ServiceCIDR[]>;
-  /** Both ends belong to the range. */
+  /** Inclusive at both ends. */
   readonly nodePorts: { readonly from: number; readonly to: number };
 }
 
-/** Gives Services their cluster address and node ports when they are written, and takes them back when they no longer need them. */
+/** Allocates and releases cluster IPs and node ports as Services are written and deleted. */
 export function serviceHook(options: ServiceHookOptions): WriteHook {
   const { store, prefix, random, nodePorts } = options;
   const primary = new AddressRange(options.clusterIpRange);
@@ -35,7 +35,7 @@ export function serviceHook(options: ServiceHookOptions): WriteHook {
     return merge(await addresses.complete(service, old, owner), await ports.complete(service, old, owner));
   }
 
-  // Registered for Services alone.
+  // The casts are safe: this hook is registered only for Services.
   return {
     create: (draft: Draft<KubernetesObject>) => complete(draft as Draft<Service>, undefined),
     update: (draft: Draft<KubernetesObject>, old) => complete(draft as Draft<Service>, old as Service),

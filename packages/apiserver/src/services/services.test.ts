@@ -10,7 +10,7 @@ const service = (name: string, spec: Loose = {}) => ({
   spec: { selector: { app: name }, ports: [{ port: 80 }], ...spec },
 });
 
-describe('service addresses', () => {
+describe('Service cluster IPs and node ports', () => {
   const registries = new Registries(2);
   const client = registries.at();
   before(() => client.namespace());
@@ -23,7 +23,7 @@ describe('service addresses', () => {
     return kvs.map((kv) => Buffer.from(kv.key).toString().split('/').pop());
   };
 
-  test('one is chosen from the range, kept on update, and freed on delete', async () => {
+  test('allocates a cluster IP from the range, keeps it on update and releases it on delete', async () => {
     const { spec, ...rest } = await client.create(kinds.services, service('a'));
     assert.match(spec.clusterIP, /^10\.96\.0\.\d+$/);
     assert.deepEqual(spec.clusterIPs, [spec.clusterIP]);
@@ -35,7 +35,7 @@ describe('service addresses', () => {
     assert.deepEqual(await taken(), []);
   });
 
-  test('a chosen one is taken when it is free and in the range', async () => {
+  test('allocates a requested cluster IP only if it is free and in the range', async () => {
     await client.create(kinds.services, service('dns', { clusterIP: '10.96.0.10' }));
     assert.match(
       await failure(registries.at(1).create(kinds.services, service('dns2', { clusterIP: '10.96.0.10' }))),
@@ -61,7 +61,7 @@ describe('service addresses', () => {
     assert.match(await failure(create()), /not in the valid range/);
   });
 
-  test('two API servers never give out one address twice, and a failed create takes nothing', async () => {
+  test('two API servers never allocate the same IP, and a failed create allocates nothing', async () => {
     const before = (await taken()).length;
     const results = await Promise.all(
       Array.from({ length: 60 }, (_, i) => registries.at(i % 2).create(kinds.services, service(`many-${i}`))),
@@ -73,20 +73,20 @@ describe('service addresses', () => {
     assert.equal((await taken()).length, before);
   });
 
-  test('two creates with one chosen address: one of them gets it', async () => {
+  test('only one of two concurrent creates gets a requested cluster IP', async () => {
     const results = await Promise.allSettled(
       [0, 1].map((at) => registries.at(at).create(kinds.services, service(`same-${at}`, { clusterIP: '10.96.0.20' }))),
     );
     assert.equal(results.filter(({ status }) => status === 'fulfilled').length, 1);
   });
 
-  test('headless and external services have none', async () => {
+  test('headless and ExternalName Services get no cluster IP', async () => {
     assert.equal((await client.create(kinds.services, service('headless', { clusterIP: 'None' }))).spec.clusterIP, 'None');
     const external = service('external', { type: 'ExternalName', externalName: 'example.com' });
     assert.equal((await client.create(kinds.services, external)).spec.clusterIP, undefined);
   });
 
-  test('node ports come from their range, until it is used up', async () => {
+  test('allocates node ports from the range until it is full', async () => {
     const first = await client.create(
       kinds.services,
       service('np-1', { type: 'NodePort', ports: [{ port: 80, nodePort: 30_002 }] }),
@@ -122,7 +122,7 @@ describe('service addresses', () => {
     await client.create(kinds.services, service('np-6', { type: 'NodePort' }));
   });
 
-  test('a node port inside is refused, and nothing is taken for it', async () => {
+  test('rejects a node port on a ClusterIP Service without allocating it', async () => {
     const before = await taken();
     assert.match(
       await failure(client.create(kinds.services, service('inside', { ports: [{ port: 80, nodePort: 30_001 }] }))),
@@ -131,7 +131,7 @@ describe('service addresses', () => {
     assert.deepEqual(await taken(), before);
   });
 
-  test('nodes tell their health on a port of its own, as long as balancers ask', async () => {
+  test('allocates a healthCheckNodePort only while externalTrafficPolicy is Local', async () => {
     await Promise.all(['np-1', 'np-2', 'np-6'].map((name) => client.delete(kinds.services, name)));
     const spec = { type: 'LoadBalancer', externalTrafficPolicy: 'Local', allocateLoadBalancerNodePorts: false };
     const local = await client.create(kinds.services, service('local', spec));
@@ -146,7 +146,7 @@ describe('service addresses', () => {
     await client.delete(kinds.services, 'local');
   });
 
-  test('there is one family, but for whoever writes endpoints alone', async () => {
+  test('rejects IPv6 and dual-stack, except for headless Services without a selector', async () => {
     assert.match(
       await failure(client.create(kinds.services, service('six', { ipFamilies: ['IPv6'], ipFamilyPolicy: 'RequireDualStack' }))),
       /\[spec\.ipFamilies\[0\]: Invalid value: "IPv6": not configured on this cluster, spec\.ipFamilyPolicy: Invalid value: "RequireDualStack": this cluster is not configured for dual-stack services\]$/,
@@ -159,7 +159,7 @@ describe('service addresses', () => {
     assert.deepEqual(await families('closed', { selector: { app: 'a' } }), ['SingleStack', ['IPv4']]);
   });
 
-  test('a dry run takes nothing', async () => {
+  test('a dry run allocates nothing', async () => {
     const before = await taken();
     await client.create(kinds.services, service('dry'), { options: { ...writeOptions, dryRun: true } });
     assert.deepEqual(await taken(), before);

@@ -2,7 +2,7 @@ import { type Definition, type Draft, type KubernetesObject, statusErrors } from
 import type { RegistryContext } from '../registry/registry-context.js';
 import type { CreateRequest, GetRequest, ObjectAnswer, PatchRequest, UpdateRequest } from '../requests/registry.js';
 
-/** A path under an object that speaks another kind than the object. Verbs that make no sense are refused. */
+/** A subresource whose kind differs from its parent's. Unimplemented verbs get 405. */
 export interface SubresourceHandler {
   create(context: RegistryContext, definition: Definition, request: CreateRequest): Promise<ObjectAnswer>;
   get(context: RegistryContext, definition: Definition, request: GetRequest): Promise<ObjectAnswer>;
@@ -17,7 +17,7 @@ export function handler(verbs: Partial<SubresourceHandler>): SubresourceHandler 
   return { create: refuse, get: refuse, update: refuse, patch: refuse, ...verbs };
 }
 
-/** @throws StatusError BadRequest when a body of this kind is about another object than its URL */
+/** @throws StatusError BadRequest if the name in the body differs from the name in the URL */
 export function checkName({ metadata }: Draft<KubernetesObject>, kind: string, name: string): void {
   if (metadata?.name === name) return;
   throw statusErrors.badRequest(`name in URL does not match name in ${kind} object`);

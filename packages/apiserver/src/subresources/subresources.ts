@@ -5,12 +5,15 @@ import { eviction } from './eviction/index.js';
 import { scale } from './scale/index.js';
 import type { SubresourceHandler } from './subresource.js';
 
-/** The list to add a subresource to. `status` and other parts are the object itself, so the verbs know them. */
+/**
+ * Register subresources with their own kind here. `status` and others that update a part of the
+ * object are handled by the regular verbs.
+ */
 const handlers: Readonly<Record<string, SubresourceHandler>> = { scale, binding, eviction };
 
 /**
- * @returns undefined for the object itself and for parts of it
- * @throws StatusError NotFound when this kind has no such subresource, or nobody serves it here
+ * @returns undefined for the main resource and for subresources that update a part of it
+ * @throws StatusError NotFound if the kind lacks the subresource, or it has no handler here
  */
 export function subresourceOf(definition: Definition, name: string | undefined): SubresourceHandler | undefined {
   if (name === undefined) return definition.storagePath === 'bindings' ? bindingNamedByBody : undefined;

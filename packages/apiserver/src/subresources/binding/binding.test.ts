@@ -16,7 +16,7 @@ describe('pods/binding', () => {
   before(() => client.namespace());
   after(() => registries.close());
 
-  test('gives the pod its node, once', async () => {
+  test('assigns the pod to a node only once', async () => {
     await client.create(kinds.pods, pod('web'));
     const status = await client.create(kinds.pods, to('web', 'node-1'), { name: 'web', subresource: 'binding' });
     assert.deepEqual([status.status, status.code], ['Success', 201]);
@@ -29,7 +29,7 @@ describe('pods/binding', () => {
     );
   });
 
-  test('a Binding of its own names the pod in its body', async () => {
+  test('the bindings resource takes the pod name from the body', async () => {
     await client.create(kinds.pods, pod('named'));
     const status = await client.create(kinds.bindings, to('named', 'node-1'));
     assert.deepEqual([status.status, status.code], ['Success', 201]);
@@ -38,7 +38,7 @@ describe('pods/binding', () => {
     assert.match(await failure(client.create(kinds.bindings, to('named', 'node-2'))), /^409 Conflict/);
   });
 
-  test('two schedulers through two API servers: exactly one wins', async () => {
+  test('exactly one of several concurrent bindings through two API servers succeeds', async () => {
     for (let round = 0; round < 10; round++) {
       const name = `raced-${round}`;
       await client.create(kinds.pods, pod(name));
@@ -51,7 +51,7 @@ describe('pods/binding', () => {
     }
   });
 
-  test('refuses what cannot be bound', async () => {
+  test('rejects invalid bindings, failed preconditions and pods with scheduling gates', async () => {
     const { metadata } = await client.create(kinds.pods, pod('picky'));
     const bind = (body: object) => failure(client.create(kinds.pods, body, { name: 'picky', subresource: 'binding' }));
     assert.match(await bind(to('picky', '')), /^500 : target\.name: Required value$/);

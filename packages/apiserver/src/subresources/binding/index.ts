@@ -21,7 +21,7 @@ import { checkName, handler } from '../subresource.js';
 
 const bindingDefinition = { group: '', version: 'v1', kind: 'Binding', model: 'Binding' } as const;
 
-/** `pods/<name>/binding`: how a scheduler gives a pod its node. It succeeds at most once in a pod's life. */
+/** `pods/<name>/binding`: assigns a pod to a node. Succeeds at most once per pod. */
 export const binding = handler({
   async create(context, definition, request) {
     const { options, name = '' } = request;
@@ -50,7 +50,7 @@ export const binding = handler({
   },
 });
 
-/** Kubernetes answers what is wrong with a binding as it stands. */
+/** Like Kubernetes, reports an invalid Binding as a 500 with the raw field errors. */
 function checkBinding({ target }: Draft<Binding>): void {
   const errors = [
     ...(target?.kind === undefined || target.kind === '' || target.kind === 'Node'

@@ -4,7 +4,9 @@ import { binding } from './index.js';
 
 const pods = kinds.pods as unknown as Definition; // declared with its own object type
 
-/** `bindings`: the same as `pods/<name>/binding`, for clients that name the pod in the body alone. */
+/**
+ * The legacy `bindings` resource: like `pods/<name>/binding`, with the pod named only in the body.
+ */
 export const bindingNamedByBody = handler({
   create(context, _definition, request) {
     const { body } = request;

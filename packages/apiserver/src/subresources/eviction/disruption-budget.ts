@@ -15,14 +15,17 @@ import { writeLoop } from '../../registry/write-loop.js';
 import type { Target } from '../../requests/registry.js';
 
 const budgets = kinds.podDisruptionBudgets as unknown as Definition; // declared with its own object type
-/** Evictions that the disruption controller has not confirmed yet; more would make the budget's object too big. */
+/**
+ * Limit on `status.disruptedPods`, the evictions that the disruption controller has yet to confirm.
+ * It keeps the PodDisruptionBudget from growing too large.
+ */
 const disruptedPodsMax = 2_000;
 const retryAfterSeconds = 10;
 
 /**
- * Takes one disruption out of the budget of the pod, when it has one. The disruption controller gives it back when the
- * pod has been replaced.
- * @throws StatusError TooManyRequests when the budget has none left
+ * Decrements `disruptionsAllowed` of the pod's PodDisruptionBudget, if it has one. The disruption
+ * controller restores it once the pod has been replaced.
+ * @throws StatusError TooManyRequests if the budget allows no disruption
  */
 export async function spendDisruption(context: RegistryContext, pod: Pod, request: Target, dryRun: boolean): Promise<void> {
   if (needsNoBudget(pod)) return;
@@ -37,11 +40,11 @@ export async function spendDisruption(context: RegistryContext, pod: Pod, reques
   const target = { namespace: budget.metadata.namespace, name: budget.metadata.name ?? '' };
   const now = timeText(context.clock.wallMs());
   await writeLoop(context, budgets, target, dryRun, async (current) => ({
-    write: spent(current as PodDisruptionBudget, pod.metadata.name ?? '', now), // the definition says so
+    write: spent(current as PodDisruptionBudget, pod.metadata.name ?? '', now), // the type of this resource
   }));
 }
 
-/** A pod that does nothing for anybody is disrupted by nothing. */
+/** Terminating, finished and pending pods can be evicted regardless of the budget. */
 function needsNoBudget({ metadata, status }: Pod): boolean {
   return metadata.deletionTimestamp !== undefined || ['Succeeded', 'Failed', 'Pending'].includes(status?.phase ?? '');
 }
@@ -51,7 +54,7 @@ async function budgetsOf(context: RegistryContext, pod: Pod, { namespace, signal
   const { objects } = await caches.of(budgets).snapshotAt(await caches.revision.read(), signal);
   const found: PodDisruptionBudget[] = [];
   for (const stored of objects.withPrefix(keys.collection(budgets, namespace))) {
-    const budget = stored.object as PodDisruptionBudget; // lies under the budgets' prefix
+    const budget = stored.object as PodDisruptionBudget; // read from the budgets' key prefix
     const { selector } = budget.spec;
     if (selector !== undefined && matchesLabelSelector(selector, pod.metadata.labels ?? {})) found.push(budget);
   }
@@ -95,7 +98,7 @@ function spent(budget: PodDisruptionBudget, podName: string, now: string): PodDi
   return draft;
 }
 
-/** The last eviction says at once what the disruption controller would say a moment later. */
+/** Sets DisruptionAllowed to False without waiting for the disruption controller. */
 function withNothingAllowed({ status }: PodDisruptionBudget, now: string): Condition[] {
   const type = 'DisruptionAllowed';
   const { conditions = [], observedGeneration } = status ?? {};
@@ -111,7 +114,10 @@ function withNothingAllowed({ status }: PodDisruptionBudget, now: string): Condi
   return [...conditions.filter((one) => one !== before), condition];
 }
 
-/** Nobody knows when a budget allows something again: with a time to wait for, clients would wait and ask ten times over. */
+/**
+ * Omits Retry-After by default: it is unknown when the budget will allow an eviction, and clients
+ * would retry ten times before reporting the error.
+ */
 function refused(message: string, retry: { readonly retryAfterSeconds?: number } = {}): StatusError {
   const causes = [{ reason: 'DisruptionBudget', message }];
   const sentence = "Cannot evict pod as it would violate the pod's disruption budget.";

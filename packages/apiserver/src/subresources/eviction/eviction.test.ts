@@ -26,7 +26,7 @@ describe('pods/eviction and disruption budgets', () => {
     return registries.at(at).create(kinds.pods, body, { name, subresource: 'eviction' });
   };
 
-  test('a budget is spent once per eviction, whichever API server it is asked of', async () => {
+  test('concurrent evictions through two API servers each consume one allowed disruption', async () => {
     for (const name of ['a', 'b', 'c', 'd']) await running(name, 'web');
     await budget('web', { observedGeneration: 1, disruptionsAllowed: 2, currentHealthy: 4, desiredHealthy: 2, expectedPods: 4 });
     const results = await Promise.allSettled(['a', 'b', 'c', 'd'].map((name, i) => evict(name, i % 2)));
@@ -47,14 +47,14 @@ describe('pods/eviction and disruption budgets', () => {
     );
   });
 
-  test('a budget that nobody has computed yet protects its pods', async () => {
+  test('rejects an eviction with 429 until the controller has observed the budget', async () => {
     await running('young', 'young');
     await budget('young', {});
     await assert.rejects(evict('young'), ({ code, details }: StatusError) => code === 429 && details?.retryAfterSeconds === 10);
     assert.equal((await client.get(kinds.pods, 'young')).metadata.deletionTimestamp, undefined);
   });
 
-  test('pods that serve nobody, and pods without a budget, go', async () => {
+  test('evicts pending pods and pods without a budget', async () => {
     await client.create(kinds.pods, pod('pending', { metadata: { labels: { app: 'young' } }, spec: { nodeName: 'n' } }));
     await running('free', 'free');
     for (const name of ['pending', 'free']) {
@@ -74,7 +74,7 @@ describe('pods/eviction and disruption budgets', () => {
     );
   });
 
-  test('preconditions are those of the pod as it was, and a dry run changes nothing', async () => {
+  test('checks preconditions against the pod before eviction, and a dry run changes nothing', async () => {
     const running = await client.create(kinds.pods, pod('picky', { spec: { nodeName: 'n' } }));
     const evictIf = (resourceVersion: string, more: Loose = {}) =>
       client.create(
@@ -95,7 +95,7 @@ describe('pods/eviction and disruption budgets', () => {
     assert.ok((await client.get(kinds.pods, 'picky')).metadata.deletionTimestamp);
   });
 
-  test('two budgets for one pod are an error', async () => {
+  test('fails with 500 if two budgets match the pod', async () => {
     await running('torn', 'torn');
     await budget('torn', { observedGeneration: 1, disruptionsAllowed: 1 });
     await client.create(kinds.podDisruptionBudgets, {

@@ -24,13 +24,13 @@ import { spendDisruption } from './disruption-budget.js';
 
 const evictionDefinition = { group: 'policy', version: 'v1', kind: 'Eviction', model: 'Eviction' };
 
-/** Evictions were in use before they became v1, and say the same. */
+/** Also accepts policy/v1beta1 Evictions, which have the same fields. */
 function definitionOf(body: unknown): typeof evictionDefinition {
   const isOld = isRecord(body) && body['apiVersion'] === 'policy/v1beta1';
   return isOld ? { ...evictionDefinition, version: 'v1beta1' } : evictionDefinition;
 }
 
-/** `pods/<name>/eviction`: a delete that asks the pod's disruption budget first. */
+/** `pods/<name>/eviction`: a delete that respects the pod's PodDisruptionBudget. */
 export const eviction = handler({
   async create(context, definition, request) {
     const { options, name = '' } = request;
@@ -52,7 +52,7 @@ export const eviction = handler({
     const deletion = deleteOptionsOf(deleteOptions, options.dryRun);
     const { object } = await getObject(context, definition, { ...target, resourceVersion: '' });
     checkPreconditions(definition, object, deletion);
-    await spendDisruption(context, object as Pod, target, deletion.dryRun); // pods alone have this subresource
+    await spendDisruption(context, object as Pod, target, deletion.dryRun); // only pods have this subresource
     const marked = deletion.dryRun ? deletion : await markEvicted(context, definition, target, deletion);
     await deleteObject(context, definition, { ...target, options: marked, admitted: true });
     return createdStatus();
@@ -60,8 +60,8 @@ export const eviction = handler({
 });
 
 /**
- * The pod tells why it goes (KEP-3329), for those that replace it.
- * @returns the options for the delete: a resourceVersion that was asked for has been checked, and is another one now
+ * Adds the DisruptionTarget condition (KEP-3329), so that controllers know why the pod ends.
+ * @returns the delete options, with any resourceVersion precondition moved to the new version
  */
 async function markEvicted(
   context: RegistryContext,
@@ -72,7 +72,7 @@ async function markEvicted(
   const now = timeText(context.clock.wallMs());
   const { object } = await writeLoop(context, definition, target, false, async (current) => {
     checkPreconditions(definition, current, options);
-    return { write: evicted(current as Pod, now) }; // pods alone have this subresource
+    return { write: evicted(current as Pod, now) }; // only pods have this subresource
   });
   const { preconditions } = options;
   if (preconditions?.resourceVersion === undefined) return options;

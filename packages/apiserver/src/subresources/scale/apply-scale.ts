@@ -9,8 +9,8 @@ import { admitScale } from './admit-scale.js';
 import { checkScale, configOfScale, scaleDefinition, scaleOf, withReplicas } from './scale.js';
 
 /**
- * Server-side apply of a Scale: the replicas of the object get the applier as their owner, by the subresource `scale`. Whoever
- * owns them on the object itself, or has changed them there, is in conflict with it.
+ * Server-side apply of a Scale. The field manager becomes the owner of the object's replicas field
+ * through the `scale` subresource, and conflicts with managers that own it on the main resource.
  */
 export async function applyScale(context: RegistryContext, definition: Definition, request: PatchRequest): Promise<ObjectAnswer> {
   const scale = checkedConfig(scaleDefinition, applySchemaOfModel(scaleDefinition.model), request.body);

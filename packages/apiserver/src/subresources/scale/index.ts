@@ -20,7 +20,7 @@ import { admitScale } from './admit-scale.js';
 import { applyScale } from './apply-scale.js';
 import { scaleDefinition, scaleOf, withReplicas } from './scale.js';
 
-/** `/scale`: the replicas of an object, in one shape for every kind that has some. */
+/** `/scale`: reads and writes the replica count of any scalable kind as an autoscaling/v1 Scale. */
 export const scale = handler({
   async get(context, definition, request) {
     const stored = await readObject(context, definition, request);

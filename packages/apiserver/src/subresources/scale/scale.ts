@@ -12,7 +12,10 @@ import {
 
 export const scaleDefinition = { group: 'autoscaling', version: 'v1', kind: 'Scale', model: 'Scale' } as const;
 
-/** What `/scale` shows of an object. @throws StatusError NotFound when this kind has no replicas */
+/**
+ * Builds an object's Scale.
+ * @throws StatusError NotFound if the kind has no scale subresource
+ */
 export function scaleOf(definition: Definition, object: KubernetesObject): Scale {
   const rules = rulesOf(definition);
   const { name, namespace, uid, resourceVersion, creationTimestamp } = object.metadata;
@@ -21,7 +24,8 @@ export function scaleOf(definition: Definition, object: KubernetesObject): Scale
   return {
     kind: 'Scale',
     apiVersion: 'autoscaling/v1',
-    metadata: cloneJson({ name, namespace, uid, resourceVersion, creationTimestamp }) as Scale['metadata'], // absent members are left out
+    // Drops undefined fields.
+    metadata: cloneJson({ name, namespace, uid, resourceVersion, creationTimestamp }) as Scale['metadata'],
     spec: replicas === 0 ? {} : { replicas },
     status: { replicas: numberAt(object, rules.statusReplicasPath), ...(selector === '' ? {} : { selector }) },
   };
@@ -35,7 +39,10 @@ export function checkScale(scale: Draft<Scale>, name: string): void {
   throw statusErrors.invalid(scaleDefinition, name, [error]);
 }
 
-/** The object with the replicas of the scale; the scale's resourceVersion makes the write conditional. */
+/**
+ * Copies the object with the Scale's replicas. The Scale's resourceVersion and UID become
+ * preconditions.
+ */
 export function withReplicas(definition: Definition, old: KubernetesObject, scale: Draft<Scale>): Draft<KubernetesObject> {
   const draft = cloneJson(old) as Draft<KubernetesObject>; // a copy has the type of its original
   const { resourceVersion, uid } = scale.metadata ?? {};
@@ -48,7 +55,7 @@ export function withReplicas(definition: Definition, old: KubernetesObject, scal
   return draft;
 }
 
-/** What an applied Scale says of the object that it belongs to. */
+/** Translates an applied Scale into an apply configuration for the scaled object. */
 export function configOfScale(definition: Definition, scale: Record<string, unknown>): Record<string, unknown> {
   const { metadata = {}, spec } = scale;
   const config = { apiVersion: apiVersionOf(definition), kind: definition.kind, metadata };
