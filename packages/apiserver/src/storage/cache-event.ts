@@ -5,17 +5,17 @@ import { StoredObject, youngTexts } from './stored-object.js';
 import type { View } from './view.js';
 import type { EncodedObject, WatchEvent, WatchEventType } from './watch-event.js';
 
-/** One change of one object. Everything that is derived from it is made once, for all watchers. */
+/** One change of one object. Its watch events are built once and shared by all watchers. */
 export class CacheEvent {
   readonly revision: number;
   readonly key: string;
-  /** Absent: deleted. */
+  /** Undefined for a deletion. */
   readonly object: StoredObject | undefined;
-  /** Absent: created. */
+  /** Undefined for a creation. */
   readonly previous: StoredObject | undefined;
   #gone: StoredObject | undefined;
   #settled = false;
-  /** One for each type and view that somebody watches. */
+  /** Cached watch events, one per event type and view in use. */
   #shown: { readonly type: WatchEventType; readonly view: View; readonly event: WatchEvent }[] = [];
 
   constructor(revision: number, key: string, object: StoredObject | undefined, previous: StoredObject | undefined) {
@@ -25,14 +25,17 @@ export class CacheEvent {
     this.previous = previous;
   }
 
-  /** What was there before, under the revision of this change: for those from whose sight the object vanishes. */
+  /** The previous object with this event's resourceVersion, as a DELETED event carries it. */
   get gone(): StoredObject {
     assert(this.previous !== undefined, 'a deleted object has a previous state');
     this.#gone ??= this.previous.at(this.revision);
     return this.#gone;
   }
 
-  /** It is going to stay for a while: its objects get memory of their own, and what was derived from them is forgotten. */
+  /**
+   * Prepares the event for long retention: copies its objects out of the shared slabs and drops the
+   * cached watch events.
+   */
   settle(): void {
     this.#settled = true;
     this.#gone = undefined;
@@ -41,7 +44,7 @@ export class CacheEvent {
     this.previous?.settle();
   }
 
-  /** The event for all watchers that see this change in this way. */
+  /** Returns the watch event for a type and view, shared by all watchers that use them. */
   as(type: 'ADDED' | 'MODIFIED' | 'DELETED', view: View): WatchEvent {
     const shown = this.#shown.find((each) => each.type === type && each.view === view);
     if (shown !== undefined) return shown.event;
@@ -61,21 +64,24 @@ export class CacheEvent {
 const lineEnd = Buffer.from('}\n');
 const chunkEnd = Buffer.from('\r\n');
 
-/** An event of its own; its texts are made when they are first asked for. */
+/** Creates an unshared watch event, which is encoded lazily. */
 export function watchEvent(type: WatchEventType, encoded: EncodedObject): WatchEvent {
   return new EncodedEvent(type, encoded, false);
 }
 
-/** The last event of a watch that cannot go on. */
+/** Creates the ERROR event that ends a failed watch. */
 export function errorEvent({ status }: StatusError): WatchEvent {
-  return watchEvent('ERROR', encodedOnce(status as KubernetesObject)); // has no metadata, but every other member that an encoder needs
+  return watchEvent('ERROR', encodedOnce(status as KubernetesObject)); // a Status is enough for the encoders
 }
 
 class EncodedEvent implements WatchEvent {
   readonly type: WatchEventType;
   readonly encoded: EncodedObject;
   #chunk: Buffer | undefined;
-  /** Whether it stays about as long as its object, whose text then lies in the chunk: there is one copy of it. */
+  /**
+   * Whether the event lives about as long as its object. If so, the object's bytes are repointed
+   * into the chunk, so that only one copy exists.
+   */
   readonly #stays: boolean;
   readonly #before: (() => EncodedObject) | undefined;
   #lineStart = 0;
@@ -95,7 +101,7 @@ class EncodedEvent implements WatchEvent {
     return this.encoded.object;
   }
 
-  /** Lies in the chunk. */
+  /** A view into `chunk`. */
   get bytes(): Uint8Array {
     const { chunk } = this;
     return chunk.subarray(this.#lineStart, chunk.length - chunkEnd.length);

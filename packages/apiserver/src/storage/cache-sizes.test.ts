@@ -14,7 +14,7 @@ import type { WatchEvent } from './watch-event.js';
 const secrets = kinds.secrets as unknown as Definition; // declared with its own object type
 const configMaps = kinds.configMaps as unknown as Definition; // as above
 
-test('a cache of size 0 remembers no past: it is asked of the store, as long as that has it', async () => {
+test('a watch cache of size 0 replays history from the store until it is compacted', async () => {
   const tools = { clock: systemClock, random: seededRandom(1), log: silentLogger };
   const store = openLocal(tools);
   const keys = new Keys('/registry');

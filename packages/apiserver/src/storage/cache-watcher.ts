@@ -12,24 +12,24 @@ import type { WatchAnswer, WatchEvent } from './watch-event.js';
 export interface WatcherOptions {
   readonly selection: Selection;
   readonly view: View;
-  /** Of the bookmarks. */
+  /** The apiVersion and kind of BOOKMARK objects. */
   readonly type: { readonly apiVersion: string; readonly kind: string };
   readonly bookmarks: boolean;
-  /** Events up to this revision are known to the client. */
+  /** Only events after this revision are delivered. */
   readonly after: number;
-  /** Objects that the client is told of first, as ADDED. */
+  /** Objects to send first, as ADDED events. */
   readonly initial: readonly StoredObject[];
-  /** Whether a bookmark says where the initial objects end. */
+  /** Whether to send the `initial-events-end` bookmark after the initial objects. */
   readonly markInitialEnd: boolean;
   readonly signal: AbortSignal;
   onClose(watcher: CacheWatcher): void;
-  /** It is ended because nobody reads it. */
+  /** Called when the watcher is terminated because its queue is full. */
   onSlow(): void;
 }
 
 const initialEventsEnd = 'k8s.io/initial-events-end';
 
-/** One client's watch. The cache offers events and never waits; the client takes them in batches. */
+/** One client's watch. The cache enqueues events without blocking; the client reads batches. */
 export class CacheWatcher implements WatchAnswer {
   readonly #options: WatcherOptions;
   readonly #queue = new BoundedQueue<WatchEvent>(watchQueueEventsMax);
@@ -53,7 +53,10 @@ export class CacheWatcher implements WatchAnswer {
     return this.#options.selection;
   }
 
-  /** Objects enter and leave the selection: what changed for the client may differ from what changed in the store. */
+  /**
+   * Enqueues a matching event. An object that starts or stops matching the selectors appears as
+   * ADDED or DELETED.
+   */
   offer(event: CacheEvent): void {
     if (this.#ended || event.revision <= this.#options.after) return;
     const { selection, view } = this.#options;
@@ -65,7 +68,7 @@ export class CacheWatcher implements WatchAnswer {
     this.#lastRevision = event.revision;
   }
 
-  /** Tells an idle client that it has seen everything up to `revision`. */
+  /** Sends a BOOKMARK at `revision` if the watcher is idle and allows bookmarks. */
   bookmark(revision: number): void {
     if (!this.#options.bookmarks || this.#ended || !this.#initialDone || this.#queue.size > 0) return;
     if (revision <= this.#lastRevision) return;
@@ -73,7 +76,7 @@ export class CacheWatcher implements WatchAnswer {
     this.#push(this.#bookmarkEvent(revision, false));
   }
 
-  /** What is queued is still delivered, then the error. */
+  /** Ends the watch with an ERROR event after the queued events. */
   fail(failure: StatusError): void {
     if (this.#failure !== undefined) return;
     this.#failure = failure;
@@ -105,7 +108,10 @@ export class CacheWatcher implements WatchAnswer {
     return this.#initialMarked && this.#initialSent === this.#options.initial.length;
   }
 
-  /** In chunks, so that the start of a large watch neither blocks the process nor holds all its bytes at once. */
+  /**
+   * Returns the next batch. Initial objects are chunked, so that a large watch neither blocks the
+   * event loop nor holds all its encoded events in memory.
+   */
   #take(): readonly WatchEvent[] {
     const { initial, view, after } = this.#options;
     if (this.#initialSent < initial.length) {

@@ -10,10 +10,10 @@ import { WatchCache } from './watch-cache.js';
 import type { WatchAnswer } from './watch-event.js';
 import type { IndexedField } from './watcher-index.js';
 
-/** How many events a cache remembers; 0: the resource is listed and watched straight from the store. */
+/** Events kept per watch cache. With 0, lists and watches go directly to the store. */
 export interface WindowSizes {
   readonly byDefault: number;
-  /** By resource, as `deployments.apps`. */
+  /** Keyed by resource, such as `deployments.apps`. */
   readonly byResource: ReadonlyMap<string, number>;
 }
 
@@ -28,13 +28,19 @@ export interface CachesOptions {
   readonly log: Logger;
 }
 
-/** There are many, they are soon gone, and few look at them: unless a size is set for them, they have no cache, as in Kubernetes. */
+/**
+ * As in Kubernetes, Events are uncached unless a size is set for them: they are numerous,
+ * short-lived and rarely read.
+ */
 const uncachedByDefault = 'events';
 
-/** By which fields watchers are found, beside the name. A pod's change then concerns one kubelet's watch, not all of them. */
+/**
+ * Fields that index watchers, in addition to the name. A pod event then reaches only its own
+ * kubelet's watch instead of being checked against all of them.
+ */
 const indexedFields: Readonly<Record<string, readonly string[]>> = { pods: ['spec.nodeName'] };
 
-/** One watch cache per resource, made when the resource is first read. */
+/** One watch cache per resource, created on first use. */
 export class Caches {
   readonly #options: CachesOptions;
   readonly #byPath = new Map<string, WatchCache>();
@@ -46,12 +52,12 @@ export class Caches {
     this.revision = new CurrentRevision(options.store, options.prefix);
   }
 
-  /** Whether clients list and watch it from memory. Admission has a cache of all that it reads. */
+  /** Whether lists and watches use the cache. Admission always caches the resources it reads. */
   isCached(definition: Definition): boolean {
     return this.#windowSize(definition) > 0;
   }
 
-  /** A client's watch of what has no cache. */
+  /** Starts a client's watch of an uncached resource. */
   watchStore(options: StoreWatchOptions): WatchAnswer {
     const { store, clock } = this.#options;
     return watchStore(store, clock, options);
@@ -70,7 +76,7 @@ export class Caches {
     return cache;
   }
 
-  /** The cache, if somebody has needed it before. */
+  /** Returns the cache only if it has already been created. */
   existing(definition: Definition): WatchCache | undefined {
     return this.#byPath.get(definition.storagePath);
   }
@@ -84,7 +90,7 @@ export class Caches {
     return view;
   }
 
-  /** Ends every watch of a resource that is no longer served in this form; what clients list next is read afresh. */
+  /** Closes the cache and watches of a removed or changed resource. The next list refills it. */
   drop({ storagePath }: Definition): void {
     const cache = this.#byPath.get(storagePath);
     if (cache === undefined) return;

@@ -3,8 +3,9 @@ import { keyBytes } from './keys.js';
 import { throughStore } from './store-failure.js';
 
 /**
- * Asks the store for its current revision. Reads that arrive while a question is on its way share the next one: a
- * question that was already sent might be answered with a revision older than a write they must see.
+ * Reads the store's current revision, batching concurrent callers. Calls that arrive while a
+ * request is in flight share the next one, because the one in flight may return a revision older
+ * than a write that they must see.
  */
 export class CurrentRevision {
   readonly #store: KeyValueStore;
@@ -12,7 +13,7 @@ export class CurrentRevision {
   #running: Promise<number> | undefined;
   #next: Promise<number> | undefined;
 
-  /** @param prefix any key below which nothing large lies */
+  /** @param prefix the store's key prefix, under which a nonexistent key is read */
   constructor(store: KeyValueStore, prefix: string) {
     this.#store = store;
     this.#probe = keyBytes(`${prefix}/revision-probe`);

@@ -1,15 +1,18 @@
 import { watchWindowEventsMin } from '../limits.js';
 import type { CacheEvent } from './cache-event.js';
 
-/** The most recent events of one resource, oldest first. Full: the oldest are forgotten; and at every `age`, those that are no longer fresh. */
+/**
+ * The watch cache's history: the most recent events of one resource, oldest first. Old events are
+ * evicted when the window is full, and by `age`.
+ */
 export class EventWindow {
   readonly #capacity: number;
   readonly #onForget: (event: CacheEvent) => void;
   #events: CacheEvent[] = [];
   #floor: number;
-  /** How many of them were here at the last `age`. */
+  /** How many of the events were already present at the last `age` call. */
   #aged = 0;
-  /** How many of them have settled: the first ones. */
+  /** How many leading events have been settled (see `CacheEvent.settle`). */
   #settled = 0;
 
   constructor(capacity: number, floor: number, onForget: (event: CacheEvent) => void = () => {}) {
@@ -18,19 +21,20 @@ export class EventWindow {
     this.#floor = floor;
   }
 
-  /** Every event after this revision is here. */
+  /** The window has every event after this revision. */
   get floor(): number {
     return this.#floor;
   }
 
-  /** Whether it changes by `age` alone. */
+  /** Whether any event is unsettled, so that `age` must be called again. */
   get isFresh(): boolean {
     return this.#settled < this.#events.length;
   }
 
   /**
-   * Forgets what was here at the last call already, but for the last few, which settle. Who asks for what is forgotten gets it from the
-   * store.
+   * Evicts the events that were already present at the previous call, but keeps at least
+   * `watchWindowEventsMin` and settles the old ones among them. Evicted events are replayed from
+   * the store on demand.
    */
   age(): void {
     this.#trim(Math.min(this.#aged, this.#events.length - watchWindowEventsMin));
@@ -40,11 +44,11 @@ export class EventWindow {
 
   push(event: CacheEvent): void {
     this.#events.push(event);
-    // Trimming half at a time makes it constant per event.
+    // Trimming half at a time keeps the amortized cost per event constant.
     if (this.#events.length >= this.#capacity * 2) this.#trim(this.#events.length - this.#capacity);
   }
 
-  /** @returns undefined when some of them have been forgotten */
+  /** Returns the events after `revision`, or undefined if some have been evicted. */
   after(revision: number): readonly CacheEvent[] | undefined {
     if (revision < this.#floor) return undefined;
     let low = 0;
@@ -60,7 +64,8 @@ export class EventWindow {
   #trim(count: number): void {
     const last = count > 0 ? this.#events[count - 1] : undefined;
     if (last === undefined) return;
-    // A revision may have changed several objects: it is forgotten as a whole, so the floor is what was cut last.
+    // A revision may have several events. Once one is evicted, the whole revision counts as
+    // evicted.
     this.#floor = last.revision;
     for (let i = 0; i < count; i++) this.#onForget(this.#events[i] as CacheEvent);
     this.#events = this.#events.slice(count);

@@ -8,8 +8,9 @@ interface Waiter {
 }
 
 /**
- * Reads that wait until the cache has reached a revision. While there are any, the store is asked how far the watch has
- * come: a resource that nobody writes to would otherwise never hear of revisions that other resources took.
+ * Reads waiting for the watch cache to reach a revision. While there are any, it requests watch
+ * progress notifications: the cache of an idle resource would otherwise never see the revisions of
+ * writes to other resources.
  */
 export class FreshWaiters {
   readonly #clock: Clock;

@@ -1,6 +1,6 @@
 import { type Random, randomInt, randomSuffix } from '@flotilla/base';
 
-/** A random UUID (version 4, RFC 9562): names an object for ever, whatever becomes of its name. */
+/** Generates an object UID: a random version 4 UUID (RFC 9562). */
 export function newUid(random: Random): string {
   const bytes = Buffer.alloc(16);
   for (let at = 0; at < 16; at += 4) bytes.writeUInt32BE(randomInt(random, 0, 2 ** 32), at);

@@ -1,8 +1,8 @@
 import type { Definition } from '@flotilla/api';
 
 /**
- * Where objects lie in the store, as etcd under Kubernetes has them:
- * `/registry/pods/default/web-1`, `/registry/namespaces/default`, `/registry/services/specs/default/web`.
+ * Storage keys, in the same layout as Kubernetes uses in etcd: `/registry/pods/default/web-1`,
+ * `/registry/namespaces/default`, `/registry/services/specs/default/web`.
  */
 export class Keys {
   readonly #prefix: string;

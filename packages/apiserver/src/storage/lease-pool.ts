@@ -4,8 +4,8 @@ import { leaseObjectsMax, leaseReuseMs } from '../limits.js';
 import { throughStore } from './store-failure.js';
 
 /**
- * Leases for objects that vanish by themselves, such as Events. One lease serves all that are written within a minute,
- * because a lease costs the store more than an object does.
+ * Store leases for objects with a TTL, such as Events. Objects written within a minute share a
+ * lease, because a lease costs the store more than an object does.
  */
 export class LeasePool {
   readonly #store: KeyValueStore;
@@ -13,14 +13,17 @@ export class LeasePool {
   readonly #ttlSeconds: number;
   #current: { readonly id: Promise<bigint>; readonly untilMs: number; objects: number } | undefined;
 
-  /** @param ttlSeconds how long an object lives at least */
+  /** @param ttlSeconds the minimum lifetime of an object */
   constructor(store: KeyValueStore, clock: Clock, ttlSeconds: number) {
     this.#store = store;
     this.#clock = clock;
     this.#ttlSeconds = ttlSeconds;
   }
 
-  /** Writes with a lease. @throws StatusError */
+  /**
+   * Runs a write with the current lease.
+   * @throws StatusError
+   */
   async use<T>(write: (lease: bigint) => Promise<T>): Promise<T> {
     const lease = this.#lease();
     lease.objects += 1;
@@ -36,7 +39,7 @@ export class LeasePool {
   #lease() {
     const nowMs = this.#clock.monotonicMs();
     if (this.#current === undefined || nowMs >= this.#current.untilMs || this.#current.objects >= leaseObjectsMax) {
-      const ttlSeconds = this.#ttlSeconds + leaseReuseMs / 1_000; // so that the last of its objects lives long enough too
+      const ttlSeconds = this.#ttlSeconds + leaseReuseMs / 1_000; // so that the last object to use the lease gets its full TTL
       const id = throughStore(this.#store.leaseGrant(ttlSeconds)).then((granted) => granted.id);
       this.#current = { id, untilMs: nowMs + leaseReuseMs, objects: 0 };
     }

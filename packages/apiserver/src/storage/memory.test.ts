@@ -20,7 +20,7 @@ const stored = (name: string, revision: number) => {
 };
 const ownMemory = ({ bytes }: StoredObject) => bytes.buffer.byteLength === bytes.length;
 
-test('a text shares memory while it is young, and has its own once it stays', () => {
+test("an object's bytes share a slab until settle copies them out", () => {
   const object = stored('a', 7);
   const before = String(object.bytes);
   assert.equal(ownMemory(object), false);
@@ -33,7 +33,7 @@ test('a text shares memory while it is young, and has its own once it stays', ()
   assert.equal(object.bytes, bytes, 'once');
 });
 
-test('what a cache holds has memory of its own: when it is filled, and when its last change is no longer fresh', async () => {
+test('the watch cache settles objects when it fills, and when their last event ages', async () => {
   const tools = { clock: new ManualClock(), random: seededRandom(1), log: silentLogger };
   const store = openLocal(tools);
   const windowSizes = { byDefault: 100, byResource: new Map() };

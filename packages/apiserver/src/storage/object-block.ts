@@ -3,7 +3,10 @@ import type { StoredObject } from './stored-object.js';
 
 const comma = 0x2c;
 
-/** A run of neighbours in key order, whose text is put together once for all lists that show all of them. */
+/**
+ * Adjacent objects in key order. Their JSON is joined once and shared by all lists that include the
+ * whole block.
+ */
 export class ObjectBlock {
   readonly #objects: StoredObject[];
   #text: Buffer | undefined;
@@ -25,13 +28,13 @@ export class ObjectBlock {
     return this.#objects.at(-1)?.key ?? '';
   }
 
-  /** The objects' texts, with commas in between; their own lie in it from then on, so that there is one copy. */
+  /** The objects' JSON, comma-separated. Their own bytes become views into it, to keep one copy. */
   get text(): Buffer {
     this.#text ??= this.#join();
     return this.#text;
   }
 
-  /** @returns the object that was there */
+  /** @returns the replaced object, if any */
   set(object: StoredObject): StoredObject | undefined {
     const i = this.lowerBound(object.key);
     const there = this.#objects[i];
@@ -48,14 +51,14 @@ export class ObjectBlock {
     this.#text = undefined;
   }
 
-  /** @returns the second half, when there are too many */
+  /** Splits an oversized block and returns its second half. */
   split(): ObjectBlock | undefined {
     if (this.#objects.length <= listBlockObjectsMax) return undefined;
     this.#text = undefined;
     return new ObjectBlock(this.#objects.splice(this.#objects.length >>> 1));
   }
 
-  /** Of the first object whose key is not smaller; the number of objects when there is none. */
+  /** The index of the first object whose key is >= `key`, or the object count if there is none. */
   lowerBound(key: string): number {
     let low = 0;
     let high = this.#objects.length;

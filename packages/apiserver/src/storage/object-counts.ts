@@ -8,7 +8,7 @@ interface Counted {
   readonly askedAtMs: number;
 }
 
-/** How many objects lie below a prefix, for what has no cache: the last answer of the store, which is asked once a minute at most. */
+/** Object counts of uncached resources, refreshed in the background at most once a minute. */
 export class ObjectCounts {
   readonly #store: KeyValueStore;
   readonly #clock: Clock;
@@ -19,7 +19,7 @@ export class ObjectCounts {
     this.#clock = clock;
   }
 
-  /** 0 before the first answer. */
+  /** Returns the last count for a key prefix, or 0 until the first one completes. */
   below(prefix: string): number {
     const nowMs = this.#clock.monotonicMs();
     const { count, askedAtMs } = this.#byPrefix.get(prefix) ?? { count: 0, askedAtMs: Number.NEGATIVE_INFINITY };
@@ -36,7 +36,7 @@ export class ObjectCounts {
       const { count } = await this.#store.range({ key, rangeEnd: prefixEnd(key), countOnly: true });
       this.#byPrefix.set(prefix, { count, askedAtMs });
     } catch {
-      // the last answer stands, and a later question asks again
+      // Keep the last count; a later call retries.
     }
   }
 }

@@ -1,9 +1,9 @@
 import type { StoredObject } from './stored-object.js';
 
-/** Reads of an object what it is found by; undefined when it has no such thing. */
+/** Returns an object's index value, or undefined if it has none. */
 export type ReadIndexed = (object: StoredObject) => string | undefined;
 
-/** Objects by one of their labels or fields. */
+/** An index of objects by one label or field. */
 export class ObjectIndex {
   readonly #read: ReadIndexed;
   readonly #byValue = new Map<string, Map<string, StoredObject>>();
@@ -13,7 +13,7 @@ export class ObjectIndex {
     for (const object of objects) this.set(object, undefined);
   }
 
-  /** @param replaced what was there under its key */
+  /** @param replaced the previous object with the same key */
   set(object: StoredObject, replaced: StoredObject | undefined): void {
     const value = this.#read(object);
     if (replaced !== undefined) {

@@ -8,7 +8,9 @@ import type { RecentWrite, RecentWrites } from './recent-writes.js';
 import { throughStore } from './store-failure.js';
 import { readObject, type Storable, StoredObject } from './stored-object.js';
 
-/** What has to become true in the same transaction as a write, such as the allocation of a Service's address. */
+/**
+ * Additional compares and operations for a write's transaction, such as a cluster IP allocation.
+ */
 export interface Companion {
   readonly compare: readonly Compare[];
   readonly operations: readonly RequestOp[];
@@ -17,34 +19,42 @@ export interface Companion {
 export const alone: Companion = { compare: [], operations: [] };
 
 /**
- * `written`: done, with the object as stored, or as it was deleted, at the revision of the change.
- * `conflict`: nothing was done; `current` is what lies there now. When that is what the caller expected, the companion stood in the way.
+ * The outcome of a write. `written` is the stored or deleted object at the write's revision.
+ *
+ * On `conflict` nothing was written, and `current` is the stored object. If that is the one the
+ * caller expected, a compare of the companion failed.
  */
 export type WriteResult =
   | { readonly written: StoredObject }
   | { readonly conflict: { readonly current: StoredObject | undefined } };
 
-/** One object that is replaced together with others. */
+/** One replacement in a multi-object transaction. */
 export interface Change {
   readonly key: string;
   readonly content: Storable;
-  /** The revision that the new content was made from. */
+  /** The modRevision that the stored object must still have. */
   readonly expected: number;
 }
 
 export interface Page {
   readonly objects: readonly StoredObject[];
-  /** Of the store when it answered: the page's own, if none was asked for. */
+  /**
+   * The store's revision at the time of the response. It is the page's revision if none was
+   * requested.
+   */
   readonly revision: number;
   /** Where the next page starts; absent after the last. */
   readonly next: string | undefined;
-  /** How many keys the page took, whatever lies there. */
+  /** The number of keys read, including values that are not valid objects. */
   readonly taken: number;
-  /** Of all objects from the page's start on, whatever the limit. */
+  /** The number of keys from the start of the page to the end of the range, ignoring the limit. */
   readonly count: number;
 }
 
-/** Objects in the store: every write is one transaction that compares what the writer has seen. Failures come out as StatusErrors. */
+/**
+ * Reads and writes objects in the store. Every write is one compare-and-swap transaction. Store
+ * failures are thrown as StatusErrors.
+ */
 export class ObjectStore {
   readonly #store: KeyValueStore;
   readonly #recent: RecentWrites;
@@ -52,8 +62,8 @@ export class ObjectStore {
   readonly #stale: StaleValues | undefined;
 
   /**
-   * @param leases for objects that vanish by themselves, by the prefix of their keys
-   * @param stale of a store that encrypts
+   * @param leases lease pools of objects with a TTL, by key prefix
+   * @param stale set if the store encrypts at rest
    */
   constructor(
     store: KeyValueStore,
@@ -67,19 +77,22 @@ export class ObjectStore {
     this.#stale = stale;
   }
 
-  /** Whether the object should be written again even if nothing in it changes: it is encrypted with a key of the past. */
+  /** Whether the object is encrypted with an old key and should be rewritten even if unchanged. */
   isStale({ key, modRevision }: StoredObject): boolean {
     return this.#stale?.has(key, modRevision) ?? false;
   }
 
-  /** The most recent state, read by quorum. */
+  /** A linearizable read of the latest state. */
   async get(key: string): Promise<StoredObject | undefined> {
     const { kvs } = await throughStore(this.#store.range({ key: keyBytes(key) }));
     const kv = kvs[0];
     return kv === undefined ? undefined : new StoredObject(key, kv.value, kv.modRevision);
   }
 
-  /** @param revision 0: now. @throws StatusError Expired when the revision has been compacted */
+  /**
+   * @param revision 0 for the latest
+   * @throws StatusError Expired if the revision has been compacted
+   */
   async page(prefix: string, start: string, limit: number, revision: number): Promise<Page> {
     const end = prefixEnd(keyBytes(prefix));
     const page = await throughStore(this.#store.range({ key: keyBytes(start), rangeEnd: end, limit, revision }));
@@ -93,12 +106,15 @@ export class ObjectStore {
     return this.#put(key, content, 0, companion);
   }
 
-  /** @param expected the revision that the new content was made from */
+  /** @param expected the modRevision that the stored object must still have */
   replace(key: string, content: Storable, expected: number, companion: Companion = alone): Promise<WriteResult> {
     return this.#put(key, content, expected, companion);
   }
 
-  /** All or none. @returns the objects as written; undefined when one of them was not as expected */
+  /**
+   * Replaces several objects atomically.
+   * @returns the written objects, or undefined if any had a conflict
+   */
   async replaceAll(changes: readonly Change[]): Promise<readonly KubernetesObject[] | undefined> {
     const txn = {
       compare: changes.map(
@@ -128,7 +144,9 @@ export class ObjectStore {
     return answer.succeeded ? { written: write.at(answer.revision) } : { conflict: { current: currentOf(key, answer) } };
   }
 
-  /** What was not written is not waited for. */
+  /**
+   * Awaits a transaction. If it fails, drops its recent writes, whose watch events may never come.
+   */
   async #watched(writes: readonly RecentWrite[], answering: Promise<TxnResponse>): Promise<TxnResponse> {
     let succeeded = false;
     try {

@@ -2,14 +2,18 @@ import { recentWritesMax } from '../limits.js';
 import { type Storable, StoredObject } from './stored-object.js';
 
 /**
- * What this server is writing, until the watch caches hear of it, which may be before the answer comes: they and the writer then hold
- * the same object, so that it need not be decoded and encoded again. Only a help: what is forgotten is read from the event.
+ * This server's writes whose watch events are pending. The event may arrive before the write's
+ * response; either way the watch cache and the writer share one object, which saves decoding and
+ * encoding it again. Only an optimization: on a miss, the object is read from the event.
  */
 export class RecentWrites {
   readonly #byKey = new Map<string, RecentWrite>();
   readonly #followed = new Set<string>();
 
-  /** Somebody takes what is written below this prefix. Of other writes nothing is kept: they would stay for good. */
+  /**
+   * Registers a watch cache's key prefix. Other writes are not tracked, since nothing would take
+   * them.
+   */
   follow(prefix: string): void {
     this.#followed.add(prefix);
   }
@@ -18,11 +22,11 @@ export class RecentWrites {
     this.#followed.delete(prefix);
   }
 
-  /** Before it is sent. */
+  /** Call before sending the write. */
   add(key: string, content: Storable): RecentWrite {
     const write = new RecentWrite(key, content);
     if (!this.#isFollowed(key)) return write;
-    this.#byKey.delete(key); // so that it counts as the newest
+    this.#byKey.delete(key); // reinserted below as the newest entry
     this.#byKey.set(key, write);
     if (this.#byKey.size > recentWritesMax) {
       const [oldest] = this.#byKey.keys();
@@ -31,12 +35,12 @@ export class RecentWrites {
     return write;
   }
 
-  /** It was refused, or nobody knows what became of it. */
+  /** Drops a write that failed or whose outcome is unknown. */
   forget(write: RecentWrite): void {
     if (this.#byKey.get(write.key) === write) this.#byKey.delete(write.key);
   }
 
-  /** @returns the object, unless something else than the write that is known here lies in the store */
+  /** Removes and returns the tracked write of a key, if its bytes equal the stored value. */
   take(key: string, stored: Uint8Array, modRevision: number): StoredObject | undefined {
     const write = this.#byKey.get(key);
     if (write === undefined || Buffer.compare(write.content.bytes, stored) !== 0) return undefined;
@@ -60,7 +64,7 @@ export class RecentWrite {
     this.content = content;
   }
 
-  /** The object that lies in the store: the same one for all who ask. */
+  /** Returns the stored object at a revision, as the same instance for every caller. */
   at(modRevision: number): StoredObject {
     if (this.#stored?.modRevision !== modRevision) {
       this.#stored = new StoredObject(this.key, this.content.bytes, modRevision, this.content.object);

@@ -8,10 +8,12 @@ import type { EncodedObject, WatchEvent } from './watch-event.js';
 
 type Matches = (object: KubernetesObject) => boolean;
 
-/** Shows objects as somebody else converts them: each is asked for once, whoever wants to see it. */
+/** A view through a conversion webhook. Each object is converted once for all readers. */
 export class RemoteView implements View {
   readonly #conversion: RemoteConversion;
-  /** By what they were converted from: itself, where it was of the wanted version already. */
+  /**
+   * Converted objects by their original. An object already in the target version maps to itself.
+   */
   readonly #converted = new WeakMap<EncodedObject, EncodedObject>();
   readonly #underWay = new WeakMap<EncodedObject, Promise<void>>();
   readonly #events = new WeakMap<WatchEvent, WatchEvent>();
@@ -31,8 +33,8 @@ export class RemoteView implements View {
   }
 
   /**
-   * Events of stored objects, as this view shows them.
-   * @param matches which objects they are about; absent: all
+   * Converts watch events of stored objects to this view's version.
+   * @param matches an optional filter on the converted objects
    * @throws StatusError
    */
   async show(events: readonly WatchEvent[], matches?: Matches): Promise<readonly WatchEvent[]> {
@@ -43,7 +45,7 @@ export class RemoteView implements View {
     return events.flatMap((event) => this.#selected(event, matches) ?? []);
   }
 
-  /** What an event of all objects is to those who watch some of them: objects come into sight, and vanish from it. */
+  /** Filters an event. An object that starts or stops matching appears as ADDED or DELETED. */
   #selected(event: WatchEvent, matches: Matches): WatchEvent | undefined {
     const { type, encoded, before } = event;
     if (type === 'BOOKMARK' || type === 'ERROR') return event;
@@ -55,7 +57,7 @@ export class RemoteView implements View {
     return was ? watchEvent('DELETED', this.#converted.get(before) ?? before) : undefined;
   }
 
-  /** Events are shared by those who watch: so are their texts. */
+  /** Caches the converted event, so that all watchers share its encoding. */
   #shown(event: WatchEvent): WatchEvent {
     const encoded = this.#converted.get(event.encoded);
     if (encoded === undefined || encoded === event.encoded) return event;

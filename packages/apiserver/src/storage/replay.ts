@@ -12,9 +12,10 @@ import { statusOfStoreFailure, tooOld } from './store-failure.js';
 import { readObject } from './stored-object.js';
 
 /**
- * The events of a resource in (after, until], from the store's history: a client that comes from another API server, or
- * from before a restart, resumes without a gap although this server's window begins later.
- * @throws StatusError Expired when the store has compacted them, or they are too many to replay
+ * Replays a resource's events in (after, until] from the store's history. A client that switches
+ * API servers or reconnects after a restart can then resume without a gap, although this server's
+ * event window starts later.
+ * @throws StatusError Expired if the events are compacted or too many to replay
  */
 export async function replayEvents(
   store: KeyValueStore,
@@ -25,11 +26,11 @@ export async function replayEvents(
 ): Promise<readonly CacheEvent[]> {
   const key = keyBytes(prefix);
   const stream = store.watch({ key, rangeEnd: prefixEnd(key), startRevision: after + 1, prevKv: true });
-  stream.created.catch(() => undefined); // the iteration tells of it too
+  stream.created.catch(() => undefined); // the iteration throws the same error
   const onAbort = () => stream.cancel();
   signal.addEventListener('abort', onAbort, { once: true });
   const events: CacheEvent[] = [];
-  // There may be no event to come: the answer to this question ends the loop then.
+  // There may be no more events, in which case the progress notification ends the loop.
   void stream.created.then(() => stream.requestProgress()).catch(() => undefined);
   try {
     for await (const response of stream) {
@@ -52,7 +53,7 @@ export async function replayEvents(
   }
 }
 
-/** @returns undefined when neither what was there nor what is there now is an object */
+/** @returns undefined if neither the previous nor the new value is a valid object */
 export function eventOf({ type, kv, prevKv }: StoreEvent): CacheEvent | undefined {
   const key = keyText(kv.key);
   const object = type === 'put' ? readObject(key, kv) : undefined;
@@ -61,7 +62,10 @@ export function eventOf({ type, kv, prevKv }: StoreEvent): CacheEvent | undefine
   return new CacheEvent(kv.modRevision, key, object, previous);
 }
 
-/** How far a watch has come. A response with events may bear the store's revision, which is ahead of what was delivered. */
+/**
+ * The revision up to which a watch has delivered events. The header revision of a response with
+ * events may be ahead of them.
+ */
 export function deliveredRevision({ events, revision }: WatchResponse): number {
   return events.at(-1)?.kv.modRevision ?? revision;
 }

@@ -14,24 +14,27 @@ import type { ReadIndexed } from './object-index.js';
 import type { StoredObject } from './stored-object.js';
 import type { View } from './view.js';
 
-/** That a label or a field has one value: by this, a watch cache finds objects without looking at all of them. */
+/** An equality requirement on a label or field, which the watch cache can serve from an index. */
 interface ExactMatch {
-  /** Stands for `read`. */
+  /** The index name, which identifies `read`. */
   readonly name: string;
   readonly read: ReadIndexed;
   readonly value: string;
 }
 
-/** Which objects of a resource a list or watch is about. */
+/** The objects that a list or watch selects. */
 export interface Selection {
-  /** Of the keys. */
+  /** The storage key prefix. */
   readonly prefix: string;
   /** Whether selectors narrow it beyond the prefix. */
   readonly filtered: boolean;
   readonly fields: readonly FieldRequirement[];
-  /** There where it depends on more than metadata, and somebody else converts the rest: has to be awaited before `matches`. */
+  /**
+   * Set if the field selector needs more than metadata from objects that a webhook converts. Must
+   * be awaited before `matches`.
+   */
   readonly prepare: ((objects: readonly StoredObject[]) => Promise<void>) | undefined;
-  /** One of the conditions, if there is such a one. */
+  /** An indexable requirement, if there is one. */
   readonly exact: ExactMatch | undefined;
   matches(object: StoredObject): boolean;
 }
@@ -41,7 +44,7 @@ interface SelectorTexts {
   readonly fieldSelector: string;
 }
 
-/** @throws StatusError BadRequest for a selector that cannot be read */
+/** @throws StatusError BadRequest if a selector is invalid */
 export function selectionOf(definition: Definition, view: View, prefix: string, selectors: SelectorTexts): Selection {
   const { labels, fields, matches } = selectorsOf(definition, selectors);
   const inMetadata = fields.every(({ field }) => field.startsWith('metadata.'));
@@ -59,11 +62,14 @@ export function selectionOf(definition: Definition, view: View, prefix: string, 
   };
 }
 
-/** Fields that are nowhere computed, with values that every text has as they are. */
+/** Fields that are stored verbatim, and values that JSON never escapes. */
 const literalFields = /^(metadata|involvedObject|regarding)\.(name|namespace|uid)$/;
 const literalValue = /^[\w.:-]+$/;
 
-/** What stands in the text of every event that these fields select. There are many of other objects: they need not be decoded. */
+/**
+ * A substring that the JSON of every matching Event contains. It lets the many Events about other
+ * objects be skipped without decoding.
+ */
 function certainText(fields: readonly FieldRequirement[]): Buffer | undefined {
   const literal = fields.filter(
     ({ field, operator, value }) => operator === '=' && literalFields.test(field) && literalValue.test(value),
@@ -72,15 +78,15 @@ function certainText(fields: readonly FieldRequirement[]): Buffer | undefined {
   return longest === undefined ? undefined : Buffer.from(`"${longest.value}"`);
 }
 
-/** What is asked for by labels and fields. */
+/** Parsed label and field selectors. */
 interface Selectors {
   readonly labels: readonly Requirement[];
   readonly fields: readonly FieldRequirement[];
-  /** @param shown what clients see of the object, where that is another version; read only when fields are asked for */
+  /** @param shown returns the object in the requested version; called only for field selectors */
   matches(object: KubernetesObject, shown?: () => KubernetesObject): boolean;
 }
 
-/** @throws StatusError BadRequest for a selector that cannot be read */
+/** @throws StatusError BadRequest if a selector is invalid */
 export function selectorsOf(definition: Definition, { labelSelector, fieldSelector }: SelectorTexts): Selectors {
   try {
     const labels = labelSelector === '' ? [] : parseLabelSelector(labelSelector);

@@ -4,8 +4,9 @@ import { ObjectIndex, type ReadIndexed } from './object-index.js';
 import type { StoredObject } from './stored-object.js';
 
 /**
- * The objects of one resource by key, in key order. Keys are ASCII, so that the order of strings is that of the store's bytes.
- * Lookup is constant. They lie in blocks of neighbours, each of which keeps the text that lists show of it.
+ * The objects of one resource in key order, with constant-time lookup. Keys are ASCII, so string
+ * order equals the store's byte order. Objects are grouped in blocks that cache their JSON for
+ * lists.
  */
 export class SortedObjects {
   readonly #byKey = new Map<string, StoredObject>();
@@ -55,7 +56,10 @@ export class SortedObjects {
     }
   }
 
-  /** The texts of all objects with the prefix, as few pieces as can be; commas belong in between. They do not change later. */
+  /**
+   * The JSON of all objects with the prefix, in as few buffers as possible, to be joined with
+   * commas. Later changes do not affect the buffers.
+   */
   textsWithPrefix(prefix: string): readonly Buffer[] {
     const texts: Buffer[] = [];
     for (let i = Math.max(0, this.#firstAfter(prefix) - 1); i < this.#blocks.length; i++) {
@@ -69,12 +73,13 @@ export class SortedObjects {
   }
 
   /**
-   * Those for which `read` says `value`, in key order. What is asked for again is found without looking at all others.
-   * @param name of the index: stands for `read`
+   * Returns the objects for which `read` returns `value`, in key order. The index is built on first
+   * use and kept in an LRU cache.
+   * @param name the index name, which identifies `read`
    */
   withIndexed(name: string, read: ReadIndexed, value: string): readonly StoredObject[] {
     const index = this.#indexes.get(name) ?? new ObjectIndex(read, this.#byKey.values());
-    this.#indexes.delete(name); // so that it counts as the one last used
+    this.#indexes.delete(name); // reinserted below as the most recently used
     this.#indexes.set(name, index);
     if (this.#indexes.size > objectIndexesMax) {
       const [unused] = this.#indexes.keys();
@@ -83,7 +88,7 @@ export class SortedObjects {
     return index.find(value);
   }
 
-  /** @returns the place of the first block all of whose keys are larger */
+  /** The index of the first block whose keys are all greater than `key`. */
   #firstAfter(key: string): number {
     let low = 0;
     let high = this.#blocks.length;

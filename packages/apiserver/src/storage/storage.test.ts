@@ -22,7 +22,7 @@ const object = {
 };
 const stored = (key: string, revision = 7) => new StoredObject(key, storable(object).bytes, revision);
 
-test('a stored object bears the revision of its write, and is otherwise what was stored', () => {
+test('a stored object gets the revision of its write as resourceVersion and is otherwise unchanged', () => {
   const seven = stored('k');
   assert.deepEqual(JSON.parse(seven.bytes.toString()), { ...object, metadata: { name: 'a', resourceVersion: '7' } });
   assert.deepEqual(seven.object, JSON.parse(seven.bytes.toString()));
@@ -32,7 +32,7 @@ test('a stored object bears the revision of its write, and is otherwise what was
   assert.equal(seven.at(123_456).object.metadata.resourceVersion, '123456');
 });
 
-test('keys are those of Kubernetes', () => {
+test("storage keys match Kubernetes' layout", () => {
   const keys = new Keys('/registry/');
   const services = { storagePath: 'services/specs', namespaced: true } as never;
   const nodes = { storagePath: 'minions', namespaced: false } as never;
@@ -44,7 +44,7 @@ test('keys are those of Kubernetes', () => {
 describe('sorted objects', () => {
   const parity = (object: StoredObject) => (object.modRevision % 2 === 0 ? 'even' : undefined);
 
-  test('behave as a sorted map, as texts and through an index too', () => {
+  test('match a sorted map in iteration, joined JSON and index lookups', () => {
     const random = seededRandom(1);
     const objects = new SortedObjects();
     const model = new Map<string, StoredObject>();
@@ -80,7 +80,7 @@ describe('sorted objects', () => {
     assert.equal(objects.size, model.size);
   });
 
-  test('texts that a list has taken stay as they were', () => {
+  test('JSON blocks returned to a list are unaffected by later changes', () => {
     const objects = new SortedObjects();
     for (let i = 0; i < 300; i++) objects.set(stored(`/a/${i}`, i + 1));
     const taken = objects.textsWithPrefix('/a/');
@@ -92,7 +92,7 @@ describe('sorted objects', () => {
     assert.deepEqual(taken.map(String), before);
   });
 
-  test('indexes beyond the limit are made anew when they are asked for', () => {
+  test('an evicted index is rebuilt on its next use', () => {
     const objects = new SortedObjects();
     objects.set(stored('/a', 2));
     for (let i = 0; i < objectIndexesMax + 2; i++) {
@@ -103,7 +103,7 @@ describe('sorted objects', () => {
   });
 });
 
-test('recent writes give the cache and the writer one object, whoever is first, and nothing but what was written', () => {
+test('RecentWrites shares one object between cache and writer in either order, only for matching bytes', () => {
   const recent = new RecentWrites();
   const [one, other] = [storable(object), storable({ ...object, kind: 'Other' })];
   recent.add('/a', one);
@@ -124,13 +124,13 @@ test('recent writes give the cache and the writer one object, whoever is first, 
   assert.notEqual(recent.take('/c/1', one.bytes, 11), undefined);
 });
 
-test('what was written is the same as what is read back', () => {
+test('an object built from a write equals the one decoded from its bytes', () => {
   const content = storable(object);
   const written = new StoredObject('k', content.bytes, 9, content.object);
   assert.deepEqual(written.object, new StoredObject('k', content.bytes, 9).object);
 });
 
-test('a window gives every event after a revision, or says that it cannot', () => {
+test('the event window returns all events after a revision, or undefined if some were evicted', () => {
   const window = new EventWindow(4, 10);
   for (let revision = 11; revision <= 30; revision++)
     window.push(new CacheEvent(revision, 'k', stored('k', revision), undefined));
@@ -142,7 +142,7 @@ test('a window gives every event after a revision, or says that it cannot', () =
   }
 });
 
-test('a window forgets what is no longer fresh, but for the last few, which settle', () => {
+test('aging evicts old events from the window, but keeps and settles the last 100', () => {
   const window = new EventWindow(4_096, 0);
   const push = (from: number, to: number) => {
     for (let revision = from; revision <= to; revision++)
@@ -166,14 +166,14 @@ test('a window forgets what is no longer fresh, but for the last few, which sett
 });
 
 describe('continue tokens', () => {
-  test('name the next key and the state', () => {
+  test('encode the next key and the revision', () => {
     const token = continueToken('/registry/pods/', '/registry/pods/default/a\0', 42);
     assert.deepEqual(parseContinue('/registry/pods/', token), { revision: 42, startKey: '/registry/pods/default/a\0' });
     const current = continueToken('/registry/pods/', '/registry/pods/default/a\0', undefined);
     assert.equal(parseContinue('/registry/pods/', current).revision, undefined);
   });
 
-  test('of others are refused', async () => {
+  test('are rejected if malformed', async () => {
     const of = (value: unknown) => Buffer.from(JSON.stringify(value)).toString('base64url');
     const bad = ['', '!!', of(5), of({ v: 'v2', rv: 1, start: 'a' }), of({ v: 'meta.k8s.io/v1', rv: 0, start: 'a' })];
     bad.push(of({ v: 'meta.k8s.io/v1', rv: 1, start: '' }), of({ v: 'meta.k8s.io/v1', rv: 1, start: '../secrets/x' }));
@@ -186,7 +186,7 @@ describe('continue tokens', () => {
   });
 });
 
-test('reads share a question about the current revision, but never one that was sent before them', async () => {
+test('concurrent revision reads share a request, but never one that was already in flight', async () => {
   const answers: ((revision: number) => void)[] = [];
   const store = {
     range: () => new Promise((resolve) => answers.push((revision) => resolve({ revision, kvs: [], more: false, count: 0 }))),

@@ -2,12 +2,17 @@ import { StatusError, statusErrors } from '@flotilla/api';
 import { StoreError } from '@flotilla/store-client';
 
 /**
- * What a client is told when the store failed.
+ * Maps a store error to the Status for the client.
  *
- * - `unavailable`: nothing happened, although the store client has tried every member for seconds. 503 without a delay: one would make
- *   kubectl try ten times before it shows the error.
- * - `unknown-outcome`: the write may or may not have been applied. 504 without a delay: only the client can decide.
- * - everything else that is not a bug: 500 with the store's text, as kube-apiserver does.
+ * `unavailable`: nothing was written, and the store client has already tried every member for
+ * seconds. 503 without Retry-After, which would make kubectl retry ten times before it shows the
+ * error.
+ *
+ * `unknown-outcome`: the write may or may not have been applied. 504 without Retry-After, since
+ * only the client can decide whether to retry.
+ *
+ * Store errors without a specific mapping become 500 with the store's message, as in
+ * kube-apiserver.
  */
 export function statusOfStoreFailure(error: unknown): unknown {
   if (!(error instanceof StoreError)) return error;
@@ -27,7 +32,10 @@ export function statusOfStoreFailure(error: unknown): unknown {
   }
 }
 
-/** For a revision that the store or the watch cache has forgotten. @param detail such as `: 5 (80)` */
+/**
+ * The 410 Expired error for a revision that the store or the watch cache no longer has.
+ * @param detail such as `: 5 (80)`
+ */
 export function tooOld(detail: string): StatusError {
   return statusErrors.expired(
     detail === '' ? 'The resourceVersion for the provided list is too old.' : `too old resource version${detail}`,

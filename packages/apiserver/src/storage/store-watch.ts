@@ -10,11 +10,11 @@ import type { WatchAnswer } from './watch-event.js';
 
 export type StoreWatchOptions = Omit<WatcherOptions, 'onClose' | 'onSlow'>;
 
-/** One client's watch with a watch of the store to itself, of a resource that has no cache. */
+/** Serves a client's watch of an uncached resource with a dedicated store watch. */
 export function watchStore(store: KeyValueStore, clock: Clock, options: StoreWatchOptions): WatchAnswer {
   const key = keyBytes(options.selection.prefix);
   const stream = store.watch({ key, rangeEnd: prefixEnd(key), startRevision: options.after + 1, prevKv: true });
-  stream.created.catch(() => undefined); // the iteration tells of it too
+  stream.created.catch(() => undefined); // the iteration throws the same error
   let cancelProgress = () => {};
   const onClose = () => {
     cancelProgress();

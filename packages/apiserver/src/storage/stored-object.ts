@@ -5,40 +5,44 @@ import type { KeyValue } from '@flotilla/store-client';
 
 const metadataStart = Buffer.from('"metadata":{');
 
-/** Texts of objects and events begin here: most are replaced or gone within seconds. What stays is told to `settle`. */
+/**
+ * The slab allocator for new objects' and events' bytes, most of which are garbage within seconds.
+ * Long-lived ones are copied out by `settle`.
+ */
 export const youngTexts = new Slabs();
 
-/** An object on its way to the store. */
+/** An object encoded for the store. */
 export interface Storable {
-  /** Without resourceVersion, in the order of its text. Whoever made it changes it no more. */
+  /** Without resourceVersion, in the same field order as `bytes`. Must not be mutated. */
   readonly object: KubernetesObject;
   readonly bytes: Uint8Array;
 }
 
-/** What is stored of an object. The type and the metadata come first: `StoredObject` relies on it. */
+/** Encodes an object for the store. Type and metadata come first, as `StoredObject` requires. */
 export function storable({ apiVersion, kind, metadata, ...rest }: KubernetesObject): Storable {
   const { resourceVersion: _revision, selfLink: _link, ...kept } = metadata as Record<string, unknown>; // read as plain JSON
-  const object = { kind, apiVersion, metadata: kept, ...rest } as KubernetesObject; // the same members, but for those two
+  const object = { kind, apiVersion, metadata: kept, ...rest } as KubernetesObject; // the same fields, minus those two
   return { object, bytes: Buffer.from(jsonText(object), 'utf8') };
 }
 
 /**
- * One object at one revision, straight from the store; decoded only when somebody asks, and once.
+ * One stored object at one revision, decoded lazily.
  *
- * The store holds the JSON text without resourceVersion, because that is the revision of the write itself. The text
- * that clients get is the stored one with the resourceVersion spliced in: a read never runs JSON.stringify.
+ * The store holds the JSON without resourceVersion, which is the revision of the write itself.
+ * Clients get the stored bytes with the resourceVersion spliced in, so a read never runs
+ * JSON.stringify.
  */
 export class StoredObject {
   readonly key: string;
   readonly modRevision: number;
   #bytes: Buffer;
-  /** Where the resourceVersion lies in the bytes. */
+  /** The byte range of the spliced resourceVersion. */
   readonly #versionStart: number;
   readonly #versionEnd: number;
-  /** Weak, so that memory holds the text of all objects but decodes no more of them than are in use. */
+  /** A weak reference: all objects stay in memory as bytes, but only those in use stay decoded. */
   #decoded: WeakRef<KubernetesObject> | undefined;
 
-  /** @param decoded what `stored` says, where that is known already */
+  /** @param decoded the decoded form of `stored`, if already known */
   constructor(key: string, stored: Uint8Array, modRevision: number, decoded?: KubernetesObject) {
     const text = Buffer.from(stored.buffer, stored.byteOffset, stored.byteLength);
     const found = text.indexOf(metadataStart);
@@ -54,21 +58,21 @@ export class StoredObject {
     }
   }
 
-  /** As clients get it. Not the store's own memory, of which it may be a small part. */
+  /** The JSON that clients get. A copy, so it does not pin the store response's larger buffer. */
   get bytes(): Buffer {
     return this.#bytes;
   }
 
-  /** Shared by everybody: never change it. */
+  /** Shared by all readers; must not be mutated. */
   get object(): KubernetesObject {
     const known = this.#decoded?.deref();
     if (known !== undefined) return known;
-    const object = parseJson(this.#bytes.toString('utf8')) as KubernetesObject; // only storables lie below our prefixes
+    const object = parseJson(this.#bytes.toString('utf8')) as KubernetesObject; // only Storables are written under these prefixes
     this.#decoded = new WeakRef(object);
     return object;
   }
 
-  /** Whether exactly this, without resourceVersion, is stored. */
+  /** Whether the stored value, which has no resourceVersion, equals these bytes. */
   holds(stored: Uint8Array): boolean {
     const text = this.#bytes;
     const [start, end] = [this.#versionStart, this.#versionEnd];
@@ -79,7 +83,7 @@ export class StoredObject {
     );
   }
 
-  /** The same content under another revision: what a DELETED event carries. */
+  /** The same content at another revision, as a DELETED event carries it. */
   at(revision: number): StoredObject {
     const stored = Buffer.concat([this.#bytes.subarray(0, this.#versionStart), this.#bytes.subarray(this.#versionEnd)]);
     const known = this.#decoded?.deref();
@@ -88,7 +92,7 @@ export class StoredObject {
     return new StoredObject(this.key, stored, revision, { ...known, metadata });
   }
 
-  /** It is going to stay: its text gets memory of its own, so that it keeps nobody else's. */
+  /** Copies a long-lived object's bytes out of the shared slab, so that they do not pin it. */
   settle(): void {
     if (!youngTexts.holds(this.#bytes)) return;
     const own = Buffer.allocUnsafeSlow(this.#bytes.length);
@@ -96,7 +100,10 @@ export class StoredObject {
     this.#bytes = own;
   }
 
-  /** The text was copied to `offset` of a larger one, where it lies from now on. @returns where it ends */
+  /**
+   * Repoints the bytes to their copy at `offset` in a larger buffer.
+   * @returns the end offset
+   */
   liesIn(text: Buffer, offset: number): number {
     const end = offset + this.#bytes.length;
     this.#bytes = text.subarray(offset, end);
@@ -104,12 +111,12 @@ export class StoredObject {
   }
 }
 
-/** Whether these bytes are an object as `storable` writes it, as far as one can tell without decoding. */
+/** A cheap check, without decoding, that the bytes look like the output of `storable`. */
 function isStoredObject(bytes: Uint8Array): boolean {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).indexOf(metadataStart) > 0;
 }
 
-/** @returns undefined for what somebody else has put there: one bad value must not take a whole resource away */
+/** @returns undefined for a foreign value, so that one bad value cannot break the whole resource */
 export function readObject(key: string, { value, modRevision }: KeyValue): StoredObject | undefined {
   return isStoredObject(value) ? new StoredObject(key, value, modRevision) : undefined;
 }

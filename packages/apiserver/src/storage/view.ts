@@ -4,14 +4,20 @@ import { RemoteView } from './remote-view.js';
 import type { StoredObject } from './stored-object.js';
 import type { EncodedObject } from './watch-event.js';
 
-/** How one definition shows stored objects: as they are, or converted (core Events as events.k8s.io Events). */
+/**
+ * Presents stored objects in one API version, converting them if needed (such as core Events to
+ * events.k8s.io Events).
+ */
 export interface View {
   of(stored: StoredObject): EncodedObject;
-  /** There where somebody else converts: has to be awaited before `of`. @throws StatusError */
+  /**
+   * Set if a conversion webhook is involved. Must be awaited before `of`.
+   * @throws StatusError
+   */
   readonly prepare?: (stored: readonly StoredObject[]) => Promise<void>;
 }
 
-/** Shows what is stored, whatever version that is. */
+/** The identity view: objects in whatever version they are stored. */
 export const asStored: View = { of: (stored) => stored };
 
 export function viewOf({ conversion }: Definition): View {

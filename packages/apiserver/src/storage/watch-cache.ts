@@ -55,7 +55,7 @@ class State implements Snapshot {
     this.window = this.windowAfter(0);
   }
 
-  /** For the events after this revision. */
+  /** Creates an empty window for the events after `revision`. */
   windowAfter(revision: number): EventWindow {
     return new EventWindow(this.#windowEventsMax, revision, ({ key, object }) => {
       if (object !== undefined && this.objects.get(key) === object) object.settle();
@@ -105,7 +105,10 @@ export class WatchCache {
     return this.#isFilled;
   }
 
-  /** The state now, once the cache has been filled. @throws StatusError when the store cannot be read */
+  /**
+   * The current state, once the initial list is complete.
+   * @throws StatusError if the store cannot be read
+   */
   async snapshot(): Promise<Snapshot> {
     await this.#filled;
     return this.#state;
@@ -118,7 +121,10 @@ export class WatchCache {
     return this.snapshot();
   }
 
-  /** A watch that starts with the snapshot's objects. Synchronous, so that nothing happens in between. */
+  /**
+   * Starts a watch at the snapshot, optionally with its objects as initial events. Synchronous, so
+   * that no event is missed in between.
+   */
   watchFrom(
     snapshot: Snapshot,
     options: Omit<WatcherOptions, 'after' | 'initial' | Notices>,
@@ -299,7 +305,7 @@ export class WatchCache {
       const watchers = this.#watchers.all();
       this.#cancelBookmarks = watchers.length === 0 ? undefined : this.#scheduleBookmarks();
       for (const watcher of watchers) watcher.bookmark(this.#state.revision);
-      this.#stream?.requestProgress(); // so that the next round knows a newer revision
+      this.#stream?.requestProgress(); // so that the next bookmarks have a newer revision
     });
   }
 }

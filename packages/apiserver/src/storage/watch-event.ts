@@ -1,9 +1,12 @@
 import type { KubernetesObject, Status } from '@flotilla/api';
 
-/** An object as it goes to clients: of the definition's group and version, with its resourceVersion. Frozen in spirit: never change it. */
+/**
+ * An object as sent to clients: in the requested version, with its resourceVersion. It is not
+ * frozen, but must not be mutated.
+ */
 export interface EncodedObject {
   readonly object: KubernetesObject;
-  /** The JSON text of `object`; made at most once, however often it is read. */
+  /** The JSON of `object`, encoded at most once. */
   readonly bytes: Uint8Array;
 }
 
@@ -13,13 +16,13 @@ export interface WatchEvent {
   readonly type: WatchEventType;
   /** A Status when the type is ERROR; after it the stream ends. */
   readonly object: KubernetesObject | Status;
-  /** What `object` is read from. */
+  /** The source of `object`. */
   readonly encoded: EncodedObject;
-  /** Of a MODIFIED event: what the object was before, under the revision of the change. */
+  /** For a MODIFIED event, the previous object with this event's resourceVersion. */
   readonly before: EncodedObject | undefined;
-  /** `{"type":"ADDED","object":{…}}` and a line feed; made at most once for all watchers. */
+  /** `{"type":"ADDED","object":{…}}` and a newline, encoded at most once for all watchers. */
   readonly bytes: Uint8Array;
-  /** The same as a chunk of HTTP's chunked transfer coding, ready to be written to a connection. */
+  /** `bytes` framed as an HTTP/1.1 chunk, ready to write to a socket. */
   readonly chunk: Uint8Array;
 }
 

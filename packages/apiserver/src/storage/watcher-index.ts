@@ -9,7 +9,7 @@ export interface IndexedField {
   read(object: StoredObject): string;
 }
 
-/** Finds the watchers that an event may concern, without asking each of them. */
+/** Finds the watchers that may match an event without checking each of them. */
 export class WatcherIndex {
   readonly #fields: readonly { readonly field: IndexedField; readonly byValue: Map<string, Set<CacheWatcher>> }[];
   readonly #others = new Set<CacheWatcher>();
@@ -49,7 +49,7 @@ export class WatcherIndex {
     }
   }
 
-  /** A copy: what is done to the watchers may remove them. */
+  /** Returns a copy, because closing a watcher removes it from the index. */
   all(): readonly CacheWatcher[] {
     return [...this.#others, ...this.#fields.flatMap(({ byValue }) => [...byValue.values()].flatMap((set) => [...set]))];
   }

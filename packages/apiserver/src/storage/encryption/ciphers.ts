@@ -7,7 +7,9 @@ const gcmTagBytes = 16;
 const cbcBlockBytes = 16;
 const secretboxNonceBytes = 24;
 
-/** Nonce, ciphertext, tag: as Go's AES-GCM lays it out. The store's key is authenticated too. */
+/**
+ * AES-GCM, stored as nonce, ciphertext, tag. The storage key is the additional authenticated data.
+ */
 export function aesGcm(name: string, secret: Buffer): ProviderKey {
   const algorithm = `aes-${secret.length * 8}-gcm` as 'aes-256-gcm'; // all three sizes have the same interface
   return {
@@ -28,7 +30,10 @@ export function aesGcm(name: string, secret: Buffer): ProviderKey {
   };
 }
 
-/** Initialization vector, ciphertext padded as PKCS #7. It authenticates nothing: kept for clusters that have it. */
+/**
+ * AES-CBC, stored as IV and PKCS #7 padded ciphertext. It is unauthenticated, and supported for
+ * clusters that already use it.
+ */
 export function aesCbc(name: string, secret: Buffer): ProviderKey {
   const algorithm = `aes-${secret.length * 8}-cbc`;
   return {
@@ -46,7 +51,7 @@ export function aesCbc(name: string, secret: Buffer): ProviderKey {
   };
 }
 
-/** NaCl's secretbox: nonce, tag, ciphertext. It has no place for the store's key. */
+/** NaCl secretbox, stored as nonce, tag, ciphertext. It cannot authenticate the storage key. */
 export function secretbox(name: string, secret: Buffer): ProviderKey {
   return {
     name,

@@ -6,11 +6,11 @@ import { aesCbc, aesGcm, secretbox } from './ciphers.js';
 import { KmsPlugin } from './kms/kms-plugin.js';
 import { type Provider, type ProviderKey, type Transformer, transformerOf } from './transformer.js';
 
-/** What is encrypted, and how: the first entry that names a resource decides. */
+/** A parsed EncryptionConfiguration. The first entry that matches a resource applies. */
 export interface EncryptionConfig {
-  /** @returns undefined: it is stored as it is */
+  /** @returns undefined if the resource is not encrypted */
   transformerFor(group: string, resource: string): Transformer | undefined;
-  /** Whether some keys are a service's. */
+  /** Whether any provider is a KMS plugin. */
   readonly asksServices: boolean;
 }
 
@@ -22,7 +22,10 @@ interface Entry {
 
 const versions = ['apiserver.config.k8s.io/v1'];
 
-/** Reads `--encryption-provider-config`. @throws ConfigError */
+/**
+ * Reads `--encryption-provider-config`.
+ * @throws ConfigError
+ */
 export function readEncryptionConfig(path: string, clock: Clock): EncryptionConfig {
   const document = readConfigDocument(path, 'EncryptionConfiguration', versions);
   const nodes = document.nodes('resources');
@@ -106,7 +109,7 @@ function pluginOf(node: ConfigNode, clock: Clock): KmsPlugin {
   return new KmsPlugin(name, endpoint.slice(unixScheme.length), timeoutMs, clock);
 }
 
-/** @returns 0 for what is no duration */
+/** @returns 0 if the duration is invalid */
 function durationOf(text: string): number {
   try {
     return parseGoDuration(text);

@@ -7,7 +7,7 @@ import { withRemoteKeys } from './remote-keys.js';
 import { resourceOfKey } from './resource-of-key.js';
 
 /**
- * The store as `--encryption-provider-config` wants it; the store itself when it is not given.
+ * Wraps the store with encryption at rest if `--encryption-provider-config` is set.
  * @throws ConfigError
  */
 export function encryptAtRest(

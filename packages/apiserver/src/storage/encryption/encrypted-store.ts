@@ -15,10 +15,12 @@ import {
 import { keyText } from '../keys.js';
 import type { Transformer } from './transformer.js';
 
-/** Undefined: stored as it is. */
+/** Returns undefined for a key whose value is not encrypted. */
 export type TransformerOfKey = (key: string) => Transformer | undefined;
 
-/** The keys whose values were written with another key than today's, at the revision at which they were seen. */
+/**
+ * Tracks the storage keys and revisions whose values were not written with the current write key.
+ */
 export class StaleValues {
   readonly #revisions = new Map<string, number>();
 
@@ -33,8 +35,8 @@ export class StaleValues {
 }
 
 /**
- * The same store, whose values are encrypted on their way in and decrypted on their way out: everybody else works with plain
- * ones. A value that cannot be read fails whatever reads it, instead of being taken for none.
+ * Wraps a store to encrypt values on write and decrypt them on read. A value that cannot be
+ * decrypted fails the read instead of being treated as missing.
  */
 export function encryptedStore(store: KeyValueStore, transformerOf: TransformerOfKey, stale: StaleValues): KeyValueStore {
   const seal = (key: Uint8Array, value: Uint8Array) => transformerOf(keyText(key))?.toStorage(value, key) ?? value;

@@ -48,7 +48,7 @@ for (const [name, size] of [
   ['aescbc', 32],
   ['secretbox', 32],
 ] as const) {
-  test(`${name} with ${size * 8} bits: what lies in the store says who wrote it, and only that key reads it`, async (t) => {
+  test(`${name} with ${size * 8} bits prefixes values with the key name, and only that key decrypts them`, async (t) => {
     const plain = openLocal({ clock: systemClock, random: seededRandom(1) });
     t.after(() => plain.close());
     const secret = secretText(size);
@@ -60,13 +60,13 @@ for (const [name, size] of [
     assert.equal(await read(store), value);
     const other = opened(plain, configText(provider(name, ['key1', secretText(size)]), identity)).store;
     const outcome = await read(other).catch(String);
-    // AES-CBC does not authenticate: one wrong key in 256 makes something of it.
+    // AES-CBC is unauthenticated: one wrong key in 256 yields valid padding.
     if (name === 'aescbc') assert.notEqual(outcome, value);
     else assert.match(outcome, /unable to transform key "\/registry\/secrets\/default\/top"/);
   });
 }
 
-test('what was moved to another key is not read as that key: AES-GCM authenticates the key', async (t) => {
+test('AES-GCM rejects a value that was moved to another storage key', async (t) => {
   const plain = openLocal({ clock: systemClock, random: seededRandom(1) });
   t.after(() => plain.close());
   const { store } = opened(plain, configText(provider('aesgcm', ['key1', one])));
@@ -76,7 +76,7 @@ test('what was moved to another key is not read as that key: AES-GCM authenticat
   await assert.rejects(read(store, stolen), /unable to transform key/);
 });
 
-test('keys rotate: the first writes, all read, and a write that changes nothing renews what is stale', async (t) => {
+test('during key rotation the first key encrypts, all keys decrypt, and old values are marked stale', async (t) => {
   const plain = openLocal({ clock: systemClock, random: seededRandom(1) });
   t.after(() => plain.close());
   await plain.put({ key, value: bytes(value) });
@@ -133,7 +133,7 @@ const refused: readonly (readonly [string, RegExp])[] = [
   [configText(identity).replace('[secrets]', '[Secrets]'), /should be lower case/],
 ];
 for (const [text, message] of refused) {
-  test(`encryption configuration refused: ${message.source}`, () => {
+  test(`rejects an invalid EncryptionConfiguration: ${message.source}`, () => {
     assert.throws(() => readEncryptionConfig(testFile('encryption.yaml', text), systemClock), message);
   });
 }
@@ -149,13 +149,13 @@ const keyTable: readonly (readonly [string, string | undefined])[] = [
   ['/other/secrets/default/x', undefined],
 ];
 for (const [where, expected] of keyTable) {
-  test(`${where} is of ${expected}`, () => {
+  test(`maps the key ${where} to the resource ${expected}`, () => {
     const resource = resourceOfKey('/registry', definitions)(where);
     assert.equal(resource === undefined ? undefined : `${resource.group}/${resource.plural}`, expected);
   });
 }
 
-test('an API server that encrypts serves as any other, and renews what a key of the past wrote', async (t) => {
+test('encrypts only the configured resources, transparently to clients and caches', async (t) => {
   const config = testFile('encryption-1.yaml', configText(provider('aesgcm', ['a', one])));
   const registries = new Registries(1, systemClock, (store) => store, undefined, config);
   t.after(() => registries.close());
@@ -179,7 +179,7 @@ test('an API server that encrypts serves as any other, and renews what a key of 
   assert.match(await read(registries.store, bytes('/registry/configmaps/default/plain')), /^\{"kind":"ConfigMap"/);
 });
 
-test('an update that changes nothing writes a stale object with the new key', async (t) => {
+test('a no-op update rewrites a stale object with the new key', async (t) => {
   const plain = testFile('encryption-2.yaml', configText(identity));
   const encrypts = testFile('encryption-3.yaml', configText(provider('aesgcm', ['a', one]), identity));
   const before = new Registries(1, systemClock, (store) => store, undefined, plain);

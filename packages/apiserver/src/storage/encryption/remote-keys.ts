@@ -3,8 +3,8 @@ import { keyText } from '../keys.js';
 import type { TransformerOfKey } from './encrypted-store.js';
 
 /**
- * The same store, with encrypted values whose keys a service keeps: nothing is handed out before its key has been asked for, so that
- * whoever decrypts need not wait.
+ * Wraps a store to fetch the KMS seeds of all values before returning them, so that decryption can
+ * be synchronous.
  */
 export function withRemoteKeys(store: KeyValueStore, transformerOf: TransformerOfKey): KeyValueStore {
   const learned = async <T>(answer: T, kvs: readonly KeyValue[]): Promise<T> => {

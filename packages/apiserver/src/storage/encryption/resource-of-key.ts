@@ -7,8 +7,9 @@ interface Resource {
 }
 
 /**
- * Tells whose objects lie under a key of the store; undefined for what is not an object, such as an allocated address.
- * @param builtIn custom resources are told by their keys, which begin with their group
+ * Returns a function that maps a storage key to its resource, or to undefined for keys that hold no
+ * object, such as IP allocations.
+ * @param builtIn the built-in kinds; custom resources are recognized by the group in their keys
  */
 export function resourceOfKey(prefix: string, builtIn: readonly Definition[]): (key: string) => Resource | undefined {
   const root = new Keys(prefix).resource('').slice(0, -1);

@@ -1,24 +1,32 @@
-/** How values of one resource lie in the store. The key of a value is authenticated with it, so that no value can be moved to another key. */
+/**
+ * Encrypts and decrypts the values of one resource. Providers that support it also authenticate the
+ * storage key, so that a value cannot be moved to another key.
+ */
 export interface Transformer {
-  /** @returns the value to store, by the first provider */
+  /** Encrypts with the first provider. */
   toStorage(value: Uint8Array, key: Uint8Array): Uint8Array;
-  /** @throws Error when no provider can read it, or it has been tampered with */
+  /** @throws Error if no provider can read the value, or it has been tampered with */
   fromStorage(stored: Uint8Array, key: Uint8Array): Decrypted;
-  /** Where a service keeps keys: resolves once `toStorage` has one. @throws Error */
+  /**
+   * For KMS: resolves once `toStorage` has a key.
+   * @throws Error
+   */
   ready(): Promise<void>;
-  /** Where a service keeps keys: resolves once `fromStorage` has the one of this value, or cannot have it. */
+  /**
+   * For KMS: fetches the key that `fromStorage` needs for this value. Also resolves if that fails.
+   */
   learn(stored: Uint8Array): Promise<void>;
 }
 
 interface Decrypted {
   readonly value: Uint8Array;
-  /** Another key or provider than today's wrote it: it should be written again. */
+  /** Whether the value was written with an old key or provider and should be rewritten. */
   readonly stale: boolean;
 }
 
-/** One way to encrypt, with its keys; the first writes and all read. */
+/** An encryption provider. Its first key encrypts, and all its keys decrypt. */
 export interface Provider {
-  /** What its values begin with, before the name of the key; empty: it leaves them as they are. */
+  /** The prefix of its values, before the key name. Empty for the identity provider. */
   readonly prefix: string;
   readonly keys: readonly ProviderKey[];
 }
@@ -26,18 +34,18 @@ export interface Provider {
 export interface ProviderKey {
   readonly name: string;
   seal(value: Uint8Array, key: Uint8Array): Uint8Array;
-  /** @throws Error when it does not fit */
+  /** @throws Error if the value is malformed or fails authentication */
   open(sealed: Uint8Array, key: Uint8Array): Uint8Array;
-  /** As those of a Transformer; absent: the key is here. */
+  /** See `Transformer`. Absent for local keys. */
   ready?(): Promise<void>;
   learn?(sealed: Uint8Array): Promise<void>;
-  /** Whether a value should be written again, though this key has written it. */
+  /** Whether a value that this key decrypts should still be rewritten, as after a KMS rotation. */
   isStale?(sealed: Uint8Array): boolean;
 }
 
 const anyEncryption = Buffer.from('k8s:enc:');
 
-/** @param providers the first is the one that writes */
+/** @param providers the first is used for writes */
 export function transformerOf(providers: readonly Provider[]): Transformer {
   const [writer] = providers;
   const prefixes = new Map(providers.map((provider) => [provider, Buffer.from(provider.prefix)]));
@@ -77,7 +85,7 @@ export function transformerOf(providers: readonly Provider[]): Transformer {
 function openWith(provider: Provider, named: Buffer, key: Uint8Array, isWriter: boolean): Decrypted {
   const colon = named.indexOf(':');
   const name = named.subarray(0, Math.max(colon, 0)).toString('utf8');
-  // Two keys may have one name, while one of them is being replaced.
+  // Two keys may share a name during a rotation.
   let failure: unknown = new Error('no matching key was found for the provided prefix');
   for (const [i, candidate] of provider.keys.entries()) {
     if (candidate.name !== name) continue;

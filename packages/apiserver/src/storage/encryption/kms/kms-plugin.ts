@@ -7,22 +7,26 @@ import type { ProviderKey } from '../transformer.js';
 import { encryptedObject, kmsService } from './kms-service.js';
 
 const seedBytes = 32;
-/** At the beginning of each value: what its own key is derived from, with the seed. */
+/**
+ * Length of the random HKDF info that precedes each value. The DEK is derived from it and the seed.
+ */
 const infoBytes = 32;
-/** Of an EncryptedObject: how its key comes from what the plugin has encrypted. */
+/** The EncryptedObject's source type for a DEK that is derived from an encrypted seed. */
 const isSeed = 1;
 
-/** A secret of this server under the lock of the plugin, as it stands beside each value. */
+/** A seed as encrypted by the KMS plugin. It is stored with each value. */
 interface Lock {
   readonly keyId: string;
   readonly source: Buffer;
-  /** What the plugin wants to see again, as it came. */
+  /** The plugin's annotations, passed back verbatim to Decrypt. */
   readonly annotations: readonly Buffer[];
 }
 
 /**
- * A key management service behind a Unix socket (KMS v2, KEP-3299). It locks one seed, from which each value gets a key of its own: values are
- * encrypted here, and the plugin is asked only when its key changes, and for seeds of other servers and times.
+ * A KMS v2 plugin on a Unix socket (KEP-3299). The plugin encrypts one seed, from which a data
+ * encryption key (DEK) is derived for each value. Values are encrypted locally. Apart from status
+ * polls, the plugin is called only when its key ID changes, and to decrypt the seeds of other
+ * servers or earlier runs.
  */
 export class KmsPlugin implements ProviderKey {
   readonly name: string;
@@ -43,7 +47,11 @@ export class KmsPlugin implements ProviderKey {
     this.#clock = clock;
   }
 
-  /** Resolves once values can be sealed. @throws Error when the plugin has been away for too long */
+  /**
+   * Resolves once values can be encrypted.
+   * @throws Error if the status check fails and there is no seed, or the last successful check is
+   *   older than `kmsKeyUsableMs`
+   */
   async ready(): Promise<void> {
     const nowMs = this.#clock.monotonicMs();
     if (nowMs < this.#nextCheckMs && this.#current !== undefined) return;
@@ -58,7 +66,7 @@ export class KmsPlugin implements ProviderKey {
     }
   }
 
-  /** Gets the seed of a stored value, where it is not known yet. What fails is told by `open`. */
+  /** Decrypts and caches a stored value's seed unless it is cached. `open` reports any failure. */
   async learn(sealed: Uint8Array): Promise<void> {
     const { lock, seeded } = readSealed(sealed);
     const id = idOf(lock);
@@ -90,7 +98,7 @@ export class KmsPlugin implements ProviderKey {
     return aesGcm('', derivedKey(seed, data.subarray(0, infoBytes))).open(data.subarray(infoBytes), key);
   }
 
-  /** Whether the plugin has another key by now. */
+  /** Whether the value was encrypted under a key ID other than the plugin's current one. */
   isStale(sealed: Uint8Array): boolean {
     return this.#current !== undefined && readSealed(sealed).lock.keyId !== this.#current.keyId;
   }

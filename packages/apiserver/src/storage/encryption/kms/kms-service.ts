@@ -1,6 +1,6 @@
 import { bytes, type Field, type Fields, integer, Message, type Method, text } from '@flotilla/grpc';
 
-/** What a service wants to see again: the entries of a map, as they came. */
+/** The annotations map, kept as raw protobuf entries so that the plugin gets them back verbatim. */
 const annotations = (number: number): Field<readonly Buffer[]> => ({
   number,
   absent: () => [],
@@ -29,7 +29,7 @@ export const kmsService = {
   ),
 };
 
-/** What is stored of each value: Kubernetes' `EncryptedObject`. */
+/** The stored form of each value: Kubernetes' `EncryptedObject`. */
 export const encryptedObject = new Message({
   data: bytes(1),
   keyId: text(2),

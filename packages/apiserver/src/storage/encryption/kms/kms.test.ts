@@ -41,7 +41,7 @@ resources:
   return { kms, clock, plain, open };
 }
 
-test('values are encrypted by keys that a service locks, and each server asks it once for each lock', async (t) => {
+test('encrypts values with a KMS-encrypted seed, and each server calls the plugin once per seed', async (t) => {
   const { kms, plain, open } = await setUp(t);
   const { store } = open();
   await Promise.all(Array.from({ length: 5 }, (_, i) => store.put({ key: Buffer.from(`${key}${i}`), value })));
@@ -57,7 +57,7 @@ test('values are encrypted by keys that a service locks, and each server asks it
   assert.deepEqual(kms.calls, ['Status', 'Encrypt', 'Decrypt']);
 });
 
-test('a value that was moved to another key is not read', async (t) => {
+test('rejects a value that was moved to another storage key', async (t) => {
   const { plain, open } = await setUp(t);
   const { store } = open();
   await store.put({ key, value });
@@ -66,7 +66,7 @@ test('a value that was moved to another key is not read', async (t) => {
   await assert.rejects(read(store, stolen), /unable to transform key "\/registry\/secrets\/default\/other"/);
 });
 
-test('when the service has another key, new values have it too and older ones are stale', async (t) => {
+test('after a KMS key rotation, new values use the new key and older ones are stale', async (t) => {
   const { kms, clock, open } = await setUp(t);
   const { store, staleValues } = open();
   const isStale = async () => {
@@ -83,7 +83,7 @@ test('when the service has another key, new values have it too and older ones ar
   assert.equal(await isStale(), false);
 });
 
-test('without the service, what is known is read, and written for some minutes', async (t) => {
+test('while the plugin is unhealthy, cached seeds still decrypt, and encrypt until kmsKeyUsableMs', async (t) => {
   const { kms, clock, open } = await setUp(t);
   const { store } = open();
   await store.put({ key, value });
