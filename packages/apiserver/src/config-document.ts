@@ -5,11 +5,11 @@ import { ConfigError } from '@flotilla/process';
 import { parseConfig, plainValue, YamlError } from '@flotilla/yaml';
 
 /**
- * One object of a configuration file, read member by member. What nobody asked for is a mistake of whoever wrote the
- * file: `end` says so, as Kubernetes' strict decoding does.
+ * One object of a configuration file, read field by field. `end` rejects fields that were never
+ * read, like Kubernetes' strict decoding.
  */
 export class ConfigNode {
-  /** Where it lies, for messages: `policy.yaml: rules[0]`. */
+  /** The location for error messages, such as `policy.yaml: rules[0]`. */
   readonly where: string;
   readonly #value: Readonly<Record<string, unknown>>;
   readonly #asked = new Set<string>();
@@ -31,7 +31,7 @@ export class ConfigNode {
   }
 
   text(name: string): string | undefined {
-    return this.#typed(name, 'a string', (value) => typeof value === 'string') as string | undefined; // checked right here
+    return this.#typed(name, 'a string', (value) => typeof value === 'string') as string | undefined; // checked by #typed
   }
 
   requiredText(name: string): string {
@@ -45,22 +45,22 @@ export class ConfigNode {
     const word = this.#take(name);
     const meaning = typeof word === 'string' && !/^(true|false)$/i.test(word) ? plainValue(word) : undefined;
     if (typeof meaning === 'boolean') return meaning;
-    return this.#typed(name, 'true or false', (value) => typeof value === 'boolean') as boolean | undefined; // checked right here
+    return this.#typed(name, 'true or false', (value) => typeof value === 'boolean') as boolean | undefined; // checked by #typed
   }
 
   texts(name: string): readonly string[] {
     const isTexts = (value: unknown) => Array.isArray(value) && value.every((item) => typeof item === 'string');
-    return (this.#typed(name, 'a list of strings', isTexts) as readonly string[] | undefined) ?? []; // checked right here
+    return (this.#typed(name, 'a list of strings', isTexts) as readonly string[] | undefined) ?? []; // checked by #typed
   }
 
   node(name: string): ConfigNode | undefined {
     const value = this.#typed(name, 'an object', isRecord);
-    return value === undefined ? undefined : this.#child(value as Record<string, unknown>, name); // checked right here
+    return value === undefined ? undefined : this.#child(value as Record<string, unknown>, name); // checked by #typed
   }
 
   nodes(name: string): readonly ConfigNode[] {
     const value = this.#typed(name, 'a list of objects', (found) => Array.isArray(found) && found.every(isRecord));
-    const items = (value as readonly Record<string, unknown>[] | undefined) ?? []; // checked right here
+    const items = (value as readonly Record<string, unknown>[] | undefined) ?? []; // checked by #typed
     return items.map((item, i) => this.#child(item, `${name}[${i}]`));
   }
 
@@ -68,7 +68,7 @@ export class ConfigNode {
     return new ConfigError(`${this.where}${this.where.endsWith(':') ? ' ' : '.'}${text}`);
   }
 
-  /** @throws ConfigError when this object, or one below it, has members that nobody has asked for */
+  /** @throws ConfigError if this object or a descendant has a field that was never read */
   end(): void {
     for (const name of Object.keys(this.#value)) {
       if (!this.#asked.has(name)) throw this.problem(`${name}: unknown field`);
@@ -110,7 +110,10 @@ export function readConfigDocument(path: string, kind: string, apiVersions: read
   return node;
 }
 
-/** Reads a YAML or JSON file that holds a mapping. @throws ConfigError */
+/**
+ * Reads a YAML or JSON file that holds a mapping.
+ * @throws ConfigError if the file is unreadable, malformed or not a mapping
+ */
 export function readConfigMapping(path: string, wanted = 'a mapping'): ConfigNode {
   let value: unknown;
   try {
@@ -122,7 +125,7 @@ export function readConfigMapping(path: string, wanted = 'a mapping'): ConfigNod
   return new ConfigNode(value, `${path}:`);
 }
 
-/** @throws ConfigError in the words of `open` */
+/** @throws ConfigError worded like Go's `open <path>: …` errors */
 export function readConfigText(path: string): string {
   return readConfigBytes(path).toString('utf8');
 }

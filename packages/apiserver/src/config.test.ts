@@ -38,7 +38,7 @@ for (const [argv, message] of [
   [['--kubelet-preferred-address-types', 'InternalIP,Nearby'], /"Nearby" is not one of InternalIP, /],
   [['--event-ttl', '0s'], /--event-ttl: must be at least 1s/],
 ] as const) {
-  test(`refused: ${argv.join(' ')}`, () => {
+  test(`rejects ${argv.join(' ')}`, () => {
     assert.throws(
       () => checkFlags(parse(...argv)),
       (error) => error instanceof ConfigError && message.test(error.message),
@@ -46,7 +46,7 @@ for (const [argv, message] of [
   });
 }
 
-test('sizes of watch caches go by resource and group', () => {
+test('parses --watch-cache-sizes by resource and group', () => {
   const { watchCacheSizes } = parse('--watch-cache-sizes', 'pods#10,deployments.apps#0');
   assert.deepEqual(
     [...parseWatchCacheSizes(watchCacheSizes)],

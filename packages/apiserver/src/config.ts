@@ -163,7 +163,7 @@ export function checkFlags(flags: ApiServerFlags): void {
   parsePortRange(flags.serviceNodePortRange);
 }
 
-/** Kubernetes' bounds: with more, clients would do little but connect. */
+/** Enforces Kubernetes' bounds: above 0.02, clients would spend too much time reconnecting. */
 function parseGoawayChance(text: string): number {
   const chance = text.trim() === '' ? Number.NaN : Number(text);
   if (Number.isNaN(chance)) throw new ConfigError(`--goaway-chance: "${text}" is not a number`);
@@ -171,7 +171,6 @@ function parseGoawayChance(text: string): number {
   return chance;
 }
 
-/** How connections of HTTP/2 are bounded. */
 export function http2Limits(flags: Pick<ApiServerFlags, 'http2MaxStreamsPerConnection' | 'goawayChance'>) {
   return {
     maxStreams: flags.http2MaxStreamsPerConnection || streamsByDefault,
@@ -179,7 +178,7 @@ export function http2Limits(flags: Pick<ApiServerFlags, 'http2MaxStreamsPerConne
   };
 }
 
-/** By resource, as `pods` or `deployments.apps`. */
+/** Parses `--watch-cache-sizes` into a map keyed by resource: `pods`, `deployments.apps`. */
 export function parseWatchCacheSizes(texts: readonly string[]): ReadonlyMap<string, number> {
   return new Map(
     texts.map((text) => {
@@ -193,7 +192,7 @@ export function parseWatchCacheSizes(texts: readonly string[]): ReadonlyMap<stri
   );
 }
 
-/** @returns the network address and the length of the prefix of `10.96.0.0/16` */
+/** Parses an IPv4 CIDR such as `10.96.0.0/16`. */
 function parseServiceRange(cidr: string): { readonly address: string; readonly prefixLength: number } {
   if (/[,:]/.test(cidr))
     throw new ConfigError(
@@ -207,7 +206,7 @@ function parseServiceRange(cidr: string): { readonly address: string; readonly p
   return { address, prefixLength };
 }
 
-/** Both ends belong to the range. */
+/** Both bounds are inclusive. */
 export function parsePortRange(range: string): { readonly from: number; readonly to: number } {
   const match = /^(\d{1,5})-(\d{1,5})$/.exec(range);
   const from = Number(match?.[1]);
@@ -218,7 +217,7 @@ export function parsePortRange(range: string): { readonly from: number; readonly
   return { from, to };
 }
 
-/** The address of the Service `kubernetes`: the first of the range after the network's own. */
+/** The cluster IP of the `kubernetes` Service: the first address after the network address. */
 export function firstServiceIp(cidr: string): string {
   const { address, prefixLength } = parseServiceRange(cidr);
   const bits = address.split('.').reduce((value, part) => value * 256 + Number(part), 0);

@@ -30,32 +30,32 @@ import { subresourceOf } from './subresources/subresources.js';
 
 export interface RegistryOptions {
   readonly store: KeyValueStore;
-  /** Of a store that encrypts. */
+  /** Set if the store encrypts at rest. */
   readonly staleValues?: StaleValues | undefined;
-  /** `/registry` */
+  /** The key prefix, such as `/registry`. */
   readonly prefix: string;
-  /** What admission plugins look up, and what no longer needs a cache when it is gone. */
+  /** Resolves kinds for admission plugins. Removing a definition drops its watch cache. */
   readonly catalogue: Catalogue;
   readonly plugins: readonly AdmissionPlugin[];
-  /** Absent: nobody counts. */
+  /** If absent, no admission metrics are recorded. */
   readonly admissionMetrics?: AdmissionMetrics | undefined;
   readonly services: {
-    /** `10.96.0.0/16` */
+    /** A CIDR, such as `10.96.0.0/16`. */
     readonly clusterIpRange: string;
     readonly nodePorts: { readonly from: number; readonly to: number };
   };
-  /** Recent events that watch caches remember; absent: as many as `limits.ts` says. */
+  /** Events kept per watch cache. Defaults to `watchWindowEventsMax`. */
   readonly watchCacheSizes?: WindowSizes;
   /** How long Events live; default: an hour. */
   readonly eventTtlSeconds?: number;
-  /** By storage path; absent: there is none. */
+  /** Resources computed on request instead of stored, keyed by storage path. */
   readonly computed?: ReadonlyMap<string, ComputedResource>;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
 }
 
-/** The verbs, on one store. Several registries, in as many processes, may share it. */
+/** Implements the API verbs on a store, which registries in other processes may share. */
 export function createRegistry(options: RegistryOptions): Registry {
   const context = contextOf(options);
   const computedOf = ({ storagePath }: Definition) => options.computed?.get(storagePath);
@@ -138,7 +138,8 @@ function contextOf(options: RegistryOptions): RegistryContext {
     },
     catalogue: options.catalogue,
   };
-  const serviceCidrs = async () => [...(await reads.cached(resourceTypes.serviceCidrs)).list(undefined)] as ServiceCIDR[]; // of that resource
+  // The type of this resource.
+  const serviceCidrs = async () => [...(await reads.cached(resourceTypes.serviceCidrs)).list(undefined)] as ServiceCIDR[];
   const hooks = new Map([['services/specs', serviceHook({ store, prefix, random, serviceCidrs, ...services })]]);
   const admission = new AdmissionChain(options.plugins, reads, clock, options.admissionMetrics);
   return { catalogue, keys, objects, caches, readers, admission, hooks, clock, random, log };

@@ -18,7 +18,7 @@ export const cutWarningCharacters = 256;
 export const headerFieldsMax = 1_000;
 /** HTTP/2 flow-control window per stream, as in Kubernetes. */
 export const streamWindowBytes = 256 * 1024;
-/** `--http2-max-streams-per-connection`, when it is 0: Kubernetes' number. */
+/** The value used when `--http2-max-streams-per-connection` is 0, as in Kubernetes. */
 export const streamsByDefault = 100;
 /** Memory that Node.js may use per HTTP/2 connection; above it, new streams are rejected. */
 export const sessionMemoryMebibytes = 64;
@@ -175,7 +175,7 @@ export const leaveTimeoutMs = 2_000;
 
 /** How long Events live: Kubernetes' default of --event-ttl. */
 export const eventTtlSeconds = 3_600;
-/** Objects written within this time share a lease, up to this many: Kubernetes' numbers. */
+/** Objects written within this time share a lease, up to this many; as in Kubernetes. */
 export const leaseReuseMs = 60_000;
 export const leaseObjectsMax = 1_000;
 
@@ -185,7 +185,7 @@ export const instancesGonePollMs = 250;
 /** Backoff between attempts to update the status of a CustomResourceDefinition. */
 export const crdRetryMinMs = 50;
 export const crdRetryMaxMs = 30_000;
-/** Longer results of a messageExpression are not shown: Kubernetes' number. */
+/** A longer messageExpression result is discarded, as in Kubernetes. */
 export const ruleMessageBytesMax = 5 * 1024;
 
 /** Default of `--audit-log-maxsize`, the same as in the log rotation library of Kubernetes. */

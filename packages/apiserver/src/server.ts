@@ -51,7 +51,7 @@ export interface ApiServerOptions {
   readonly registry: Registry;
   /** The kinds that clients see. */
   readonly catalogue: Catalogue;
-  /** Resolves once the catalogue has every kind that was defined before the call, on whichever API server. */
+  /** Resolves once the catalogue has every CRD created before the call, through any API server. */
   catchUp(signal: AbortSignal): Promise<void>;
   readonly aggregation: Aggregation;
   readonly authorizer: Authorizer;

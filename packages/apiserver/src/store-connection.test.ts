@@ -7,7 +7,7 @@ import { waitForStore } from './store-connection.js';
 
 const endpoints = ['https://10.0.0.1:2379', 'https://10.0.0.2:2379'];
 
-/** A store that cannot be reached until `failures` attempts were made. */
+/** A store whose first `failures` reads fail as unavailable. */
 function unreachable(failures: number, clock: ManualClock): KeyValueStore {
   const local = openLocal({ clock, random: seededRandom(1) });
   let attempts = 0;
@@ -15,7 +15,7 @@ function unreachable(failures: number, clock: ManualClock): KeyValueStore {
     if (++attempts > failures) return local.range(request);
     return Promise.reject(new StoreError('unavailable', 'etcdserver: no member reachable: connect ECONNREFUSED'));
   };
-  return Object.assign(Object.create(local) as KeyValueStore, { range }); // all else is the local store's
+  return Object.assign(Object.create(local) as KeyValueStore, { range }); // the other methods are the local store's
 }
 
 async function outcome(store: KeyValueStore, clock: ManualClock): Promise<unknown> {
@@ -31,7 +31,7 @@ async function outcome(store: KeyValueStore, clock: ManualClock): Promise<unknow
   return settled.value;
 }
 
-test('a store that stays unreachable for a minute ends the start with one line that names it and says why', async () => {
+test('startup fails with the endpoints and the cause if the store is unreachable for a minute', async () => {
   const clock = new ManualClock();
   const error = await outcome(unreachable(Number.POSITIVE_INFINITY, clock), clock);
   assert.ok(error instanceof ConfigError);
@@ -42,7 +42,7 @@ test('a store that stays unreachable for a minute ends the start with one line t
   assert.ok(clock.monotonicMs() >= 60_000 && clock.monotonicMs() < 65_000, `${clock.monotonicMs()} ms`);
 });
 
-test('a store that comes late is waited for', async () => {
+test('startup waits for a store that becomes reachable late', async () => {
   const clock = new ManualClock();
   assert.equal(await outcome(unreachable(5, clock), clock), undefined);
   assert.ok(clock.monotonicMs() < 60_000);

@@ -11,7 +11,10 @@ export interface StoreConnection {
   close(): Promise<void>;
 }
 
-/** A client of `--etcd-servers`: our own store, or an etcd. It connects when first used. Its certificate is read again when it is replaced. */
+/**
+ * Opens a client for `--etcd-servers`, which may be Flotilla's store or etcd. It connects on first
+ * use, and reloads its certificate when the file changes.
+ */
 export function openStore(flags: ApiServerFlags, { clock, random, log }: DaemonContext, tracer?: Tracer): StoreConnection {
   const { etcdCertfile: cert, etcdKeyfile: key, etcdCafile: ca, etcdServers: endpoints } = flags;
   const traceparent = tracer === undefined ? {} : { traceparent: () => tracer.traceparent() };
@@ -40,8 +43,8 @@ function readCa(path: string): Buffer {
 }
 
 /**
- * Waits until the store answers, with a log line for every attempt that fails.
- * @throws ConfigError when it does not for a minute; the signal's reason when the process is to stop
+ * Waits until the store responds, logging each failed attempt.
+ * @throws ConfigError if it is unreachable for a minute; the signal's reason on shutdown
  */
 export async function waitForStore(
   store: KeyValueStore,

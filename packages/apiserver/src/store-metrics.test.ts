@@ -5,7 +5,7 @@ import { createMetrics, systemClock } from '@flotilla/process';
 import { openLocal } from '@flotilla/store-client';
 import { measuredStore } from './store-metrics.js';
 
-test('requests to the store are counted, failed ones apart', async () => {
+test('counts store requests and errors by operation', async () => {
   const metrics = createMetrics();
   const store = measuredStore(openLocal({ clock: systemClock, random: seededRandom(1) }), metrics, systemClock);
   const key = Buffer.from('a');

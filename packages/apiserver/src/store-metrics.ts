@@ -5,7 +5,10 @@ import { Counter, Histogram } from 'prom-client';
 
 const secondsBuckets = [0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 2, 4, 6, 10, 30, 60];
 
-/** The same store, whose requests are counted and timed under Kubernetes' names. `operation` is etcd's name of the call. */
+/**
+ * Wraps a store to record request counts and latencies under Kubernetes' metric names. The
+ * `operation` label is etcd's name of the call.
+ */
 export function measuredStore(store: KeyValueStore, { registry }: Metrics, clock: Clock): KeyValueStore {
   const registers = [registry];
   const labelNames = ['operation'];

@@ -1,16 +1,18 @@
 import { kubernetesVersion } from '@flotilla/process';
 
-/** What the bundler knows of the sources, and puts in the place of this name; absent where the compiler's own files run. */
+/** Build metadata that the bundler substitutes for `flotillaBuild`. Absent in unbundled builds. */
 interface Build {
   readonly gitCommit: string;
-  /** `clean`, or `dirty` when the sources are not quite those of the commit. */
+  /** `clean`, or `dirty` if the sources had uncommitted changes. */
   readonly gitTreeState: string;
   readonly buildDate: string;
 }
 
 const build = (globalThis as { readonly flotillaBuild?: Build }).flotillaBuild;
 
-/** What `/version` answers: the Kubernetes release whose schemas are served, with our own build metadata. */
+/**
+ * The `/version` response: the Kubernetes release that is served, with Flotilla's build metadata.
+ */
 export const versionInfo = {
   major: '1',
   minor: '34',

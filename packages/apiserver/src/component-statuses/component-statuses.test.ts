@@ -30,13 +30,13 @@ const table: readonly (readonly [string, typeof reply, number, object])[] = [
   ['one that says too much', { code: 200, text: 'x'.repeat(30_000) }, port, { healthy: true, message: 'x'.repeat(10_240) }],
 ];
 for (const [what, answer, at, expected] of table) {
-  test(`the answer of ${what}`, async () => {
+  test(`reports the health probe result of ${what}`, async () => {
     reply = answer;
     assert.deepEqual(await healthProbe(address, at)(signal), expected);
   });
 }
 
-test('a component that runs beside another API server only is found there', async () => {
+test('probes the hosts of other API servers if the local component does not respond', async () => {
   const nobody = '127.22.7.10';
   reply = { code: 200, text: 'ok' };
   const probe = (servers: () => Promise<string[]>) => nearestProbe(nobody, servers, port)(signal);
@@ -53,7 +53,7 @@ test('a component that runs beside another API server only is found there', asyn
   );
 });
 
-test('a store is healthy as long as it answers', async () => {
+test('reports the store as healthy until it stops responding', async () => {
   const store = openLocal({ clock: systemClock, random: seededRandom(1) });
   const probe = storeProbe(() => ({ store, close: async () => {} }), '/registry');
   assert.deepEqual(await probe(signal), { healthy: true, message: 'ok' });
@@ -62,7 +62,7 @@ test('a store is healthy as long as it answers', async () => {
   assert.deepEqual([healthy, error !== ''], [false, true]);
 });
 
-test('the endpoint of a store is asked by itself, and let go', async () => {
+test("reports a store endpoint's error and closes the probe's connection", async () => {
   let closed = 0;
   const broken = { range: () => Promise.reject(new Error('no leader')) };
   const probe = storeProbe(() => ({ store: broken, close: async () => void closed++ }), '/registry');
@@ -77,7 +77,7 @@ const statuses = componentStatuses(
 );
 const user = { username: 'admin', uid: '', groups: [], extra: {} };
 
-test('a list has a status per component, and selectors narrow it', async () => {
+test('lists one status per component and applies field selectors', async () => {
   const list = async (fieldSelector: string) => {
     const request = { user, signal, ...wholeResource, fieldSelector };
     const answer = await listComputed(statuses, kinds.componentStatuses, request);
@@ -94,7 +94,7 @@ test('a list has a status per component, and selectors narrow it', async () => {
   );
 });
 
-test('one component by its name', async () => {
+test('gets a component status by name, or 404', async () => {
   const get = (name: string) => getComputed(statuses, kinds.componentStatuses, { user, signal, name, resourceVersion: '' });
   assert.equal((await get('etcd-0')).object.metadata.name, 'etcd-0');
   assert.equal(await failure(get('x')), '404 NotFound: componentstatuses "x" not found');

@@ -1,24 +1,24 @@
 import type { ComponentStatus } from '@flotilla/api';
 import type { ComputedResource } from '../registry/computed-resource.js';
 
-/** What a component answers to the question how it is. */
+/** The result of a component's health check. */
 export interface ProbeResult {
   readonly healthy: boolean;
-  /** What it says. */
+  /** The response body, or a description of the HTTP failure. */
   readonly message?: string;
-  /** Why it could not be asked. */
+  /** The error of a failed store probe. */
   readonly error?: string;
-  /** Nobody has answered. */
+  /** Set if the component did not respond. */
   readonly absent?: true;
   readonly annotations?: Readonly<Record<string, string>>;
 }
 
-/** Asks one component. Never rejects: that a component does not answer is the answer. */
+/** Probes one component. Never rejects: an unreachable component is reported as unhealthy. */
 export type ComponentProbe = (signal: AbortSignal) => Promise<ProbeResult>;
 
 type Probes = ReadonlyMap<string, ComponentProbe>;
 
-/** `kubectl get componentstatuses`: how the components of the control plane are at this moment, each by name. */
+/** Serves `kubectl get componentstatuses` by probing the control plane on each request. */
 export function componentStatuses(source: Probes | (() => Promise<Probes>)): ComputedResource {
   const probes = async () => (typeof source === 'function' ? source() : source);
   return {

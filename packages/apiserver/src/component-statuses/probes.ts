@@ -9,14 +9,15 @@ import { openStore } from '../store-connection.js';
 import type { ComponentProbe, ProbeResult } from './component-statuses.js';
 import { memberLister, type StoreTarget, storeTargets } from './store-members.js';
 
-/** The ports on which Kubernetes' components are healthy, unless their flags say otherwise. */
+/** The default secure ports, which serve `/healthz`. */
 const controllerManagerPort = 10_257;
 const schedulerPort = 10_259;
 
 /**
- * Whom to ask: the controller manager and the scheduler beside this server, on their own ports, as kube-apiserver does too;
- * where there is none, those beside other API servers. And every endpoint of the store, by itself.
- * @param servers the addresses of all API servers
+ * Builds the probes: one for each store endpoint, and one each for the controller manager and the
+ * scheduler. Like kube-apiserver, it probes those two on this host at their default ports; if they
+ * do not respond, it tries the hosts of the other API servers.
+ * @param servers returns the addresses of all API servers
  */
 export function componentProbes(
   flags: ApiServerFlags,
@@ -40,7 +41,7 @@ export function componentProbes(
   };
 }
 
-/** As `healthProbe` of this host; when nobody is there, of the first other one where somebody is. */
+/** Probes `host`. If it does not respond, probes the other servers and prefers a healthy result. */
 export function nearestProbe(host: string, servers: () => Promise<readonly string[]>, port: number): ComponentProbe {
   return async (signal) => {
     const own = await healthProbe(host, port)(signal);
@@ -51,7 +52,10 @@ export function nearestProbe(host: string, servers: () => Promise<readonly strin
   };
 }
 
-/** Reads `/healthz` over HTTPS. Whose certificate that is does not matter: nothing is sent, and the answer is only shown. */
+/**
+ * Gets `/healthz` over HTTPS without verifying the certificate: no credentials are sent, and the
+ * response is only displayed.
+ */
 export function healthProbe(address: string, port: number): ComponentProbe {
   const host = `${isIPv6(address) ? `[${address}]` : address}:${port}`;
   const url = `https://${host}/healthz`;
@@ -86,7 +90,7 @@ export function healthProbe(address: string, port: number): ComponentProbe {
     });
 }
 
-/** Reads a key that is never there: whether the endpoint answers is what matters. */
+/** Checks that a store endpoint responds by reading a nonexistent key. */
 export function storeProbe(
   open: () => { readonly store: Pick<KeyValueStore, 'range'>; close(): Promise<void> },
   prefix: string,

@@ -25,7 +25,7 @@ test('probes only the configured endpoints of an external store', () => {
   assert.deepEqual(targets([url(9)], '192.0.2.9'), [`${url(9)} 3`]);
 });
 
-test('lists the members at any endpoint, and keeps the list while none responds', async () => {
+test('lists the members through any endpoint, and keeps the last list while none responds', async () => {
   const server = createServer((_request, response) => response.end(JSON.stringify({ members }))).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;

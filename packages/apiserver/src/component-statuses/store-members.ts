@@ -15,7 +15,7 @@ export interface Member {
 
 export interface StoreTarget {
   readonly endpoint: string;
-  /** Tell `flotilla why` which member this is, and how many vote. */
+  /** The member's name and the number of voters, for `flotilla why`. */
   readonly annotations: Readonly<Record<string, string>>;
 }
 

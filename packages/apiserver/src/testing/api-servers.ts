@@ -54,11 +54,11 @@ function testFlags(more: readonly string[]): ApiServerFlags {
 }
 
 export interface Call extends Omit<HttpsRequest, 'tls'> {
-  /** Undefined: the administrator's; null: none. */
+  /** The client certificate. Defaults to the administrator's; null sends none. */
   readonly as?: KeyPair | null;
 }
 
-/** What the API server shows to extension API servers, until it is given something else. */
+/** The front proxy client certificate. Tests replace `pair` to simulate a rotation. */
 class ProxyIdentity implements ProxyClient {
   pair: KeyPair;
 
@@ -79,7 +79,7 @@ export class TestServer {
   readonly #stop: AbortController;
   readonly #kubelets: KubeletClient;
   readonly proxyIdentity: ProxyIdentity;
-  /** A TLS handshake costs more than most requests. */
+  /** Reuses connections, since a TLS handshake costs more than most requests. */
   readonly #agent = new Agent({ keepAlive: true });
 
   private constructor(
@@ -98,7 +98,7 @@ export class TestServer {
     this.proxyIdentity = proxyIdentity;
   }
 
-  /** @param more flags of the API server, beside those that every test has */
+  /** @param more additional API server flags */
   static async start(...more: readonly string[]): Promise<TestServer> {
     const { authorizer, load, complete } = authorization(['Node', 'RBAC'], systemClock);
     const registries = new Registries(1, systemClock, (store) => store, authorizer);
@@ -205,12 +205,12 @@ export class TestServer {
   }
 }
 
-/** What a client needs to connect by address, whatever host it asks for. */
+/** Client TLS options that verify the server by IP address, regardless of the Host header. */
 export function tlsOf(as: KeyPair | null) {
   return { ca: testCa, servername: '', ...(as === null ? {} : { cert: as.cert, key: as.key }) };
 }
 
-/** Clients are vouched for by the tests' authority, or by the one of `--client-ca-file`. */
+/** The serving certificate, with `--client-ca-file` or else the test CA as the client CA. */
 function tlsOfServer({ clientCaFile }: ApiServerFlags): ReloadingTls {
   const [cert, key] = [testFile('serving.crt', serverPair.cert), testFile('serving.key', serverPair.key)];
   return reloadingTls({ cert, key, ca: clientCaFile ?? testFile('client-ca.crt', testCa) }, silentLogger);

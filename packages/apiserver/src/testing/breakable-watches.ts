@@ -5,7 +5,7 @@ interface Broken {
   fail(error: StoreError): Promise<void>;
 }
 
-/** A store whose watches can be made to fail, as a lost history or a driver at the end of its wits would. For tests. */
+/** Wraps a store so that tests can stall its watches, or fail them as compacted or unavailable. */
 export function breakableWatches() {
   const open = new Set<Broken>();
   let stalled = false;

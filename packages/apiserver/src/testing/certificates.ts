@@ -6,13 +6,13 @@ export interface KeyPair {
   readonly key: string;
 }
 
-// Made on import, since tests use them in their tables; only tests import this file.
+// Generated on import, since test tables use them. Only tests import this file.
 const authority = new TestAuthority('test-ca');
 
 export const testCa = authority.pair.cert;
 export const testCaFile = authority.pair.certFile;
 
-/** Of the server, and of the kubelets that tests make. */
+/** The serving certificate of the API server and of the fake kubelets. */
 export const serverPair: KeyPair = authority.issue({
   commonName: 'kube-apiserver',
   hosts: ['127.22.7.1', '127.22.7.2', '127.22.7.3', '127.22.7.4', 'localhost'],
@@ -24,16 +24,16 @@ export const alicePair: KeyPair = authority.issue({ commonName: 'alice', organiz
 
 export const nodePair: KeyPair = authority.issue({ commonName: 'system:node:node-1', organizations: ['system:nodes'] });
 
-/** By which the API server makes itself known to extension API servers. */
+/** The front proxy client certificate. */
 export const proxyPair: KeyPair = authority.issue({ commonName: 'front-proxy-client', organizations: [] });
 
-/** The same after a rotation; the other name tells them apart. */
+/** The rotated front proxy certificate, distinguished by its common name. */
 export const rotatedProxyPair: KeyPair = authority.issue({ commonName: 'front-proxy-client-2', organizations: [] });
 
-/** Of an extension API server behind the Service `sample` in the Namespace `default`. */
+/** The serving certificate of an extension API server behind the Service `default/sample`. */
 export const extensionPair: KeyPair = authority.issue({ commonName: 'sample', hosts: ['sample.default.svc'] });
 
-/** Says that it is an administrator, and is signed by an authority that nobody knows. */
+/** Claims system:masters, but is signed by an untrusted CA. */
 export const strangerPair: KeyPair = new TestAuthority('other-ca').issue({
   commonName: 'stranger',
   organizations: ['system:masters'],

@@ -6,7 +6,7 @@ import type { Loose } from './registries.js';
 
 const crds = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 
-/** The CronTab of the CustomResourceDefinition guide, with one field for everything that a schema can say. */
+/** The CronTab CRD from the Kubernetes guide, with a field for each schema feature. */
 export function cronTabs(names: Loose = {}): Loose {
   const plural = names.plural ?? 'crontabs';
   return {
@@ -72,7 +72,7 @@ const status = {
   properties: { replicas: { type: 'integer' }, labelSelector: { type: 'string' } },
 };
 
-/** Creates a definition. @returns it, once it is established */
+/** Creates a CRD and returns it once it is established. */
 export async function establish(server: TestServer, crd: Loose): Promise<Reply> {
   const created = await server.call(crds, { method: 'POST', body: crd });
   assert.equal(created.code, 201, created.text);

@@ -1,9 +1,12 @@
 import { type KeyValueStore, StoreError } from '@flotilla/store-client';
 
-/** How the next transaction fails: never sent; applied, but the answer is lost; lost on its way, which looks the same. */
+/**
+ * How the next transaction fails: it is never sent, it is applied but the response is lost, or the
+ * request is lost. The last two look the same to the caller.
+ */
 export type WriteFailure = 'unavailable' | 'answer-lost' | 'request-lost';
 
-/** A store whose next transactions fail as told. For tests. */
+/** Wraps a store so that tests can make its next transactions fail. */
 export function failingWrites() {
   const next: WriteFailure[] = [];
   let sent = 0;
@@ -19,7 +22,7 @@ export function failingWrites() {
 
   return {
     fail: (...failures: WriteFailure[]) => next.push(...failures),
-    /** Transactions that were tried. */
+    /** The number of attempted transactions. */
     get sent() {
       return sent;
     },

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 
 let folder: string | undefined;
 
-/** Writes a file for a flag that wants one. It goes when the process ends. */
+/** Writes a temporary file for a flag that takes a path. It is removed when the process exits. */
 export function testFile(name: string, text: string): string {
   if (folder === undefined) {
     const made = mkdtempSync(join(tmpdir(), 'flotilla-apiserver-'));

@@ -11,18 +11,18 @@ export interface HttpsRequest {
   readonly agent?: Agent;
   readonly body?: unknown;
   readonly headers?: Readonly<Record<string, string | readonly string[]>>;
-  /** What TLS is told: authorities, a client's certificate and key. */
+  /** TLS options, such as the CA and the client certificate and key. */
   readonly tls: Readonly<Record<string, unknown>>;
 }
 
 export interface Reply {
   readonly code: number;
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
-  /** Of the body, after a compression is undone. */
+  /** The decompressed body as text. */
   readonly text: string;
-  /** The same, undecoded. */
+  /** The decompressed body as bytes. */
   readonly bytes: Buffer;
-  /** Of the body, as it came over the wire. */
+  /** The size of the body on the wire. */
   readonly sentBytes: number;
   /** The body, when it is JSON. */
   readonly json: Loose;
@@ -34,7 +34,7 @@ export function httpsCall(url: string, options: HttpsRequest): Promise<Reply> {
   const payload = body === undefined || typeof body === 'string' || Buffer.isBuffer(body) ? body : jsonText(body);
   const implied = {
     ...(typeof body === 'object' && !Buffer.isBuffer(body) ? { 'content-type': 'application/json' } : {}),
-    // Node.js says it of itself for all methods but DELETE.
+    // Node.js sets Content-Length automatically, but not for DELETE.
     ...(payload === undefined || headers['transfer-encoding'] !== undefined
       ? {}
       : { 'content-length': String(Buffer.byteLength(payload)) }),
@@ -64,7 +64,7 @@ export function httpsCall(url: string, options: HttpsRequest): Promise<Reply> {
             text,
             bytes,
             sentBytes: sent.length,
-            // Not before it is asked for: the answer of a watch has many lines.
+            // Parsed lazily, because a watch response is not a single JSON document.
             get json() {
               return isJson ? parseJson(text) : undefined;
             },

@@ -3,10 +3,10 @@ import { TestService } from '@flotilla/grpc/testing';
 import { aesGcm } from '../storage/encryption/ciphers.js';
 import { kmsService } from '../storage/encryption/kms/kms-service.js';
 
-/** As an entry of a map. */
+/** One annotation, encoded as a protobuf map entry. */
 const annotation = Buffer.from('\x0a\x13version.example.com\x12\x012');
 
-/** A key management service on a Unix socket (KMS v2) with a key for each name that it is given. For tests. */
+/** A fake KMS v2 plugin on a Unix socket. Its key is derived from `keyId`. */
 export class KmsServer {
   keyId = 'first';
   health = 'ok';

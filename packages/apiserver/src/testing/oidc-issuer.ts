@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 import { TestAuthority } from '@flotilla/process/testing';
 import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 
-/** An OpenID provider over HTTPS that signs whatever it is told to. For tests. */
+/** A fake OpenID provider over HTTPS that signs any claims. */
 export async function startOidcIssuer() {
   const host = '127.22.7.2';
   const authority = new TestAuthority('oidc-ca');

@@ -21,11 +21,13 @@ import { encryptAtRest } from '../storage/encryption/encrypt-at-rest.js';
 import type { WatchAnswer, WatchEvent } from '../storage/watch-event.js';
 import { WebhookClient } from '../webhooks/webhook-client.js';
 
-/** Registries on one in-memory store, as several API servers share one, with short ways to call them. For tests. */
+/**
+ * Test registries that share one in-memory store, like several API servers, with client helpers.
+ */
 export class Registries {
   readonly store: KeyValueStore;
   readonly all: readonly Registry[];
-  /** Of each registry, in the same order. */
+  /** One per registry, in the same order as `all`. */
   readonly catalogues: readonly LiveCatalogue[];
   readonly #webhooks = new WebhookClient(systemClock, seededRandom(5));
   readonly #stop = new AbortController();
@@ -36,7 +38,7 @@ export class Registries {
     wrap: (store: KeyValueStore) => KeyValueStore = (store) => store,
     authorizer = authorization(['AlwaysAllow'], clock).authorizer,
     encryptionProviderConfig?: string,
-    // No controller runs here that makes the accounts which that one asks for.
+    // No controller runs here to create the accounts that the ServiceAccount plugin requires.
     disableAdmissionPlugins: readonly string[] = ['ServiceAccount'],
     watchCacheSize = watchWindowEventsMax,
   ) {
@@ -72,7 +74,7 @@ export class Registries {
     );
   }
 
-  /** The two ways in which clients' lists and watches are answered. */
+  /** The two configurations for serving lists and watches: with and without watch caches. */
   static readonly ways: readonly (readonly [name: string, open: (count: number, clock?: Clock) => Registries])[] = [
     ['from caches', (count, clock) => new Registries(count, clock)],
     ['from the store', (count, clock) => new Registries(count, clock, undefined, undefined, undefined, undefined, 0)],
@@ -95,7 +97,7 @@ export class Registries {
 const admin: UserInfo = { username: 'admin', uid: '', groups: ['system:masters'], extra: {} };
 export const writeOptions = { dryRun: false, fieldValidation: 'Strict', fieldManager: 'test' } as const;
 
-/** Any object as tests look at it. */
+/** An untyped API object. */
 // biome-ignore lint/suspicious/noExplicitAny: tests reach into objects whose shape they have just written down
 export type Loose = any;
 
@@ -224,7 +226,7 @@ export function configMap(name: string, more: Loose = {}): Loose {
   return { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, ...more.metadata }, data: more.data ?? {} };
 }
 
-/** What a client is warned of, where there is no HTTP that tells it. */
+/** Collects the warnings of a registry call, which has no HTTP response to carry them. */
 export function noted(): { readonly notes: RequestNotes; readonly warnings: string[] } {
   const warnings: string[] = [];
   return {

@@ -13,7 +13,7 @@ const roleRef = (kind: string, name: string) => ({ apiGroup: 'rbac.authorization
 const deviceClaim = { devices: { requests: [{ name: 'gpu', exactly: { deviceClassName: 'gpus' } }] } };
 const now = '2026-01-01T00:00:00.000000Z';
 
-/** Of `/CN=walker`, with a key that nobody has. */
+/** A CSR for `/CN=walker`, whose private key was discarded. */
 const certificateRequest = `-----BEGIN CERTIFICATE REQUEST-----
 MIHLMHMCAQAwETEPMA0GA1UEAwwGd2Fsa2VyMFkwEwYHKoZIzj0CAQYIKoZIzj0D
 AQcDQgAEeiuivgY8xD5YYs6KL1vj2uYI5eRw1YBSlvuLQu8g39/Rm7Q5X7jNReZP
@@ -23,7 +23,7 @@ AfNmZ1hMFvbnLqwj6Aw=
 -----END CERTIFICATE REQUEST-----
 `;
 
-/** The least that can be created of each kind, beside its name; by group and plural. */
+/** A minimal valid object of each kind, without its name; keyed by `group/plural`. */
 export const sampleObjects: Readonly<Record<string, Loose>> = {
   '/configmaps': {},
   '/endpoints': {},
@@ -135,7 +135,7 @@ export const sampleObjects: Readonly<Record<string, Loose>> = {
   'storage.k8s.io/volumeattributesclasses': { driverName: 'walker.example.com', parameters: { speed: 'high' } },
 };
 
-/** Names that their kinds ask for; all others may have any. */
+/** Names for the kinds that require a specific one. */
 export const sampleNames: Readonly<Record<string, string>> = {
   '/componentstatuses': 'scheduler',
   'apiextensions.k8s.io/customresourcedefinitions': 'walks.walk.example.com',
@@ -143,7 +143,7 @@ export const sampleNames: Readonly<Record<string, string>> = {
   'networking.k8s.io/ipaddresses': '10.200.0.9',
 };
 
-/** Bodies of what is only asked and never stored; by group and plural. */
+/** Request bodies of the kinds that are never stored; keyed by `group/plural`. */
 export const sampleReviews: Readonly<Record<string, Loose>> = {
   '/bindings': { metadata: { name: 'to-bind' }, target: { kind: 'Node', name: 'walked' } },
   'authentication.k8s.io/selfsubjectreviews': {},

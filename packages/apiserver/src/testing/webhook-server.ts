@@ -8,17 +8,20 @@ const address = '127.22.7.2';
 const authority = new TestAuthority('webhook-ca');
 const pair = authority.issue({ commonName: 'webhook', hosts: [address, 'hook.default.svc'] });
 
-/** As a clientConfig has it. */
+/** The base64 `caBundle` of a clientConfig. */
 const webhookCaBundle = Buffer.from(authority.pair.cert).toString('base64');
 
-/** What a webhook makes of a review: the response but for its uid, or a whole answer as text. `reset` drops the connection. */
+/**
+ * Handles a review. Returns its `response` without the uid, or a raw body with an optional leading
+ * status code. The string `reset` drops the connection.
+ */
 type Answerer = (review: Loose, path: string) => Loose | string | Promise<Loose>;
 
 /** A webhook over real HTTPS. For tests. */
 export class WebhookServer {
-  /** What it was asked, oldest first. */
+  /** The reviews received, oldest first. */
   readonly reviews: Loose[] = [];
-  /** The Authorization headers that came along. */
+  /** The Authorization header of each review. */
   readonly authorizations: (string | undefined)[] = [];
   /** The `traceparent` headers. */
   readonly traceparents: unknown[] = [];
@@ -66,7 +69,7 @@ export class WebhookServer {
     return address;
   }
 
-  /** Forgets what it was asked, and answers so from now on. */
+  /** Clears the recorded reviews and sets a new handler. */
   reset(answer: Answerer): void {
     this.reviews.length = 0;
     this.authorizations.length = 0;
@@ -99,7 +102,7 @@ export class WebhookServer {
   }
 }
 
-/** What a mutating webhook answers with. */
+/** Builds a mutating webhook's response with a JSON patch. */
 export function patchOf(...operations: readonly object[]): object {
   return { allowed: true, patchType: 'JSONPatch', patch: Buffer.from(jsonText(operations)).toString('base64') };
 }

@@ -9,7 +9,7 @@ import { BackendClient } from '../http/nodes/backend-client.js';
 import { WebhookServer } from '../testing/webhook-server.js';
 import { WebhookClient } from '../webhooks/webhook-client.js';
 
-test('webhooks and kubelets are told to which trace a request belongs', { timeout: 20_000 }, async (t) => {
+test('propagates traceparent to webhooks and kubelets', { timeout: 20_000 }, async (t) => {
   const { tracer, spans } = recordingTracer(1_000_000, systemClock);
   const hook = await WebhookServer.start();
   const webhooks = new WebhookClient(systemClock, seededRandom(1), tracer);

@@ -39,7 +39,7 @@ async function spanOf(auditId: unknown): Promise<CollectedSpan> {
   }
 }
 
-test('what a request makes has the id of its trace, which leads on to the owners', { timeout: 20_000 }, async () => {
+test("a created object's UID is its trace ID, and its span links to its owners", { timeout: 20_000 }, async () => {
   const made = await server.call(configMaps, { method: 'POST', body: configMap('owner'), headers: { 'user-agent': 'me/1' } });
   const { uid } = made.json.metadata;
   const traceId = uid.replaceAll('-', '');
@@ -65,7 +65,7 @@ test('what a request makes has the id of its trace, which leads on to the owners
   assert.deepEqual(found, links);
 });
 
-test("an administrator's trace goes on, anybody else's is only linked to", { timeout: 20_000 }, async () => {
+test("continues an administrator's trace, and only links to other users' traces", { timeout: 20_000 }, async () => {
   const followed = await spanOf((await server.call(`${configMaps}/none`, { headers })).headers['audit-id']);
   assert.deepEqual([followed.traceId, followed.parentSpanId, followed.links], [callerTrace, callerSpan, []]);
   assert.equal(followed.name, '/api/v1/namespaces/{:namespace}/configmaps/{:name}');
@@ -76,7 +76,7 @@ test("an administrator's trace goes on, anybody else's is only linked to", { tim
   assert.equal(refused.attributes['http.status_code'], 403);
 });
 
-test('what a request makes in the trace of its caller has a trace of its own all the same', { timeout: 20_000 }, async () => {
+test("an object created within the caller's trace still gets its own trace", { timeout: 20_000 }, async () => {
   const made = await server.call(`${configMaps}/applied?fieldManager=me`, {
     method: 'PATCH',
     body: configMap('applied'),
@@ -92,7 +92,7 @@ test('what a request makes in the trace of its caller has a trace of its own all
   assert.deepEqual(others, []);
 });
 
-test('a watch is told of as soon as it has begun', { timeout: 20_000 }, async (t) => {
+test("exports a watch's span as soon as the watch starts", { timeout: 20_000 }, async (t) => {
   const watch = request(`${server.url}${configMaps}?watch=1`, { ...tlsOf(adminPair), agent: false });
   watch.end();
   t.after(() => watch.destroy());

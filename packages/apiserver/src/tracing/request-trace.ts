@@ -4,17 +4,17 @@ import type { Exchange } from '../http/exchange.js';
 import type { RequestInfo } from '../http/request-info.js';
 import type { UserInfo } from '../requests/user-info.js';
 
-/** Load balancers and supervisors ask all the time; there would be little else to see. */
+/** Health probes are not traced, since they would drown out everything else. */
 const probes = /^\/(healthz|livez|readyz)(\/|$)/;
 
-/** One request as a span, and what belongs to its trace. */
+/** The server span of one request. */
 export class RequestTrace {
   readonly #tracer: Tracer;
   readonly #span: Span;
   readonly #beginTrace: () => Span;
-  /** The same request, at the beginning of the traces of further objects. */
+  /** Additional root spans of this request, each starting the trace of a created object. */
   readonly #others: Span[] = [];
-  /** A span that begins a trace whose id no object has yet. */
+  /** The request's span, if it is a root whose trace ID no object has taken yet. */
   #beginning: Span | undefined;
 
   private constructor(tracer: Tracer, span: Span, beginTrace: () => Span) {
@@ -23,7 +23,10 @@ export class RequestTrace {
     this.#beginTrace = beginTrace;
   }
 
-  /** Once it is known who asks. @returns undefined for probes */
+  /**
+   * Starts the span. Call after authentication.
+   * @returns undefined for health probes
+   */
   static begin(tracer: Tracer, exchange: Exchange): RequestTrace | undefined {
     const { info, user } = exchange;
     if (probes.test(info.path)) return undefined;
@@ -32,7 +35,8 @@ export class RequestTrace {
     const startMs = tracer.nowMs() - (exchange.clock.monotonicMs() - exchange.startMs);
     const options = { kind: 'server', startMs } as const;
     const name = spanNameOf(info);
-    const described = (span: Span) => (span.context.sampled ? span.set(attributesOf(exchange)) : span); // most are not
+    // Most spans are not sampled.
+    const described = (span: Span) => (span.context.sampled ? span.set(attributesOf(exchange)) : span);
     const beginTrace = () => described(tracer.root(name, { ...options, sampled: trusted?.sampled }));
     if (trusted !== undefined && !makesObject(info))
       return new RequestTrace(tracer, described(tracer.child(trusted, name, options)), beginTrace);
@@ -43,17 +47,20 @@ export class RequestTrace {
     return trace;
   }
 
-  /** Does the request's work, so that requests to others are told of the trace. */
+  /** Runs `work` in the span's context, so that outgoing requests propagate the trace. */
   run<T>(work: () => T): T {
     return this.#tracer.run(this.#span, work);
   }
 
-  /** Of requests to others that are made for this one. */
+  /** The trace headers for outgoing requests made on behalf of this one. */
   headers(): { readonly traceparent?: string } {
     return this.#tracer.headers();
   }
 
-  /** Of an object that is about to be made: the trace tells of it from here on, whoever acts on it. */
+  /**
+   * Returns the UID for a new object. It encodes the trace ID, so that any component that acts on
+   * the object continues the trace.
+   */
   uidFor({ metadata = {} }: Draft<KubernetesObject>): string {
     const span = this.#beginning ?? this.#another();
     this.#beginning = undefined;
@@ -70,7 +77,10 @@ export class RequestTrace {
     }
   }
 
-  /** An id is one object's: a request that goes on in its caller's trace, or makes a second attempt, begins a trace for the object. */
+  /**
+   * Starts a separate trace for an object, since a trace ID belongs to one object only. Needed when
+   * the request continues its caller's trace, or retries the create.
+   */
   #another(): Span {
     const span = this.#beginTrace().link(this.#span.context);
     this.#others.push(span);
@@ -81,8 +91,8 @@ export class RequestTrace {
 const trustedGroups: ReadonlySet<string> = new Set(['system:masters', 'system:monitoring', 'system:nodes']);
 
 /**
- * Whose traces go on here. Others could have anything recorded, or make it look like part of something else: a link leads to theirs, as in
- * Kubernetes.
+ * Whether the caller's trace is continued. Other callers could force sampling or pose as part of
+ * another trace, so their traces are only linked, as in Kubernetes.
  */
 function isTrusted({ username, groups }: UserInfo): boolean {
   return (
@@ -92,7 +102,7 @@ function isTrusted({ username, groups }: UserInfo): boolean {
   );
 }
 
-/** Every object has a trace of its own, which begins with the request that makes it. */
+/** Every object has its own trace, which starts with the request that creates it. */
 function makesObject({ verb, subresource }: RequestInfo): boolean {
   return verb === 'create' && subresource === '';
 }
@@ -113,7 +123,7 @@ function spanNameOf(info: RequestInfo): string {
   return parts.flatMap((part) => (part === '' ? [] : `/${part}`)).join('');
 }
 
-/** Under the names that Kubernetes and the library that it uses have for them. */
+/** Span attributes, named as in Kubernetes and its OpenTelemetry HTTP instrumentation. */
 function attributesOf({ info, method, request, auditId }: Exchange) {
   const shown = ({ apiGroup, apiVersion, namespace, resource, name, subresource }: RequestInfo) => ({
     ...{ resource, 'api-group': apiGroup || undefined, 'api-version': apiVersion, namespace: namespace || undefined },

@@ -1,7 +1,10 @@
 import type { KeyValueStore } from '@flotilla/store-client';
 import type { Tracer } from '@flotilla/tracing';
 
-/** The same store, whose requests are spans of those that they are made for, under the names that etcd's calls have. */
+/**
+ * Wraps a store to record each call as a child span of the current request, named after the etcd
+ * RPC.
+ */
 export function tracedStore(store: KeyValueStore, tracer: Tracer): KeyValueStore {
   const trace = <T>(service: string, method: string, call: () => Promise<T>): Promise<T> => {
     if (tracer.current === undefined) return call();

@@ -2,7 +2,10 @@ import type { DaemonContext } from '@flotilla/process';
 import type { Tracer } from '@flotilla/tracing';
 import type { ApiServerFlags } from '../config.js';
 
-/** @returns undefined without `--tracing-config-file` @throws ConfigError for a file that makes no sense */
+/**
+ * @returns undefined without `--tracing-config-file`
+ * @throws ConfigError if the file is invalid
+ */
 export async function tracerOf(
   flags: Pick<ApiServerFlags, 'tracingConfigFile' | 'advertiseAddress' | 'bindAddress' | 'securePort'>,
   context: Pick<DaemonContext, 'clock' | 'random' | 'log'>,

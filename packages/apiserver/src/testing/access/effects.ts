@@ -14,7 +14,7 @@ export interface Effect {
   readonly plural: string;
   readonly namespace: string;
   readonly name: string;
-  /** One of them must have been authorized. */
+  /** At least one of these verbs must have been authorized. */
   readonly verbs: readonly string[];
   /** Undefined: the object itself or any part of it. */
   readonly subresources?: readonly string[];

@@ -9,15 +9,15 @@ interface Request {
   readonly path: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string | undefined;
-  /** Which member of the answer is shown, as `spec.ports`; undefined: all of it. */
+  /** The response field to record, such as `spec.ports`; undefined for the whole body. */
   readonly shown: string | undefined;
 }
 
 /**
- * Plays a story: paragraphs of comments and requests, each with what was answered below `----`.
+ * Runs a golden test: paragraphs of comments and requests, each with its response below `----`.
  *
  * ```
- * # A port is named after nothing.
+ * # The port has no name.
  * POST /api/v1/namespaces/story/services | spec.ports
  * Impersonate-User: alice
  * metadata: {name: web}
@@ -28,8 +28,9 @@ interface Request {
  *   …
  * ```
  *
- * Headers begin with a capital letter, what follows them is the body: YAML, sent as JSON where no Content-Type is named.
- * @returns the story with the answers of the server that `ask` asks
+ * Header lines start with a capital letter. The rest is the body: YAML, which is sent as JSON
+ * unless there is a Content-Type.
+ * @returns the same text with the server's actual responses
  */
 export async function playStory(story: string, ask: Ask): Promise<string> {
   const paragraphs: string[] = [];
@@ -71,7 +72,7 @@ async function answerTo({ method, path, headers, body, shown }: Request, ask: As
   return `${reply.code}\n${warnings.join('')}${bodies.join('---\n')}`.trimEnd();
 }
 
-/** The events of a watch, or the one body of everything else. */
+/** Parses a response into its watch events, or into its single body. */
 function bodiesOf({ headers, text }: Reply): unknown[] {
   if (headers['content-type']?.includes('json') !== true) return text === '' ? [] : [text];
   return text
@@ -105,7 +106,7 @@ const uidPattern = /\b[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{1
 const timePattern = /\b20\d\d-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z/g;
 const recentMs = 600_000;
 
-/** YAML with sorted keys, and words for what is different each time. */
+/** Formats as YAML with sorted keys, and with placeholders for values that vary between runs. */
 function textOf(value: unknown): string {
   if (value === undefined) return 'nothing\n';
   if (typeof value === 'string') return value;

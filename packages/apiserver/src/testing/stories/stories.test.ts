@@ -9,15 +9,16 @@ import { playStory } from './play-story.js';
 const folder = fileURLToPath(new URL('../../../testdata/', import.meta.url));
 
 /**
- * The answers in these stories are those of a real kube-apiserver, v1.34.9: ours has to give the same.
+ * Golden tests. The expected responses were recorded from kube-apiserver v1.34.9.
  *
- * `RECORD_FROM=https://… RECORD_TOKEN=…` writes them anew from a Kubernetes API server that has just been started with
- * `--disable-admission-plugins=ServiceAccount --enable-admission-plugins=NodeRestriction`, to be reviewed as a diff.
+ * `RECORD_FROM=https://… RECORD_TOKEN=…` records them again from a freshly started kube-apiserver
+ * with `--disable-admission-plugins=ServiceAccount --enable-admission-plugins=NodeRestriction`.
+ * Review the result as a diff.
  */
 const { RECORD_FROM: url, RECORD_TOKEN: token, RECORD_CA: ca } = process.env;
 
 for (const name of readdirSync(folder).sort()) {
-  test(`story ${name}`, async () => {
+  test(`responses match the kube-apiserver recording ${name}`, async () => {
     const story = readFileSync(folder + name, 'utf8');
     if (url !== undefined) return writeFileSync(folder + name, await playStory(story, askPeer({ url, token, ca })));
     const server = await TestServer.start();
