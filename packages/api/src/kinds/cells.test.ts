@@ -9,7 +9,7 @@ const hosts = (...names: string[]) => ({ spec: { rules: names.map((host) => (hos
 const betaClass = { ...rowMetadata, annotations: { 'volume.beta.kubernetes.io/storage-class': 'old' } };
 const quota = (...names: string[]) => ({ status: { hard: Object.fromEntries(names.map((name) => [name, '1'])) } });
 
-/** What of Kubernetes' cells is easily taken for something simpler. */
+/** Edge cases in Kubernetes' table output that a simpler implementation would get wrong. */
 const rows: readonly [string, Definition, object, string][] = [
   ['three hosts', kinds.ingresses, hosts('a', 'b', 'c'), 'x <none> a,b,c  80 60m | '],
   [
@@ -76,15 +76,15 @@ function cron(spec: object): object {
 }
 
 for (const [name, definition, members, wanted] of rows)
-  test(`the row of ${name}`, () => assert.equal(row(definition, members), wanted));
+  test(`prints the table row of ${name}`, () => assert.equal(row(definition, members), wanted));
 
-test('an address has no age', () =>
+test('the IPAddress table has no Age column', () =>
   assert.deepEqual(
     kinds.ipAddresses.columns.map(({ name }) => name),
     ['Name', 'ParentRef'],
   ));
 
-test('the count of an event is a number in a column of texts', () => {
+test('the Count cell of an Event is a number although its column type is string', () => {
   const at = kinds.events.columns.findIndex(({ name }) => name === 'Count');
   const event = { apiVersion: 'v1', kind: 'Event', metadata: rowMetadata, involvedObject: {} };
   const { columnDefinitions, rows: shown } = tableOf(kinds.events, [event], 0);

@@ -17,7 +17,7 @@ type Optional =
 type Given<T extends KubernetesObject> = Omit<Definition<T>, Derived | Optional> &
   Partial<Pick<Definition<T>, Derived | Optional>>;
 
-/** A definition from what is particular to its kind; the rest is what most kinds have. */
+/** Builds a resource definition, with defaults for everything that most kinds share. */
 export function define<T extends KubernetesObject>(given: Given<T>): Definition<T> {
   return {
     listKind: `${given.kind}List`,
@@ -37,7 +37,8 @@ export function define<T extends KubernetesObject>(given: Given<T>): Definition<
     ...given,
     selectableFields: {
       'metadata.name': (object: T) => object.metadata.name ?? '',
-      // A cluster-scoped kind has none, and is asked in vain, but for those that have fields of their own.
+      // A cluster-scoped kind accepts this selector too, with an empty value, unless it declares
+      // its own selectable fields.
       ...(given.namespaced || given.selectableFields === undefined
         ? { 'metadata.namespace': (object: T) => object.metadata.namespace ?? '' }
         : {}),
@@ -46,7 +47,7 @@ export function define<T extends KubernetesObject>(given: Given<T>): Definition<
   };
 }
 
-/** The status subresource of a kind: the same object, of which only the status is written. */
+/** Describes a kind's `/status` subresource, which serves the whole object. */
 export function statusOf({ group, version, kind }: GroupVersionKind): Subresource {
   return { name: 'status', group, version, kind, verbs: ['get', 'patch', 'update'] };
 }

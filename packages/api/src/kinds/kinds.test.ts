@@ -14,7 +14,7 @@ const models = new Set(modelNames());
 
 for (const definition of definitions) {
   const { group, version, kind, plural } = definition;
-  test(`${plural}.${group} is complete and tells no lies about its schema`, () => {
+  test(`the definition of ${plural}.${group} is complete and consistent with its schema`, () => {
     assert.equal(
       definitions.filter((other) => other.plural === plural && other.group === group && other.version === version).length,
       1,
@@ -37,7 +37,7 @@ for (const definition of definitions) {
     assert.equal(definition.columns[0]?.format === 'name' || definition.columns.some(({ format }) => format === 'name'), true);
   });
 
-  test(`${plural}.${group}: defaults take anything and change nothing twice; hooks and columns stand empty objects`, () => {
+  test(`${plural}.${group}: defaulting is idempotent, and hooks do not throw on an empty object`, () => {
     const draft = decodeObject(definition, { metadata: { name: 'x', namespace: 'default' } }).object;
     applyDefaults(definition, draft);
     const once = cloneJson(draft);
@@ -51,7 +51,7 @@ for (const definition of definitions) {
   });
 }
 
-test('every list rule speaks of a member that there is, and of the right type', () => {
+test('every list rule refers to an existing field of the right type', () => {
   for (const [model, members] of Object.entries(listRules)) {
     assert.ok(models.has(model), model);
     for (const [field, rule] of Object.entries(members)) {
@@ -71,7 +71,7 @@ test('every list rule speaks of a member that there is, and of the right type', 
   for (const model of atomicStructs) assert.ok(models.has(model), model);
 });
 
-test('storage paths are those under which Kubernetes keeps its objects', () => {
+test('storage paths match the etcd paths of Kubernetes', () => {
   const wanted: readonly (readonly [string, string])[] = [
     [kinds.pods.storagePath, 'pods'],
     [kinds.services.storagePath, 'services/specs'],
@@ -85,7 +85,7 @@ test('storage paths are those under which Kubernetes keeps its objects', () => {
   for (const [path, name] of wanted) assert.equal(path, name);
 });
 
-test('an event is the same in both of its groups', () => {
+test('an Event round-trips between core and events.k8s.io and prints the same row in both', () => {
   const stored = {
     apiVersion: 'v1',
     kind: 'Event',
@@ -111,7 +111,7 @@ test('an event is the same in both of its groups', () => {
   assert.deepEqual(tableOf(kinds.eventsV1, [view], 0).rows[0]?.cells, tableOf(kinds.events, [stored], 0).rows[0]?.cells);
 });
 
-test('names are checked by the rule of their kind', () => {
+test('each kind validates names by its own rule', () => {
   const cases: readonly [keyof typeof kinds, string, boolean][] = [
     ['pods', 'web-1.example', true],
     ['pods', 'Web', false],
@@ -131,7 +131,7 @@ test('names are checked by the rule of their kind', () => {
   assert.equal(kinds.pods.nameProblems('web-', false).length, 1);
 });
 
-test('the scale of a deployment tells its selector as text', () => {
+test('the scale subresource of a Deployment serializes its selector as a string', () => {
   const selector = { matchLabels: { b: '2', a: '1' }, matchExpressions: [{ key: 'c', operator: 'In', values: ['y', 'x'] }] };
   const deployment = { apiVersion: 'apps/v1', kind: 'Deployment', metadata: {}, spec: { selector, template: {} } };
   assert.equal(kinds.deployments.scale?.selector(deployment), 'a=1,b=2,c in (x,y)');

@@ -60,7 +60,7 @@ import { storageClasses } from './storage/storage-class.js';
 import { volumeAttachments } from './storage/volume-attachment.js';
 import { volumeAttributesClasses } from './storage/volume-attributes-class.js';
 
-/** Every built-in kind, by the name that programs use: `kinds.pods`. This is the list to add a kind to. */
+/** Every built-in kind, such as `kinds.pods`. Register new kinds here. */
 export const kinds = {
   bindings,
   componentStatuses,
@@ -124,10 +124,10 @@ export const kinds = {
   priorityLevelConfigurations,
 } as const;
 
-/** In the order in which discovery and OpenAPI tell of them: of two versions of a group, the preferred one first. */
+/** All definitions in discovery and OpenAPI order, with a group's preferred version first. */
 export const definitions: readonly Definition[] = Object.values(kinds);
 
-/** What a group's owner, reference or URL names, among `all`: in the preferred version, where there are several. */
+/** Finds a definition by group and resource, in the preferred version if there are several. */
 export function definitionOf(
   { group, resource }: GroupResource,
   all: readonly Definition[] = definitions,
@@ -135,7 +135,7 @@ export function definitionOf(
   return all.find((definition) => definition.group === group && definition.plural === resource);
 }
 
-/** By what an object says of itself. */
+/** Finds a definition by an object's `apiVersion` and `kind`. */
 export function definitionOfKind(
   object: { readonly apiVersion: string; readonly kind: string },
   all: readonly Definition[] = definitions,

@@ -62,7 +62,7 @@ import type {
 } from '../generated/types.js';
 import { type KubernetesObject, parseApiVersion } from '../objects.js';
 
-/** What a client must know of a kind to build its URLs. */
+/** The names that a client needs to build a resource's URLs. */
 export interface ResourceNames {
   /** '' for the core group. */
   readonly group: string;
@@ -73,9 +73,9 @@ export interface ResourceNames {
   readonly namespaced: boolean;
 }
 
-/** A kind, with the TypeScript type of its objects; every `Definition` is one. */
+/** Resource names together with the TypeScript type of the objects. Every `Definition` is one. */
 export interface ResourceType<T extends KubernetesObject = KubernetesObject> extends ResourceNames {
-  /** Not read here: it is what infers `T` from a definition. */
+  /** Never read. It lets TypeScript infer `T` from a `Definition`. */
   readonly selectableFields?: Readonly<Record<string, (object: T) => string>>;
 }
 
@@ -92,8 +92,8 @@ function pluralOf(kind: string): string {
 }
 
 /**
- * The names of every built-in kind: `resourceTypes.pods`. Whoever only asks for objects needs no more, and does not load what `kinds` knows
- * of their defaults and rules.
+ * The names of every built-in kind, such as `resourceTypes.pods`. Clients use it instead of `kinds`
+ * to avoid loading the defaulting and validation code.
  */
 export const resourceTypes = {
   bindings: namespaced<Binding>('v1', 'Binding'),

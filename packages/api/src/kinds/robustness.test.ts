@@ -33,7 +33,7 @@ const words = [
 const int64Max = 2n ** 63n - 1n;
 const now = '2024-01-01T00:00:00Z';
 
-/** A value that the schema allows, with anything missing that may be missing on the wire: which is everything. */
+/** Generates values that match the schema. Any field may be missing, as on the wire. */
 function anyOf(schema: Schema, depth: number): fc.Arbitrary<unknown> {
   switch (schema.type) {
     case 'ref':
@@ -79,7 +79,10 @@ function structOf(model: string, depth: number): fc.Arbitrary<unknown> {
   return struct;
 }
 
-/** Runs what may refuse an object, but only in the way that a client is told of. @returns whether it did not */
+/**
+ * Runs a check that may throw a StatusError. Any other error fails the test.
+ * @returns whether the check passed
+ */
 function accepts(run: () => void): boolean {
   try {
     run();
@@ -91,7 +94,7 @@ function accepts(run: () => void): boolean {
 }
 
 for (const definition of definitions) {
-  test(`no ${definition.kind} that a client can send breaks anything`, () => {
+  test(`no schema-valid ${definition.kind} crashes defaulting, validation or printing`, () => {
     fc.assert(
       fc.property(structOf(definition.model, 0), structOf(definition.model, 0), (body, other) => {
         const { object } = decodeObject(definition, body);
@@ -102,7 +105,7 @@ for (const definition of definitions) {
         assert.deepEqual(object, once, 'defaults are idempotent');
         assert.deepEqual(decodeModel(definition.model, object).value, object, 'what is stored is read back as it was');
         accepts(() => checkCreate(definition, cloneJson(object)));
-        // Random metadata is never accepted, and would hide what comes after it.
+        // Random metadata is always invalid, which would leave the later steps untested.
         object.metadata = { name: 'x', ...(definition.namespaced ? { namespace: 'default' } : {}) };
         prepareForCreate(definition, object);
         const stored = accepts(() => checkCreate(definition, object));
@@ -114,7 +117,7 @@ for (const definition of definitions) {
         prepareForStatusUpdate(definition, status, old, now);
         if (!stored) return;
         const fits = accepts(() => checkStatusUpdate(definition, status, old));
-        const printed = (fits ? status : object) as KubernetesObject; // what is stored is printed, whatever its status
+        const printed = (fits ? status : object) as KubernetesObject; // any stored object must be printable
         tableOf(definition, [printed], 0);
         for (const read of Object.values(definition.selectableFields)) assert.equal(typeof read(printed), 'string');
         definition.scale?.selector(printed);
@@ -131,7 +134,7 @@ const jobTemplate = { spec: { template: { spec: { ...template.spec, restartPolic
 const roleRef = { kind: 'ClusterRole', name: 'r' };
 const storage = { storage: '1Gi' };
 
-/** The least that is accepted, of the kinds of which chance makes nothing acceptable. */
+/** Minimal valid objects for the kinds whose random objects never pass validation. */
 const least = new Map<Definition, object>([
   [kinds.pods, { spec: template.spec }],
   [kinds.podTemplates, { template }],
@@ -155,7 +158,7 @@ const least = new Map<Definition, object>([
 ]);
 
 for (const [definition, body] of least) {
-  test(`a ${definition.kind} of any status can be printed and selected`, () => {
+  test(`table printing and field selectors handle a ${definition.kind} with any status`, () => {
     fc.assert(
       fc.property(structOf(definition.model, 0), (other) => {
         const { object } = decodeObject(definition, body);

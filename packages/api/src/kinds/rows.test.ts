@@ -340,9 +340,9 @@ const rows: readonly [string, Definition, object, string][] = [
 ];
 
 for (const [name, definition, members, wanted] of rows)
-  test(`the row of ${name}`, () => assert.equal(row(definition, members), wanted));
+  test(`prints the table row of ${name}`, () => assert.equal(row(definition, members), wanted));
 
-test('flow schemas are shown in the order in which they are asked', () => {
+test('sorts FlowSchema rows by matchingPrecedence, then by name', () => {
   const schema = (name: string, matchingPrecedence: number) => {
     const spec = { matchingPrecedence, priorityLevelConfiguration: { name: 'p' } };
     return { apiVersion: 'flowcontrol.apiserver.k8s.io/v1', kind: 'FlowSchema', metadata: { name }, spec };

@@ -369,7 +369,7 @@ const cases: readonly [Definition, string, object, string][] = [
 ];
 
 for (const [definition, name, body, message] of cases) {
-  test(`${definition.kind} with ${name}`, () => assert.equal(refusal(definition, body), message));
+  test(`validates ${definition.kind} with ${name}`, () => assert.equal(refusal(definition, body), message));
 }
 
 const statuses: readonly [Definition, string, object, object, string][] = [
@@ -397,7 +397,7 @@ const statuses: readonly [Definition, string, object, object, string][] = [
 ];
 
 for (const [definition, name, body, status, message] of statuses) {
-  test(`the status of a ${definition.kind} with ${name}`, () => {
+  test(`validates the status of a ${definition.kind} with ${name}`, () => {
     assert.equal(complaint(definition, body, { status }, 'status'), message);
   });
 }
@@ -443,5 +443,5 @@ const updates: readonly [Definition, string, object, object, string][] = [
 ];
 
 for (const [definition, name, body, change, message] of updates) {
-  test(`an update of ${name} of a ${definition.kind}`, () => assert.equal(refusal(definition, body, change), message));
+  test(`validates an update of ${name} of a ${definition.kind}`, () => assert.equal(refusal(definition, body, change), message));
 }

@@ -22,7 +22,7 @@ const policy = (members: object) => ({
 const binding = (members: object) => ({ spec: { policyName: 'p', validationActions: ['Deny'], ...members } });
 const at = 'webhooks[0]';
 
-test('a webhook has the defaults of Kubernetes', () => {
+test('a webhook gets the Kubernetes defaults', () => {
   const object = created(kinds.mutatingWebhookConfigurations, hooks({}));
   assert.deepEqual(Reflect.get(object, 'webhooks'), [
     {
@@ -40,7 +40,7 @@ test('a webhook has the defaults of Kubernetes', () => {
   assert.equal(object.metadata.generation, 1);
 });
 
-test('a policy has the defaults of Kubernetes', () => {
+test('a ValidatingAdmissionPolicy gets the Kubernetes defaults', () => {
   const object = created(kinds.validatingAdmissionPolicies, policy({}));
   assert.deepEqual(Reflect.get(object, 'spec'), {
     failurePolicy: 'Fail',
@@ -190,10 +190,10 @@ const cases: readonly [string, Definition, object, string][] = [
 ];
 
 for (const [name, definition, body, wanted] of cases) {
-  test(`admission: ${name}`, () => assert.equal(complaint(definition, body), wanted));
+  test(`admissionregistration validation: ${name}`, () => assert.equal(complaint(definition, body), wanted));
 }
 
-test('rows', () => {
+test('prints table rows for webhook configurations, policies and bindings', () => {
   assert.equal(row(kinds.validatingWebhookConfigurations, { webhooks: [{}, {}] }), 'x 2 60m | ');
   assert.equal(
     row(kinds.validatingAdmissionPolicies, { spec: { validations: [{}], paramKind: { apiVersion: 'a/v1', kind: 'K' } } }),

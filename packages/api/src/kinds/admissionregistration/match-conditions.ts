@@ -4,10 +4,10 @@ import type { Draft } from '../../objects.js';
 import { problemsOf } from '../../validation/check.js';
 import { qualifiedNameProblems } from '../../validation/names.js';
 
-/** Every one of them runs on every request. */
+/** Limited because every match condition is evaluated on every request. */
 const conditionsMax = 64;
 
-/** What can be said of conditions without compiling their expressions. */
+/** Validates match conditions without compiling their CEL expressions. */
 export function validateMatchConditions(conditions: readonly Draft<MatchCondition>[], field: string): FieldError[] {
   const names = new Set<string>();
   return [

@@ -17,7 +17,7 @@ interface Selecting {
   objectSelector?: Draft<LabelSelector> | undefined;
 }
 
-/** Nothing said means everything, in all the forms that it may take on its way through the API. */
+/** Defaults to matching every namespace and object, in any equivalent API version. */
 export function defaultSelection(selection: Selecting): void {
   selection.matchPolicy ??= 'Equivalent';
   selection.namespaceSelector ??= {};
@@ -74,7 +74,7 @@ export function validateRule(rule: Draft<RuleWithOperations>, field: string): Fi
   ];
 }
 
-/** `*` stands for all, so that nothing can stand beside it. */
+/** Requires a non-empty list in which the wildcard `*`, if present, is the only entry. */
 function someOrAll(values: readonly string[], field: string, what: string): FieldError[] {
   if (values.length === 0) return [required(field)];
   if (values.length === 1 || !values.includes('*')) return [];
@@ -100,7 +100,7 @@ function validateResources(resources: readonly string[], field: string): FieldEr
   if (resources.length > 1 && resources.includes('*/*')) {
     errors.push(invalid(field, resources, "if '*/*' is present, must not specify other resources"));
   }
-  // Kubernetes looks only at the last of those that are no subresources.
+  // Kubernetes checks only the last entry that has no subresource.
   const last = resources.findLast((resource) => resource !== '' && !resource.includes('/'));
   if (resources.includes('*') && last !== '*') {
     errors.push(invalid(field, resources, "if '*' is present, must not specify other resources without subresources"));

@@ -16,7 +16,7 @@ import { validateMatchConditions } from './match-conditions.js';
 import { failurePolicies, validateMatchResources } from './match-rules.js';
 
 const auditAnnotationsMax = 20;
-/** Half of what an audit annotation may hold, for expressions that join texts make longer ones. */
+/** Half the size limit of an audit annotation, because concatenation yields longer values. */
 const auditExpressionBytesMax = 5 * 1024;
 const reasons = ['Forbidden', 'Invalid', 'RequestEntityTooLarge'];
 const celReserved = new Set(
@@ -25,7 +25,10 @@ const celReserved = new Set(
   ),
 );
 
-/** What can be said of a policy without compiling its expressions: whoever runs CEL compiles them when they are written. */
+/**
+ * Validates a policy without compiling its CEL expressions. The API server compiles them separately
+ * on write.
+ */
 export function validatePolicy({ metadata, spec = {} }: Draft<ValidatingAdmissionPolicy>): FieldError[] {
   const { paramKind, matchConstraints, matchConditions = [], variables = [] } = spec;
   const errors = [

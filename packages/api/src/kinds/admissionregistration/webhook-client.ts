@@ -9,7 +9,7 @@ import { dns1123SubdomainProblems } from '../../validation/names.js';
 
 const form = '; desired format: https://host[/path]';
 
-/** Where a webhook is called: by URL, or as a service of the cluster. */
+/** Validates a webhook's `clientConfig`, which has either a URL or a Service reference. */
 export function validateWebhookClient(
   client: Draft<AdmissionregistrationV1WebhookClientConfig> | undefined,
   field: string,

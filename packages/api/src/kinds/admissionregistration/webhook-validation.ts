@@ -16,7 +16,7 @@ import { validateWebhookClient } from './webhook-client.js';
 type Configuration = ValidatingWebhookConfiguration | MutatingWebhookConfiguration;
 type Webhook = ValidatingWebhook & Pick<MutatingWebhook, 'reinvocationPolicy'>;
 
-/** Dry runs must be safe: a webhook that changes anything else tells so, or leaves it. */
+/** A webhook must have no side effects, or suppress them on dry runs. */
 const sideEffectClasses = ['None', 'NoneOnDryRun'];
 const reviewVersions = ['v1', 'v1beta1'];
 const reinvocationPolicies = ['IfNeeded', 'Never'];

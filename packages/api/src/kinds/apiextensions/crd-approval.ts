@@ -1,6 +1,6 @@
 import { type FieldError, invalid, required } from '../../errors/field-error.js';
 
-/** Groups of the Kubernetes project need its approval, which an annotation tells of. */
+/** CRDs in the Kubernetes project's API groups record its approval in this annotation. */
 const approvalAnnotation = 'api-approved.kubernetes.io';
 const proposal = 'see https://github.com/kubernetes/enhancements/pull/1111';
 
@@ -25,7 +25,7 @@ export function approvalOf(annotations: Readonly<Record<string, string | undefin
   };
 }
 
-/** An approval that was missing before may go on missing. */
+/** Validates the approval annotation. An update may keep a missing or invalid approval. */
 export function checkApproval(
   group: string,
   annotations: Readonly<Record<string, string | undefined>>,

@@ -3,13 +3,13 @@ import type { CustomResourceDefinitionNames } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
 import { dns1035LabelProblems } from '../../validation/names.js';
 
-/** What every definition must be called. */
+/** Checks that a CRD's required names are present and that all names are well formed. */
 export function checkNames(path: string, names: Draft<CustomResourceDefinitionNames>): FieldError[] {
   const missing = (['plural', 'singular', 'kind', 'listKind'] as const).filter((name) => (names[name] ?? '') === '');
   return [...missing.map((name) => required(`${path}.${name}`)), ...checkNameForms(path, names)];
 }
 
-/** Of names that are there; the status may have none yet. */
+/** Checks the format of the names that are set. `status.acceptedNames` may still be empty. */
 export function checkNameForms(path: string, names: Draft<CustomResourceDefinitionNames>): FieldError[] {
   const { kind = '', listKind = '', shortNames = [], categories = [] } = names;
   return [

@@ -82,7 +82,10 @@ function checkGroup(field: string, group: string): FieldError[] {
   return group.includes('.') ? [] : [invalid(field, group, 'should be a domain with at least one dot')];
 }
 
-/** Objects may lie in the store in any of these; none may go before they have been migrated. */
+/**
+ * Objects may be stored in any of `status.storedVersions`, so these versions must stay in the spec
+ * until the objects are migrated.
+ */
 function checkStoredVersions(
   path: string,
   stored: readonly string[],
@@ -104,7 +107,7 @@ function checkStoredVersions(
   return errors;
 }
 
-/** Names decide where objects are stored and what clients know them by. */
+/** Enforces the immutable fields, which determine the storage path and the API that clients use. */
 export function validateCrdUpdate(draft: Crd, old: CustomResourceDefinition): FieldError[] {
   const established = (old.status?.conditions ?? []).some(({ type, status }) => type === 'Established' && status === 'True');
   return [

@@ -20,18 +20,22 @@ const selectableFieldsMax = 8;
 
 type Version = Draft<CustomResourceDefinitionVersion>;
 
-/** What a version has for itself. @param status whether it has that subresource */
+/**
+ * Validates one entry of `spec.versions`.
+ * @param status whether the version has the status subresource
+ */
 export function checkVersion(path: string, version: Version, status: boolean): FieldError[] {
   return [...checkDeprecation(`${path}.deprecationWarning`, version), ...checkParts(path, `${path}.schema`, version, status)];
 }
 
-/** @param schemaPath of what holds the schema */
+/** @param schemaPath the field path of the parent of `openAPIV3Schema` */
 export function checkParts(path: string, schemaPath: string, parts: Version, status: boolean): FieldError[] {
-  const schema = parts.schema?.openAPIV3Schema as StructuralSchema | undefined; // what this function checks
+  const schema = parts.schema?.openAPIV3Schema as StructuralSchema | undefined; // validated below
   const columns = parts.additionalPrinterColumns ?? [];
   return [
     ...(schema === undefined ? [] : checkVersionSchema(`${schemaPath}.openAPIV3Schema`, schema, status)),
-    ...checkSubresources(`${path}.subresources`, parts.subresources as CustomResourceSubresources | undefined), // only read
+    // not mutated
+    ...checkSubresources(`${path}.subresources`, parts.subresources as CustomResourceSubresources | undefined),
     ...columns.flatMap((column, index) => checkColumn(`${path}.additionalPrinterColumns[${index}]`, column)),
     ...checkSelectable(`${path}.selectableFields`, parts.selectableFields ?? [], schema),
   ];
@@ -59,7 +63,7 @@ function checkVersionSchema(path: string, schema: StructuralSchema, status: bool
   if (status) errors.push(...checkRootWithStatus(path, schema));
   if (schema.nullable === true) errors.push(forbidden(`${path}.nullable`, 'nullable cannot be true at the root'));
   const refused = checkSchema(path, schema);
-  // What checkSchema refuses is not structural either, and would only be said twice.
+  // Unsupported keywords would be reported a second time by the structural check.
   if (hasUnsupported(refused)) return [...errors, ...refused];
   const structural = checkStructural(path, schema);
   if (structural.length > 0) return [...errors, ...structural, ...refused];
@@ -70,7 +74,7 @@ function hasUnsupported(errors: readonly FieldError[]): boolean {
   return errors.some(({ message, field }) => /is not supported|not an array/.test(message) && field !== '');
 }
 
-/** What a schema may say at its root when its status is validated by itself. */
+/** The keywords allowed at the schema's root when the status subresource is enabled. */
 const rootMembers: ReadonlySet<string> = new Set(
   'description type format title maximum exclusiveMaximum minimum exclusiveMinimum maxLength minLength pattern maxItems minItems uniqueItems multipleOf required items properties externalDocs example x-kubernetes-preserve-unknown-fields x-kubernetes-validations'.split(
     ' ',

@@ -8,7 +8,7 @@ import { resourceTypes } from '../resource-types.js';
 import { validateCrd, validateCrdStatus, validateCrdUpdate } from './crd-validation.js';
 import { unknownFormats } from './unknown-formats.js';
 
-/** Holds a deleted definition until its objects are gone. */
+/** Blocks the deletion of a CRD until its custom resources are deleted. */
 export const customResourceCleanupFinalizer = 'customresourcecleanup.apiextensions.k8s.io';
 
 export const customResourceDefinitions = define<CustomResourceDefinition>({
@@ -64,7 +64,7 @@ const deletionPending = {
   message: 'CustomResourceDefinition marked for deletion; CustomResource deletion will begin soon',
 };
 
-/** Objects are written in the storage version from now on. */
+/** Adds the storage version to `status.storedVersions`, since objects are now written in it. */
 function rememberStoredVersion(draft: Draft<CustomResourceDefinition>): void {
   const status = draft.status ?? {};
   draft.status = status;

@@ -1,6 +1,6 @@
 import { isRecord } from '../../json.js';
 
-/** A member as Kubernetes' servers hold it: its name there, the one that clients know, and what it is when nobody has set it. */
+/** A field of Kubernetes' internal type: its Go name, its JSON name and its zero value. */
 type Member = readonly [name: string, sent: string, unset: unknown, inner?: (value: unknown) => unknown];
 
 const each = (inner: (value: unknown) => unknown) => (value: unknown) => (Array.isArray(value) ? value.map(inner) : value);
@@ -133,7 +133,7 @@ function columnForm(value: unknown): unknown {
   return formOf(members, value);
 }
 
-/** Messages of Kubernetes quote parts of a definition as its servers hold them, and not as they were sent. */
+/** Converts a schema to Kubernetes' internal type, which is what its error messages print. */
 export function schemaForm(schema: unknown): unknown {
   return formOf(schemaMembers, schema);
 }

@@ -10,22 +10,24 @@ type Parts = Pick<Version, Part>;
 const parts: readonly Part[] = ['schema', 'subresources', 'additionalPrinterColumns', 'selectableFields'];
 
 export interface SeparatedParts {
-  /** What all versions have alike. */
+  /** The fields that are identical in all versions. */
   readonly shared: Parts;
-  /** The versions without it. */
+  /** The versions without the shared fields. */
   readonly versions: readonly Version[];
 }
 
 /**
- * Kubernetes' messages speak of what all versions have alike, or the only one has, as a part of the definition itself:
- * of `spec.validation.openAPIV3Schema` in place of `spec.versions[0].schema.openAPIV3Schema`.
+ * Separates the fields that are identical in all versions, or belong to the only one. Kubernetes
+ * reports errors in them at the top level: `spec.validation.openAPIV3Schema` instead of
+ * `spec.versions[0].schema.openAPIV3Schema`.
  */
 export function separateParts(versions: readonly Version[]): SeparatedParts {
   const [first] = versions;
   const alike = parts.filter((part) => versions.every((version) => sameParts(version[part], first?.[part])));
   const without = (version: Version) =>
-    Object.fromEntries(Object.entries(version).filter(([name]) => !alike.some((part) => part === name))) as Version; // fewer members
-  const shared = Object.fromEntries(alike.map((part) => [part, first?.[part]])) as Parts; // the members of a version
+    // only optional fields are removed
+    Object.fromEntries(Object.entries(version).filter(([name]) => !alike.some((part) => part === name))) as Version;
+  const shared = Object.fromEntries(alike.map((part) => [part, first?.[part]])) as Parts; // picked from a Version
   return { shared, versions: versions.map(without) };
 }
 
@@ -37,15 +39,16 @@ function sameParts(a: unknown, b: unknown): boolean {
 export interface PlacedSchema {
   readonly path: string;
   readonly schema: StructuralSchema;
-  /** Of the first version that has it. */
+  /** The name of the first version that uses the schema. */
   readonly version: string;
 }
 
-/** Every schema of a definition, once. */
+/** Returns a CRD's schemas. A schema that all versions share is returned once. */
 export function schemasOf(given: readonly (Version | CustomResourceDefinitionVersion)[]): readonly PlacedSchema[] {
-  const { shared, versions } = separateParts(given as readonly Version[]); // only read
+  const { shared, versions } = separateParts(given as readonly Version[]); // not mutated
   const placed = (path: string, { schema }: Parts, version: string | undefined): PlacedSchema[] => {
-    const found = schema?.openAPIV3Schema as StructuralSchema | undefined; // the form of all schemas here
+    // the type used for all CRD schemas
+    const found = schema?.openAPIV3Schema as StructuralSchema | undefined;
     return found === undefined ? [] : [{ path: `${path}.openAPIV3Schema`, schema: found, version: version ?? '' }];
   };
   return [

@@ -1,13 +1,13 @@
 import { isRecord } from '../../json.js';
 
-/** Without their dashes. What is of another format is not held to it. */
+/** The supported string formats, with dashes removed. Other formats are not validated. */
 const known: ReadonlySet<string> = new Set(
   'bsonobjectid uri email hostname ipv4 ipv6 cidr mac uuid uuid3 uuid4 uuid5 isbn isbn10 isbn13 creditcard ssn hexcolor rgbcolor byte password date duration datetime'.split(
     ' ',
   ),
 );
 
-/** The formats of texts in a definition's schemas that Kubernetes does not know, each once. */
+/** Returns the distinct string formats in a CRD's schemas that Kubernetes does not support. */
 export function unknownFormats(versions: readonly { readonly schema?: unknown }[]): readonly string[] {
   return [...new Set(versions.flatMap(({ schema }) => formatsIn(schema)))];
 }

@@ -27,7 +27,7 @@ const cases: readonly [string, string, object, string][] = [
   ],
 ];
 for (const [what, named, body, wanted] of cases) {
-  test(`an API service ${what}`, () =>
+  test(`validates an APIService ${what}`, () =>
     assert.equal(complaint(kinds.apiServices, { metadata: { name: named }, spec: body }), wanted));
 }
 

@@ -132,7 +132,7 @@ const cases: readonly [string, Definition, object, string][] = [
 ];
 
 for (const [name, definition, body, wanted] of cases) {
-  test(`a ${definition.kind} with ${name}`, () => assert.equal(complaint(definition, body), wanted));
+  test(`validates a ${definition.kind} with ${name}`, () => assert.equal(complaint(definition, body), wanted));
 }
 
 const statuses: readonly [Definition, object, string][] = [
@@ -156,6 +156,6 @@ const statuses: readonly [Definition, object, string][] = [
 ];
 
 for (const [definition, status, wanted] of statuses) {
-  test(`the status ${JSON.stringify(status)} of a ${definition.kind}`, () =>
+  test(`validates the status ${JSON.stringify(status)} of a ${definition.kind}`, () =>
     assert.equal(complaint(definition, workload({}), { status }, 'status'), wanted));
 }

@@ -96,7 +96,7 @@ export const daemonSets = define<DaemonSet>({
   validateStatusUpdate: ({ status }, old) => [...validateCounts(status, counts), ...validateCollisions(status, old.status)],
 });
 
-/** How often the template has changed: once a member of the spec, for older clients to be found among the annotations. */
+/** Counts template changes. It replaces the former `spec.templateGeneration` for older clients. */
 const templateGenerationAnnotation = 'deprecated.daemonset.template.generation';
 
 function templateGeneration({ metadata }: Draft<DaemonSet> | DaemonSet): bigint {

@@ -52,7 +52,7 @@ export const deployments = define<Deployment>({
     defaultPodTemplate(spec.template);
   },
 
-  /** Annotations are passed on to the ReplicaSets, so that a change of theirs is one that the controller has to see. */
+  /** An annotation change bumps the generation: the controller copies them to ReplicaSets. */
   prepareForUpdate(draft, { metadata: { annotations = {}, generation = 0 } }) {
     draft.metadata ??= {};
     if (!equalJson(draft.metadata.annotations ?? {}, annotations)) draft.metadata.generation = increment(generation);

@@ -11,7 +11,7 @@ const workload = (members: object = {}) => ({ spec: { selector, template, ...mem
 const specOf = (object: KubernetesObject) => Reflect.get(object, 'spec');
 const statusOf = (object: KubernetesObject) => Reflect.get(object, 'status');
 
-test('annotations of a deployment count as a generation, those of a replica set do not', () => {
+test('an annotation change bumps the generation of a Deployment, but not of a ReplicaSet', () => {
   const generation = (definition: Definition, ...changes: readonly object[]) => {
     let object = created(definition, workload());
     for (const change of changes) object = updated(definition, object, change);
@@ -24,7 +24,7 @@ test('annotations of a deployment count as a generation, those of a replica set 
   assert.equal(generation(kinds.replicaSets, annotated), 1);
 });
 
-test('a list of nothing is no change', () => {
+test('an update treats an empty list as equal to an absent one', () => {
   const empty = { ...template, spec: { ...template.spec, volumes: [] } };
   const change = workload({ template: empty, selector: { ...selector, matchExpressions: [] } });
   for (const definition of [kinds.deployments, kinds.statefulSets] as readonly unknown[] as readonly Definition[]) {
@@ -35,7 +35,7 @@ test('a list of nothing is no change', () => {
   assert.equal(complaint(kinds.statefulSets, workload(), claims), '');
 });
 
-test('a daemon set tells how often its template has changed', () => {
+test('a DaemonSet counts template changes in its template generation annotation', () => {
   const annotation = 'deprecated.daemonset.template.generation';
   const told = (object: KubernetesObject) => object.metadata.annotations?.[annotation];
   const daemons: Definition = kinds.daemonSets as unknown as Definition; // declared with its own object type
@@ -56,7 +56,7 @@ test('a daemon set tells how often its template has changed', () => {
   assert.equal(told(updated(daemons, vast, workload({ template: other }))), '9007199254740994');
 });
 
-test('a strategy of a stateful set is described by default only where it is not named either', () => {
+test('a StatefulSet gets a default rollingUpdate only when the strategy type is unset', () => {
   const strategy = (given: object) => specOf(created(kinds.statefulSets, workload({ updateStrategy: given }))).updateStrategy;
   assert.deepEqual(strategy({}), { type: 'RollingUpdate', rollingUpdate: { partition: 0 } });
   assert.deepEqual(strategy({ type: 'RollingUpdate' }), { type: 'RollingUpdate' });
@@ -66,7 +66,7 @@ test('a strategy of a stateful set is described by default only where it is not 
   });
 });
 
-test('what the gates of Kubernetes 1.34 keep out is dropped', () => {
+test('drops fields whose feature gates are disabled in Kubernetes 1.34', () => {
   const rollingUpdate = { maxUnavailable: 2 };
   const set = created(kinds.statefulSets, workload({ updateStrategy: { rollingUpdate } }));
   assert.deepEqual(specOf(set).updateStrategy.rollingUpdate, { partition: 0 });
@@ -85,6 +85,6 @@ const revisions: readonly [unknown, string][] = [
   [[], 'data: Required value: data must be a valid JSON object'],
 ];
 for (const [data, wanted] of revisions) {
-  test(`a revision whose data is ${JSON.stringify(data)}`, () =>
+  test(`validates a ControllerRevision whose data is ${JSON.stringify(data)}`, () =>
     assert.equal(complaint(kinds.controllerRevisions, { data, revision: 1 }), wanted));
 }

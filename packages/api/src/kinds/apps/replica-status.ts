@@ -8,13 +8,16 @@ function countOf(status: Counts, name: string): number {
   return typeof value === 'number' ? value : 0;
 }
 
-/** Counts of a status are never negative. */
+/** Checks that the named status counters are not negative. */
 export function validateCounts(status: object | undefined, names: readonly string[]): FieldError[] {
   const counts: Counts = { ...status };
   return names.flatMap((name) => nonNegative(`status.${name}`, countOf(counts, name)));
 }
 
-/** How many of something there are, of which how many are so and so: a part is not greater than the whole. */
+/**
+ * Checks that no counter in `parts` exceeds `replicas`, and that `availableReplicas` does not
+ * exceed `readyReplicas`.
+ */
 export function validateParts(status: object | undefined, parts: readonly string[], readyName = 'readyReplicas'): FieldError[] {
   const counts: Counts = { ...status };
   const above = (name: string, whole: string, text: string): FieldError[] => {
@@ -27,7 +30,7 @@ export function validateParts(status: object | undefined, parts: readonly string
   ];
 }
 
-/** Names that were tried do not become free again. */
+/** Rejects a decrease of `collisionCount`, which would reuse names that already collided. */
 export function validateCollisions(status: object | undefined, old: object | undefined): FieldError[] {
   const [now, before]: Counts[] = [{ ...status }, { ...old }];
   const value = countOf(now ?? {}, 'collisionCount');
@@ -36,13 +39,16 @@ export function validateCollisions(status: object | undefined, old: object | und
     : [];
 }
 
-/** The status of what keeps a number of pods: a ReplicaSet or a ReplicationController. */
+/** Validates the status of a ReplicaSet or a ReplicationController. */
 export function validateReplicaStatus(status: object | undefined): FieldError[] {
   const parts = ['fullyLabeledReplicas', 'readyReplicas', 'availableReplicas'];
   return [...validateCounts(status, ['replicas', ...parts, 'observedGeneration']), ...validateParts(status, parts)];
 }
 
-/** How many pods are ending is counted only behind the gate DeploymentReplicaSetTerminatingReplicas, which Kubernetes 1.34 keeps shut. */
+/**
+ * Drops `terminatingReplicas`: the DeploymentReplicaSetTerminatingReplicas feature gate is disabled
+ * in Kubernetes 1.34.
+ */
 export function withoutTerminating({
   status,
 }: {

@@ -12,7 +12,7 @@ import { partitionStrategyShape } from './strategy-shapes.js';
 
 const retentions = ['Retain', 'Delete'];
 
-/** Claims and the service's name never change, so that old ones are not judged again. */
+/** `volumeClaimTemplates` and `serviceName` are immutable, so they are validated only on create. */
 export function validateStatefulSet({ spec = {} }: Draft<StatefulSet>, old?: StatefulSet): FieldError[] {
   const { selector, podManagementPolicy: management = '', volumeClaimTemplates: claims = [], serviceName = '' } = spec;
   const isNew = old === undefined;
@@ -41,8 +41,9 @@ export function validateStatefulSet({ spec = {} }: Draft<StatefulSet>, old?: Sta
 }
 
 /**
- * The template as its pods will be: a claim of the set is a volume of each of them, and takes the place of one by its name;
- * what they are called as hosts is not for the template to say.
+ * Returns the template as the controller applies it. Each claim template becomes a volume and
+ * replaces any volume of the same name. `hostname` and `subdomain` are removed, because the
+ * controller sets them.
  */
 function asPods({ template = {}, volumeClaimTemplates = [] }: Draft<StatefulSetSpec>): Draft<PodTemplateSpec> {
   const names = volumeClaimTemplates.flatMap(({ metadata }) => metadata?.name ?? []);

@@ -87,7 +87,7 @@ export const statefulSets = define<StatefulSet>({
   ],
 });
 
-/** A strategy that is named but not described stays as it is. */
+/** Adds `rollingUpdate` only when the strategy type is unset too. */
 function defaultStrategy(strategy: Draft<StatefulSetUpdateStrategy>): void {
   if ((strategy.type ?? '') === '') {
     strategy.type = 'RollingUpdate';
@@ -96,7 +96,7 @@ function defaultStrategy(strategy: Draft<StatefulSetUpdateStrategy>): void {
   if (strategy.type === 'RollingUpdate' && strategy.rollingUpdate !== undefined) strategy.rollingUpdate.partition ??= 0;
 }
 
-/** More than one pod at a time is behind the gate MaxUnavailableStatefulSet, which Kubernetes 1.34 keeps shut. */
+/** The MaxUnavailableStatefulSet feature gate is disabled in Kubernetes 1.34. */
 function dropMaxUnavailable({ spec }: Draft<StatefulSet>): void {
   delete spec?.updateStrategy?.rollingUpdate?.maxUnavailable;
 }
@@ -107,7 +107,8 @@ function warningsOfStatefulSet(draft: Draft<StatefulSet>, old: StatefulSet | und
   return [
     ...warningsOfPods(draft, old, template),
     ...volumeClaimTemplates.flatMap(({ spec }, index) => {
-      const at = `spec.volumeClaimTemplates[${index}]${old === undefined ? '' : '.Spec'}`; // so Kubernetes calls it on an update
+      // Kubernetes' path has `.Spec` on updates only.
+      const at = `spec.volumeClaimTemplates[${index}]${old === undefined ? '' : '.Spec'}`;
       return (['requests', 'limits'] as const).flatMap((name) =>
         warnOfFractions(spec?.resources?.[name], ['storage'], `${at}.resources.${name}`),
       );

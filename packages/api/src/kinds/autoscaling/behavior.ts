@@ -9,7 +9,10 @@ const periodSecondsMax = 1_800;
 const selections = ['Disabled', 'Max', 'Min'];
 const policyTypes = ['Percent', 'Pods'];
 
-/** Up at once, by four pods or as many again; down to nothing, if need be, in whatever time the controller manager gives it. */
+/**
+ * By default, scales up immediately by 4 pods or 100%, whichever is more, and down by up to 100%,
+ * every 15 s. The scale-down stabilization window is left to the controller manager.
+ */
 export function defaultBehavior(behavior: Draft<V2HorizontalPodAutoscalerBehavior>): void {
   const all = { type: 'Percent', value: 100, periodSeconds: 15 };
   const up = { stabilizationWindowSeconds: 0, policies: [{ type: 'Pods', value: 4, periodSeconds: 15 }, all] };

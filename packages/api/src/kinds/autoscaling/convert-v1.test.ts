@@ -10,7 +10,7 @@ const scaleTargetRef = { kind: 'Deployment', name: 'd', apiVersion: 'apps/v1' };
 const conversion = localConversion(kinds.horizontalPodAutoscalersV1);
 assert.ok(conversion);
 
-/** One of everything that version 2 can say. */
+/** An autoscaling/v2 HPA that uses every metric type, a behavior and conditions. */
 const autoscaler = {
   apiVersion: 'autoscaling/v2',
   kind: 'HorizontalPodAutoscaler',
@@ -49,7 +49,7 @@ const autoscaler = {
   },
 };
 
-test('version 1 tells the use of CPU in members, and everything else in annotations', () => {
+test('converting to v1 puts CPU utilization in fields and everything else in annotations', () => {
   const { metadata, ...view } = conversion.fromStorage(autoscaler);
   assert.deepEqual(view, {
     apiVersion: 'autoscaling/v1',
@@ -69,11 +69,11 @@ test('version 1 tells the use of CPU in members, and everything else in annotati
   });
 });
 
-test('what version 1 has read can be written back without loss', () => {
+test('a round trip from v2 through v1 loses nothing', () => {
   assert.deepEqual(conversion.toStorage(conversion.fromStorage(autoscaler)), autoscaler);
 });
 
-test('version 1 has the defaults of Kubernetes: one pod, four fifths of the CPU', () => {
+test('a v1 HPA defaults to 1 minimum replica and 80% CPU utilization', () => {
   const object = created(kinds.horizontalPodAutoscalersV1, { spec: { scaleTargetRef, maxReplicas: 3 } });
   assert.deepEqual(Reflect.get(object, 'spec'), { scaleTargetRef, minReplicas: 1, maxReplicas: 3 });
   const stored = conversion.toStorage(object);
@@ -83,7 +83,7 @@ test('version 1 has the defaults of Kubernetes: one pod, four fifths of the CPU'
   ]);
 });
 
-test('version 1 is held to the rules of version 2, and its annotations to their form', () => {
+test('a v1 HPA is validated as v2, and malformed annotations are rejected', () => {
   const said = (spec: object, annotations = {}) =>
     complaint(kinds.horizontalPodAutoscalersV1, { metadata: { annotations }, spec: { scaleTargetRef, maxReplicas: 3, ...spec } });
   assert.equal(said({}), '');
@@ -95,7 +95,7 @@ test('version 1 is held to the rules of version 2, and its annotations to their 
   );
 });
 
-test('its row is that of version 2', () => {
+test('a v1 HPA prints the same table row as v2', () => {
   const object = { ...autoscaler, metadata: { ...autoscaler.metadata, ...rowMetadata } };
   assert.equal(
     row(kinds.horizontalPodAutoscalersV1, conversion.fromStorage(object)),

@@ -18,7 +18,7 @@ const prefix = 'autoscaling.alpha.kubernetes.io/';
 const annotationNames = ['metrics', 'current-metrics', 'conditions', 'behavior'] as const;
 type AnnotationName = (typeof annotationNames)[number];
 
-/** What nobody chose: four fifths of the CPU that the pods ask for. */
+/** The default target, in percent of the pods' CPU requests. */
 const cpuUtilization = 80;
 
 function cpuMetric(averageUtilization: number): Draft<V2MetricSpec> {
@@ -31,7 +31,7 @@ function isCpuShare({ type, resource }: Draft<V2MetricSpec>): boolean {
   return type === 'Resource' && resource?.name === 'cpu' && resource.target?.averageUtilization !== undefined;
 }
 
-/** An autoscaler of version 2, told in the words of version 1 and its annotations. */
+/** Converts an HPA from v2 to v1. Fields that v1 lacks are stored in annotations. */
 export function toV1({
   metadata = {},
   spec = {},
@@ -63,7 +63,7 @@ export function toV1({
   };
 }
 
-/** @throws StatusError BadRequest when an annotation is not what version 1 writes there */
+/** @throws StatusError BadRequest when a conversion annotation is malformed */
 export function fromV1({
   metadata = {},
   spec = {},
@@ -119,7 +119,7 @@ function parse(annotations: Annotations, name: AnnotationName): unknown {
   }
 }
 
-/** What the annotation says may be of any shape: it is checked as a client's own members would have been. */
+/** Annotations hold arbitrary JSON, so their content is decoded like a request body. */
 function checked(model: string, members: object): object {
   try {
     return decodeModel(model, members).value;
@@ -137,5 +137,5 @@ function absentIfEmpty<T>(list: readonly T[]): readonly T[] | undefined {
 }
 
 function defined<T extends object>(members: T): T {
-  return Object.fromEntries(Object.entries(members).filter(([, value]) => value !== undefined)) as T; // without absent members
+  return Object.fromEntries(Object.entries(members).filter(([, value]) => value !== undefined)) as T;
 }

@@ -8,13 +8,13 @@ import { horizontalPodAutoscalers } from './horizontal-pod-autoscaler.js';
 
 const newer = horizontalPodAutoscalers;
 
-/** The same autoscalers as version 2's, in the older words. They are stored in the newer form, and held to its rules. */
+/** The autoscaling/v1 view of HPAs. They are stored and validated as v2. */
 export const horizontalPodAutoscalersV1 = define<HorizontalPodAutoscaler>({
   ...resourceTypes.horizontalPodAutoscalersV1,
   shortNames: ['hpa'],
   categories: ['all'],
   subresources: [statusOf(resourceTypes.horizontalPodAutoscalersV1)],
-  // Both are whole objects: only ones that were checked are stored, and drafts are when they have been checked.
+  // The casts are safe: only validated, complete objects are converted.
   conversion: {
     toStorage: (object: KubernetesObject) => fromV1(object as Draft<HorizontalPodAutoscaler>) as KubernetesObject,
     fromStorage: (object: KubernetesObject) => toV1(object as Draft<V2HorizontalPodAutoscaler>) as KubernetesObject,
@@ -35,5 +35,5 @@ function overConverted(column: Column<V2HorizontalPodAutoscaler>): Column<Horizo
 }
 
 function newerOf(object: HorizontalPodAutoscaler): V2HorizontalPodAutoscaler {
-  return fromV1(object as Draft<HorizontalPodAutoscaler>) as V2HorizontalPodAutoscaler; // it was checked when it was stored
+  return fromV1(object as Draft<HorizontalPodAutoscaler>) as V2HorizontalPodAutoscaler; // validated when it was stored
 }

@@ -100,10 +100,10 @@ const table: readonly [string, object, string][] = [
   ],
 ];
 for (const [name, object, wanted] of table) {
-  test(`an autoscaler with ${name}`, () => assert.equal(complaint(autoscalers, object), wanted));
+  test(`validates an HPA with ${name}`, () => assert.equal(complaint(autoscalers, object), wanted));
 }
 
-test('an autoscaler whose target has no group may go on so, in either version', () => {
+test('an update may keep a scaleTargetRef that has no API group, in v1 and v2', () => {
   for (const definition of [autoscalers, kinds.horizontalPodAutoscalersV1] as readonly unknown[] as readonly Definition[]) {
     const old = created(definition, body());
     const targetOf = (kind: string) => body({ scaleTargetRef: { kind, name: 'd' } });
@@ -113,14 +113,14 @@ test('an autoscaler whose target has no group may go on so, in either version', 
   }
 });
 
-test('a tolerance is dropped, as long as none is there', () => {
+test('drops tolerance on create and on update', () => {
   const wanted = { scaleUp: { tolerance: '100m' } };
   const old = created(autoscalers, body({ behavior: wanted }));
   assert.equal(Reflect.get(old, 'spec').behavior.scaleUp.tolerance, undefined);
   assert.equal(Reflect.get(updated(autoscalers, old, body({ behavior: wanted })), 'spec').behavior.scaleUp.tolerance, undefined);
 });
 
-test('a behavior is completed in both directions', () => {
+test('defaults both scaleUp and scaleDown when behavior is set', () => {
   const all = { type: 'Percent', value: 100, periodSeconds: 15 };
   assert.deepEqual(Reflect.get(created(autoscalers, down({ selectPolicy: 'Min' })), 'spec').behavior, {
     scaleUp: {
@@ -132,7 +132,7 @@ test('a behavior is completed in both directions', () => {
   });
 });
 
-test('a status counts', () => {
+test('rejects a negative replica count in the status', () => {
   const status = { status: { currentReplicas: -1, desiredReplicas: 1 } };
   const wanted = 'status.currentReplicas: Invalid value: -1: must be greater than or equal to 0';
   assert.equal(complaint(autoscalers, body(), status, 'status'), wanted);
@@ -161,7 +161,7 @@ const targets: readonly [string, object, object, string][] = [
   ],
 ];
 for (const [name, source, current, wanted] of targets) {
-  test(`the target of ${name}`, () => {
+  test(`prints the Targets column for the metric of ${name}`, () => {
     const object = {
       spec: { ...spec, minReplicas: 1, metrics: [source] },
       status: { currentReplicas: 1, currentMetrics: [current] },
@@ -170,7 +170,7 @@ for (const [name, source, current, wanted] of targets) {
   });
 }
 
-test('a new autoscaler wants no pods yet, whatever its client says', () => {
+test('create resets the status to desiredReplicas 0', () => {
   assert.deepEqual(Reflect.get(created(autoscalers, { ...body(), status: { desiredReplicas: 5 } }), 'status'), {
     desiredReplicas: 0,
   });

@@ -50,7 +50,7 @@ export const horizontalPodAutoscalers = define<V2HorizontalPodAutoscaler>({
   ],
 });
 
-/** A tolerance of one's own is behind the gate HPAConfigurableTolerance, which Kubernetes 1.34 keeps shut. */
+/** The HPAConfigurableTolerance feature gate is disabled in Kubernetes 1.34. */
 function dropTolerances({ spec }: Draft<V2HorizontalPodAutoscaler>): void {
   delete spec?.behavior?.scaleUp?.tolerance;
   delete spec?.behavior?.scaleDown?.tolerance;

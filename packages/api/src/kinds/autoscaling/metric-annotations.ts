@@ -8,13 +8,13 @@ import { isRecord } from '../../json.js';
 import type { Draft } from '../../objects.js';
 
 /**
- * Version 1 of autoscaling knows the use of CPU alone: it carries everything else in annotations, in a form of their own,
- * so that who reads, changes and writes it loses nothing.
+ * autoscaling/v1 has fields for CPU utilization only. Everything else is carried in annotations
+ * with their own format, so that a v1 client's read-modify-write loses nothing.
  */
 
 type Json = Record<string, unknown>;
 
-/** Members without a value are left out. */
+/** Omits undefined fields. */
 function plain(members: Json): Json {
   return Object.fromEntries(Object.entries(members).filter(([, value]) => value !== undefined));
 }
@@ -164,7 +164,7 @@ export function metricStatusFromV1({ type, object, pods, resource, containerReso
   });
 }
 
-/** Written as Go writes a struct without JSON names: its members begin with capitals, and absent ones are null. */
+/** Matches Go's encoding of a struct without JSON tags: capitalized names, null when unset. */
 export function behaviorToV1({ scaleUp, scaleDown }: Draft<V2HorizontalPodAutoscalerBehavior>): Json {
   const rules = (from: Draft<V2HPAScalingRules> | undefined) =>
     from === undefined

@@ -9,7 +9,7 @@ import { compareQuantities } from '../../values/quantity.js';
 type Metric = Draft<V2MetricSpec>;
 type Target = Draft<V2MetricTarget>;
 
-/** Which member says more of a metric of which type; in the order in which Kubernetes looks at them. */
+/** The source field for each metric type, in the order in which Kubernetes checks them. */
 const memberOf = {
   Object: 'object',
   External: 'external',
@@ -25,8 +25,9 @@ export function validateReference({ kind = '', name = '' }: Draft<V2CrossVersion
 }
 
 /**
- * Whoever scales must find the kind that is meant, which but for the core group takes the group's name.
- * An autoscaler that has always left it out may go on so.
+ * Requires an API group in `scaleTargetRef.apiVersion`, so that the controller can resolve the
+ * kind. ReplicationController, in the core group, is exempt. So is an update that keeps the same
+ * `apiVersion` and `kind`.
  */
 export function validateTargetVersion(
   { apiVersion = '', kind = '' }: Draft<V2CrossVersionObjectReference> = {},
@@ -40,12 +41,15 @@ export function validateTargetVersion(
   return grouped ? [] : [invalid(at, apiVersion, 'apiVersion must specify API group')];
 }
 
-/** What is wrong with an apiVersion as such: it is a version, or a group and a version. */
+/** Returns an error message unless `apiVersion` has the form `version` or `group/version`. */
 export function groupProblem(apiVersion = ''): string | undefined {
   return apiVersion.split('/').length > 2 ? `unexpected GroupVersion string: ${apiVersion}` : undefined;
 }
 
-/** @param objectsKept whether the objects that are measured were wrong before, and are not checked again */
+/**
+ * @param objectsKept whether the old HPA already had a malformed `describedObject.apiVersion`, in
+ * which case that check is skipped
+ */
 export function validateMetric(metric: Metric, at: string, objectsKept: boolean): FieldError[] {
   const { type = '' } = metric;
   const expected = Object.entries(memberOf).find(([name]) => name === type)?.[1];
@@ -137,7 +141,7 @@ function oneOfValues(target: Target | undefined, at: string, why: string): Field
   return target?.value === undefined && target?.averageValue === undefined ? [required(`${at}.target.averageValue`, why)] : [];
 }
 
-/** Of what a container asks for, or so and so much. */
+/** Requires exactly one of `averageUtilization` and `averageValue`. */
 function shareOrAmount({ averageUtilization: share, averageValue: amount }: Target = {}, at: string): FieldError[] {
   if (share === undefined && amount === undefined) {
     return [required(`${at}.target.averageUtilization`, 'must set either a target raw value or a target utilization')];

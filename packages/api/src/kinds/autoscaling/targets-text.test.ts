@@ -11,7 +11,7 @@ const pods = { type: 'Pods', pods: average('4') };
 const cpu = (target: object) => ({ type: 'Resource', resource: { name: 'cpu', target } });
 const memory = (target: object) => ({ type: 'ContainerResource', containerResource: { name: 'memory', target } });
 
-/** Each metric's spec and status, and what is shown of both. */
+/** Each row has a metric's spec, its status and the expected text. */
 const texts: readonly (readonly [object, object | undefined, string])[] = [
   [external(amount('10')), undefined, '<unknown>/10'],
   [external(amount('10')), external({ current: { value: '3' } }), '3/10'],
@@ -35,14 +35,15 @@ const texts: readonly (readonly [object, object | undefined, string])[] = [
 ];
 
 const textOf = (metrics: readonly object[], currentMetrics: readonly (object | undefined)[]) =>
-  targetsText({ spec: { metrics }, status: { currentMetrics } } as unknown as V2HorizontalPodAutoscaler); // nothing else is read
+  // targetsText reads no other fields
+  targetsText({ spec: { metrics }, status: { currentMetrics } } as unknown as V2HorizontalPodAutoscaler);
 
 for (const [spec, status, wanted] of texts) {
-  test(`${JSON.stringify(spec)} of which is known ${JSON.stringify(status)} is ${wanted}`, () =>
+  test(`prints ${JSON.stringify(spec)} with the status ${JSON.stringify(status)} as ${wanted}`, () =>
     assert.equal(textOf([spec], [status]), wanted));
 }
 
-test('two metrics are shown, and the others counted', () => {
+test('prints the first two metrics and counts the rest', () => {
   assert.equal(textOf([], []), '<none>');
   assert.equal(textOf([pods, pods], []), '<unknown>/4, <unknown>/4');
   assert.equal(textOf([pods, pods, pods, pods], []), '<unknown>/4, <unknown>/4 + 2 more...');

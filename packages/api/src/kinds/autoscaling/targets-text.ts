@@ -9,10 +9,13 @@ import type {
 const shownMax = 2;
 const unknown = '<unknown>';
 
-/** The status of a metric of any type; of one that was not measured yet there is none. */
+/** The status of a metric of any type, or undefined before its first measurement. */
 type Measured = { readonly current?: V2MetricValueStatus } | undefined;
 
-/** What is measured and what is aimed at, of the first two metrics: `cpu: 40%/80%, 3/10 (avg) + 1 more...` */
+/**
+ * Formats the current and target values of the first two metrics:
+ * `cpu: 40%/80%, 3/10 (avg) + 1 more...`
+ */
 export function targetsText({ spec, status }: V2HorizontalPodAutoscaler): string {
   const metrics = spec.metrics ?? [];
   if (metrics.length === 0) return '<none>';
@@ -54,7 +57,7 @@ function averageOf(status: Measured): string {
   return status === undefined ? unknown : amountText(status.current?.averageValue);
 }
 
-/** What Kubernetes prints of an amount that is not there, where it does not look first. */
+/** Kubernetes prints `<nil>` for a missing quantity wherever it has no nil check. */
 function amountText(amount: string | undefined): string {
   return amount ?? '<nil>';
 }

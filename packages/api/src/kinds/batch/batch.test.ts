@@ -49,12 +49,12 @@ const jobs: readonly [string, object, string, object?][] = [
 ];
 
 for (const [name, spec, expected, change] of jobs) {
-  test(`a job: ${name}`, () => {
+  test(`Job validation: ${name}`, () => {
     assert.equal(complaint(kinds.jobs, { spec }, change === undefined ? undefined : { spec: change }), expected);
   });
 }
 
-test('a job that runs stays where it is, and a suspended one keeps its image', () => {
+test('rejects changing the nodeSelector of a running Job or the image of a suspended one', () => {
   const moved = withPod({ nodeSelector: { a: 'b' } });
   assert.match(complaint(kinds.jobs, { spec: job }, { spec: moved }), /^spec\.template: .*: field is immutable$/);
   const other = { ...withPod({ containers: [{ name: 'a', image: 'b' }] }), suspend: true };
@@ -64,14 +64,14 @@ test('a job that runs stays where it is, and a suspended one keeps its image', (
   );
 });
 
-test('what is missing of a template is told of its members', () => {
+test('reports a missing pod template as errors on its required fields', () => {
   const missing = (at: string) =>
     `${at}.spec.containers: Required value, ${at}.spec.restartPolicy: Required value: valid values: "OnFailure", "Never"`;
   assert.equal(complaint(kinds.jobs, { metadata: { name: 'x', uid: 'u' } }), `[${missing('spec.template')}]`);
   assert.equal(complaint(kinds.cronJobs, { spec: { schedule: '@daily' } }), `[${missing('spec.jobTemplate.spec.template')}]`);
 });
 
-test('a job that is made of another one brings the labels of its pods along, and is refused', () => {
+test('rejects a Job that has the generated labels or selector of another Job', () => {
   const metadata = { name: 'x', uid: 'u' };
   const made = (labels: object, members: object = {}) =>
     complaint(kinds.jobs, { metadata, spec: { template: { metadata: { labels }, spec: pod }, ...members } });
@@ -91,7 +91,7 @@ test('a job that is made of another one brings the labels of its pods along, and
   );
 });
 
-test('a condition whose failures are told apart holds, if nothing else is said', () => {
+test('defaults the status of onPodConditions to True in Jobs and CronJobs', () => {
   const rules = [{ action: 'Ignore', onPodConditions: [{ type: 'DisruptionTarget' }] }];
   const wanted = [{ type: 'DisruptionTarget', status: 'True' }];
   const spec = { ...job, podFailurePolicy: { rules } };
@@ -130,10 +130,10 @@ const cronJobs: readonly [string, object, string][] = [
 ];
 
 for (const [name, spec, expected] of cronJobs) {
-  test(`a cron job: ${name}`, () => assert.equal(complaint(kinds.cronJobs, { spec }), expected));
+  test(`CronJob validation: ${name}`, () => assert.equal(complaint(kinds.cronJobs, { spec }), expected));
 }
 
-test('a schedule that has named its zone since long may go on so, but not beside another', () => {
+test('an update may keep TZ in the schedule, but not together with timeZone', () => {
   const old = created(kinds.cronJobs, { spec: cron });
   Object.assign(Reflect.get(old, 'spec'), { schedule: 'TZ=UTC * * * * *' });
   const change = (members: object) => () =>
@@ -142,7 +142,7 @@ test('a schedule that has named its zone since long may go on so, but not beside
   assert.throws(change({ timeZone: 'Etc/UTC' }), /cannot use both timeZone field and TZ or CRON_TZ in schedule/);
 });
 
-test('metadata of nothing in the template of a schedule is no change', () => {
+test('empty jobTemplate metadata does not bump the generation of a CronJob', () => {
   const of = (metadata: object) => ({
     spec: { schedule: '* * * * *', jobTemplate: { ...metadata, spec: { template: { spec: pod } } } },
   });

@@ -10,7 +10,7 @@ import { scheduleProblem } from './cron-schedule.js';
 import { defaultJobTemplate } from './job-strategy.js';
 import { validateJobSpec } from './job-validation.js';
 
-/** Jobs get a suffix of 11 characters, and their names must still be labels. */
+/** Job names add an 11-character suffix and must fit the 63 characters of a DNS label. */
 const nameMax = 52;
 
 export const cronJobs = define<CronJob>({
@@ -69,7 +69,7 @@ export const cronJobs = define<CronJob>({
     name.length > nameMax ? [invalid('metadata.name', name, `must be no more than ${nameMax} characters`)] : [],
 });
 
-/** On an update alone, and of a field that is named so in Kubernetes. */
+/** Used on updates only. The odd path `spec.spec.schedule` matches Kubernetes' warning. */
 function warnOfZone(schedule: string): string[] {
   const documented = 'see https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/ for more details';
   return schedule.includes('TZ') ? [`cannot use TZ or CRON_TZ in spec.spec.schedule, use timeZone instead, ${documented}`] : [];
@@ -97,11 +97,12 @@ function jobColumns(): Column<CronJob>[] {
           .join(','),
       ),
     ),
-    wide(textColumn('Selector', 'The pod selector or labels.', () => '<none>')), // validation allows none
+    // validation forbids a selector
+    wide(textColumn('Selector', 'The pod selector or labels.', () => '<none>')),
   ];
 }
 
-/** @param before the schedule that an update changes: one that names its zone itself may stay like that */
+/** @param before the old schedule on an update; if it had TZ or CRON_TZ, the new one may too */
 function validateSchedule(schedule: string, timeZone: string | undefined, before = ''): FieldError[] {
   const at = 'spec.schedule';
   const zone = /^(CRON_)?TZ=\S+\s+/.exec(schedule)?.[0] ?? '';
@@ -127,7 +128,7 @@ function validateTimeZone(zone: string | undefined): FieldError[] {
   return isTimeZone(zone) ? [] : refuse(`unknown time zone ${zone}`);
 }
 
-/** Offsets such as +01:00 have rules in JavaScript, yet no names. */
+/** Rejects offsets such as +01:00, which `Intl` accepts but which are not IANA zone names. */
 function isTimeZone(zone: string): boolean {
   if (!/^[A-Za-z]/.test(zone)) return false;
   try {

@@ -1,6 +1,6 @@
 import { parseGoDuration } from '../../values/go-duration.js';
 
-/** One of the five fields: the numbers it may hold, and what some of them are called. */
+/** One of the five cron fields: its range, and the names of its values, if any. */
 interface Field {
   readonly min: number;
   readonly max: number;
@@ -27,7 +27,7 @@ const descriptors: Readonly<Record<string, string>> = {
 };
 const every = '@every ';
 
-/** The minutes, hours, … at which something runs: the wall clock must show one of each. */
+/** The allowed values of each cron field. A wall-clock time must match every field. */
 export interface CronFields {
   readonly minutes: ReadonlySet<number>;
   readonly hours: ReadonlySet<number>;
@@ -35,13 +35,13 @@ export interface CronFields {
   readonly months: ReadonlySet<number>;
   /** 0 is Sunday. */
   readonly weekdays: ReadonlySet<number>;
-  /** Whether day and weekday must both fit; when neither is `*`, one of them is enough. */
+  /** Whether both day and weekday must match. When neither is `*`, either is enough. */
   readonly bothDays: boolean;
 }
 
 export type CronSchedule = CronFields | { readonly everyMs: number };
 
-/** @param schedule one that `scheduleProblem` has nothing to say of */
+/** @param schedule must have passed `scheduleProblem` */
 export function parseCronSchedule(schedule: string): CronSchedule {
   if (schedule.startsWith(every)) {
     return { everyMs: Math.max(1_000, Math.floor(parseGoDuration(schedule.slice(every.length)) / 1_000) * 1_000) };
@@ -67,8 +67,9 @@ export function parseCronSchedule(schedule: string): CronSchedule {
 }
 
 /**
- * What is wrong with a schedule, in the words of robfig/cron, by which Kubernetes reads them; undefined when nothing is.
- * @param schedule without a time zone
+ * Returns the error message for an invalid schedule, or undefined. The messages match those of
+ * robfig/cron, the parser that Kubernetes uses.
+ * @param schedule a schedule without a time zone prefix
  */
 export function scheduleProblem(schedule: string): string | undefined {
   if (schedule === '') return 'empty spec string';
@@ -104,11 +105,14 @@ interface Range {
   readonly from: number;
   readonly to: number;
   readonly step: number;
-  /** It is `*`, without a step that leaves something out. */
+  /** Whether the range is a wildcard with no step above 1. */
   readonly any: boolean;
 }
 
-/** `*`, `5`, `1-5` or one of those with a step behind a slash. @returns what is wrong with it, if anything */
+/**
+ * Parses `*`, `5` or `1-5`, each with an optional `/step`.
+ * @returns the range, or an error message
+ */
 function readRange(range: string, { min, max, names = [] }: Field): Range | string {
   const [span = '', step, ...slashes] = range.split('/');
   const [low = '', high, ...hyphens] = span.split('-');

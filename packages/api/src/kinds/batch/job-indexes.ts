@@ -1,6 +1,7 @@
 /**
- * How many indexes `1,3-5` names, of those below `completions`; in order, and none twice.
- * @returns a sentence when it cannot be read
+ * Counts the indexes in a list such as `1,3-5`. They must be strictly increasing and below
+ * `completions`.
+ * @returns the count, or an error message
  */
 export function countIndexes(text: string, completions: number): number | string {
   let last = -1;
@@ -30,12 +31,12 @@ function parseInterval(interval: string, completions: number): readonly [number,
   return limits.length === 2 && from >= to ? `non-increasing order, previous: ${from}, current: ${to}` : [from, to];
 }
 
-/** @returns the lowest index that both name; undefined when there is none, or one of them cannot be read */
+/** @returns the lowest index in both lists, or undefined; malformed intervals are ignored */
 export function firstCommonIndex(a: string, b: string, completions: number): number | undefined {
   const others = intervalsOf(b, completions);
   let next = 0;
   for (const [from, to] of intervalsOf(a, completions)) {
-    while ((others[next]?.[1] ?? from) < from) next += 1; // both are in order
+    while ((others[next]?.[1] ?? from) < from) next += 1; // both are sorted
     const [other = Infinity] = others[next] ?? [];
     if (other <= to) return Math.max(from, other);
   }

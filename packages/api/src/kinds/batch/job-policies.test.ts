@@ -88,7 +88,8 @@ const table: readonly [string, object, string][] = [
     `metadata.name: Invalid value: "${'a'.repeat(62)}": will not able to create pod with invalid DNS label: ${'a'.repeat(62)}-4`,
   ],
 ];
-for (const [name, object, wanted] of table) test(`a job with ${name}`, () => assert.equal(complaint(kinds.jobs, object), wanted));
+for (const [name, object, wanted] of table)
+  test(`validates a Job with ${name}`, () => assert.equal(complaint(kinds.jobs, object), wanted));
 
 const indexes: readonly [string, number | string][] = [
   ['', 0],
@@ -98,7 +99,7 @@ const indexes: readonly [string, number | string][] = [
   ['9', 'too large index: "9"'],
   ['1-2-3', 'the fragment "1-2-3" violates the requirement that an index interval can have at most two parts separated by \'-\''],
 ];
-for (const [text, wanted] of indexes) test(`the indexes "${text}"`, () => assert.equal(countIndexes(text, 5), wanted));
+for (const [text, wanted] of indexes) test(`countIndexes parses "${text}"`, () => assert.equal(countIndexes(text, 5), wanted));
 
 const schedules: readonly [string, string | undefined][] = [
   ['*/5 0-23/2 1,15 jan-DEC mon-5', undefined],
@@ -118,5 +119,5 @@ const schedules: readonly [string, string | undefined][] = [
   ['x * * * *', 'failed to parse int from x: strconv.Atoi: parsing "x": invalid syntax'],
 ];
 for (const [schedule, wanted] of schedules) {
-  test(`the schedule "${schedule}"`, () => assert.equal(scheduleProblem(schedule), wanted));
+  test(`validates the cron schedule "${schedule}"`, () => assert.equal(scheduleProblem(schedule), wanted));
 }

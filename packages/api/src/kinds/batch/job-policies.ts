@@ -30,7 +30,6 @@ const actions = ['Count', 'FailIndex', 'FailJob', 'Ignore'];
 const operators = ['In', 'NotIn'];
 const statuses = ['False', 'True', 'Unknown'];
 
-/** Which failures of pods count, and which end the job. */
 export function validateFailurePolicy(spec: Spec, at: string): FieldError[] {
   const { rules = [] } = spec.podFailurePolicy ?? {};
   const podSpec = spec.template?.spec;
@@ -83,7 +82,7 @@ function validateExitCodes(
   return ordered ? errors : [...errors, invalid(`${at}.values`, values, 'must be ordered')];
 }
 
-/** When an indexed job has succeeded though some of its indexes have not. */
+/** Validates `successPolicy`, which lets an Indexed Job succeed before all its indexes do. */
 export function validateSuccessPolicy({ successPolicy, completions = 0 }: Spec, at: string): FieldError[] {
   const { rules = [] } = successPolicy ?? {};
   return [
@@ -119,7 +118,7 @@ function validateSuccessRule(
   return [...errors, atMost(total, 'indexes in the specified succeededIndexes field')];
 }
 
-/** Like a member that has to be one of these, but that what is missing is told with the choice. */
+/** Validates a required enum. The error for a missing value lists the valid ones. */
 function chosenOf(at: string, value: string, choice: readonly string[]): FieldError[] {
   if (value === '') return [required(at, `valid values: [${choice.map((one) => JSON.stringify(one)).join(' ')}]`)];
   return choice.includes(value) ? [] : [notSupported(at, value, choice)];

@@ -13,7 +13,7 @@ const conditions = (...types: readonly string[]) => ({ conditions: types.map((ty
 const complete = { ...conditions('SuccessCriteriaMet', 'Complete'), startTime, completionTime };
 const failed = { ...conditions('FailureTarget', 'Failed'), startTime };
 
-/** What is said of a Job whose status was `before` and becomes `after`; empty when it may. */
+/** Returns the error for a Job status update from `before` to `after`, or '' if it is valid. */
 function complaint(spec: object, before: object, after: object): string {
   try {
     const labels = { app: 'a' };
@@ -159,5 +159,5 @@ function bothWays(member: string): string {
 }
 
 for (const [what, spec, before, after, wanted] of cases) {
-  test(`a job that ${what}`, () => assert.equal(complaint(spec, before, after), wanted));
+  test(`validates the status update of a Job that ${what}`, () => assert.equal(complaint(spec, before, after), wanted));
 }

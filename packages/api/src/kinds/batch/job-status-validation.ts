@@ -9,7 +9,7 @@ const at = (member: keyof JobStatus) => `status.${member}`;
 const inConditions = (detail: string) => invalidWithoutValue(at('conditions'), detail);
 const counters = ['active', 'succeeded', 'failed', 'ready', 'terminating'] as const;
 
-/** A Job's status, and how it differs from the one before: most is judged only where it changes. */
+/** A Job status update. Most rules apply only when the fields that they cover change. */
 interface Change {
   readonly job: Draft<Job>;
   readonly old: Job;
@@ -18,11 +18,11 @@ interface Change {
   holds(type: string): boolean;
   held(type: string): boolean;
   readonly finished: boolean;
-  /** Whether one of these conditions, or members of the status, is not as it was. */
+  /** Whether any of the named conditions or status fields changed. */
   changed(...names: readonly string[]): boolean;
 }
 
-/** The rules that a Job's controller is held to, whoever it is (KEP-4368). */
+/** Enforces the status rules for built-in and external Job controllers (KEP-4368). */
 export function validateJobStatusUpdate(job: Draft<Job>, old: Job): FieldError[] {
   const change = changeOf(job, old);
   return [
@@ -66,7 +66,7 @@ function validateUncounted({ uncountedTerminatedPods = {} }: Draft<JobStatus>): 
   );
 }
 
-/** What goes together with the conditions that a job ends by, and what does not. */
+/** Checks that the terminal conditions are consistent with each other and with the status. */
 function validateEnd({ job, status, holds, finished, changed }: Change): FieldError[] {
   const { active = 0, ready = 0, terminating = 0, startTime, completionTime, uncountedTerminatedPods: uncounted = {} } = status;
   const complete = holds('Complete');
@@ -163,7 +163,7 @@ function validateIndexes({ job, status, changed }: Change): FieldError[] {
   return errors;
 }
 
-/** What never goes back. */
+/** Rejects regressions: removed terminal conditions, decreased counters, changed timestamps. */
 function validateCourse({ job, status, before, holds, held }: Change): FieldError[] {
   const { completions, parallelism, completionMode, suspend = false } = job.spec ?? {};
   const errors: FieldError[] = [];
@@ -172,7 +172,7 @@ function validateCourse({ job, status, before, holds, held }: Change): FieldErro
   }
   const { failed = 0, succeeded = 0, completionTime, startTime } = status;
   if (failed < (before.failed ?? 0)) errors.push(invalid(at('failed'), failed, 'cannot decrease the failed counter'));
-  // A job of as many pods at once as in all can be scaled down.
+  // An elastic Indexed Job (completions equal to parallelism) can be scaled down.
   const scales = completionMode === 'Indexed' && completions === parallelism;
   if (!scales && succeeded < (before.succeeded ?? 0)) {
     errors.push(invalid(at('succeeded'), succeeded, 'cannot decrease the succeeded counter'));
@@ -180,7 +180,7 @@ function validateCourse({ job, status, before, holds, held }: Change): FieldErro
   if (completionTime !== undefined && before.completionTime !== undefined && completionTime !== before.completionTime) {
     errors.push(invalid(at('completionTime'), completionTime, 'completionTime cannot be mutated'));
   }
-  const resumes = held('Suspended') && !holds('Suspended'); // its time begins anew
+  const resumes = held('Suspended') && !holds('Suspended'); // resuming resets startTime
   if (before.startTime !== undefined && startTime !== before.startTime && !suspend && !resumes) {
     errors.push(required(at('startTime'), 'startTime cannot be removed for unsuspended job'));
   }

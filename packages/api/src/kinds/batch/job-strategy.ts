@@ -16,14 +16,14 @@ export function defaultJob(draft: Draft<Job>): void {
   defaultJobTemplate(spec);
 }
 
-/** A job without labels has those of its pods. */
+/** Defaults a Job's labels to those of its pod template. */
 export function labelAsPods(draft: Draft<Job>): void {
   const labels = draft.spec?.template?.metadata?.labels;
   draft.metadata ??= {};
   if (labels !== undefined && Object.keys(draft.metadata.labels ?? {}).length === 0) draft.metadata.labels = { ...labels };
 }
 
-/** What is filled in wherever a Job's spec stands, in a CronJob's too. */
+/** Applies the defaults that a Job's spec shares with a CronJob's `jobTemplate`. */
 export function defaultJobTemplate(spec: Draft<JobSpec>): void {
   for (const { onPodConditions = [] } of spec.podFailurePolicy?.rules ?? [])
     for (const pattern of onPodConditions) pattern.status ||= 'True';
@@ -31,7 +31,7 @@ export function defaultJobTemplate(spec: Draft<JobSpec>): void {
   defaultPodTemplate(spec.template);
 }
 
-/** The labels by which a job's pods are found, unless its selector is given by hand; those of old have no prefix. */
+/** The pod labels of a Job without `manualSelector`. The unprefixed ones are legacy labels. */
 export function jobLabels(uid: string, name: string): Readonly<Record<string, string>> {
   return {
     'batch.kubernetes.io/controller-uid': uid,
@@ -41,7 +41,10 @@ export function jobLabels(uid: string, name: string): Readonly<Record<string, st
   };
 }
 
-/** A job knows its pods by its own uid, so that no other job's pods can be taken for them. Validation refuses other labels. */
+/**
+ * Generates the selector and pod labels from the Job's UID, so that it cannot select another Job's
+ * pods. Conflicting values are kept for validation to reject.
+ */
 export function prepareJob(draft: Draft<Job>): void {
   draft.status = {};
   const { spec, metadata: { uid = '', name = '' } = {} } = draft;

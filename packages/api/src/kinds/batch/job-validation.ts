@@ -25,16 +25,16 @@ const prefixedLabels = ['batch.kubernetes.io/controller-uid', 'batch.kubernetes.
 const perIndex = ['backoffLimitPerIndex', 'maxFailedIndexes'] as const;
 const replacementPolicies = ['Failed', 'TerminatingOrFailed'];
 
-/** The status holds the indexes that are done as a text: there may not be too many of them. */
+/** Limited because the status lists the completed and failed indexes in strings. */
 const parallelismMax = 100_000;
 const failedIndexesMax = 100_000;
-/** Jobs of more completions than that, whose indexes fail one by one, have to keep below the limits that follow. */
+/** Above this many completions, a Job with `backoffLimitPerIndex` has the lower limits below. */
 const completionsMany = 100_000;
 const parallelismOfManyMax = 10_000;
 const failedIndexesOfManyMax = 10_000;
 const managedByMax = 63;
 
-/** What messages show of the policies. */
+/** The Go structs that error messages print for the policies. */
 const policyShapes: Readonly<Record<string, GoShape>> & { readonly successPolicy: GoShape } = {
   successPolicy: { Rules: { SucceededIndexes: null, SucceededCount: null } },
   podFailurePolicy: {
@@ -56,13 +56,17 @@ export function validateJob({ metadata, spec = {} }: Draft<Job>, old?: Job): Fie
   ];
 }
 
-/** A selector that was not given by hand is made of the job's uid: a copy of another job brings that one's labels with it. */
+/**
+ * Checks that the generated selector and labels match the Job's own UID and name. A copy of another
+ * Job fails this check.
+ */
 function validateOwnLabels(metadata: Draft<Job>['metadata'], spec: Draft<JobSpec>, old: Job | undefined): FieldError[] {
   const { uid = '', name = '' } = metadata ?? {};
   const { template, selector } = spec;
   if (uid === '' || selector === undefined) return [];
   const labels = template?.metadata?.labels ?? {};
-  const before: PodTemplateSpec | undefined = old?.spec.template; // what was stored is not checked again
+  // may be missing: stored objects are not revalidated
+  const before: PodTemplateSpec | undefined = old?.spec.template;
   const prefixed = old === undefined || prefixedLabels.every((label) => before?.metadata?.labels?.[label] !== undefined);
   const wanted = Object.fromEntries(Object.entries(jobLabels(uid, name)).filter(([label]) => prefixed || !label.includes('/')));
   const errors = Object.entries(wanted).flatMap(([label, value]) => {
@@ -76,7 +80,7 @@ function validateOwnLabels(metadata: Draft<Job>['metadata'], spec: Draft<JobSpec
   return [...errors, invalid('spec.selector', selector, '`selector` not auto-generated')];
 }
 
-/** Pods of an indexed job are hosts by the name of the job and their index. */
+/** The pod hostnames of an Indexed Job, `<job name>-<index>`, must be valid DNS labels. */
 function validatePodNames(name: string, { completionMode, completions = 0 }: Draft<JobSpec>): FieldError[] {
   if (completionMode !== 'Indexed' || completions <= 0) return [];
   const last = `${name}-${completions - 1}`;
@@ -84,7 +88,7 @@ function validatePodNames(name: string, { completionMode, completions = 0 }: Dra
   return [invalid('metadata.name', name, `will not able to create pod with invalid DNS label: ${last}`)];
 }
 
-/** @param field the path of the spec: a CronJob has one too */
+/** @param field the path of the spec, which differs between a Job and a CronJob */
 export function validateJobSpec(spec: Draft<JobSpec>, field: string): FieldError[] {
   const { podReplacementPolicy, podFailurePolicy } = spec;
   const errors = counts.flatMap((name) => nonNegative(`${field}.${name}`, spec[name]));
@@ -138,13 +142,13 @@ function validateIndexed(spec: Draft<JobSpec>, field: string): FieldError[] {
   return errors;
 }
 
-/** `example.com/controller`: who runs the job instead of Kubernetes' own controller. */
+/** Validates `managedBy`, the name of an external controller, such as `example.com/controller`. */
 function validateManager(name: string, at: string): FieldError[] {
   const long = name.length > managedByMax ? [tooLong(at, managedByMax)] : [];
   return [...validateDomainPrefixedPath(at, name), ...long];
 }
 
-/** Always is what pods get by default, so it means that nobody chose. */
+/** `Always` is the pod default, so it is reported as a missing value. */
 function validateRestartPolicy({ template, podFailurePolicy }: Draft<JobSpec>, at: string): FieldError[] {
   const { restartPolicy = '' } = template?.spec ?? {};
   if (restartPolicy === '' || restartPolicy === 'Always') return [required(at, 'valid values: "OnFailure", "Never"')];
@@ -170,7 +174,7 @@ export function validateJobUpdate({ spec = {} }: Draft<Job>, old: Job): FieldErr
   ];
 }
 
-/** An indexed job may grow and shrink to as many completions as pods run at once. */
+/** Only an Indexed Job may change `completions`, and only to the value of `parallelism`. */
 function validateCompletions(spec: Draft<JobSpec>, old: Job): FieldError[] {
   const { completions } = spec;
   if (completions === old.spec.completions) return [];
@@ -179,9 +183,13 @@ function validateCompletions(spec: Draft<JobSpec>, old: Job): FieldError[] {
   return [invalid('spec.completions', completions, 'can only be modified in tandem with spec.parallelism')];
 }
 
-/** The template as it may become: where pods run is open until the first of them does. */
+/**
+ * Returns the old template with the allowed changes applied. Scheduling directives are mutable
+ * while a suspended Job has not started.
+ */
 function reschedulable({ template }: Draft<JobSpec>, old: Job): unknown {
-  const before: PodTemplateSpec | undefined = old.spec.template; // what was stored is not checked again
+  // may be missing: stored objects are not revalidated
+  const before: PodTemplateSpec | undefined = old.spec.template;
   if (before === undefined || old.spec.suspend !== true || old.status?.startTime !== undefined || template?.spec === undefined)
     return before;
   const now = template.spec;

@@ -10,7 +10,7 @@ import { validateProgress, validateSigningRequest } from './csr-validation.js';
 
 const { group, version, kind } = resourceTypes.certificateSigningRequests;
 
-/** `/approval` decides; what has been issued stays. */
+/** The `/approval` subresource updates the conditions and keeps the issued certificate. */
 const approval: PartUpdate<CertificateSigningRequest> = {
   merge(old, { metadata, status = {} }, now) {
     setTimes(status, old.status, now);
@@ -38,15 +38,15 @@ export const certificateSigningRequests = define<CertificateSigningRequest>({
   ],
   selectableFields: { 'spec.signerName': ({ spec }) => spec.signerName },
 
-  // We do not care what requests are called.
+  // A CSR's name only has to be a valid path segment.
   nameProblems: pathSegmentProblems,
 
-  /** What was asked for is what an approver looked at: it does not change. */
+  /** Ignores spec changes, so that the spec stays what the approver reviewed. */
   prepareForUpdate(draft, old) {
     draft.spec = cloneJson(old.spec);
   },
 
-  /** Decisions that are still there are the ones that were made, whatever the request says of them. */
+  /** Restores the stored Approved and Denied conditions, unless some were added or removed. */
   prepareForStatusUpdate(draft, old, now) {
     for (const type of ['Approved', 'Denied']) {
       const before = (old.status?.conditions ?? []).filter((condition) => condition.type === type);
@@ -63,7 +63,7 @@ export const certificateSigningRequests = define<CertificateSigningRequest>({
   validateStatusUpdate: (draft, old) => [...validateSigningRequest(draft), ...validateProgress(draft, old, 'status')],
 });
 
-/** When conditions came to be what they are, where the client does not say. */
+/** Defaults the timestamps of conditions. An unchanged condition keeps `lastTransitionTime`. */
 function setTimes(
   { conditions = [] }: Draft<CertificateSigningRequestStatus>,
   old: Draft<CertificateSigningRequestStatus> | CertificateSigningRequestStatus | undefined,

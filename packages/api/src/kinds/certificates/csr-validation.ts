@@ -36,7 +36,7 @@ const usages = [
 type Request = Draft<CertificateSigningRequest>;
 type Condition = Draft<CertificateSigningRequestCondition>;
 
-/** What an approver decides is decided: such a condition can only be true. */
+/** The conditions that an approver sets. Their status must be True. */
 const decisions = ['Approved', 'Denied'];
 const onlyTrue = [...decisions, 'Failed'];
 
@@ -60,7 +60,7 @@ export function validateSigningRequest({ spec = {}, status = {} }: Request): Fie
   ];
 }
 
-/** Certificates in PEM, and nothing else but comments between them. What is in them, only cryptography could tell. */
+/** Requires PEM CERTIFICATE blocks, with any text between them. The DER content is not parsed. */
 function validateCertificate(base64: string, field: string): FieldError[] {
   if (base64 === '') return [];
   const blocks = [...binaryTextOfBase64(base64).matchAll(/-----BEGIN ([^-]+)-----\r?\n([^-]*)-----END \1-----/g)];
@@ -76,7 +76,7 @@ function validateCertificate(base64: string, field: string): FieldError[] {
   return problem === undefined ? [] : [invalid(field, '<certificate data>', problem)];
 }
 
-/** Whether it is a request, and signed by its own key, is found out at admission: that takes cryptography. */
+/** Checks the PEM header only. Admission parses the request and verifies its signature. */
 function isPem(base64: string): boolean {
   return binaryTextOfBase64(base64).includes('-----BEGIN CERTIFICATE REQUEST-----');
 }
@@ -101,8 +101,9 @@ function validateConditions(conditions: readonly Condition[], field: string): Fi
 }
 
 /**
- * Decisions are never taken back, and only `/approval` makes them; a certificate is written once, and only by `/status`.
- * @param path by which the update came
+ * Validates a CSR update. Only `/approval` may approve or deny, and a decision cannot be removed.
+ * Only `/status` may set the certificate, and only once.
+ * @param path the resource or subresource that received the update
  */
 export function validateProgress(
   draft: Request,
@@ -111,7 +112,7 @@ export function validateProgress(
 ): FieldError[] {
   const field = 'status.conditions';
   const of = (request: Request, type: string) => (request.status?.conditions ?? []).filter((one) => one.type === type);
-  const before = old as Request; // a stored object has what a draft may have
+  const before = old as Request; // a stored object is a valid draft
   const errors = onlyTrue.flatMap((type) =>
     of(draft, type).length < of(before, type).length
       ? [forbidden(field, `updates may not remove a condition of type ${JSON.stringify(type)}`)]

@@ -41,10 +41,9 @@ const specs: readonly [string, object, string][] = [
   ],
 ];
 
-for (const [name, object, wanted] of specs)
-  test(`a signing request, ${name}`, () => assert.equal(complaint(csrs, object), wanted));
+for (const [name, object, wanted] of specs) test(`CSR validation: ${name}`, () => assert.equal(complaint(csrs, object), wanted));
 
-test('only /approval decides, and what is decided stays', () => {
+test('only /approval can approve or deny a CSR, and the decision is final', () => {
   const old = created(csrs, body());
   const decided = updated(csrs, old, status(approved), 'approval');
   assert.deepEqual(Reflect.get(decided, 'status').conditions, [{ ...approved, ...timed }]);
@@ -68,7 +67,7 @@ test('only /approval decides, and what is decided stays', () => {
   ]);
 });
 
-test('only /status issues a certificate, and only once', () => {
+test('only /status can set the certificate, and only once', () => {
   const decided = updated(csrs, created(csrs, body()), status(approved), 'approval');
   const pem = (type: string, content: string) => btoa(`-----BEGIN ${type}-----\n${content}\n-----END ${type}-----\n`);
   const [one, other] = [pem('CERTIFICATE', 'eA=='), pem('CERTIFICATE', 'eQ==')];
@@ -85,7 +84,7 @@ test('only /status issues a certificate, and only once', () => {
   assert.throws(refused(wrong.headers), /no PEM block headers are permitted/);
 });
 
-test('conditions have the times that the client gives them, and keep those of what does not change', () => {
+test('conditions keep client-set timestamps, and lastTransitionTime while their status is unchanged', () => {
   const [early, late] = ['2025-01-01T00:00:00Z', '2025-02-02T00:00:00Z'];
   const old = created(csrs, body());
   const failed = { type: 'Failed', status: 'True' };

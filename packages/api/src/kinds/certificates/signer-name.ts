@@ -2,10 +2,10 @@ import { type FieldError, invalid, required, tooLong } from '../../errors/field-
 import { dns1123LabelProblems, dns1123SubdomainProblems } from '../../validation/names.js';
 
 const domainMax = 253;
-/** The path has room for a namespace, a dot and the longest name of an object. */
+/** Allows a path of the form `<namespace>.<object name>`. */
 const pathMax = 63 + 1 + 253;
 
-/** `example.com/client`: who signs, and for what. */
+/** Validates a signer name such as `example.com/client`. */
 export function validateSignerName(name: string, field: string): FieldError[] {
   if (name === '') return [required(field)];
   const [domain = '', path, ...more] = name.split('/');
@@ -22,7 +22,7 @@ export function validateSignerName(name: string, field: string): FieldError[] {
   return name.length > lengthMax ? [...errors, tooLong(field, lengthMax)] : errors;
 }
 
-/** Of several bad labels the first one is enough: all the complaints would read the same. */
+/** Reports only the first invalid DNS label, because further errors would be redundant. */
 function firstBadLabel(text: string, problemsOf: (label: string) => string[], field: string): FieldError[] {
   const bad = text.split('.').find((label) => problemsOf(label).length > 0);
   if (bad === undefined) return [];

@@ -19,7 +19,7 @@ export const leases = define<Lease>({
     delete spec?.strategy;
     delete spec?.preferredHolder;
   },
-  /** Who is to lead is agreed upon only behind the gate CoordinatedLeaderElection, which Kubernetes 1.34 keeps shut. */
+  /** Drops the fields of the CoordinatedLeaderElection gate, disabled in Kubernetes 1.34. */
   prepareForUpdate({ spec }, old) {
     if (old.spec.strategy === undefined) delete spec?.strategy;
     if (old.spec.preferredHolder === undefined) delete spec?.preferredHolder;

@@ -3,7 +3,10 @@ import type { Binding } from '../../generated/types.js';
 import { define } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 
-/** Of no store: what schedulers of old create instead of `pods/<name>/binding`, with the pod's name in it. */
+/**
+ * Not stored. Older schedulers create a Binding named after the pod instead of posting to
+ * `pods/<name>/binding`.
+ */
 export const bindings = define<Binding>({
   ...resourceTypes.bindings,
   verbs: ['create'],

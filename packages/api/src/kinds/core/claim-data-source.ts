@@ -4,9 +4,10 @@ import type { Draft } from '../../objects.js';
 type Spec = Draft<PersistentVolumeClaimSpec>;
 
 /**
- * What a claim is to be filled with has two names. The older one, `dataSource`, knows claims and snapshots only, and has
- * always kept quiet about anything else; the newer one takes every kind, but of the claim's own namespace.
- * @param old the claim before an update: what it has been filled with may be named again in the old way
+ * Normalizes a PVC's data source. The older `dataSource` supports only PVCs and VolumeSnapshots,
+ * and other kinds are silently dropped. `dataSourceRef` supports any kind, but is dropped if it
+ * names a namespace.
+ * @param old the spec before an update; if it had a data source, `dataSource` is kept
  */
 export function settleDataSource(spec: Spec, old?: PersistentVolumeClaimSpec): void {
   const { dataSource, dataSourceRef } = spec;
@@ -18,7 +19,7 @@ export function settleDataSource(spec: Spec, old?: PersistentVolumeClaimSpec): v
   alignDataSources(spec);
 }
 
-/** Whichever of the two names is given, the other says the same. */
+/** Copies `dataSource` to `dataSourceRef`, or the reverse, when only one is set. */
 export function alignDataSources(spec: Spec): void {
   const { dataSource, dataSourceRef } = spec;
   if (dataSource !== undefined && dataSourceRef === undefined) spec.dataSourceRef = { ...dataSource };

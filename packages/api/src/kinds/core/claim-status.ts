@@ -6,7 +6,7 @@ import { qualifiedNameProblems } from '../../validation/names.js';
 import { isNative } from '../../validation/resource-names.js';
 import { compareQuantities, quantityValue } from '../../values/quantity.js';
 
-/** How far an expansion has come. */
+/** The states of a volume expansion. */
 const resizeStatuses = [
   'ControllerResizeInProgress',
   'ControllerResizeInfeasible',
@@ -15,7 +15,7 @@ const resizeStatuses = [
   'NodeResizePending',
 ];
 
-/** How much a claim has, how much it is being given, and how that goes. */
+/** Validates a PVC's capacity, allocated resources and resize statuses. */
 export function validateClaimStatus({ status = {} }: Draft<PersistentVolumeClaim>): FieldError[] {
   const { capacity = {}, allocatedResourceStatuses = {}, allocatedResources = {} } = status;
   const statuses = 'status.allocatedResourceStatuses';
@@ -33,7 +33,7 @@ export function validateClaimStatus({ status = {} }: Draft<PersistentVolumeClaim
   ];
 }
 
-/** Of what Kubernetes itself counts, claims have storage only. */
+/** The only native resource that a PVC supports is `storage`. */
 function validateResource(name: string, field: string): FieldError[] {
   const problems = qualifiedNameProblems(name);
   if (problems.length > 0) return problemsOf(field, name, problems);

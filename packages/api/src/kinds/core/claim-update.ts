@@ -8,7 +8,10 @@ import { compareQuantities } from '../../values/quantity.js';
 import { classAnnotation } from '../storage/class-name.js';
 import { alignDataSources } from './claim-data-source.js';
 
-/** What may follow once: the volume that a controller binds, the class that it fills in; the size of a bound claim. */
+/**
+ * A PVC's spec is immutable, except that `volumeName` and `storageClassName` may be set once and a
+ * bound PVC may change its storage request and `volumeAttributesClassName`.
+ */
 export function validateClaimUpdate(draft: Draft<PersistentVolumeClaim>, old: PersistentVolumeClaim): FieldError[] {
   const { spec = {}, status } = draft;
   const bound = status?.phase === 'Bound';
@@ -35,13 +38,13 @@ export function validateClaimUpdate(draft: Draft<PersistentVolumeClaim>, old: Pe
   ];
 }
 
-/** Whether a claim that has no class in its spec is given one, which is the one of its annotation if it has that. */
+/** Whether the update first sets `storageClassName`, matching the beta annotation if any. */
 function getsItsClass({ spec }: Draft<PersistentVolumeClaim>, old: PersistentVolumeClaim): boolean {
   const name = spec?.storageClassName;
   return old.spec.storageClassName === undefined && name !== undefined && name === (annotatedClass(old) ?? name);
 }
 
-/** The annotation stays, but may go when the spec says the same. */
+/** The beta annotation is immutable, but may be removed when `storageClassName` replaces it. */
 function validateClassAnnotation(draft: Draft<PersistentVolumeClaim>, old: PersistentVolumeClaim): FieldError[] {
   const [now, before] = [annotatedClass(draft), annotatedClass(old)];
   if ((now ?? '') === (before ?? '') || (now === undefined && getsItsClass(draft, old))) return [];
@@ -52,7 +55,7 @@ function annotatedClass({ metadata }: Draft<PersistentVolumeClaim> | PersistentV
   return metadata?.annotations?.[classAnnotation];
 }
 
-/** A claim whose expansion failed may want less again, but not less than it has. */
+/** The request may shrink after a failed expansion, but must stay above `status.capacity`. */
 function validateShrinking(spec: Draft<PersistentVolumeClaimSpec>, old: PersistentVolumeClaim): FieldError[] {
   const size = spec.resources?.requests?.['storage'] ?? '0';
   const before = old.spec.resources?.requests?.['storage'] ?? '0';
@@ -61,7 +64,7 @@ function validateShrinking(spec: Draft<PersistentVolumeClaimSpec>, old: Persiste
   return [forbidden('spec.resources.requests.storage', 'field can not be less than status.capacity')];
 }
 
-/** A volume that has been given a class of attributes cannot go back to none. */
+/** `volumeAttributesClassName` cannot be cleared once a class has been applied to the volume. */
 function validateAttributes(now: string | undefined, { spec, status }: PersistentVolumeClaim): FieldError[] {
   const changed = now !== spec.volumeAttributesClassName && status?.currentVolumeAttributesClassName !== undefined;
   if (!changed || (now !== undefined && now !== '')) return [];

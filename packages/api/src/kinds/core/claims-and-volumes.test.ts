@@ -92,7 +92,7 @@ const cases: readonly [string, Definition, object, string, object?][] = [
   ],
 ];
 for (const [name, definition, body, wanted, change] of cases) {
-  test(`${definition.plural}: ${name}`, () => assert.equal(complaint(definition, body, change), wanted));
+  test(`validates ${definition.plural}: ${name}`, () => assert.equal(complaint(definition, body, change), wanted));
 }
 
 const ofClaim = { kind: 'PersistentVolumeClaim', name: 'a' };
@@ -104,7 +104,7 @@ const sources: readonly [string, object, object | undefined, object | undefined]
   ['another namespace', { dataSourceRef: { ...ofOther, namespace: 'other' } }, undefined, undefined],
 ];
 for (const [name, members, source, reference] of sources) {
-  test(`what a claim is filled with, by ${name}`, () => {
+  test(`normalizes dataSource and dataSourceRef of a PVC, given ${name}`, () => {
     const made = created(claims, claim(members));
     const { dataSource, dataSourceRef } = Reflect.get(made, 'spec') as Record<string, unknown>;
     assert.deepEqual([dataSource, dataSourceRef], [source, reference]);
@@ -131,10 +131,11 @@ const statuses: readonly [string, object, string][] = [
   ],
 ];
 for (const [name, status, wanted] of statuses) {
-  test(`the status of a claim with ${name}`, () => assert.equal(complaint(claims, claim(), { status }, 'status'), wanted));
+  test(`validates the status of a PVC with ${name}`, () =>
+    assert.equal(complaint(claims, claim(), { status }, 'status'), wanted));
 }
 
-test('a volume that has a class of attributes keeps one', () => {
+test('rejects clearing volumeAttributesClassName once a class has been applied', () => {
   const old = created(claims, claim({ volumeAttributesClassName: 'gold' }));
   const bound = updated(claims, old, { status: { phase: 'Bound' } }, 'status');
   updated(claims, bound, claim());
@@ -145,7 +146,7 @@ test('a volume that has a class of attributes keeps one', () => {
   assert.throws(() => updated(claims, given, none), new RegExp(`update to empty string ${why}`));
 });
 
-test('a volume tells since when it has been in its phase', () => {
+test('a PV records lastPhaseTransitionTime unless the client sets a new one', () => {
   const [first, given] = ['2025-01-01T00:00:00Z', '2025-02-02T00:00:00Z'];
   const old = created(volumes, { metadata: { creationTimestamp: first }, ...volume({ hostPath: { path: '/d' } }) });
   const since = (status: object, before = old) => Reflect.get(updated(volumes, before, { status }, 'status'), 'status');

@@ -3,7 +3,7 @@ import type { ComponentCondition, ComponentStatus } from '../../generated/types.
 import { define } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 
-/** Of no store: an API server answers it by asking the components. */
+/** Not stored. The API server builds the response from health checks of the components. */
 export const componentStatuses = define<ComponentStatus>({
   ...resourceTypes.componentStatuses,
   shortNames: ['cs'],

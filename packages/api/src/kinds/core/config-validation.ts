@@ -8,7 +8,7 @@ import { immutable } from '../../validation/object-meta.js';
 import { binaryTextOfBase64 } from '../../values/base64.js';
 import { utf8Length } from '../../values/utf8.js';
 
-/** What a ConfigMap or Secret may hold: 1 MiB, so that an object fits into the store's largest request. */
+/** The data limit of a ConfigMap or Secret, which keeps it within the store's request limit. */
 const dataBytesMax = 1024 * 1024;
 
 type Strings = Readonly<Record<string, string | undefined>>;
@@ -41,13 +41,13 @@ export function validateSecret({ data = {}, type = '', metadata }: Draft<Secret>
   return anyOfThem ? errors : [...errors, ...missing.map((key) => required(`data[${key}]`))];
 }
 
-/** Where credentials for registries lie. */
+/** The key that holds the registry credentials, by Secret type. */
 const jsonKeyOfType: ReadonlyMap<string, string> = new Map([
   ['kubernetes.io/dockercfg', '.dockercfg'],
   ['kubernetes.io/dockerconfigjson', '.dockerconfigjson'],
 ]);
 
-/** What programs expect of a Secret of each type. */
+/** The required keys, by Secret type. */
 const keysOfType: ReadonlyMap<string, readonly string[]> = new Map([
   ['kubernetes.io/dockercfg', ['.dockercfg']],
   ['kubernetes.io/dockerconfigjson', ['.dockerconfigjson']],
@@ -79,7 +79,7 @@ function immutableData(now: Data, before: Data, fields: readonly ('data' | 'bina
   ];
 }
 
-/** What keeps some bytes from being a JSON object. */
+/** Returns an error message unless the base64 data decodes to a JSON object or null. */
 function mapProblem(base64: string): string | undefined {
   const { value, problem } = readJson(binaryTextOfBase64(base64));
   if (problem !== undefined) return problem;

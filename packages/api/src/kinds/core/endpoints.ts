@@ -29,7 +29,7 @@ export const endpoints = define<Endpoints>({
     for (const port of (draft.subsets ?? []).flatMap(({ ports = [] }) => ports)) port.protocol ||= 'TCP';
   },
 
-  /** Subsets that were accepted once, by older rules, stay as they are. */
+  /** Skips unchanged subsets, which may have been accepted under older rules. */
   validate({ subsets = [] }, old) {
     if (old !== undefined && equalButEmptyLists(subsets, old.subsets ?? [])) return [];
     return subsets.flatMap(({ addresses = [], notReadyAddresses = [], ports = [] }, index) => {
@@ -45,7 +45,7 @@ export const endpoints = define<Endpoints>({
     });
   },
 
-  /** Whoever sees the controller's endpoints cannot change their addresses. */
+  /** No warnings for controller-managed Endpoints, whose addresses users cannot fix. */
   warnings: ({ metadata, subsets = [] }) =>
     metadata?.labels?.[managerLabel] === 'endpoint-controller'
       ? []

@@ -12,8 +12,8 @@ const wordCharactersMax = 128;
 const noteCharactersMax = 1024;
 
 /**
- * What every event has to fulfil, whichever group it comes through. Fields go by the core group's names.
- * @param controllerField what the group that it comes through calls its reporter
+ * Validates an Event of either API group. Errors use the core group's field names.
+ * @param controllerField the name of the reporting controller field in the request's API group
  */
 export function validateEvent(event: Draft<Event>, controllerField: string): FieldError[] {
   const { metadata, involvedObject = {}, eventTime, reportingComponent = '' } = event;
@@ -36,7 +36,7 @@ export function validateEvent(event: Draft<Event>, controllerField: string): Fie
   ];
 }
 
-/** What new events of events.k8s.io have to fulfil beyond that. */
+/** Applies the additional rules for creating an Event through events.k8s.io. */
 export function validateNewEvent(event: Draft<Event>): FieldError[] {
   const { eventTime, type = '', firstTimestamp, lastTimestamp, count = 0, source = {} } = event;
   const set = {
@@ -64,7 +64,7 @@ const shapes: Readonly<Record<string, GoShape>> = {
   source: { Component: '', Host: '' },
 };
 
-/** Through events.k8s.io only the series of an event goes on. */
+/** An update through events.k8s.io may change only the series. */
 export function validateEventUpdate(event: Draft<Event>, old: Event): FieldError[] {
   return [
     ...(equalJson(event.series, old.series) ? [] : validateSeries(event)),
@@ -74,7 +74,7 @@ export function validateEventUpdate(event: Draft<Event>, old: Event): FieldError
   ];
 }
 
-/** A member that is empty is one that is not there. */
+/** Enforces immutability, treating an empty field as equal to an absent one. */
 function unchanged(field: string, now: unknown, before: unknown): FieldError[] {
   return isNothing(now) && isNothing(before) ? [] : immutable(field, now, before, shapes[field]);
 }

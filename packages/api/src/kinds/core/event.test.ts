@@ -62,7 +62,7 @@ const cases: readonly [string, Definition, object, string][] = [
 ];
 
 for (const [what, definition, body, wanted] of cases) {
-  test(`an event of ${definition.group || 'the core group'} with ${what}`, () =>
+  test(`validates an Event of ${definition.group || 'the core group'} with ${what}`, () =>
     assert.equal(complaint(definition, body), wanted));
 }
 
@@ -76,7 +76,7 @@ const changes: readonly [string, Definition, object, string][] = [
 
 for (const [what, definition, change, wanted] of changes) {
   const body = definition === core ? ofCore() : ofEvents();
-  test(`a change of ${what} through ${definition.group || 'the core group'}`, () => {
+  test(`validates an Event update of ${what} through ${definition.group || 'the core group'}`, () => {
     assert.equal(complaint(definition, body, change), wanted);
   });
 }

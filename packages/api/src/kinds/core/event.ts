@@ -60,7 +60,7 @@ function lastSeenText(event: Event, nowMs: number): string {
   return sinceText(series === undefined ? (lastTimestamp ?? firstSeen(event)) : series.lastObservedTime, nowMs);
 }
 
-/** Events that happened once are not counted. */
+/** An Event that occurred once may have no count. */
 function countOf({ series, count = 0 }: Event): number {
   if (series !== undefined) return series.count ?? 0;
   return count === 0 ? 1 : count;

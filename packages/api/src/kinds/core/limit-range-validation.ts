@@ -60,7 +60,7 @@ function amountOf(item: Item, bound: Bound, name: string): string | undefined {
   return amounts !== undefined && Object.hasOwn(amounts, name) ? amounts[name] : undefined;
 }
 
-/** From the smallest to the largest: min, default request, default, max. */
+/** Checks that min <= defaultRequest <= default <= max. */
 function validateOrder(item: Item, name: string, at: string, ofPod: boolean): FieldError[] {
   const [min, max, ratio] = [
     amountOf(item, 'min', name),

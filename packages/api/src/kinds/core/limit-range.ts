@@ -10,7 +10,9 @@ export const limitRanges = define<LimitRange>({
   allowCreateOnUpdate: true,
   columns: [nameColumn, createdAtColumn],
 
-  /** For containers, a limit that is not given is the largest one, and a request that is not given is the limit. */
+  /**
+   * For containers, `default` falls back to `max`, and `defaultRequest` to `default`, then `min`.
+   */
   defaults(draft) {
     for (const item of draft.spec?.limits ?? []) {
       if (item.type !== 'Container') continue;

@@ -5,7 +5,7 @@ import { kinds } from '../kinds.js';
 
 const { namespaces } = kinds;
 
-test('/finalize alone changes the finalizers of the spec', () => {
+test('only /finalize can change spec.finalizers', () => {
   const old = created(namespaces, {});
   assert.deepEqual(Reflect.get(old, 'spec'), { finalizers: ['kubernetes'] });
   const change = { spec: { finalizers: [] }, status: { phase: 'Terminating' } };
@@ -19,7 +19,7 @@ test('/finalize alone changes the finalizers of the spec', () => {
   );
 });
 
-test('a namespace is terminating when it is being deleted, and then only', () => {
+test('the phase must be Terminating if and only if deletionTimestamp is set', () => {
   assert.equal(
     complaint(namespaces, {}, { status: { phase: 'Terminating' } }, 'status'),
     'status.Phase: Invalid value: "Terminating": may only be \'Active\' if `deletionTimestamp` is empty',

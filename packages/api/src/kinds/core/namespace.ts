@@ -9,7 +9,7 @@ import { validateFinalizer } from '../../validation/object-meta.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 
-/** `/finalize`: the one way to change spec.finalizers. */
+/** The `/finalize` subresource, which is the only way to change `spec.finalizers`. */
 const finalizers: PartUpdate<Namespace> = {
   merge: (old, { metadata, spec }) => ({ ...old, metadata, spec: spec ?? {} }),
   validate: ({ spec }) => (spec?.finalizers ?? []).flatMap((name, index) => validateFinalizer(name, `spec.finalizers[${index}]`)),
@@ -43,7 +43,7 @@ export const namespaces = define<Namespace>({
     draft.spec = { finalizers: finalizers.includes('kubernetes') ? finalizers : [...finalizers, 'kubernetes'] };
   },
 
-  /** The finalize subresource alone changes the finalizers of the spec. */
+  /** Ignores changes to `spec.finalizers`, which only `/finalize` may change. */
   prepareForUpdate(draft, old) {
     draft.spec = cloneJson(old.spec);
   },
@@ -57,7 +57,10 @@ export const namespaces = define<Namespace>({
   },
 });
 
-/** So that selectors can name a namespace; a generated name is known only when it is about to be created. */
+/**
+ * Sets the name label, so that selectors can match a namespace by name. A generated name is not
+ * known until just before the create.
+ */
 function labelWithName({ metadata }: Draft<Namespace>): void {
   const { name = '' } = metadata ?? {};
   if (metadata !== undefined && name !== '') metadata.labels = { ...metadata.labels, 'kubernetes.io/metadata.name': name };

@@ -13,7 +13,7 @@ import { validateResourceAmount } from '../../validation/resource-names.js';
 
 const avoidance = 'scheduler.alpha.kubernetes.io/preferAvoidPods';
 
-/** The paths of the taints and of the swap are Kubernetes' own, wherever they are. */
+/** The error paths of taints and swap start with `metadata`, as in Kubernetes. */
 export function validateNode({ metadata, spec = {}, status = {} }: Draft<Node>): FieldError[] {
   const swap = status.nodeInfo?.swap?.capacity;
   return [
@@ -27,7 +27,7 @@ export function validateNode({ metadata, spec = {}, status = {} }: Draft<Node>):
 
 type Annotations = Readonly<Record<string, string | undefined>>;
 
-/** What once was said of a node in annotations: nobody acts on it any more, but it is still looked at. */
+/** Validates the legacy scheduler annotations, although they no longer have any effect. */
 function validateAnnotations(annotations: Annotations, field: string): FieldError[] {
   return [
     ...checkListAnnotation(annotations, field, 'scheduler.alpha.kubernetes.io/taints', 'Taint', validateTaints),
@@ -35,7 +35,7 @@ function validateAnnotations(annotations: Annotations, field: string): FieldErro
   ];
 }
 
-/** Of pods by the controllers that they belong to. */
+/** Validates the `preferAvoidPods` annotation, which identifies pods by their controller. */
 function validateAvoidance({ [avoidance]: text = '' }: Annotations, field: string): FieldError[] {
   if (text === '') return [];
   const { value, problem } = readJson(text);
@@ -69,7 +69,7 @@ function validateTaints(taints: readonly Draft<Taint>[], field: string): FieldEr
   });
 }
 
-/** Kubernetes shows the taint as its own programs hold it. */
+/** Kubernetes prints the duplicate taint as its internal Go struct. */
 function repeatedTaint({ key = '', value = '', effect = '', timeAdded }: Draft<Taint>, at: string): FieldError {
   const { message, ...error } = duplicate(at, { Key: key, Value: value, Effect: effect, TimeAdded: timeAdded ?? null });
   return { ...error, message: `${message}: taints must be unique by key and effect pair` };
@@ -81,7 +81,7 @@ function validateAmounts({ capacity = {}, allocatable = {} }: Draft<NodeStatus>)
   );
 }
 
-/** One range of each family at most. */
+/** Allows at most one CIDR per IP family. */
 function validatePodCidrs(cidrs: readonly string[], field: string): FieldError[] {
   const errors = cidrs.flatMap((cidr, index) => validateCidr(`${field}[${index}]`, cidr));
   if (errors.length > 0 || cidrs.length < 2) return errors;
@@ -90,7 +90,7 @@ function validatePodCidrs(cidrs: readonly string[], field: string): FieldError[]
   return [invalid(field, cidrs, 'may specify no more than one CIDR for each IP family')];
 }
 
-/** What tells a node's pods and its machine apart from others is set once. */
+/** `podCIDRs` and `providerID` can be set only once, and `externalID` is immutable. */
 export function validateNodeUpdate(node: Draft<Node>, old: Node): FieldError[] {
   const { spec = {}, status = {} } = node;
   const errors = validateAddresses(status);
@@ -116,7 +116,7 @@ export function validateNodeStatus({ metadata, status = {} }: Draft<Node>): Fiel
 function validateAddresses({ addresses = [] }: Draft<NodeStatus>): FieldError[] {
   const repeats = repeated(addresses.map(({ type, address }) => JSON.stringify([type, address])));
   return addresses.flatMap((address, index) => {
-    const shown = { Type: address.type, Address: address.address }; // as Kubernetes' own programs hold it
+    const shown = { Type: address.type, Address: address.address }; // Kubernetes prints its Go struct
     return repeats.has(index) ? [duplicate(`status.addresses[${index}]`, shown)] : [];
   });
 }

@@ -71,7 +71,8 @@ const cases: readonly [string, object, string][] = [
   ],
 ];
 
-for (const [what, body, wanted] of cases) test(`a node with ${what}`, () => assert.equal(complaint(nodes, body), wanted));
+for (const [what, body, wanted] of cases)
+  test(`validates a Node with ${what}`, () => assert.equal(complaint(nodes, body), wanted));
 
 const changes: readonly [string, 'main' | 'status', object, object, string][] = [
   [
@@ -101,20 +102,20 @@ const changes: readonly [string, 'main' | 'status', object, object, string][] = 
 ];
 
 for (const [what, path, spec, change, wanted] of changes) {
-  test(`a node is given ${what}`, () => assert.equal(complaint(nodes, { spec }, change, path), wanted));
+  test(`validates a Node update with ${what}`, () => assert.equal(complaint(nodes, { spec }, change, path), wanted));
 }
 
-/** What is there of a status before a kubelet writes it. */
+/** The zero-valued status of a Node before its kubelet reports one. */
 const nothingKnown = decodeModel('NodeStatus', {}).value;
 
-test('a node is made with its status', () => {
+test('create keeps the status of a Node and defaults allocatable to capacity', () => {
   const status = { capacity: { cpu: '2' }, conditions: [{ type: 'Ready', status: 'True' }] };
   const allocatable = { cpu: '2' };
   assert.deepEqual(Reflect.get(created(nodes, { status }), 'status'), { ...nothingKnown, ...status, allocatable });
   assert.deepEqual(Reflect.get(created(nodes, {}), 'status'), nothingKnown);
 });
 
-test('a node does not begin to be configured through the API server', () => {
+test('drops the dynamic kubelet configuration fields on create and update', () => {
   const config = { spec: { configSource: {} }, status: { config: {} } };
   const node = created(nodes, config);
   assert.deepEqual(Reflect.get(node, 'spec'), {});
@@ -122,7 +123,7 @@ test('a node does not begin to be configured through the API server', () => {
   assert.deepEqual(Reflect.get(updated(nodes, node, config, 'status'), 'status'), nothingKnown);
 });
 
-test('the first range of pods has two names', () => {
+test('podCIDR and podCIDRs default from each other', () => {
   assert.deepEqual(created(nodes, { spec: { podCIDR: '10.0.0.0/24' } })['spec' as never], {
     podCIDR: '10.0.0.0/24',
     podCIDRs: ['10.0.0.0/24'],

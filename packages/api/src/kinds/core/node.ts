@@ -45,7 +45,7 @@ export const nodes = define<Node>({
     delete draft.status?.config;
   },
 
-  /** Nodes were once configured through the API server; those that are not do not begin to be. */
+  /** Dynamic kubelet configuration was removed, so only Nodes that already have it keep it. */
   prepareForUpdate(draft, old) {
     if (old.spec.configSource === undefined) delete draft.spec?.configSource;
   },
@@ -64,7 +64,7 @@ export const nodes = define<Node>({
   ],
 });
 
-/** The first of the ranges has a member of its own, from when there was but one. */
+/** Keeps `podCIDR`, which predates dual-stack, equal to the first of `podCIDRs`. */
 function alignPodCidrs(spec: Draft<NodeSpec>): void {
   const { podCIDR = '', podCIDRs: [first = ''] = [] } = spec;
   if (podCIDR !== '' && podCIDR !== first) spec.podCIDRs = [podCIDR];

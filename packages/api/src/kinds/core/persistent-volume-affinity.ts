@@ -3,7 +3,7 @@ import { equalButEmptyLists } from '../../json.js';
 import type { Draft } from '../../objects.js';
 import { renamedNodeLabels } from '../../values/node-labels.js';
 
-/** Whether a volume still goes to the same nodes: nothing but names of labels has changed, to their present ones. */
+/** Whether the node affinity is unchanged, apart from beta label keys replaced by GA ones. */
 export function isSameAffinity(now: Draft<VolumeNodeAffinity> | undefined, before: VolumeNodeAffinity): boolean {
   const [terms, old] = [now?.required?.nodeSelectorTerms ?? [], before.required?.nodeSelectorTerms ?? []];
   const renamed = old.map((term, index) => {

@@ -5,7 +5,7 @@ import { needs, validateIscsi } from '../../pods/volume-sources.js';
 import { problemsOf } from '../../validation/check.js';
 import { dns1123LabelProblems } from '../../validation/names.js';
 
-/** What volumes of pods have not, or say in other words. */
+/** Validates the PV sources whose fields or error messages differ from those of pod volumes. */
 
 export function validateGlusterfsVolume(source: Draft<GlusterfsPersistentVolumeSource>, at: string): FieldError[] {
   const { endpointsNamespace: namespace } = source;
@@ -20,13 +20,13 @@ const portalCharactersMax = 64;
 const portalTooLong =
   'Total length of <volume name>:<iscsi.targetPortal> must be under 64 characters if iscsi.initiatorName is specified.';
 
-/** @param name the volume's, of which the name of a session is made */
+/** @param name the PV's name, which is part of the iSCSI session name */
 export function validateIscsiVolume(source: Draft<ISCSIPersistentVolumeSource>, at: string, name: string): FieldError[] {
   const { initiatorName, targetPortal = '', secretRef } = source;
   const isLong = initiatorName !== undefined && `${name}:${targetPortal}`.length > portalCharactersMax;
   return [
     ...(isLong ? [invalid(`${at}.targetportal`, targetPortal, portalTooLong)] : []),
-    // Of a name of unknown form Kubernetes says less here than of the one in a pod's volume.
+    // Kubernetes' error for a malformed name is shorter for a PV than for a pod volume.
     ...validateIscsi(source, at).map(({ message, ...error }) => ({
       ...error,
       message: message.replace(/ starting with iqn, eui, or naa$/, ''),

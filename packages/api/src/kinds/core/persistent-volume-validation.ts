@@ -42,7 +42,7 @@ type SourceName = Exclude<keyof PersistentVolumeSpec, (typeof others)[number]>;
 type Source<K extends SourceName> = Draft<NonNullable<PersistentVolumeSpec[K]>>;
 type Validate<K extends SourceName> = (source: Source<K>, at: string, name: string) => FieldError[];
 
-/** In the order in which Kubernetes looks: the first that is there counts, others are too many. */
+/** In Kubernetes' order: the first source that is set is validated, and others are forbidden. */
 const validators: { readonly [K in SourceName]: Validate<K> } = {
   hostPath: validateHostPath,
   gcePersistentDisk: (source, at) => validatePartition(source, at.replace(/gcePersistentDisk$/, 'persistentDisk'), 'pdName'),
@@ -154,14 +154,15 @@ function validateSource(spec: Draft<PersistentVolumeSpec>, volume: string): Fiel
       ? [required('spec.nodeAffinity', 'Local volume requires node affinity')]
       : []),
     ...more.flatMap((name) => {
-      if (name === 'flexVolume') return validateOne(name, spec, volume); // Kubernetes does not count it
+      // Kubernetes does not forbid it as a second source.
+      if (name === 'flexVolume') return validateOne(name, spec, volume);
       return [forbidden(`spec.${name === 'cephfs' ? 'cephFS' : name}`, 'may not specify more than 1 volume type')];
     }),
   ];
 }
 
 function validateOne<K extends SourceName>(name: K, spec: Draft<PersistentVolumeSpec>, volume: string): FieldError[] {
-  const source = spec[name] as Source<K>; // it is there
+  const source = spec[name] as Source<K>; // known to be set
   return validators[name](source, `spec.${name}`, volume);
 }
 
@@ -174,7 +175,7 @@ function validateAttributesClass({ volumeAttributesClassName: name, csi }: Draft
   ];
 }
 
-/** Where the data lies does not change; who may expand the volume can be said later, once. */
+/** The volume source is immutable, except that `controllerExpandSecretRef` may be set once. */
 export function validatePersistentVolumeUpdate({ spec = {} }: Draft<PersistentVolume>, old: PersistentVolume): FieldError[] {
   const source = (from: Draft<PersistentVolumeSpec>) => {
     const copy = cloneJson(from);

@@ -43,7 +43,7 @@ export const persistentVolumes = define<PersistentVolume>({
     draft.status = { phase: 'Pending', lastPhaseTransitionTime: draft.metadata?.creationTimestamp };
   },
 
-  /** The time of a new phase is the client's, if it gives one. */
+  /** Sets `lastPhaseTransitionTime` on a phase change, unless the client set a new one. */
   prepareForStatusUpdate(draft, { status: before }, now) {
     const status = draft.status ?? {};
     draft.status = status;

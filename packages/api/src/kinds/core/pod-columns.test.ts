@@ -6,7 +6,7 @@ import { pods } from './pod.js';
 const nowMs = Date.parse('2024-01-01T01:00:00Z');
 const metadata = { name: 'x', namespace: 'default', creationTimestamp: '2024-01-01T00:00:00Z' };
 
-/** The cells of one row; wide ones after a bar. */
+/** Returns the cells of a pod's table row, with the `-o wide` cells after a `|`. */
 function row(members: object): string {
   const object = { apiVersion: 'v1', kind: 'Pod', metadata, ...members };
   const cells = tableOf(pods, [object], nowMs).rows[0]?.cells ?? [];
@@ -164,7 +164,7 @@ const ends: readonly [string, string[]][] = [
 ];
 
 for (const [phase, wanted] of ends) {
-  test(`the row's conditions of a pod that is ${phase}`, () => {
+  test(`sets the table row conditions of a pod in phase ${phase}`, () => {
     const object = { apiVersion: 'v1', kind: 'Pod', ...podOf({ phase }) };
     const conditions = tableOf(pods, [object], nowMs).rows[0]?.conditions ?? [];
     const text = conditions.map(({ type, status, reason, message }) => `${type} ${status} ${reason}: ${message}`);
@@ -172,9 +172,9 @@ for (const [phase, wanted] of ends) {
   });
 }
 
-for (const [name, members, wanted] of rows) test(`the row of ${name}`, () => assert.equal(row(members), wanted));
+for (const [name, members, wanted] of rows) test(`prints the table row of ${name}`, () => assert.equal(row(members), wanted));
 
-test("a pod's node can be selected by its old name", () => {
+test('the field selector spec.host is an alias of spec.nodeName', () => {
   const read = (field: string) => pods.selectableFields[field]?.(podOf({}, { nodeName: 'n' }) as never);
   assert.deepEqual([read('spec.nodeName'), read('spec.host')], ['n', 'n']);
 });

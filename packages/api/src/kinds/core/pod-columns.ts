@@ -19,7 +19,7 @@ export const podColumns: readonly Column<Pod>[] = [
   wide(textColumn('Readiness Gates', 'How many of its readiness gates are passed.', readinessGatesText)),
 ];
 
-/** A pod that has run to its end, well or not, says so in its row. */
+/** Returns a Completed row condition for a pod that has succeeded or failed. */
 export function podRowConditions({ status }: Pod): readonly TableRowCondition[] {
   const completed = { type: 'Completed', status: 'True' } as const;
   if (status?.phase === 'Succeeded') {
@@ -37,7 +37,7 @@ interface Summary {
   readonly lastRestart: string;
 }
 
-/** One line's worth of a pod: what `kubectl get pods` tells. */
+/** Computes the Ready, Status and Restarts values that `kubectl get pods` shows. */
 function summaryOf(pod: Pod): Summary {
   const initContainers = pod.spec.initContainers ?? [];
   const sidecars = new Set(initContainers.filter(isRestartable).map((container) => container.name));
@@ -47,7 +47,7 @@ function summaryOf(pod: Pod): Summary {
   const running = pending < 0 || hasCondition(pod, 'Initialized');
   const seen = pending < 0 ? initStatuses : initStatuses.slice(0, pending + 1);
   const init = pending < 0 ? undefined : initReason(initStatuses[pending], pending, initContainers.length);
-  // While init containers run, the others cannot have restarted: their own count is what the user wants to see.
+  // During initialization, regular containers have not started, so count init container restarts.
   const counted = running ? [...seen.filter(({ name }) => sidecars.has(name)), ...statuses] : seen;
   const ready = seen.filter((status) => hasStarted(status, sidecars) && !hasSucceeded(status) && status.ready);
   return {
@@ -73,7 +73,7 @@ function isRestartable(container: Container): boolean {
   return container.restartPolicy === 'Always';
 }
 
-/** Whether an init container has done its part: one that goes on running has when it has started. */
+/** Whether an init container has succeeded or, if it is a sidecar, has started. */
 function isInitialized(status: ContainerStatus, sidecars: ReadonlySet<string>): boolean {
   return hasSucceeded(status) || hasStarted(status, sidecars);
 }
@@ -82,7 +82,7 @@ function hasSucceeded({ state }: ContainerStatus): boolean {
   return state?.terminated !== undefined && exitCodeOf(state.terminated) === 0;
 }
 
-/** Nobody checks that a status has one; in Kubernetes one that is missing is 0. */
+/** `exitCode` is not validated. As in Kubernetes, a missing one is 0. */
 function exitCodeOf({ exitCode = 0 }: ContainerStateTerminated): number {
   return exitCode;
 }
@@ -91,7 +91,7 @@ function hasStarted({ name, started }: ContainerStatus, sidecars: ReadonlySet<st
   return sidecars.has(name) && started === true;
 }
 
-/** @param index of the first init container that has not done its part */
+/** @param index the position of the first unfinished init container */
 function initReason(status: ContainerStatus | undefined, index: number, total: number): string {
   const { terminated, waiting } = status?.state ?? {};
   if (terminated !== undefined) return `Init:${exitText(terminated)}`;
@@ -107,7 +107,7 @@ function isUp({ ready, state }: ContainerStatus): boolean {
   return ready && state?.running !== undefined;
 }
 
-/** @param init what is to be said of init containers, as long as the others have nothing to tell */
+/** @param init the init containers' reason, used unless a regular container has one */
 function runningReason(pod: Pod, statuses: readonly ContainerStatus[], init: string | undefined): string {
   const scheduled = pod.status?.conditions?.find((condition) => condition.type === 'PodScheduled');
   let reason = pod.status?.reason || (pod.status?.phase ?? '');

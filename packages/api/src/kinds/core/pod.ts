@@ -36,7 +36,7 @@ export const pods = define<Pod>({
   rowConditions: podRowConditions,
   selectableFields: {
     'spec.nodeName': (pod) => pod.spec.nodeName ?? '',
-    // What Kubernetes called it at first.
+    // Legacy alias of `spec.nodeName`.
     'spec.host': (pod) => pod.spec.nodeName ?? '',
     'spec.restartPolicy': (pod) => pod.spec.restartPolicy ?? '',
     'spec.schedulerName': (pod) => pod.spec.schedulerName ?? '',

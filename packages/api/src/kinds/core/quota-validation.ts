@@ -7,7 +7,7 @@ import { isStandardQuotaName, quotaResourceProblems, validateResourceAmount } fr
 
 const countsOfPods = ['pods'];
 const ofPods = [...countsOfPods, 'cpu', 'memory', 'limits.cpu', 'limits.memory', 'requests.cpu', 'requests.memory'];
-/** What can be counted of the things that a scope is about. */
+/** The standard resources that a quota may limit, by scope. */
 const resourcesOfScope = new Map([
   ['BestEffort', countsOfPods],
   ['CrossNamespacePodAffinity', ofPods],
@@ -40,7 +40,7 @@ export function validateQuotaStatus({ status = {} }: Draft<ResourceQuota>): Fiel
   return [...validateAmounts(status.hard, 'status.hard'), ...validateAmounts(status.used, 'status.used')];
 }
 
-/** What a quota is about does not change, for its usage would have to be counted anew. */
+/** Scopes are immutable, because a change would invalidate the recorded usage. */
 export function validateQuotaUpdate({ spec = {} }: Draft<ResourceQuota>, old: ResourceQuota): FieldError[] {
   const [now, before] = [spec.scopes ?? [], old.spec.scopes ?? []];
   const [wanted, present] = [new Set(now), new Set(before)];
@@ -48,7 +48,7 @@ export function validateQuotaUpdate({ spec = {} }: Draft<ResourceQuota>, old: Re
   return same ? [] : [invalid('spec.scopes', now, immutableMessage)];
 }
 
-/** Whether something is limited that one of the scopes has none of. */
+/** Whether `hard` limits a standard resource that one of the scopes does not support. */
 function misapplied(scopes: readonly string[], hard: Amounts = {}): boolean {
   const names = Object.keys(hard).filter(isStandardQuotaName);
   return [...new Set(scopes)].some((scope) => names.some((name) => resourcesOfScope.get(scope)?.includes(name) !== true));
@@ -63,7 +63,7 @@ function conflicts(scopes: readonly string[], shown: readonly string[] | null, f
 function validateScopes({ scopes = [], hard }: Draft<ResourceQuotaSpec>): FieldError[] {
   const field = 'spec.scopes';
   return [
-    // Each once, for they show all scopes.
+    // Each error is reported once, because it prints the whole list of scopes.
     ...(scopes.every((scope) => resourcesOfScope.has(scope)) ? [] : [invalid(field, scopes, 'unsupported scope')]),
     ...(misapplied(scopes, hard) ? [invalid(field, scopes, 'unsupported scope applied to resource')] : []),
     ...conflicts(scopes, scopes, field),
@@ -74,7 +74,7 @@ function validateSelector({ scopeSelector, hard, scopes }: Draft<ResourceQuotaSp
   const requirements = scopeSelector?.matchExpressions ?? [];
   const names = requirements.map(({ scopeName = '' }) => scopeName);
   const field = 'spec.scopeSelector.matchExpressions';
-  // Kubernetes shows the selector as its own programs hold it.
+  // Kubernetes prints the selector as its internal Go struct.
   const shown = {
     MatchExpressions: requirements.map(({ scopeName = '', operator = '', values = null }) => {
       return { ScopeName: scopeName, Operator: operator, Values: values };

@@ -73,17 +73,17 @@ const cases: readonly [string, Definition, object, string][] = [
   ],
 ];
 for (const [name, definition, body, wanted] of cases) {
-  test(`${definition.plural}: ${name}`, () => assert.equal(complaint(definition, body), wanted));
+  test(`validates ${definition.plural}: ${name}`, () => assert.equal(complaint(definition, body), wanted));
 }
 
-test('subsets that were accepted once are not looked at again', () => {
+test('an Endpoints update does not revalidate unchanged subsets', () => {
   const old = { ...created(endpoints, subset('10.0.0.1')), ...subset('169.254.0.1') };
   for (const { ports } of old.subsets) Object.assign(ports[0] ?? {}, { protocol: 'TCP' });
   updated(endpoints, old, { metadata: { ...old.metadata, labels: { a: 'b' } } });
   assert.throws(() => updated(endpoints, old, subset('169.254.0.2')), /link-local/);
 });
 
-test('a service account keeps the names of its secrets', () => {
+test('a ServiceAccount keeps only the name of each Secret reference', () => {
   const account = created(serviceAccounts, { secrets: [{ name: 'a', namespace: 'other', kind: 'Secret' }] });
   assert.deepEqual(Reflect.get(account, 'secrets'), [{ name: 'a' }]);
   const changed = updated(serviceAccounts, account, { secrets: [{ name: 'b', uid: 'u' }] });

@@ -21,7 +21,7 @@ export const secrets = define<Secret>({
     draft.type ||= 'Opaque';
   },
 
-  /** What is given as text is kept encoded; it wins over what `data` says. */
+  /** Merges `stringData` into `data` as base64, overwriting existing keys. */
   prepareForCreate: encodeStringData,
   prepareForUpdate: encodeStringData,
   validate: validateSecret,

@@ -32,7 +32,7 @@ export const serviceAccounts = define<ServiceAccount>({
   },
 });
 
-/** They are of the account's own namespace; a reference to a secret says no more than its name. */
+/** Keeps only `name` in Secret references, which always refer to the account's namespace. */
 function keepNamesOfSecrets(draft: Draft<ServiceAccount>): void {
   if (draft.secrets === undefined) return;
   draft.secrets = draft.secrets.map(({ name }) => (name === undefined ? {} : { name }));

@@ -9,15 +9,14 @@ type Spec = Draft<ServiceSpec>;
 
 const families = ['IPv4', 'IPv6'];
 const familyPolicies = ['SingleStack', 'PreferDualStack', 'RequireDualStack'];
-/** One of each family. */
+/** One cluster IP per IP family. */
 const addressesMax = 2;
 
-/** Without an address, and found by the addresses of its pods. */
 export function isHeadless({ clusterIPs = [] }: Spec): boolean {
   return clusterIPs.length === 1 && clusterIPs[0] === 'None';
 }
 
-/** Addresses and families, of every type but ExternalName, which has neither. */
+/** Validates cluster IPs and IP families. An ExternalName Service has neither. */
 export function validateAddresses(spec: Spec): FieldError[] {
   if (spec.type === 'ExternalName') return [];
   const { clusterIP = '', clusterIPs = [] } = spec;
@@ -71,10 +70,13 @@ function validateFamilyOfEach(spec: Spec, at: string): FieldError[] {
   return [...errors, ...others];
 }
 
-/** An address and its family, once allotted, stay for as long as the service needs one; a second one may come and go. */
+/**
+ * Cluster IPs and IP families are immutable unless the type changes to or from ExternalName. A
+ * secondary one may be added or removed.
+ */
 export function validateAddressesUpdate(spec: Spec, { spec: old }: Service): FieldError[] {
   if (spec.type === 'ExternalName' || old.type === 'ExternalName') return [];
-  const before: Spec = { ...old } as Spec; // a stored object has what a draft may have
+  const before: Spec = { ...old } as Spec; // a stored object is a valid draft
   const [now, then] = [isHeadless(spec), isHeadless(before)];
   return [...(now && then ? [] : keptAddresses(spec, before)), ...(now || then ? [] : keptFamilies(spec, before))];
 }

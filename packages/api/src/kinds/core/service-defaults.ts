@@ -1,10 +1,10 @@
 import type { Service, ServicePort } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
 
-/** How long one client stays with one pod, unless the service says otherwise: three hours. */
+/** The default timeout of ClientIP session affinity: three hours. */
 const affinitySeconds = 10_800;
 
-/** The addresses and families themselves are allotted by the API server, which knows the ranges. */
+/** Cluster IPs and IP families are left to the API server, which knows the Service CIDRs. */
 export function defaultService(draft: Draft<Service>): void {
   draft.spec ??= {};
   const { spec } = draft;

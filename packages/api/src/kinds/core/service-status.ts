@@ -8,7 +8,7 @@ import { dns1123SubdomainProblems } from '../../validation/names.js';
 
 const modes = ['Proxy', 'VIP'];
 
-/** Where a load balancer says that the service is reached. */
+/** Validates `status.loadBalancer.ingress`. */
 export function validateBalancers(points: readonly Draft<LoadBalancerIngress>[], type: string | undefined): FieldError[] {
   const at = 'status.loadBalancer.ingress';
   if (points.length > 0 && type !== 'LoadBalancer') return [forbidden(at, "may only be used when `spec.type` is 'LoadBalancer'")];

@@ -5,7 +5,7 @@ import { isEmpty, oneOf, portNumber, problemsOf } from '../../validation/check.j
 import { validateCidr } from '../../validation/ip.js';
 import { qualifiedNameProblems } from '../../validation/names.js';
 
-/** Of a draft or of a stored service. */
+/** Fits the spec of both a draft and a stored Service. */
 type Spec = Pick<Draft<ServiceSpec>, 'type' | 'externalTrafficPolicy' | 'allocateLoadBalancerNodePorts'> & {
   readonly externalIPs?: readonly string[] | undefined;
 };
@@ -14,14 +14,14 @@ const policies = ['Cluster', 'Local'];
 const reachedInside = ['ClusterIP', 'LoadBalancer', 'NodePort'];
 const distributions = ['PreferClose', 'PreferSameZone', 'PreferSameNode'];
 const onlyOfBalancers = "may only be used when `type` is 'LoadBalancer'";
-/** What said it before there was a field. */
+/** The predecessor of `spec.loadBalancerSourceRanges`. */
 const rangesAnnotation = 'service.beta.kubernetes.io/load-balancer-source-ranges';
 
 export function isExternallyAccessible({ type, externalIPs = [] }: Spec): boolean {
   return type === 'LoadBalancer' || type === 'NodePort' || (type === 'ClusterIP' && externalIPs.length > 0);
 }
 
-/** Whether load balancers have to ask which nodes have pods of the service. */
+/** Whether load balancers need a `healthCheckNodePort` to find nodes with local endpoints. */
 export function needsHealthCheck({ type, externalTrafficPolicy }: Spec): boolean {
   return type === 'LoadBalancer' && externalTrafficPolicy === 'Local';
 }
@@ -30,14 +30,14 @@ export function needsNodePorts({ type, allocateLoadBalancerNodePorts }: Spec): b
   return type === 'NodePort' || (type === 'LoadBalancer' && allocateLoadBalancerNodePorts !== false);
 }
 
-/** What only load balancers have: whom they let in, their class, whether they need node ports. */
+/** Validates the LoadBalancer-only fields: source ranges, class and node port allocation. */
 export function validateLoadBalancer({ metadata, spec = {} }: Draft<Service>, old?: Service): FieldError[] {
   const { loadBalancerSourceRanges: ranges = [], loadBalancerClass, allocateLoadBalancerNodePorts: allocate } = spec;
   const balancer = spec.type === 'LoadBalancer';
   const annotation = metadata?.annotations?.[rangesAnnotation];
   const errors: FieldError[] = [];
   if (ranges.length > 0) {
-    const at = 'spec.LoadBalancerSourceRanges'; // Kubernetes writes it so
+    const at = 'spec.LoadBalancerSourceRanges'; // capitalized as in Kubernetes
     if (!balancer) errors.push(forbidden(at, onlyOfBalancers));
     errors.push(...ranges.flatMap((range, index) => validateCidr(`${at}[${index}]`, range.trim())));
   } else if (annotation !== undefined) {

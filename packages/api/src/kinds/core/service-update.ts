@@ -4,9 +4,9 @@ import type { Draft } from '../../objects.js';
 import { isExternallyAccessible, needsHealthCheck, needsNodePorts } from './service-traffic.js';
 
 /**
- * What was allotted to a service stays its own when an update leaves it out: clients write back what they once read or
- * wrote themselves, and rarely know the addresses and node ports. What the new type has no use for goes, unless the
- * client has changed it, which is an error to be told.
+ * Keeps the allocated cluster IPs and node ports when an update omits them, since clients often
+ * resubmit a manifest that lacks them. Drops the fields that the new type does not use, unless the
+ * client changed them, in which case validation rejects the update.
  */
 export function keepAllotted(draft: Draft<Service>, old: Service): void {
   draft.spec ??= {};
@@ -33,7 +33,7 @@ function keepFamilies(spec: Draft<ServiceSpec>, { ipFamilies, ipFamilyPolicy }: 
   if (ipFamilyPolicy !== undefined) spec.ipFamilyPolicy ??= ipFamilyPolicy;
 }
 
-/** Clients of old know `clusterIP` alone, and leave `clusterIPs` as they have read it. */
+/** Clients that predate dual-stack change `clusterIP` but send `clusterIPs` back unchanged. */
 function followClusterIp(spec: Draft<ServiceSpec>, old: ServiceSpec): void {
   const { clusterIP = '', clusterIPs } = spec;
   if (clusterIPs === undefined || clusterIP === old.clusterIP || !equalJson(clusterIPs, old.clusterIPs ?? null)) return;
@@ -60,7 +60,7 @@ function dropUnneeded(spec: Draft<ServiceSpec>, old: ServiceSpec): void {
   if (isExternallyAccessible(old) && !isExternallyAccessible(spec)) drop('externalTrafficPolicy');
 }
 
-/** A port goes by its name, whatever else of it may change. */
+/** Carries node ports over from the old spec, matching ports by name. */
 function keepNodePorts(ports: readonly Draft<ServicePort>[], before: readonly ServicePort[]): void {
   const used = new Set(ports.map(({ nodePort }) => nodePort));
   const known = new Map(before.map(({ name = '', nodePort }) => [name, nodePort]));

@@ -12,7 +12,7 @@ import { validateLoadBalancer, validateTraffic, validateTrafficUpdate } from './
 
 const types = ['ClusterIP', 'ExternalName', 'LoadBalancer', 'NodePort'];
 const affinitySecondsMax = 86_400;
-/** Whether endpoints are told by zone, by the present name and by the one before it. */
+/** The annotation that enables topology-aware routing, and its deprecated predecessor. */
 export const topologyMode = 'service.kubernetes.io/topology-mode';
 export const topologyHints = 'service.kubernetes.io/topology-aware-hints';
 
@@ -23,7 +23,7 @@ export function validateService(draft: Draft<Service>, old?: Service): FieldErro
   const ports = spec.ports ?? [];
   const names = repeated(ports.map(({ name }) => name));
   const errors = validateAddresses(spec);
-  if (errors.length > 0) return errors; // the rest depends on what is allotted by them
+  if (errors.length > 0) return errors; // the remaining checks need valid cluster IPs
   return [
     ...(old === undefined ? [] : [...validateAddressesUpdate(spec, old), ...validateTrafficUpdate(spec, old)]),
     ...validateTopology(draft),
@@ -62,7 +62,7 @@ function validateExternalName({ clusterIPs = [], ipFamilies = [], ipFamilyPolicy
     ...(ipFamilyPolicy === undefined ? [] : ['spec.ipFamilyPolicy']),
   ];
   const errors = given.map((at) => forbidden(at, 'may not be set for ExternalName services'));
-  const name = externalName.replace(/\.$/, ''); // which marks it as fully qualified
+  const name = externalName.replace(/\.$/, ''); // a trailing dot marks an FQDN
   if (name === '') return [...errors, required('spec.externalName')];
   return [...errors, ...problemsOf('spec.externalName', name, dns1123SubdomainProblems(name))];
 }
@@ -72,7 +72,7 @@ function validateAffinity({ sessionAffinity, sessionAffinityConfig: config }: Sp
   if (sessionAffinity === 'None') {
     return config === undefined ? [] : [forbidden(at, 'must not be set when session affinity is None')];
   }
-  const seconds = config?.clientIP?.timeoutSeconds; // there by default
+  const seconds = config?.clientIP?.timeoutSeconds; // set by defaulting
   if (sessionAffinity !== 'ClientIP' || seconds === undefined || (seconds > 0 && seconds <= affinitySecondsMax)) return [];
   return [invalid(`${at}.clientIP.timeoutSeconds`, seconds, `must be greater than 0 and less than ${affinitySecondsMax}`)];
 }
@@ -112,7 +112,7 @@ function portDuplicates(ports: readonly Draft<ServicePort>[]): FieldError[] {
   const repeats = repeated(ports.map(({ port, protocol = '' }) => `${port}/${protocol}`));
   const numbers = ports.flatMap(({ protocol, port }, index) => {
     if (!repeats.has(index)) return [];
-    // Kubernetes shows the port as its own programs hold it.
+    // Kubernetes prints the port as its internal Go struct.
     const shown = { Name: '', Protocol: protocol, AppProtocol: null, Port: port, TargetPort: 0, NodePort: 0 };
     return [duplicate(`spec.ports[${index}]`, shown)];
   });

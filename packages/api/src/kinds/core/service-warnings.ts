@@ -3,7 +3,7 @@ import type { Draft } from '../../objects.js';
 import { warnOfAddress, warnOfCidr } from '../../warnings/address-warnings.js';
 import { topologyHints, topologyMode } from './service-validation.js';
 
-/** What a service says that nobody heeds, or that somebody may take for something else. */
+/** Returns warnings for deprecated or ignored Service fields and for ambiguous IPs and CIDRs. */
 export function warningsOfService({ metadata, spec = {} }: Draft<Service>): string[] {
   const { type, externalName = '', externalIPs = [], loadBalancerIP = '', clusterIP = '', clusterIPs = [] } = spec;
   const hints = metadata?.annotations?.[topologyHints];

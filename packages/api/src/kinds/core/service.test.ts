@@ -112,7 +112,7 @@ const specs: readonly [string, object, string][] = [
   ],
 ];
 for (const [name, object, wanted] of specs) {
-  test(`a service with ${name}`, () => assert.equal(complaint(services, object), wanted));
+  test(`validates a Service with ${name}`, () => assert.equal(complaint(services, object), wanted));
 }
 
 const allotted = body({ clusterIP: '10.0.0.1', ipFamilies: ['IPv4'], ipFamilyPolicy: 'SingleStack' });
@@ -153,10 +153,10 @@ const updates: readonly [string, object, object, string][] = [
   ],
 ];
 for (const [name, object, change, wanted] of updates) {
-  test(`an update of ${name} of a service`, () => assert.equal(complaint(services, object, change), wanted));
+  test(`validates a Service update that changes ${name}`, () => assert.equal(complaint(services, object, change), wanted));
 }
 
-test('what the new type has no use for goes with the old one', () => {
+test('changing the Service type drops the fields that the new type does not use', () => {
   const ports = [{ port: 80, protocol: 'TCP', nodePort: 30_001 }];
   const extra = { loadBalancerClass: 'a/b', externalTrafficPolicy: 'Local', healthCheckNodePort: 30_002 };
   const old = created(services, { spec: { type: 'LoadBalancer', clusterIP: '10.0.0.1', ports, ...extra } });
@@ -171,14 +171,14 @@ test('what the new type has no use for goes with the old one', () => {
   });
 });
 
-test('where a balancer was reached goes with the balancer', () => {
+test('changing the type from LoadBalancer clears status.loadBalancer', () => {
   const old = created(services, balancer());
   const reached = updated(services, old, { status: { loadBalancer: { ingress: [{ ip: '10.0.0.1' }] } } }, 'status');
   const inside = updated(services, reached, { spec: { ...Reflect.get(reached, 'spec'), type: 'ClusterIP' } });
   assert.deepEqual(Reflect.get(inside, 'status'), { loadBalancer: {} });
 });
 
-test('ports of nodes that nobody asks for any more go, even of ports that have changed', () => {
+test('changing the type to ClusterIP drops node ports, even when the port list changes too', () => {
   const ports = [
     { name: 'a', port: 80, nodePort: 30_001 },
     { name: 'b', port: 81, nodePort: 30_002 },
@@ -211,6 +211,6 @@ const points: readonly [string, string, object, string][] = [
   ],
 ];
 for (const [name, type, point, wanted] of points) {
-  test(`where a balancer is reached: ${name}`, () =>
+  test(`validates status.loadBalancer.ingress: ${name}`, () =>
     assert.equal(complaint(services, body({ type }), { status: { loadBalancer: { ingress: [point] } } }, 'status'), wanted));
 }

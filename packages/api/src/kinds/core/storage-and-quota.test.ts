@@ -98,5 +98,5 @@ const cases: readonly [string, Definition, object, string, object?][] = [
 ];
 
 for (const [name, definition, body, expected, change] of cases) {
-  test(`${definition.plural}: ${name}`, () => assert.equal(complaint(definition, body, change), expected));
+  test(`validates ${definition.plural}: ${name}`, () => assert.equal(complaint(definition, body, change), expected));
 }

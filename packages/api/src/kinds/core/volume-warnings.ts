@@ -9,7 +9,7 @@ const optionsAnnotation = 'volume.beta.kubernetes.io/mount-options';
 const useClassName = 'deprecated since v1.8; use "storageClassName" attribute instead';
 const useOptions = 'deprecated since v1.31; use "mountOptions" attribute instead';
 
-/** Of others that nothing serves any more Kubernetes says nothing here. */
+/** The only deprecated or removed volume types for which Kubernetes warns on a PV. */
 const warnedOf = ['cephfs', 'photonPersistentDisk', 'scaleIO', 'storageos', 'glusterfs', 'rbd'] as const;
 
 export function warningsOfVolume({ metadata, spec = {} }: Draft<PersistentVolume>): string[] {

@@ -119,16 +119,16 @@ const cases: readonly [string, Definition, object, readonly string[]][] = [
   ],
 ];
 for (const [name, definition, body, wanted] of cases) {
-  test(`${definition.plural} warn of ${name}`, () =>
+  test(`returns the warnings for ${definition.plural} with ${name}`, () =>
     assert.deepEqual(definition.warnings?.(created(definition, body) as never), wanted));
 }
 
-test('an account that has been warned of is not warned of again', () => {
+test('a ServiceAccount update does not repeat the warning for an unchanged annotation', () => {
   const account = created(serviceAccounts, { metadata: { annotations: { [mountable]: 'true' } } });
   assert.deepEqual(serviceAccounts.warnings?.(account as never, account), []);
 });
 
-test('ranges in other forms', () => {
+test('warns about a non-standard CIDR, but not about a canonical or unparsable one', () => {
   assert.deepEqual(warnOfCidr('10.0.0.0/8', 'x'), []);
   assert.deepEqual(warnOfCidr('10.0.0.0/08', 'x'), [`x: non-standard CIDR value "10.0.0.0/08" ${future}: use "10.0.0.0/8"`]);
   assert.deepEqual(warnOfCidr('none', 'x'), []);

@@ -20,7 +20,7 @@ const portsMax = 20_000;
 const hintsMax = 8;
 const addressTypes = ['FQDN', 'IPv4', 'IPv6'];
 
-/** Endpoints that an update leaves as they are are not judged again. */
+/** An update that leaves `endpoints` unchanged does not revalidate them. */
 export function validateEndpointSlice(
   { addressType = '', endpoints = [], ports = [] }: Draft<EndpointSlice>,
   old?: EndpointSlice,

@@ -5,7 +5,7 @@ import { kinds } from '../kinds.js';
 
 const slice = { addressType: 'IPv4', endpoints: [{ addresses: ['10.0.0.1'], conditions: {} }], ports: [{ port: 80 }] };
 
-test('ports of a slice are judged before its endpoints, and any number is one', () => {
+test('reports port errors before endpoint errors, and accepts port 0', () => {
   assert.equal(complaint(kinds.endpointSlices, { ...slice, ports: [{ port: 0 }] }), '');
   assert.equal(
     complaint(kinds.endpointSlices, { ...slice, ports: [{ protocol: 'X' }], endpoints: [{ addresses: [] }] }),
@@ -13,7 +13,7 @@ test('ports of a slice are judged before its endpoints, and any number is one', 
   );
 });
 
-test('endpoints that stay as they were stay, those that change are judged', () => {
+test('an update validates endpoints only when they change', () => {
   const old = created(kinds.endpointSlices, slice);
   Object.assign(old, { endpoints: [{ addresses: ['here'], conditions: {} }] });
   assert.doesNotThrow(() => updated(kinds.endpointSlices, old, { metadata: { labels: { a: 'b' } } }));
@@ -21,21 +21,21 @@ test('endpoints that stay as they were stay, those that change are judged', () =
   assert.throws(() => updated(kinds.endpointSlices, old, change), /endpoints\[0\]\.addresses\[0\]: Invalid value: "there"/);
 });
 
-test('endpoints are where everybody reaches them, be it on the one machine of a cluster', () => {
+test('accepts loopback addresses, and rejects unspecified and link-local ones', () => {
   const at = (address: string) => complaint(kinds.endpointSlices, { ...slice, endpoints: [{ addresses: [address] }] });
   assert.equal(at('127.0.0.1'), '');
   assert.match(at('0.0.0.0'), /endpoints\[0\]\.addresses\[0\]: Invalid value: "0\.0\.0\.0": may not be unspecified/);
   assert.match(at('169.254.0.1'), /may not be in the link-local range/);
 });
 
-test('labels of a slice count as a generation, other metadata does not', () => {
+test('a label change bumps the generation, but an annotation change does not', () => {
   const old = created(kinds.endpointSlices, slice);
   const generation = (metadata: object) => updated(kinds.endpointSlices, old, { metadata }).metadata.generation;
   assert.equal(generation({ labels: { a: 'b' } }), 2);
   assert.equal(generation({ annotations: { a: 'b' } }), 1);
 });
 
-test('where endpoints are is not said in the words of old', () => {
+test('drops deprecatedTopology on create and update', () => {
   const endpoint = { addresses: ['10.0.0.1'], deprecatedTopology: { zone: 'z' } };
   const made = created(kinds.endpointSlices, { ...slice, endpoints: [endpoint] });
   assert.deepEqual(Reflect.get(made, 'endpoints'), slice.endpoints);

@@ -52,7 +52,7 @@ export const endpointSlices = define<EndpointSlice>({
   ],
 });
 
-/** Controllers write addresses in the one right way. */
+/** Skips slices managed by the built-in controllers, which write canonical addresses. */
 function warnOfAddresses({ metadata, endpoints = [] }: Draft<EndpointSlice>): string[] {
   if (controllers.includes(metadata?.labels?.[managedBy] ?? '')) return [];
   return endpoints.flatMap(({ addresses = [] }, index) =>
@@ -60,7 +60,7 @@ function warnOfAddresses({ metadata, endpoints = [] }: Draft<EndpointSlice>): st
   );
 }
 
-/** What older versions said of where an endpoint is: version 1 has members for it, and only shows what was written long ago. */
+/** `deprecatedTopology` is read-only in v1, where `nodeName` and `zone` replace it. */
 function dropTopology({ endpoints = [] }: Draft<EndpointSlice>): void {
   for (const endpoint of endpoints) delete endpoint.deprecatedTopology;
 }

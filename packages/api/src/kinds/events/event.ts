@@ -6,7 +6,7 @@ import { validateEvent, validateEventUpdate, validateNewEvent } from '../core/ev
 import { define } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 
-/** The same events as the core group's, under the names of their newer API. They are stored in the core group's form. */
+/** The events.k8s.io view of Events. They are stored as core v1 Events. */
 export const eventsV1 = define<EventsV1Event>({
   ...resourceTypes.eventsV1,
   shortNames: ['ev'],
@@ -32,7 +32,7 @@ export const eventsV1 = define<EventsV1Event>({
   validateUpdate: (event, old) => validateEventUpdate(draftOf(event), toCore(old)),
 });
 
-/** Member by member: the core group's name, and the newer one. */
+/** Pairs of field names: core v1, then events.k8s.io. */
 const renamed = [
   ['involvedObject', 'regarding'],
   ['message', 'note'],
@@ -43,9 +43,9 @@ const renamed = [
   ['count', 'deprecatedCount'],
 ] as const;
 
-/** Errors are told of the core group's members. */
+/** Converts to a core Event for validation, whose errors use the core field names. */
 function draftOf(event: Draft<EventsV1Event>): Draft<Event> {
-  return toCore(event as KubernetesObject) as Draft<Event>; // the same members, by other names
+  return toCore(event as KubernetesObject) as Draft<Event>; // only field names differ
 }
 
 function toCore(object: KubernetesObject): Event {

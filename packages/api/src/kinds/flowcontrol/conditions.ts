@@ -2,7 +2,7 @@ import { duplicate, type FieldError, required } from '../../errors/field-error.j
 import { isEmpty } from '../../validation/check.js';
 import { repeated } from '../../validation/repeated.js';
 
-/** Conditions of which each type has one. */
+/** Checks that every condition has a type and that the types are unique. */
 export function validateConditions(
   conditions: readonly { readonly type?: string | undefined }[] | undefined,
   field: string,

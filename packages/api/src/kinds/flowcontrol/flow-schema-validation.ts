@@ -100,7 +100,7 @@ function validateVerbs(wanted: readonly string[], field: string): FieldError[] {
   return wanted.every((verb) => verbs.includes(verb)) ? [] : [notSupported(field, wanted, verbs)];
 }
 
-/** `*` stands for all, so that nothing can stand beside it. */
+/** The wildcard `*`, if present, must be the only entry. */
 function allOrSome(values: readonly string[], field: string, what: string): FieldError[] {
   if (values.length < 2 || !values.includes('*')) return [];
   return [invalid(field, values, `if '*' is present, must not specify other ${what}`)];

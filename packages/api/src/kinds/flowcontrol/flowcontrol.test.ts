@@ -122,10 +122,10 @@ const cases: readonly [string, Definition, object, string][] = [
 ];
 
 for (const [name, definition, body, wanted] of cases) {
-  test(`flow control: ${name}`, () => assert.equal(complaint(definition, body), wanted));
+  test(`flowcontrol validation: ${name}`, () => assert.equal(complaint(definition, body), wanted));
 }
 
-test('what is mandatory is accepted as it stands, and nothing else by its name', () => {
+test('accepts the mandatory objects, and rejects a mandatory FlowSchema with another spec', () => {
   for (const [name, fixed] of mandatoryFlowSchemas) {
     assert.deepEqual(Reflect.get(created(kinds.flowSchemas, { metadata: { name }, spec: fixed }), 'spec'), fixed);
     const other = { ...fixed, rules: [] };
@@ -136,7 +136,7 @@ test('what is mandatory is accepted as it stands, and nothing else by its name',
   }
 });
 
-test('levels have the defaults of Kubernetes', () => {
+test('a PriorityLevelConfiguration gets the Kubernetes defaults', () => {
   assert.deepEqual(Reflect.get(created(kinds.priorityLevelConfigurations, queues({})), 'spec'), {
     type: 'Limited',
     limited: {
@@ -147,14 +147,14 @@ test('levels have the defaults of Kubernetes', () => {
   });
 });
 
-test('conditions of a status are of different types', () => {
+test('rejects duplicate condition types in the status', () => {
   const status = { conditions: [{ type: 'Dangling' }, { type: 'Dangling' }] };
   const wanted = 'status.conditions[1].type: Duplicate value: "Dangling"';
   assert.equal(complaint(kinds.flowSchemas, schema({}), { status }, 'status'), wanted);
   assert.equal(complaint(kinds.priorityLevelConfigurations, level({}), { status }, 'status'), wanted);
 });
 
-test('rows', () => {
+test('prints table rows for FlowSchemas and PriorityLevelConfigurations', () => {
   const conditions = [{ type: 'Dangling', status: 'False' }];
   const flow = { ...schema({ matchingPrecedence: 5, distinguisherMethod: { type: 'ByUser' } }), status: { conditions } };
   assert.equal(row(kinds.flowSchemas, flow), 'x p 5 ByUser 60m False | ');

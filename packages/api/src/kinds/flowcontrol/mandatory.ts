@@ -1,8 +1,9 @@
 import type { FlowcontrolV1Subject, FlowSchemaSpec, PriorityLevelConfigurationSpec } from '../../generated/types.js';
 
 /**
- * What every cluster has, whatever its administrators do: one level for requests that must never wait, and one for what
- * nothing else matches. Their specs are fixed (but for what the exempt level lends).
+ * The mandatory API Priority and Fairness objects: `exempt`, for requests that must never wait, and
+ * `catch-all`, for requests that match nothing else. Their specs are fixed, except for
+ * `spec.exempt` of the exempt priority level.
  */
 
 const group = (name: string): FlowcontrolV1Subject => ({ kind: 'Group', group: { name } });

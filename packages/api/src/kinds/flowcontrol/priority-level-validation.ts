@@ -12,7 +12,7 @@ import { validateConditions } from './conditions.js';
 import { mandatoryPriorityLevels } from './mandatory.js';
 
 const queuesMax = 10_000_000;
-/** The bits of one 64-bit hash that shuffle sharding can deal a hand from. */
+/** How many bits of a 64-bit hash shuffle sharding may use to deal a hand. */
 const hashBits = 60;
 
 export function validatePriorityLevel({ metadata, spec = {}, status }: Draft<PriorityLevelConfiguration>): FieldError[] {
@@ -47,7 +47,7 @@ function validateOfType(spec: Draft<PriorityLevelConfigurationSpec>): FieldError
   ];
 }
 
-/** The exempt level may lend, and have a share to lend of; nothing else of what is mandatory changes. */
+/** The spec of a mandatory priority level is fixed, except for `spec.exempt` of `exempt`. */
 function validateFixed(name: string, spec: Draft<PriorityLevelConfigurationSpec>): FieldError[] {
   const fixed = mandatoryPriorityLevels.get(name);
   if (fixed === undefined) return [];

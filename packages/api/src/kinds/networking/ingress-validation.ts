@@ -36,14 +36,17 @@ export function validateIngress({ spec = {} }: Draft<Ingress>, old?: Ingress): F
   ];
 }
 
-/** The annotation of old and the member name the same class, where both are there; objects that already differ stay. */
+/**
+ * The legacy class annotation must match `ingressClassName` when both are set. Checked on create
+ * only, so existing Ingresses stay valid.
+ */
 export function validateClassOnce({ metadata, spec }: Draft<Ingress>): FieldError[] {
   const annotated = metadata?.annotations?.[classAnnotation];
   if (annotated === undefined || spec?.ingressClassName === undefined || annotated === spec.ingressClassName) return [];
   return [invalid(`annotations.${classAnnotation}`, annotated, 'must match `ingressClassName` when both are specified')];
 }
 
-/** Where a controller says that the ingress is reached. */
+/** Validates `status.loadBalancer.ingress`. IPs that were already stored are not revalidated. */
 export function validateIngressStatus({ status }: Draft<Ingress>, old: Ingress): FieldError[] {
   const before = new Set((old.status?.loadBalancer?.ingress ?? []).map(({ ip }) => ip));
   return (status?.loadBalancer?.ingress ?? []).flatMap(({ ip = '', hostname = '' }, index) => {

@@ -31,7 +31,7 @@ export const ingresses = define<Ingress>({
   validateStatusUpdate: validateIngressStatus,
 });
 
-/** The first three hosts; as in Kubernetes, rules without a host are among the others that are counted. */
+/** Formats the first three hosts. As in Kubernetes, "N more" also counts rules without a host. */
 function hostsText({ spec: { rules = [] } }: Ingress): string {
   const named = rules.flatMap(({ host = '' }, index) => (host === '' ? [] : [{ host, index }]));
   const shown = named.slice(0, hostsMax);

@@ -4,7 +4,7 @@ import type { Draft } from '../../objects.js';
 import { problemsOf } from '../../validation/check.js';
 import { dns1123SubdomainProblems, pathSegmentProblems } from '../../validation/names.js';
 
-/** An object of any kind, that a controller makes something of: what stands behind an ingress, or describes a class. */
+/** Validates a typed reference: an Ingress's resource backend or an IngressClass's parameters. */
 export function validateLocalReference(
   { apiGroup, kind = '', name = '' }: Draft<TypedLocalObjectReference>,
   at: string,

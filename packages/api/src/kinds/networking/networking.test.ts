@@ -41,7 +41,7 @@ const policies: readonly [string, object, string][] = [
 ];
 
 for (const [name, spec, expected] of policies) {
-  test(`a network policy: ${name}`, () => assert.equal(complaint(kinds.networkPolicies, { spec }), expected));
+  test(`NetworkPolicy validation: ${name}`, () => assert.equal(complaint(kinds.networkPolicies, { spec }), expected));
 }
 
 const backend = { service: { name: 'web', port: { number: 80 } } };
@@ -89,10 +89,10 @@ const ingresses: readonly [string, object, string][] = [
 ];
 
 for (const [name, spec, expected] of ingresses) {
-  test(`an ingress: ${name}`, () => assert.equal(complaint(kinds.ingresses, { spec }), expected));
+  test(`Ingress validation: ${name}`, () => assert.equal(complaint(kinds.ingresses, { spec }), expected));
 }
 
-test('an ingress names one class when it is made, and stays as it is later', () => {
+test('the class annotation must match ingressClassName on create, but not on update', () => {
   const metadata = { name: 'x', annotations: { 'kubernetes.io/ingress.class': 'a' } };
   const named = (ingressClassName: string) => ({ metadata, spec: { defaultBackend: backend, ingressClassName } });
   assert.equal(complaint(kinds.ingresses, named('a')), '');
@@ -110,7 +110,7 @@ test('an ingress names one class when it is made, and stays as it is later', () 
   );
 });
 
-test('secrets by names that are none stay where there are some', () => {
+test('an update accepts an invalid TLS secretName only if the Ingress already has one', () => {
   const spec = { defaultBackend: backend, tls: [{ secretName: 'A' }] };
   const old = created(kinds.ingresses, { spec: { defaultBackend: backend } });
   assert.throws(() => updated(kinds.ingresses, old, { spec }), /spec\.tls\[0\]\.secretName: Invalid value: "A"/);
@@ -118,7 +118,7 @@ test('secrets by names that are none stay where there are some', () => {
   assert.doesNotThrow(() => updated(kinds.ingresses, old, { spec: { ...spec, ingressClassName: 'c' } }));
 });
 
-test('where an ingress is reached is an address or a name', () => {
+test('the Ingress status requires a valid IP in ip and a DNS name in hostname', () => {
   const said = (point: object) =>
     complaint(
       kinds.ingresses,
@@ -163,7 +163,7 @@ const classes: readonly [string, object, string][] = [
   ],
 ];
 for (const [name, spec, wanted] of classes) {
-  test(`an ingress class: ${name}`, () => assert.equal(complaint(kinds.ingressClasses, { spec }), wanted));
+  test(`IngressClass validation: ${name}`, () => assert.equal(complaint(kinds.ingressClasses, { spec }), wanted));
 }
 
 const ranges: readonly [readonly string[], string][] = [
@@ -178,7 +178,8 @@ const ranges: readonly [readonly string[], string][] = [
   ],
 ];
 for (const [cidrs, wanted] of ranges) {
-  test(`service addresses of [${cidrs.join()}]`, () => assert.equal(complaint(kinds.serviceCidrs, { spec: { cidrs } }), wanted));
+  test(`validates the ServiceCIDR [${cidrs.join()}]`, () =>
+    assert.equal(complaint(kinds.serviceCidrs, { spec: { cidrs } }), wanted));
 }
 
 const [v4, v6, other] = ['10.0.0.0/16', 'fd00::/112', '10.1.0.0/16'];
@@ -188,11 +189,11 @@ const changes: readonly [before: readonly string[], after: readonly string[], wa
   [[v4, v6], [v4], `spec.cidrs: Invalid value: ["${v4}"]: field is immutable`],
 ];
 for (const [before, after, wanted] of changes) {
-  test(`service addresses of [${before.join()}] become [${after.join()}]`, () =>
+  test(`validates a ServiceCIDR update from [${before.join()}] to [${after.join()}]`, () =>
     assert.equal(complaint(kinds.serviceCidrs, { spec: { cidrs: before } }, { spec: { cidrs: after } }), wanted));
 }
 
-test('an address is called by the one way to write it', () => {
+test('the name of an IPAddress must be in canonical form', () => {
   const spec = { parentRef: { resource: 'r', name: 'n' } };
   assert.equal(
     complaint(kinds.ipAddresses, { metadata: { name: '2001:DB8::1' }, spec }),
@@ -206,14 +207,14 @@ const parents: readonly [object, string][] = [
   [{ resource: 'r', name: 'n', namespace: '..' }, 'PARENT.namespace: Invalid value: "..": may not be \'..\''],
 ];
 for (const [parentRef, wanted] of parents) {
-  test(`an address of ${JSON.stringify(parentRef)}`, () => {
+  test(`validates an IPAddress with the parentRef ${JSON.stringify(parentRef)}`, () => {
     const metadata = { name: '10.0.0.1' };
     const said = complaint(kinds.ipAddresses, { metadata, spec: { parentRef } });
     assert.equal(said, wanted.replaceAll('PARENT', 'spec.parentRef'));
   });
 }
 
-test('a policy that selects no pods in particular selects all', () => {
+test('a NetworkPolicy defaults to an empty podSelector, which equals empty matchLabels', () => {
   const old = created(kinds.networkPolicies, { spec: {} });
   assert.deepEqual(Reflect.get(old, 'spec').podSelector, {});
   assert.equal(updated(kinds.networkPolicies, old, { spec: { podSelector: { matchLabels: {} } } }).metadata.generation, 1);

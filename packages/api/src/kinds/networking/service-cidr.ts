@@ -7,7 +7,7 @@ import { validateStrictCidr } from '../../validation/strict-ip.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 
-/** One of each family. */
+/** One CIDR per IP family. */
 const cidrsMax = 2;
 
 export const serviceCidrs = define<ServiceCIDR>({
@@ -30,7 +30,7 @@ export const serviceCidrs = define<ServiceCIDR>({
   validateUpdate: ({ spec }, old) => validateRanges(spec?.cidrs ?? [], old.spec.cidrs ?? []),
 });
 
-/** A range stays what it is; one of the other family may come to the only one. */
+/** CIDRs are immutable, but a single-stack ServiceCIDR may gain one of the other IP family. */
 function validateRanges(cidrs: readonly string[], before: readonly string[]): FieldError[] {
   const extended = before.length === 1 && cidrs.length === cidrsMax;
   if (cidrs.length !== before.length && !extended) return [invalid('spec.cidrs', cidrs, immutableMessage)];

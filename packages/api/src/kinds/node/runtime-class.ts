@@ -36,7 +36,7 @@ export const runtimeClasses = define<RuntimeClass>({
   validateUpdate: ({ handler }, old) => immutable('handler', handler, old.handler),
 });
 
-/** For how long a taint is tolerated tells no tolerations apart. */
+/** Returns the key for detecting duplicate tolerations, which ignores `tolerationSeconds`. */
 function meaningOf({ key, operator, value, effect }: Draft<Toleration>): string {
   return JSON.stringify([key, operator, value, effect]);
 }

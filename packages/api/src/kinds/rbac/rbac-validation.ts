@@ -55,14 +55,14 @@ export function validateClusterRoleBinding(draft: Draft<ClusterRoleBinding>): Fi
 
 const roleRefShape = { APIGroup: '', Kind: '', Name: '' } as const;
 
-/** Whoever may edit a binding must not thereby grant another role. */
+/** `roleRef` is immutable, so that permission to edit a binding cannot grant another role. */
 export function validateBindingUpdate({ roleRef }: Draft<Binding>, old: Binding): FieldError[] {
   return equalJson(roleRef, old.roleRef)
     ? []
     : [invalid('roleRef', goForm(roleRef ?? {}, roleRefShape), 'cannot change roleRef')];
 }
 
-/** @param namespaced whose service accounts are its namespace's, where they do not say otherwise */
+/** @param namespaced true for a RoleBinding, whose ServiceAccount subjects may omit `namespace` */
 function validateBinding(
   { roleRef = {}, subjects = [] }: Draft<Binding>,
   roleKinds: readonly string[],

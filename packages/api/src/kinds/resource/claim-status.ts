@@ -29,7 +29,7 @@ import {
 } from './limits.js';
 import { type RequestNames, requestNamesOf, validateRequestReference } from './request-names.js';
 
-/** What tells a device from all others of the cluster. */
+/** Identifies a device uniquely within the cluster. */
 interface DeviceId {
   readonly driver?: string | undefined;
   readonly pool?: string | undefined;
@@ -48,7 +48,7 @@ function allocatedKeys(allocation: Allocation | undefined): ReadonlySet<string> 
   return new Set((allocation?.devices?.results ?? []).map(deviceKey));
 }
 
-/** What drivers have said of a device goes with its allocation. */
+/** Drops the `status.devices` entries of devices that this update deallocates. */
 export function dropReturnedDevices(status: Draft<ResourceClaimStatus> | undefined, old: ResourceClaimStatus | undefined): void {
   if (status?.devices === undefined) return;
   const [before, now] = [allocatedKeys(old?.allocation), allocatedKeys(status.allocation)];
@@ -56,7 +56,10 @@ export function dropReturnedDevices(status: Draft<ResourceClaimStatus> | undefin
   if (status.devices.length === 0) delete status.devices;
 }
 
-/** Drops what Kubernetes 1.34 keeps behind the gates DRADeviceBindingConditions and DRAConsumableCapacity. */
+/**
+ * Drops the fields of the DRADeviceBindingConditions and DRAConsumableCapacity feature gates, which
+ * are disabled in Kubernetes 1.34.
+ */
 export function dropUnservedStatus(status: Draft<ResourceClaimStatus> | undefined): void {
   delete status?.allocation?.allocationTimestamp;
   for (const result of status?.allocation?.devices?.results ?? []) {
@@ -114,7 +117,7 @@ function validateAllocation(
       ...validateRequestReference(request, `${field}.request`, names),
       ...validateDeviceId(device, field),
     ]),
-    // Those of the class and those of the claim.
+    // The limit is doubled because the list combines the class's and the claim's configuration.
     ...validateItems(config, `${at}.devices.config`, 2 * configurationsMax, (configuration, field) => [
       ...oneOf(`${field}.source`, configuration.source, ['FromClaim', 'FromClass']),
       ...validateReferences(configuration.requests, `${field}.requests`, names),

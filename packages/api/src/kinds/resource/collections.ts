@@ -1,7 +1,7 @@
 import { duplicate, type FieldError, tooMany } from '../../errors/field-error.js';
 import { repeated } from '../../validation/repeated.js';
 
-/** The errors of each item, and of there being too many; the whole list would only be noise. */
+/** Validates each item and the list's length. The length error does not print the list. */
 export function validateItems<T>(
   items: readonly T[],
   field: string,
@@ -14,9 +14,9 @@ export function validateItems<T>(
   ];
 }
 
-/** What tells items apart may stand in a member of theirs. */
+/** Describes the key by which duplicate items are detected. */
 interface Identity<T> {
-  /** Empty: the item is what it is known by. */
+  /** The key's path suffix, such as `.name`. Empty when the item itself is the key. */
   readonly member: string;
   of(item: T): string;
 }
@@ -27,7 +27,7 @@ export function byName<T extends { readonly name?: string }>(): Identity<T> {
   return { member: '.name', of: ({ name = '' }) => name };
 }
 
-/** Like `validateItems`, for a list in which nothing may stand twice. */
+/** Like `validateItems`, but also rejects duplicates. */
 export function validateSet<T>(
   items: readonly T[],
   field: string,

@@ -13,7 +13,7 @@ export function defaultDeviceClaim({ requests = [] }: Draft<DeviceClaim>): void 
   for (const request of requests) defaultRequest(request);
 }
 
-/** What a claim, or a template of claims, says of the devices that it wants. */
+/** Validates `spec.devices` of a ResourceClaim, or its counterpart in a ResourceClaimTemplate. */
 export function validateDeviceClaim(claim: Draft<DeviceClaim>, at: string): FieldError[] {
   const { requests = [], constraints = [], config = [] } = claim;
   const names = requestNamesOf(claim);
@@ -29,7 +29,7 @@ export function validateDeviceClaim(claim: Draft<DeviceClaim>, at: string): Fiel
   ];
 }
 
-/** Which requests something is said of; none: all. */
+/** Validates a list of request names. An empty list refers to all requests. */
 export function validateReferences(references: readonly string[] = [], field: string, names: RequestNames): FieldError[] {
   return validateSet(references, field, requestsMax, itself, (name, at) => validateRequestReference(name, at, names));
 }
@@ -63,7 +63,7 @@ const claimShape: GoShape = {
   Config: { Requests: null, Opaque: { Driver: '', Parameters: null } },
 };
 
-/** As Kubernetes shows it to who tries to change it. */
+/** Returns the spec as the Go struct that Kubernetes prints in its immutability error. */
 export function shownClaim({ devices = {} }: Draft<ResourceClaimSpec>): object {
   return { Devices: goForm(devices, claimShape) };
 }

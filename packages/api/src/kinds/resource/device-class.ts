@@ -13,7 +13,7 @@ export const deviceClasses = define<DeviceClass>({
   generation: true,
   columns: [nameColumn, ageColumn],
 
-  /** Extended resources that a class stands for are behind the gate DRAExtendedResource, which Kubernetes 1.34 keeps shut. */
+  /** The DRAExtendedResource feature gate is disabled in Kubernetes 1.34. */
   defaults(draft) {
     delete draft.spec?.extendedResourceName;
   },

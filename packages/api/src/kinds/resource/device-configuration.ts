@@ -7,7 +7,7 @@ import { validateDriverName } from '../../validation/driver-name.js';
 import { utf8Length } from '../../values/utf8.js';
 import { parametersBytesMax } from './limits.js';
 
-/** What a driver is told about devices; only the driver understands it. */
+/** Validates a device configuration, whose parameters are opaque to all but the driver. */
 export function validateConfiguration(
   { opaque }: { readonly opaque?: Draft<OpaqueDeviceConfiguration> | undefined },
   field: string,
@@ -19,7 +19,7 @@ export function validateConfiguration(
   ];
 }
 
-/** Any JSON object that is not too large. */
+/** Requires a JSON object of at most `parametersBytesMax` bytes. */
 export function validateData(data: unknown, field: string): FieldError[] {
   if (data === undefined || data === null) return [required(field)];
   if (utf8Length(jsonText(data)) > parametersBytesMax) return [tooLong(field, parametersBytesMax)];

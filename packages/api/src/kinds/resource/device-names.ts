@@ -4,12 +4,12 @@ import { validateDriverName } from '../../validation/driver-name.js';
 import { cIdentifierProblems, dns1123LabelProblems, dns1123SubdomainProblems } from '../../validation/names.js';
 import { identifierBytesMax, poolNameBytesMax } from './limits.js';
 
-/** Of a device, or of a request for some. */
+/** Validates the name of a device or a request, which must be a DNS label. */
 export function validateLabelName(name = '', field: string): FieldError[] {
   return problemsOf(field, name, dns1123LabelProblems(name));
 }
 
-/** Subdomains with slashes between them. */
+/** A pool name is one or more DNS subdomains separated by slashes. */
 export function validatePoolName(name = '', field: string): FieldError[] {
   if (name === '') return [required(field)];
   return [
@@ -18,12 +18,15 @@ export function validatePoolName(name = '', field: string): FieldError[] {
   ];
 }
 
-/** Of an attribute or a capacity: an identifier, after the domain of who defines it where that is not the driver itself. */
+/**
+ * Validates an attribute or capacity name, `[domain/]identifier`. The domain may be omitted for
+ * names that the driver defines.
+ */
 export function validateQualifiedName(name: string, field: string): FieldError[] {
   if (name === '') return [required(field, 'name required')];
   const [first = '', second, ...rest] = name.split('/');
   if (second === undefined) return validateIdentifier(first, field);
-  if (rest.length > 0) return []; // Kubernetes looks at no more than two parts
+  if (rest.length > 0) return []; // Kubernetes does not validate names with more parts
   return [
     ...(first === '' ? [required(field, 'the domain must not be empty')] : validateDriverName(first, field)),
     ...(second === '' ? [required(field, 'the name must not be empty')] : validateIdentifier(second, field)),

@@ -10,7 +10,10 @@ import { alternativesMax } from './limits.js';
 
 type WantedDevices = Draft<ExactDeviceRequest> | Draft<DeviceSubRequest>;
 
-/** Fills in how many devices are wanted, and drops what Kubernetes 1.34 keeps behind the gate DRAConsumableCapacity. */
+/**
+ * Defaults `allocationMode` and `count`. Drops `capacity`, because the DRAConsumableCapacity
+ * feature gate is disabled in Kubernetes 1.34.
+ */
 export function defaultRequest({ exactly, firstAvailable = [] }: Draft<DeviceRequest>): void {
   for (const wanted of exactly === undefined ? firstAvailable : [exactly, ...firstAvailable]) {
     wanted.allocationMode ||= 'ExactCount';

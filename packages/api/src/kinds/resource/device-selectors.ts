@@ -7,7 +7,7 @@ import { selectorsMax } from './limits.js';
 
 const expressionBytesMax = 10 * 1024;
 
-/** Which devices are meant. Whether their expressions are good, only who speaks CEL can tell. */
+/** Validates device selectors without compiling their CEL expressions. */
 export function validateSelectors(selectors: readonly Draft<DeviceSelector>[] = [], field: string): FieldError[] {
   return validateItems(selectors, field, selectorsMax, ({ cel }, at) => {
     if (cel === undefined) return [required(`${at}.cel`)];

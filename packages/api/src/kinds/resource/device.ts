@@ -5,7 +5,7 @@ import { utf8Length } from '../../values/utf8.js';
 import { validateLabelName, validateQualifiedName } from './device-names.js';
 import { attributeBytesMax, propertiesPerDeviceMax } from './limits.js';
 
-/** What Kubernetes 1.34 keeps behind gates: devices with taints, shared counters, places of their own, conditions, or several users. */
+/** Device fields whose feature gates are disabled in Kubernetes 1.34. */
 const unserved = [
   'taints',
   'consumesCounters',
@@ -23,7 +23,7 @@ export function dropUnservedParts(device: Draft<Device>): void {
   for (const capacity of Object.values(device.capacity ?? {})) delete capacity?.requestPolicy;
 }
 
-/** A device as its driver describes it: what it is, and how much it has. */
+/** Validates a device's name, attributes and capacity. */
 export function validateDevice({ name, attributes = {}, capacity = {} }: Draft<Device>, at: string): FieldError[] {
   const properties = Object.keys(attributes).length + Object.keys(capacity).length;
   const tooManyProperties = `the total number of attributes and capacities must not exceed ${propertiesPerDeviceMax}`;
@@ -38,7 +38,7 @@ export function validateDevice({ name, attributes = {}, capacity = {} }: Draft<D
   ];
 }
 
-/** By the rules of semver.org, 2.0.0. */
+/** Matches a Semantic Versioning 2.0.0 version. */
 const version =
   /^(0|[1-9]\d*)(\.(0|[1-9]\d*)){2}(-(0|[1-9]\d*|\d*[A-Za-z-][\dA-Za-z-]*)(\.(0|[1-9]\d*|\d*[A-Za-z-][\dA-Za-z-]*))*)?(\+[\dA-Za-z-]+(\.[\dA-Za-z-]+)*)?$/;
 

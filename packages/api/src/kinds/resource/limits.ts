@@ -1,6 +1,9 @@
-/** What Kubernetes' API of devices allows, for the sake of objects that a scheduler can hold by the thousand. Source: k8s.io/api/resource/v1. */
+/**
+ * The limits of the Dynamic Resource Allocation API, which keep objects small enough for a
+ * scheduler to cache thousands. Source: k8s.io/api/resource/v1.
+ */
 
-/** Of a claim's requests, and of the devices that one allocation has. */
+/** Limits both the requests of a claim and the devices of an allocation. */
 export const requestsMax = 32;
 export const constraintsMax = 32;
 export const configurationsMax = 32;
@@ -8,7 +11,7 @@ export const selectorsMax = 32;
 export const alternativesMax = 8;
 export const consumersMax = 256;
 export const devicesPerSliceMax = 128;
-/** Attributes and capacities of one device together. */
+/** Limits the sum of a device's attributes and capacities. */
 export const propertiesPerDeviceMax = 32;
 export const attributeBytesMax = 64;
 export const identifierBytesMax = 32;

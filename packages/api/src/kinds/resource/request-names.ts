@@ -3,7 +3,7 @@ import type { DeviceClaim } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
 import { validateLabelName } from './device-names.js';
 
-/** The names by which other parts of a claim speak of its requests: `gpu`, or `gpu/large` for one of several alternatives. */
+/** The valid references to a claim's requests: `gpu`, or `gpu/large` for a subrequest. */
 export type RequestNames = ReadonlySet<string>;
 
 export function requestNamesOf({ requests = [] }: Draft<DeviceClaim>): RequestNames {

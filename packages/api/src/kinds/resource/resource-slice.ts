@@ -57,7 +57,7 @@ function validatePool({ name, resourceSliceCount: count = 0, generation = 0 }: D
   ];
 }
 
-/** Devices are on one node, on those that a selector finds, or on all. */
+/** Requires exactly one of `nodeName`, `nodeSelector` and `allNodes`. */
 function validatePlace({ nodeName, nodeSelector, allNodes }: Draft<ResourceSliceSpec>, at: string): FieldError[] {
   const errors: FieldError[] = [];
   if (nodeName === '') errors.push(invalid(`${at}.nodeName`, '', 'must be either unset or set to a non-empty string'));

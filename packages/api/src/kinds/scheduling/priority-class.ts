@@ -7,7 +7,7 @@ import { immutable } from '../../validation/object-meta.js';
 import { define } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 
-/** Higher ones are Kubernetes' own, by names that begin so. */
+/** Higher values are reserved for the system classes, whose names start with `system-`. */
 const userPriorityMax = 1_000_000_000;
 const systemPrefix = 'system-';
 /** The classes that every cluster has, with their values. */
@@ -43,7 +43,7 @@ export const priorityClasses = define<PriorityClass>({
     draft.value ??= 0;
   },
 
-  /** Of a priority hardly anything can change, and nothing of that counts. */
+  /** The generation stays 1, because no mutable field counts as a spec change. */
   prepareForCreate(draft) {
     draft.metadata = { ...draft.metadata, generation: 1 };
   },
@@ -64,7 +64,7 @@ export const priorityClasses = define<PriorityClass>({
   ],
 });
 
-/** Names that begin so are for the classes that every cluster has, as they are there. */
+/** A class with the `system-` prefix must match one of the built-in classes. */
 function checkSystemClass({ metadata, value, globalDefault = false }: Draft<PriorityClass>): FieldError[] {
   const name = metadata?.name ?? '';
   const known = systemPriorityClasses.get(name);

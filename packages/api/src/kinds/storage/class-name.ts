@@ -1,4 +1,4 @@
-/** Where volumes and claims named their class before there was a field. */
+/** The beta predecessor of `spec.storageClassName` on PVs and PVCs. */
 export const classAnnotation = 'volume.beta.kubernetes.io/storage-class';
 
 interface HasClass {
@@ -6,7 +6,7 @@ interface HasClass {
   readonly spec?: { readonly storageClassName?: string | undefined } | undefined;
 }
 
-/** The class of a volume or claim, empty for none: the annotation of old comes before the field that replaced it. */
+/** Returns the StorageClass name of a PV or PVC, or ''. The beta annotation takes precedence. */
 export function storageClassOf({ metadata, spec }: HasClass): string {
   return metadata?.annotations?.[classAnnotation] ?? spec?.storageClassName ?? '';
 }

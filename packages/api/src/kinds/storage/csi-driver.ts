@@ -89,12 +89,13 @@ export const csiDrivers = define<CSIDriver>({
   },
 
   validateUpdate: ({ spec }, old) => [
-    ...immutable('spec.attachedRequired', spec?.attachRequired, old.spec.attachRequired), // so Kubernetes calls it
+    // misspelled as in Kubernetes
+    ...immutable('spec.attachedRequired', spec?.attachRequired, old.spec.attachRequired),
     ...immutable('spec.volumeLifecycleModes', spec?.volumeLifecycleModes, old.spec.volumeLifecycleModes),
   ],
 });
 
-/** How often nodes say anew what they can take is behind the gate MutableCSINodeAllocatableCount, which Kubernetes 1.34 keeps shut. */
+/** The MutableCSINodeAllocatableCount feature gate is disabled in Kubernetes 1.34. */
 function dropUpdatePeriod({ spec }: Draft<CSIDriver>): void {
   delete spec?.nodeAllocatableUpdatePeriodSeconds;
 }

@@ -38,7 +38,7 @@ export const csiNodes = define<CSINode>({
     });
   },
 
-  /** Drivers come and go; one that stays is what it was. */
+  /** Drivers may be added and removed, but an existing entry is immutable. */
   validateUpdate({ spec = {} }, old) {
     const drivers = new Map((old.spec.drivers ?? []).map((driver) => [driver.name, driver]));
     return (spec.drivers ?? []).flatMap((driver) => {
@@ -58,7 +58,7 @@ function validateDriver({ name, nodeID = '', allocatable }: Draft<CSINodeDriver>
   ];
 }
 
-/** Errors are told of the driver, not of its keys. */
+/** Errors use the driver's field path, not that of the key. */
 function validateTopologyKeys(keys: readonly string[], at: string): FieldError[] {
   const repeats = repeated(keys);
   return keys.flatMap((key, index) => [

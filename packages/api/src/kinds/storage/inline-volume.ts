@@ -3,7 +3,7 @@ import type { PersistentVolumeSpec } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
 import { validateAccessModes } from '../../pods/validate-claim.js';
 
-/** A volume that has no object of its own: a pod had it in its spec, before a CSI driver took it over. */
+/** Validates the PV spec that CSI migration derives from a pod's inline volume. */
 export function validateInlineVolume(spec: Draft<PersistentVolumeSpec>, field: string): FieldError[] {
   const { accessModes = [], persistentVolumeReclaimPolicy: policy = 'Retain', volumeMode = 'Filesystem', csi } = spec;
   const refuse = (name: keyof PersistentVolumeSpec, why: string) =>

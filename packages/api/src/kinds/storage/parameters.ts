@@ -4,7 +4,7 @@ import { utf8Length } from '../../values/utf8.js';
 const countMax = 512;
 export const parametersBytesMax = 256 * 1024;
 
-/** What a class tells a driver: any text, but not without end. */
+/** Validates a class's driver parameters, which are arbitrary strings limited in count and size. */
 export function validateParameters(
   parameters: Readonly<Record<string, string | undefined>> | undefined,
   field: string,
@@ -20,7 +20,7 @@ export function validateParameters(
   ];
 }
 
-/** Keys and values together. */
+/** Limits the total bytes of all keys and values. */
 export function validateSize(texts: Readonly<Record<string, string | undefined>> | undefined, field: string): FieldError[] {
   const bytes = Object.entries(texts ?? {}).reduce((sum, [key, value = '']) => sum + utf8Length(key) + utf8Length(value), 0);
   return bytes > parametersBytesMax ? [tooLong(field, parametersBytesMax)] : [];

@@ -113,10 +113,10 @@ const cases: readonly [string, Definition, object, string, object?][] = [
 ];
 
 for (const [name, definition, body, wanted, change] of cases) {
-  test(`storage: ${name}`, () => assert.equal(complaint(definition, body, change), wanted));
+  test(`storage validation: ${name}`, () => assert.equal(complaint(definition, body, change), wanted));
 }
 
-test('a driver has the defaults of Kubernetes, an attachment no status', () => {
+test('create applies the Kubernetes defaults to a CSIDriver and resets the status of a VolumeAttachment', () => {
   assert.deepEqual(Reflect.get(created(kinds.csiDrivers, { spec: {} }), 'spec'), {
     attachRequired: true,
     fsGroupPolicy: 'ReadWriteOnceWithFSType',
@@ -130,7 +130,7 @@ test('a driver has the defaults of Kubernetes, an attachment no status', () => {
   assert.deepEqual(Reflect.get(created(kinds.volumeAttachments, attached), 'status'), { attached: false });
 });
 
-test('nodes do not say anew what they can take, and the spec of a driver counts its changes', () => {
+test('a CSIDriver drops nodeAllocatableUpdatePeriodSeconds and bumps its generation on spec changes', () => {
   const spec = { nodeAllocatableUpdatePeriodSeconds: 60 };
   const old = created(kinds.csiDrivers, { spec });
   assert.equal(Reflect.get(old, 'spec').nodeAllocatableUpdatePeriodSeconds, undefined);
@@ -140,7 +140,7 @@ test('nodes do not say anew what they can take, and the spec of a driver counts 
   assert.equal(updated(kinds.csiDrivers, changed, {}).metadata.generation, 1);
 });
 
-test('the status of an attachment', () => {
+test('limits the length of error messages in the status of a VolumeAttachment', () => {
   const said = (status: object) => complaint(kinds.volumeAttachments, attachment({}), { status }, 'status');
   assert.equal(said({ attached: true, attachmentMetadata: { '': '' }, attachError: { message: 'm', errorCode: -1 } }), '');
   assert.equal(
@@ -149,7 +149,7 @@ test('the status of an attachment', () => {
   );
 });
 
-test('rows', () => {
+test('prints table rows for the storage kinds and ComponentStatus', () => {
   const rows: readonly [Definition, object, string][] = [
     [
       kinds.csiDrivers,

@@ -5,7 +5,10 @@ import { problemsOf } from '../../validation/check.js';
 import { qualifiedNameProblems } from '../../validation/names.js';
 import { repeated } from '../../validation/repeated.js';
 
-/** Where volumes may be: terms by labels of nodes, none of which says what another says; to Kubernetes one that says nothing does. */
+/**
+ * Validates `allowedTopologies` and rejects duplicate terms. Kubernetes also reports an empty term
+ * as a duplicate.
+ */
 export function validateTopologies(terms: readonly Draft<TopologySelectorTerm>[], field: string): FieldError[] {
   const repeats = repeated(terms.map(meaningOf));
   return terms.flatMap((term, index) => {
@@ -31,7 +34,7 @@ function validateTerm({ matchLabelExpressions: expressions = [] }: Draft<Topolog
   });
 }
 
-/** Neither the order of keys nor that of values means anything. */
+/** Returns a canonical form of a term, which ignores the order of keys and values. */
 function meaningOf({ matchLabelExpressions: expressions = [] }: Draft<TopologySelectorTerm>): string {
   const valuesOf = new Map(expressions.map(({ key = '', values = [] }) => [key, [...new Set(values)].sort()]));
   return JSON.stringify([...valuesOf].sort(([a], [b]) => (a < b ? -1 : 1)));

@@ -64,10 +64,13 @@ export const volumeAttachments = define<VolumeAttachment>({
   ],
 });
 
-/** Codes of errors are behind the gate MutableCSINodeAllocatableCount, which Kubernetes 1.34 keeps shut: only old ones are seen. */
+/**
+ * `errorCode` occurs only if it was already stored, because the MutableCSINodeAllocatableCount
+ * feature gate is disabled in Kubernetes 1.34.
+ */
 function validateVolumeError({ message = '', errorCode }: Draft<VolumeError> = {}, field: string): FieldError[] {
   return [
-    // Kubernetes names the limit of another member.
+    // As in Kubernetes, the error quotes another field's limit instead of the enforced one.
     ...(utf8Length(message) > messageBytesMax ? [tooLong(`${field}.message`, parametersBytesMax)] : []),
     ...between(`${field}.errorCode`, errorCode, 0, 2_147_483_647),
   ];
