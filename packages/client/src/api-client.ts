@@ -11,15 +11,15 @@ export interface ApiClientOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
-  /** Shows in audit logs: `kubelet/0.1.0`. */
+  /** The User-Agent header, such as `kubelet/0.1.0`. It appears in audit logs. */
   readonly userAgent?: string;
-  /** Is told of every request that was answered, or was not. */
+  /** Called after each attempt, whether or not it got a response. */
   readonly onAttempt?: (attempt: Attempt) => void;
-  /** Further headers of a request that is sent now, such as the trace that it belongs to. */
+  /** Returns additional headers, such as the trace context, when a request is sent. */
   readonly moreHeaders?: ((method: string) => Readonly<Record<string, string>>) | undefined;
 }
 
-/** The connection broke while the answer was coming. */
+/** The connection broke while the response body was being read. */
 class BrokenAnswerError extends ConnectionError {}
 
 /**
@@ -49,31 +49,31 @@ export class ApiClient {
   }
 
   /**
-   * One request, JSON in and out: for discovery and whatever has no typed verb.
-   * @throws StatusError for answers of 400 and above, ConnectionError when there is no answer
+   * Sends a JSON request. For discovery and other endpoints that have no typed method.
+   * @throws StatusError for a status of 400 or above, ConnectionError if there is no response
    */
   async request<R>(request: RawRequest): Promise<R> {
     const text = await this.requestText(request);
-    return (text === '' ? undefined : parseJson(text)) as R; // the caller names the answer's documented type
+    return (text === '' ? undefined : parseJson(text)) as R; // the caller supplies the response type
   }
 
-  /** Plain text: `/readyz`, `/metrics`, logs. Throws as `request` does. */
+  /** Returns the response as text, as for `/readyz`, `/metrics` or logs. Throws like `request`. */
   async requestText(request: RawRequest): Promise<string> {
     try {
       return await this.#text(await this.#answer(request), request);
     } catch (error) {
-      // A read whose answer broke off in the middle is asked again, once: whoever sent it is passed over now.
+      // Retry a GET once if its response was truncated. The transport has moved to the next server.
       if (request.method !== 'GET' || !(error instanceof BrokenAnswerError)) throw error;
       return this.#text(await this.#answer(request), request);
     }
   }
 
-  /** The answer's body as it comes: followed logs. Throws as `request` does. */
+  /** Streams the response body, as for following logs. Throws like `request`. */
   stream(request: RawRequest): Promise<RawResponse> {
     return this.#answer({ ...request, streaming: true });
   }
 
-  /** Closes every connection; requests under way fail. */
+  /** Closes every connection. In-flight requests fail. */
   close(): Promise<void> {
     return this.transport.close();
   }

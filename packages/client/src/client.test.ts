@@ -16,7 +16,7 @@ function configMap(name: string, value = '1'): ConfigMap {
   };
 }
 
-describe('verbs', () => {
+describe('ResourceClient', () => {
   let cluster: FakeCluster;
   let maps: ResourceClient<ConfigMap>;
   before(async () => {
@@ -29,7 +29,7 @@ describe('verbs', () => {
     cluster.requests.length = 0;
   });
 
-  test('create, get, list by selector, update, patch, delete', async () => {
+  test('creates, gets, lists by selector, updates, patches and deletes objects', async () => {
     const created = await maps.create(configMap('a'));
     await maps.create(configMap('b'));
     assert.equal((await maps.get('a', { namespace: 'default' })).metadata.uid, created.metadata.uid);
@@ -48,13 +48,13 @@ describe('verbs', () => {
     assert.equal((await maps.list()).items.length, 0);
   });
 
-  test('a server that is down is passed over, by writes too', async () => {
+  test('reads and writes fail over when a server is down', async () => {
     const failing = cluster.client([deadServer, cluster.url]).resource(kinds.configMaps);
     await failing.create(configMap('over'));
     assert.equal((await failing.get('over', { namespace: 'default' })).metadata.name, 'over');
   });
 
-  test('whoever measures is told of every attempt', async () => {
+  test('onAttempt is called for every attempt, including failed ones', async () => {
     const told: unknown[] = [];
     const onAttempt = ({ method, host, code }: Attempt) => told.push([method, host, code]);
     const failing = cluster.client([deadServer], { onAttempt });
@@ -64,12 +64,12 @@ describe('verbs', () => {
     assert.deepEqual(told, [...Array(2).fill(['HEAD', '127.0.0.1:1', undefined]), ['GET', host, 200]]);
   });
 
-  test('no server at all is a ConnectionError that was not sent', async () => {
+  test('throws a ConnectionError with sent=false when no server is reachable', async () => {
     const nowhere = cluster.client([deadServer]).resource(kinds.configMaps);
     await assert.rejects(nowhere.create(configMap('x')), (error) => error instanceof ConnectionError && !error.sent);
   });
 
-  test('a read whose connection breaks is asked again, a write is not', async () => {
+  test('retries a read after a broken connection, but not a write', async () => {
     let faults = 1;
     cluster.fault = () => (faults-- > 0 ? 'drop' : undefined);
     await maps.list();
@@ -87,7 +87,7 @@ describe('verbs', () => {
     assert.equal((await maps.get('lost', { namespace: 'default' })).metadata.name, 'lost');
   });
 
-  test('a signal ends a request with its own reason', async () => {
+  test('an aborted request rejects with the reason of its signal', async () => {
     const stop = new AbortController();
     const reason = new Error('enough');
     cluster.fault = () => {
@@ -97,7 +97,7 @@ describe('verbs', () => {
     await assert.rejects(maps.list({ signal: stop.signal }), (error) => error === reason);
   });
 
-  test('an answer that is no Status is still an error with a code', async () => {
+  test('a request for an unknown path rejects with NotFound', async () => {
     await assert.rejects(cluster.client().request({ method: 'GET', path: '/nowhere' }), (error) => hasReason(error, 'NotFound'));
   });
 });

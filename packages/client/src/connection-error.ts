@@ -2,9 +2,9 @@ import { StatusError } from '@flotilla/api';
 import { clockHint } from '@flotilla/base';
 
 /**
- * No answer came from any API server. Distinct from StatusError, which is an answer.
- * `sent` false: no server has seen the request, it is safe to try again.
- * `sent` true: the request may or may not have been carried out; read before you write again.
+ * No API server responded. An error response is a StatusError instead.
+ * If `sent` is false, no server received the request, so it is safe to retry. If it is true, the
+ * request may have been executed: read the object before writing again.
  */
 export class ConnectionError extends Error {
   override readonly name = 'ConnectionError';
@@ -46,7 +46,7 @@ const beforeSendingCodes = new Set([
   'ERR_TLS_CERT_ALTNAME_INVALID',
 ]);
 
-/** Whether bytes of the request can have reached a server before this failure. In doubt: yes. */
+/** Whether any of the request may have reached a server before the failure. True if unsure. */
 export function mayHaveBeenSent(error: unknown): boolean {
   if (error instanceof AggregateError) return error.errors.some(mayHaveBeenSent);
   if (!(error instanceof Error)) return true;

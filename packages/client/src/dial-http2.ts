@@ -5,8 +5,9 @@ import type { Clock } from '@flotilla/base';
 import { connectTimeoutMs, streamWindowBytes } from './limits.js';
 
 /**
- * @returns a connection whose server has said how much it allows; undefined if it speaks HTTP/1.1 alone
- * @throws when it cannot be reached, is not the one that it should be, or takes too long
+ * Opens an HTTP/2 connection and waits for the server's SETTINGS frame.
+ * @returns undefined if the server supports only HTTP/1.1
+ * @throws if the server is unreachable, fails TLS verification or times out
  */
 export function dialHttp2(
   server: string,
@@ -49,6 +50,6 @@ function sessionOver(socket: TLSSocket, server: string): ClientHttp2Session {
     createConnection: () => socket,
     settings: { enablePush: false, initialWindowSize: streamWindowBytes },
   });
-  session.on('error', () => session.destroy()); // each of its streams hears of it by itself
+  session.on('error', () => session.destroy()); // each stream gets its own error event
   return session;
 }

@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events';
 import { hasReason, type ResourceNames } from '@flotilla/api';
 import type { ApiClient } from './api-client.js';
 
-/** A resource that API servers serve, built in, custom, or of an extension server. */
+/** A resource from discovery: built-in, custom, or served by an aggregated API server. */
 export interface ServedResource extends ResourceNames {
   readonly verbs: readonly string[];
   readonly singular?: string;
@@ -11,9 +11,12 @@ export interface ServedResource extends ResourceNames {
 }
 
 export interface Discovery {
-  /** Each resource once: in its group's preferred version, or else the next that has it. Subresources are left out. */
+  /**
+   * Each resource once, in its group's preferred version or else the first version that has it.
+   * Subresources are omitted.
+   */
   readonly resources: readonly ServedResource[];
-  /** Group versions, such as `metrics.k8s.io/v1beta1`, that nobody answered for, and why. */
+  /** The errors of group versions whose discovery failed, such as `metrics.k8s.io/v1beta1`. */
   readonly failed: ReadonlyMap<string, Error>;
 }
 
@@ -39,13 +42,14 @@ interface ApiResourceList {
 
 interface GroupVersions {
   readonly group: string;
-  /** The preferred one first. */
+  /** The preferred version comes first. */
   readonly versions: readonly string[];
 }
 
 /**
- * What the API servers serve, by their discovery documents (`/api`, `/apis`, and one for each group version).
- * @throws StatusError and ConnectionError when the list of groups cannot be had; the signal's reason
+ * Lists the served resources by reading `/api`, `/apis` and each group version's document.
+ * @throws StatusError or ConnectionError if the groups cannot be listed; the signal's reason on
+ * abort
  */
 export async function discover(client: ApiClient, signal: AbortSignal): Promise<Discovery> {
   setMaxListeners(0, signal); // one request per group version listens to it
@@ -83,7 +87,7 @@ async function groupsOf(client: ApiClient, signal: AbortSignal): Promise<readonl
   return [{ group: '', versions: core.versions }, ...named];
 }
 
-/** The resources of one group version; none if it is not served. */
+/** Lists the resources of one group version. The list is empty if it is not served. */
 export async function discoverVersion(
   client: ApiClient,
   group: string,
@@ -100,7 +104,7 @@ export async function discoverVersion(
         singular: singularName || kind.toLowerCase(),
       }));
   } catch (error) {
-    if (hasReason(error, 'NotFound')) return []; // gone since the list of groups was made
+    if (hasReason(error, 'NotFound')) return []; // removed since the groups were listed
     throw error;
   }
 }

@@ -1,8 +1,9 @@
 import { watchBufferEventsMax } from './limits.js';
 
 /**
- * Texts on their way from a socket to one reader. Not dropped on overflow: the source is told to pause and resume.
- * After `end`, the reader gets what is left and then undefined; after `fail`, the error at once.
+ * Buffers serialized watch events between a socket and a single reader. A full buffer pauses the
+ * source instead of dropping events. After `end`, the reader gets the remaining events and then
+ * undefined. After `fail`, it gets the error immediately.
  */
 export class EventStream {
   #texts: string[] = [];
@@ -11,7 +12,7 @@ export class EventStream {
   #failure: { readonly error: unknown } | undefined;
   #wake: (() => void) | undefined;
   #paused = false;
-  /** Set by the source that can hold back. */
+  /** Backpressure callbacks, set by the source. */
   onPause: (() => void) | undefined;
   onResume: (() => void) | undefined;
 

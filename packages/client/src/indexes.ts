@@ -8,12 +8,12 @@ export function byNamespace(object: Persisted<KubernetesObject>): readonly strin
   return object.metadata.namespace === undefined ? [] : [object.metadata.namespace];
 }
 
-/** The uids of all owners, controllers or not. */
+/** Indexes by the UID of every owner, not only the controller. */
 export function byOwnerUid(object: Persisted<KubernetesObject>): readonly string[] {
   return object.metadata.ownerReferences?.map((owner) => owner.uid) ?? [];
 }
 
-/** For pods: `informer.addIndex(nodeNameIndex, byNodeName)`. Pods that no node has yet are under ''. */
+/** Use as `informer.addIndex(nodeNameIndex, byNodeName)`. Unscheduled pods are indexed under ''. */
 export const nodeNameIndex = 'nodeName';
 
 export function byNodeName(pod: { readonly spec?: { readonly nodeName?: string } }): readonly string[] {

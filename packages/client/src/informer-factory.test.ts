@@ -4,7 +4,7 @@ import { definitions } from '@flotilla/api';
 import { InformerFactory } from './index.js';
 import { FakeCluster } from './testing/index.js';
 
-test('many informers are waited for with one signal, without a warning to the user', async (t) => {
+test('waiting for many informers on one signal emits no MaxListenersExceededWarning', async (t) => {
   const warnings: Error[] = [];
   const note = (warning: Error) => warnings.push(warning);
   process.on('warning', note);
@@ -21,6 +21,6 @@ test('many informers are waited for with one signal, without a warning to the us
   });
   await factory.synced(AbortSignal.timeout(10_000));
   assert.ok(informers.every(({ hasSynced }) => hasSynced));
-  await new Promise(setImmediate); // warnings come late
+  await new Promise(setImmediate); // process warnings are emitted asynchronously
   assert.deepEqual(warnings, []);
 });

@@ -4,14 +4,14 @@ import type { ApiClient } from './api-client.js';
 import { Informer, type InformerOptions } from './informer.js';
 
 interface Shared {
-  // Of whichever kind: the factory only runs and waits for it.
+  // Omits the object type, because the factory only runs the informer and waits for it to sync.
   readonly informer: { run(signal: AbortSignal): Promise<void>; synced(signal: AbortSignal): Promise<void> };
   readonly stop: AbortController;
-  /** How many have asked for it and not released it. */
+  /** The reference count. */
   users: number;
 }
 
-/** One informer per resource and selection, shared by everyone in the process who asks for it. */
+/** Shares one informer per resource, namespace and selector among all callers in a process. */
 export class InformerFactory {
   readonly #client: ApiClient;
   readonly #defaults: Pick<InformerOptions, 'initialResourceVersion'>;
@@ -29,7 +29,7 @@ export class InformerFactory {
     const known = this.#shared.get(key);
     if (known !== undefined) {
       known.users++;
-      return known.informer as unknown as Informer<T>; // a resource has one type, and it is in the key
+      return known.informer as unknown as Informer<T>; // the key's resource determines the type
     }
     const informer = new Informer<T>(this.#client.resource<T>(type), { ...this.#defaults, ...options });
     const shared = { informer, stop: new AbortController(), users: 1 };
@@ -39,8 +39,9 @@ export class InformerFactory {
   }
 
   /**
-   * One who asked for this informer needs it no more, and has removed its handlers. The last one ends it: for resources that come and go;
-   * whoever needs an informer for good never calls this.
+   * Releases a reference to an informer, and stops the informer after the last one. The caller must
+   * have removed its handlers. Needed only for resources that can disappear, such as custom
+   * resources.
    */
   release(informer: Shared['informer']): void {
     for (const [key, shared] of this.#shared) {
@@ -53,11 +54,14 @@ export class InformerFactory {
     }
   }
 
-  /** Runs all informers, those asked for later too, until the signal aborts. Rejects when a handler throws. */
+  /**
+   * Runs all informers, including those requested later, until the signal aborts. Rejects if a
+   * handler throws.
+   */
   run(signal: AbortSignal): Promise<void> {
     return new Promise((resolve, reject) => {
       if (signal.aborted) return resolve();
-      setMaxListeners(0, signal); // every informer, and every request of theirs, listens to it
+      setMaxListeners(0, signal); // every informer and request adds a listener
       const running = new Set<Promise<void>>();
       this.#start = ({ informer, stop }) => {
         setMaxListeners(0, stop.signal);
@@ -75,9 +79,12 @@ export class InformerFactory {
     });
   }
 
-  /** Until every informer asked for so far has its first list. @throws the signal's reason */
+  /**
+   * Waits until every informer requested so far has synced.
+   * @throws the signal's reason
+   */
   async synced(signal: AbortSignal): Promise<void> {
-    setMaxListeners(0, signal); // as above
+    setMaxListeners(0, signal); // every informer adds a listener
     await Promise.all([...this.#shared.values()].map(({ informer }) => informer.synced(signal)));
   }
 }

@@ -43,7 +43,7 @@ describe('informer', () => {
   const lists = () => cluster.requests.filter((line) => /^GET [^?]*configmaps(\?(?!.*watch=).*)?$/.test(line)).length;
 
   for (const plainWatches of [false, true]) {
-    test(`lists, then follows changes over ${plainWatches ? 'JSON lines' : 'WebSocket'}`, async () => {
+    test(`lists, then watches changes over ${plainWatches ? 'JSON lines' : 'WebSocket'}`, async () => {
       cluster.plainWatches = plainWatches;
       const first = await maps.create(configMap('a'));
       await start();
@@ -60,7 +60,7 @@ describe('informer', () => {
     });
   }
 
-  test('resumes a broken watch where it was: no gap, no duplicate, no list', async () => {
+  test('resumes a broken watch without missed events, duplicates or a relist', async () => {
     await start();
     await eventually('watching', () => watches() === 1);
     await maps.create(configMap('a'));
@@ -84,7 +84,7 @@ describe('informer', () => {
     assert.deepEqual(seen, ['+a=1']);
   });
 
-  test('lists again when its version is compacted, and finds what changed and what is gone', async () => {
+  test('relists after its resourceVersion is compacted, and reports the missed changes and deletions', async () => {
     await maps.create(configMap('kept'));
     await maps.create(configMap('gone'));
     await start();
@@ -103,7 +103,7 @@ describe('informer', () => {
     assert.equal(lists(), 2);
   });
 
-  test('an object made again under its name is deleted and added', async () => {
+  test('reports an object recreated with the same name as deleted and added', async () => {
     await maps.create(configMap('a'));
     await start();
     await maps.delete('a', { namespace: 'default' });
@@ -112,7 +112,7 @@ describe('informer', () => {
     assert.deepEqual(seen, ['+a=1', '-a', '+a=2']);
   });
 
-  test('a late handler is told what is there', async () => {
+  test('replays cached objects to a handler that is added after the sync', async () => {
     await maps.create(configMap('a'));
     await start();
     const late: string[] = [];

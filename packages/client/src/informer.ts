@@ -10,23 +10,24 @@ export interface InformerOptions {
   readonly labelSelector?: string | undefined;
   readonly fieldSelector?: string | undefined;
   /**
-   * How fresh the first list must be. '0' (default): whatever the API server's cache holds, which may be behind.
-   * '': at least everything written before the list was asked for; for those who act on what they do not see.
+   * The `resourceVersion` of the first list. '0' (default) allows a stale read from the API
+   * server's watch cache. '' requires a consistent read, for callers that act on the absence of an
+   * object.
    */
   readonly initialResourceVersion?: '0' | '';
 }
 
-/** Called synchronously, after the cache has changed. Throwing is a bug and ends the informer. */
+/** Called synchronously after the cache changes. A handler that throws stops the informer. */
 export interface InformerHandler<T extends KubernetesObject> {
   added?(object: Persisted<T>): void;
   updated?(before: Persisted<T>, after: Persisted<T>): void;
-  /** The last state known, which need not be the last there was. */
+  /** Receives the last known state, which may be older than the object's final state. */
   deleted?(object: Persisted<T>): void;
 }
 
 /**
- * A cache of one resource, kept up to date by a list and then a watch for as long as it runs. An object that is deleted
- * and made again under its old name (another uid) is seen as deleted and added.
+ * A cache of one resource, kept up to date by a list and then a watch. An object that is recreated
+ * with the same name and a new UID is reported as deleted and added.
  *
  *     const pods = new Informer<Pod>(client.resource(definition));
  *     pods.addHandler({ added: (pod) => queue.add(keyOf(pod)) });
@@ -53,12 +54,12 @@ export class Informer<T extends KubernetesObject> implements ObjectReader<T> {
     return this.#store.size;
   }
 
-  /** Whether the first list is in the cache, and handlers have been told of it. */
+  /** Whether the first list has been cached and delivered to the handlers. */
   get hasSynced(): boolean {
     return this.#synced;
   }
 
-  /** The cache shows everything up to this version; '' before the first list. */
+  /** The resourceVersion that the cache has reached, or '' before the first list. */
   get resourceVersion(): string {
     return this.#resourceVersion;
   }
@@ -75,12 +76,15 @@ export class Informer<T extends KubernetesObject> implements ObjectReader<T> {
     return this.#store.byIndex(index, value);
   }
 
-  /** At any time; an index of that name which exists already is kept. */
+  /** May be called at any time. Does nothing if an index of that name exists. */
   addIndex(name: string, valuesOf: IndexFunction<T>): void {
     this.#store.addIndex(name, valuesOf);
   }
 
-  /** At any time: what the cache holds already is told as added, at once. @returns removes it */
+  /**
+   * May be called at any time. Cached objects are immediately replayed to `added`.
+   * @returns a function that removes the handler
+   */
   addHandler(handler: InformerHandler<T>): () => void {
     this.#handlers.add(handler);
     for (const object of this.#store.list()) handler.added?.(object);
@@ -89,7 +93,10 @@ export class Informer<T extends KubernetesObject> implements ObjectReader<T> {
     };
   }
 
-  /** @throws the signal's reason, when it aborts first */
+  /**
+   * Waits for the first list.
+   * @throws the signal's reason if it aborts first
+   */
   synced(signal: AbortSignal): Promise<void> {
     if (this.#synced) return Promise.resolve();
     return new Promise((resolve, reject) => {
@@ -107,7 +114,10 @@ export class Informer<T extends KubernetesObject> implements ObjectReader<T> {
     });
   }
 
-  /** Lists and watches until the signal aborts, then resolves. Failures of servers are waited out, never thrown. */
+  /**
+   * Lists and watches until the signal aborts, then resolves. Server and connection errors are
+   * retried, never thrown.
+   */
   run(signal: AbortSignal): Promise<void> {
     return reflect<T>(
       this.resource,

@@ -38,7 +38,7 @@ users:
     user: { token: secret }
 `;
 
-test('reads data and files relative to the kubeconfig', async () => {
+test('reads inline data, and files relative to the kubeconfig', async () => {
   const path = await written(good);
   assert.deepEqual(await loadKubeconfig(path), {
     servers: ['https://10.0.0.1:6443'],
@@ -73,13 +73,13 @@ for (const [what, text, message] of [
   ['an unknown context', 'current-context: x', /context "x" does not exist/],
   ['a file that is not there', good.replace('ca.crt', 'other.crt'), /cannot read a file that the kubeconfig refers to/],
 ] as const) {
-  test(`says what is wrong: ${what}`, async () => {
+  test(`throws a descriptive KubeconfigError for ${what}`, async () => {
     const path = await written(text);
     await assert.rejects(loadKubeconfig(path), (error) => error instanceof KubeconfigError && message.test(error.message));
   });
 }
 
-test('a client comes as what its kubeconfig says now, to the servers it was given, and goes on with what it knows when that cannot be read', async (t) => {
+test('reloads credentials, keeps the server override, and keeps the old credentials if the file is corrupt', async (t) => {
   const seen: (string | undefined)[] = [];
   const server = createServer((request, response) => {
     seen.push(request.headers.authorization);

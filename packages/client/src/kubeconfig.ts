@@ -2,9 +2,9 @@ import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { ConfigError, errorMessage } from '@flotilla/base';
 
-/** Where the API servers are and who we are to them. PEM texts, not paths. */
+/** The API server URLs and the client's credentials. Certificates and keys are PEM, not paths. */
 export interface ConnectionConfig {
-  /** `https://10.0.0.1:6443`; with several, another one takes over when one fails. */
+  /** URLs such as `https://10.0.0.1:6443`. The client fails over between them. */
   readonly servers: readonly string[];
   readonly ca?: string;
   readonly cert?: string;
@@ -17,14 +17,14 @@ export interface ConnectionConfig {
   readonly insecureSkipTlsVerify?: boolean;
   /** The context's default namespace. */
   readonly namespace?: string;
-  /** Where this was read, and is read again: certificates and tokens are replaced while their users run. */
+  /** The kubeconfig to reload, because certificates and tokens rotate while clients run. */
   readonly source?: KubeconfigSource;
 }
 
 interface KubeconfigOptions {
-  /** Another context than `current-context`. */
+  /** Overrides `current-context`. */
   readonly context?: string;
-  /** Other servers than the file names. */
+  /** Overrides the servers in the file. */
   readonly servers?: readonly string[];
   /** Omits the user's credentials, for a caller that sets the Authorization header itself. */
   readonly anonymous?: boolean;
@@ -49,7 +49,7 @@ type Fields = Record<string, unknown>;
 
 /**
  * Reads a kubeconfig file. Relative paths in it are relative to the file.
- * @param options hold when the file is read again as well
+ * @param options also applied when the file is reloaded
  * @throws KubeconfigError
  */
 export async function loadKubeconfig(path: string, options: KubeconfigOptions = {}): Promise<ConnectionConfig> {
@@ -70,7 +70,7 @@ export async function loadKubeconfig(path: string, options: KubeconfigOptions = 
   return { ...(await connectionOf(config, path, context, anonymous)), ...(servers && { servers }), source: { path, ...options } };
 }
 
-/** JSON is YAML as well, and needs no parser that would have to be loaded first. */
+/** Tries JSON first, which avoids loading the YAML parser. */
 async function parseYaml(bytes: Buffer): Promise<unknown> {
   try {
     return JSON.parse(bytes.toString('utf8'));
@@ -80,7 +80,7 @@ async function parseYaml(bytes: Buffer): Promise<unknown> {
   }
 }
 
-/** Whether both reach the same servers as the same client. */
+/** Whether two configurations are equal, ignoring `source`. */
 export function sameConnection(a: ConnectionConfig, b: ConnectionConfig): boolean {
   const facts = ({ source, ...rest }: ConnectionConfig) => JSON.stringify(rest);
   return facts(a) === facts(b);
@@ -153,5 +153,5 @@ function text(value: unknown): string | undefined {
 
 function defined(fields: { [K in keyof ConnectionConfig]: ConnectionConfig[K] | undefined }): ConnectionConfig {
   const kept = Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
-  return kept as unknown as ConnectionConfig; // the same fields, only the undefined ones left out
+  return kept as unknown as ConnectionConfig; // only undefined fields were removed
 }

@@ -1,7 +1,7 @@
 import type { Readable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 
-/** Hands on every line that is not blank, as soon as its end has come. */
+/** Calls `take` with each non-blank line as soon as its newline arrives. */
 export function onLines(source: Readable, take: (line: string) => void): void {
   const decoder = new StringDecoder('utf8');
   let begun = '';

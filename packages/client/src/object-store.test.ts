@@ -8,7 +8,7 @@ function pod(name: string, nodeName?: string): Persisted<Pod> {
   return { apiVersion: 'v1', kind: 'Pod', metadata, spec: { containers: [], ...(nodeName !== undefined && { nodeName }) } };
 }
 
-test('indexes follow the objects, whenever they are added', () => {
+test('indexes track sets and deletes, and include objects stored before addIndex', () => {
   const store = new ObjectStore<Pod>();
   store.set(pod('a'));
   store.addIndex('node', byNodeName);
@@ -22,7 +22,7 @@ test('indexes follow the objects, whenever they are added', () => {
   assert.equal(store.get('ns/a'), undefined);
 });
 
-test('keys go there and back', () => {
+test('splitKey parses namespaced and cluster-scoped keys', () => {
   assert.deepEqual(splitKey('ns/a'), { namespace: 'ns', name: 'a' });
   assert.deepEqual(splitKey('node-1'), { namespace: '', name: 'node-1' });
 });

@@ -2,15 +2,15 @@ import type { KubernetesObject, Persisted } from '@flotilla/api';
 import { defined } from '@flotilla/base';
 import { keyOf } from './resource-type.js';
 
-/** The values under which an object is found: none, one or several. Must depend on the object alone. */
+/** Returns an object's index values, zero or more. Must depend only on the object. */
 export type IndexFunction<T extends KubernetesObject> = (object: Persisted<T>) => readonly string[];
 
-/** What readers of a cache see: the last known state, which may be behind the server's. */
+/** A read-only view of a cache, which may lag behind the server. */
 export interface ObjectReader<T extends KubernetesObject> {
-  /** @param key `namespace/name`, or the name alone for what has no namespace */
+  /** @param key `namespace/name`, or only the name for a cluster-scoped object */
   get(key: string): Persisted<T> | undefined;
   list(): readonly Persisted<T>[];
-  /** In no particular order. */
+  /** Returns the objects with this index value, in no particular order. */
   byIndex(index: string, value: string): readonly Persisted<T>[];
   readonly size: number;
 }
@@ -22,7 +22,7 @@ interface Index<T extends KubernetesObject> {
   readonly buckets: Map<string, Bucket<T>>;
 }
 
-/** Objects by key, and by any number of indexes that are always up to date with them. */
+/** Stores objects by key and keeps any number of indexes up to date. */
 export class ObjectStore<T extends KubernetesObject> implements ObjectReader<T> {
   readonly #objects = new Map<string, Persisted<T>>();
   readonly #indexes = new Map<string, Index<T>>();
@@ -52,7 +52,7 @@ export class ObjectStore<T extends KubernetesObject> implements ObjectReader<T> 
     return this.#indexes.has(name);
   }
 
-  /** Adding an index that is there already does nothing: users of a shared cache ask for the same ones. */
+  /** Does nothing if the index exists, because users of a shared cache add the same indexes. */
   addIndex(name: string, valuesOf: IndexFunction<T>): void {
     if (this.#indexes.has(name)) return;
     const index = { valuesOf, buckets: new Map<string, Bucket<T>>() };
@@ -60,7 +60,7 @@ export class ObjectStore<T extends KubernetesObject> implements ObjectReader<T> 
     for (const [key, object] of this.#objects) insert(index, key, object);
   }
 
-  /** @returns what was there before */
+  /** @returns the replaced object, if any */
   set(object: Persisted<T>): Persisted<T> | undefined {
     const key = keyOf(object);
     const old = this.#objects.get(key);
@@ -72,7 +72,7 @@ export class ObjectStore<T extends KubernetesObject> implements ObjectReader<T> 
     return old;
   }
 
-  /** @returns what was there */
+  /** @returns the deleted object, if any */
   delete(key: string): Persisted<T> | undefined {
     const old = this.#objects.get(key);
     if (old === undefined) return undefined;

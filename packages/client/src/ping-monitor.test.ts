@@ -3,7 +3,10 @@ import { test } from 'node:test';
 import { ManualClock } from '@flotilla/base';
 import { monitorWithPings } from './ping-monitor.js';
 
-/** @returns when the connection was declared dead, if within two minutes, and the number of probes */
+/**
+ * @returns the time at which the connection was declared dead, if within two minutes, and the
+ * number of probes
+ */
 async function simulate(pingMs: number, handshakeMs: number) {
   const clock = new ManualClock();
   let deadAtMs: number | undefined;

@@ -6,17 +6,17 @@ import { InformerBackoff } from './informer-backoff.js';
 import { listPageSize, watchTimeoutSecondsMax, watchTimeoutSecondsMin } from './limits.js';
 import type { ResourceClient } from './resource-client.js';
 
-/** Where a reflector puts what it learns. */
+/** The cache that a reflector keeps up to date. */
 export interface ReflectorTarget<T extends KubernetesObject> {
-  /** All there is. */
+  /** Replaces the contents with the result of a list. */
   replace(objects: readonly Persisted<T>[]): void;
   set(object: Persisted<T>): void;
   delete(object: Persisted<T>): void;
-  /** Everything up to this version has been told. */
+  /** Called once all changes up to this resourceVersion have been delivered. */
   reached(resourceVersion: string): void;
 }
 
-/** A watch that ends sooner than this counts as a failure: it must not be opened again without a pause. */
+/** A watch that ends sooner than this counts as a failure, so it is reopened with a backoff. */
 const shortWatchMs = 1_000;
 /** A watch that lasted this long has worked, even if it had no events and ended with an error. */
 const longWatchMs = 30_000;
@@ -29,7 +29,7 @@ export async function reflect<T extends KubernetesObject>(
   signal: AbortSignal,
 ): Promise<void> {
   const { clock, random, log } = resource.client;
-  // Where the next watch starts; undefined: list first, at least as fresh as `listFrom`.
+  // Where the next watch starts. If undefined, list first at the resourceVersion `listFrom`.
   let resourceVersion: string | undefined;
   let listFrom: string = options.initialResourceVersion ?? '0';
   const backoff = new InformerBackoff(clock, random);
@@ -111,12 +111,15 @@ function watchFrom<T extends KubernetesObject>(
   return resource.watch({ namespace, labelSelector, fieldSelector, resourceVersion, timeoutSeconds, signal });
 }
 
-/** Answers that are not JSON come from something between us and the server. */
+/**
+ * Whether the error is not a local bug. A SyntaxError means that a proxy or load balancer sent a
+ * non-JSON response.
+ */
 function isServersFault(error: unknown): error is Error {
   return error instanceof StatusError || error instanceof ConnectionError || error instanceof SyntaxError;
 }
 
-/** The version we have is too old to go on from, or from the future of a store that was restored or replaced. */
+/** Whether the resourceVersion is too old, or is ahead of a restored or replaced store. */
 function mustRelist(error: unknown): boolean {
   return hasReason(error, 'Expired', 'Gone', 'BadRequest') || hasCause(error, 'ResourceVersionTooLarge');
 }

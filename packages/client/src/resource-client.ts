@@ -65,8 +65,9 @@ const patchContentTypes: Record<PatchType, string> = {
 };
 
 /**
- * The verbs of one kind. A written object's namespace is its `metadata.namespace`, or `options.namespace`.
- * Every verb throws StatusError (the server's answer), ConnectionError (no answer), or the signal's reason.
+ * A typed client for one kind. Writes use the object's `metadata.namespace`, or else
+ * `options.namespace`. Every method throws StatusError for an error response, ConnectionError for
+ * no response, or the signal's reason.
  */
 export class ResourceClient<T extends KubernetesObject> {
   readonly type: ResourceNames;
@@ -81,7 +82,7 @@ export class ResourceClient<T extends KubernetesObject> {
     return this.#call('GET', this.#path(options, name), { resourceVersion: options.resourceVersion }, options);
   }
 
-  /** Items carry `apiVersion` and `kind`, though the server leaves them out of lists. */
+  /** Adds `apiVersion` and `kind` to the items, since the server omits them in lists. */
   async list(options: ListOptions = {}): Promise<ResourceList<T>> {
     const { labelSelector, fieldSelector, limit, resourceVersion, resourceVersionMatch } = options;
     const query = { labelSelector, fieldSelector, limit, continue: options.continue, resourceVersion, resourceVersionMatch };
@@ -97,7 +98,7 @@ export class ResourceClient<T extends KubernetesObject> {
     return this.#call('POST', this.#path(this.#at(object, options)), writeQuery(options), options, this.#complete(object));
   }
 
-  /** With the `resourceVersion` that was read, a conflicting write in between yields StatusError Conflict (409). */
+  /** Throws StatusError Conflict (409) if the object's `resourceVersion` is outdated. */
   update(object: T, options: WriteOptions = {}): Promise<Persisted<T>> {
     return this.#put(object, options);
   }
@@ -144,9 +145,10 @@ export class ResourceClient<T extends KubernetesObject> {
   }
 
   /**
-   * Changes as they happen, in `resourceVersion` order, until the server ends the watch (normal, after minutes: watch again from
-   * the last `resourceVersion` seen), the consumer stops iterating, or the signal aborts (throws its reason).
-   * @throws StatusError Expired (410) when `resourceVersion` is compacted: list again
+   * Yields events in `resourceVersion` order until the server ends the watch, the consumer stops
+   * iterating, or the signal aborts, which throws its reason. The server normally ends a watch
+   * after some minutes; watch again from the last `resourceVersion` seen.
+   * @throws StatusError Expired (410) if `resourceVersion` has been compacted; list again
    */
   watch(options: WatchOptions = {}): AsyncGenerator<WatchEvent<T>, void, undefined> {
     return openWatch<T>(this.client, this.#path(options), options);

@@ -1,6 +1,9 @@
 import { apiVersionOf, type KubernetesObject, type ResourceNames } from '@flotilla/api';
 
-/** `/apis/apps/v1/namespaces/default/deployments/hello/status`; without a namespace, the resource in all of them. */
+/**
+ * Builds a path such as `/apis/apps/v1/namespaces/default/deployments/hello/status`. Without a
+ * namespace, the path covers all namespaces.
+ */
 export function resourcePath(type: ResourceNames, namespace?: string, name?: string, subresource?: string): string {
   const version = apiVersionOf(type);
   const parts = [type.group === '' ? `/api/${version}` : `/apis/${version}`];
@@ -11,7 +14,7 @@ export function resourcePath(type: ResourceNames, namespace?: string, name?: str
   return parts.join('/');
 }
 
-/** `default/web-1`, or `node-1` for what has no namespace: the key of caches and work queues. */
+/** Returns the cache and work queue key: `default/web-1`, or `node-1` if cluster-scoped. */
 export function keyOf(object: Pick<KubernetesObject, 'metadata'>): string {
   const { namespace, name } = object.metadata;
   return joinKey(namespace, name ?? '');

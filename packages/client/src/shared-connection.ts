@@ -11,13 +11,18 @@ export interface Failover {
   onDead(server: string, error: Error): void;
 }
 
-/** One HTTP/2 connection with any number of answers without an end. It is closed when it has not had one for a while, and keeps no process alive until then. */
+/**
+ * An HTTP/2 connection that multiplexes watches. Without open streams it does not keep the process
+ * alive, and it closes after `keepAliveMs`.
+ */
 export class SharedConnection {
   readonly server: string;
   readonly #session: ClientHttp2Session;
   readonly #clock: Clock;
   readonly #failover: Failover;
-  /** After it, new answers come over a new connection, so that load spreads again after a server came back. */
+  /**
+   * After this time new watches use a new connection, which rebalances load after a server restart.
+   */
   readonly #freshUntilMs: number;
   #streams = 0;
   #retired = false;
@@ -46,10 +51,10 @@ export class SharedConnection {
     if (this.#streams === 0) this.#wake();
     this.#streams += 1;
     const cancelTimeout = this.#clock.after(connectTimeoutMs, () => {
-      this.retire(); // whatever is at its other end, the next request tries a new connection
+      this.retire(); // the next request uses a new connection
       stream.destroy(new Error(`no response within ${connectTimeoutMs} ms`));
     });
-    stream.once('response', cancelTimeout); // a watch may be silent
+    stream.once('response', cancelTimeout); // after its headers, a watch may be idle
     stream.once('close', () => {
       cancelTimeout();
       this.#streams -= 1;

@@ -20,7 +20,7 @@ const pair = authority.issue({ commonName: 'server', hosts: ['127.0.0.1'] });
 const event = (name: string) => `${JSON.stringify({ type: 'ADDED', object: { metadata: { name, resourceVersion: '1' } } })}\n`;
 
 function portOf(server: { address(): unknown }): number {
-  return (server.address() as AddressInfo).port; // a TCP server has no other kind
+  return (server.address() as AddressInfo).port; // always an AddressInfo for TCP
 }
 
 function clientOf(port: number, clock = new ManualClock()): ApiClient {
@@ -39,7 +39,7 @@ describe('watches over HTTP/2', () => {
   let server: Http2SecureServer;
   let sessions: ServerHttp2Session[];
   let sockets: Socket[];
-  /** Watches that were asked for. */
+  /** The number of watch requests that the server has received. */
   let seen: number;
   let answer: (stream: ServerHttp2Stream, path: string, token: string | undefined) => void;
   let clock: ManualClock;
@@ -79,7 +79,7 @@ describe('watches over HTTP/2', () => {
     server.close();
   });
 
-  test('share a connection, up to the number that the server allows on it', async () => {
+  test('share a connection, up to the stream limit of the server', async () => {
     const watches = ['a', 'b', 'c'].map(watch);
     assert.deepEqual(await Promise.all(watches.map(nextName)), ['Bearer secret a', 'Bearer secret b', 'Bearer secret c']);
     assert.equal(sessions.length, 1);
@@ -93,7 +93,7 @@ describe('watches over HTTP/2', () => {
     for (const one of [...watches, ...more, next]) await one.return();
   });
 
-  test('get a new connection after a while, so that a server that came back gets its share', async () => {
+  test('use a new connection once the old one reaches its maximum age', async () => {
     const before = watch('a');
     await nextName(before);
     clock.advance(pingIntervalMs - 1);
@@ -108,7 +108,7 @@ describe('watches over HTTP/2', () => {
     await later.return();
   });
 
-  test('take lines as they come, in pieces that cut characters, too', async () => {
+  test('reassemble a line whose chunks split a UTF-8 character', async () => {
     const bytes = Buffer.from(`${event('Zoë')}\n${event('b')}`);
     answer = (stream) => {
       stream.respond({ ':status': 200 });
@@ -121,7 +121,7 @@ describe('watches over HTTP/2', () => {
     assert.deepEqual(names, ['Zoë', 'b']);
   });
 
-  test('pass on every event, in order, to a reader that is slow', async () => {
+  test('deliver every event in order to a slow reader', async () => {
     const count = 20_000;
     answer = (stream) => {
       stream.respond({ ':status': 200 });
@@ -136,7 +136,7 @@ describe('watches over HTTP/2', () => {
     assert.equal(seen, count);
   });
 
-  test('tell why they are refused', async () => {
+  test('throw the Status of an error response', async () => {
     answer = (stream) => {
       stream.respond({ ':status': 410 });
       stream.end(JSON.stringify(new StatusError(410, 'Expired', 'too old resource version').status));
@@ -165,7 +165,7 @@ describe('watches over HTTP/2', () => {
     });
   }
 
-  test('try another connection when there is no answer; the others go on', async () => {
+  test('use a new connection after a response timeout, without closing the open watches', async () => {
     const first = watch('a');
     await nextName(first);
     const answering = answer;
@@ -181,7 +181,7 @@ describe('watches over HTTP/2', () => {
     await Promise.all([first.return(), next.return()]);
   });
 
-  test('are still checked by pings on a connection that takes no new ones, which closes after the last', async () => {
+  test('keep pinging a retired connection, and close it after its last watch', async () => {
     const first = watch('a');
     await nextName(first);
     answer = () => {};
@@ -199,7 +199,7 @@ describe('watches over HTTP/2', () => {
     await eventually('the connection is closed', () => sessions[0]?.destroyed === true);
   });
 
-  test("leave a connection that cannot be checked after the server's GOAWAY", async () => {
+  test('fail when their connection can no longer be pinged after a GOAWAY', async () => {
     const stranded = watch();
     await nextName(stranded);
     const ended = assert.rejects(stranded.next(), ConnectionError);
@@ -211,7 +211,7 @@ describe('watches over HTTP/2', () => {
     await ended;
   });
 
-  test('end on the server when their reader leaves', async () => {
+  test('close their stream, but not the connection, when the reader stops', async () => {
     let ended = false;
     answer = (stream) => {
       stream.respond({ ':status': 200 });
@@ -259,7 +259,7 @@ describe('watches over HTTP/2', () => {
   });
 });
 
-test('watches go over WebSockets where a server knows HTTP/1.1 alone', async () => {
+test('watches fall back to WebSocket when the server supports only HTTP/1.1', async () => {
   const server = createHttpsServer(pair);
   const sockets = new WebSocketServer({ server });
   sockets.on('connection', (socket) => socket.send(event('a')));
@@ -278,7 +278,7 @@ test('watches go over WebSockets where a server knows HTTP/1.1 alone', async () 
   await client.close();
 });
 
-test('a server that allows no requests on a connection is not dialed again and again', async () => {
+test('a server that allows no HTTP/2 streams is dialed only once', async () => {
   let sessions = 0;
   const server = createSecureServer({ ...pair, settings: { maxConcurrentStreams: 0 } });
   server.on('session', () => sessions++);
@@ -291,7 +291,7 @@ test('a server that allows no requests on a connection is not dialed again and a
   await new Promise((resolve) => server.close(resolve));
 });
 
-test('a server that nobody answers for, or that is somebody else, is told of at once', async () => {
+test('a watch fails immediately when the server is untrusted or refuses connections', async () => {
   const server = createSecureServer(new TestAuthority().issue({ commonName: 'stranger', hosts: ['127.0.0.1'] }));
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
@@ -305,7 +305,7 @@ test('a server that nobody answers for, or that is somebody else, is told of at 
   await client.close();
 });
 
-test('a connection without watches keeps no process alive', async (t) => {
+test('a connection without watches does not keep the process alive', async (t) => {
   const server = createSecureServer(pair, (_request, response) => response.write(event('a')));
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');

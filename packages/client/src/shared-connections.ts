@@ -12,8 +12,9 @@ interface Servers {
 }
 
 /**
- * HTTP/2 for answers without an end: one connection to a server carries them all, and further ones only what the server does not allow on it.
- * Each in a connection of its own would cost the two sides 130 KiB and a handshake.
+ * Multiplexes watches over one HTTP/2 connection per server, and opens more when the server's
+ * stream limit is reached. A connection per watch would cost a handshake and 130 KiB across client
+ * and server.
  */
 export class SharedConnections {
   readonly #clock: Clock;
@@ -21,7 +22,7 @@ export class SharedConnections {
   readonly #servers: Servers;
   readonly #open = new Set<SharedConnection>();
   readonly #dialing = new Map<string, Promise<void>>();
-  /** Servers, or proxies before them, that speak HTTP/1.1 alone. */
+  /** Servers that support only HTTP/1.1, or are behind a proxy that does. */
   readonly #others = new Set<string>();
   #closed = false;
 
@@ -31,7 +32,10 @@ export class SharedConnections {
     this.#tls = tls;
   }
 
-  /** @returns undefined for a server that does not speak HTTP/2. @throws when there is no connection to be had */
+  /**
+   * @returns undefined if the server does not support HTTP/2
+   * @throws if no connection can be established
+   */
   async get(server: string, path: string, headers: Readonly<Record<string, string>>): Promise<ClientHttp2Stream | undefined> {
     while (server.startsWith('https:') && !this.#others.has(server)) {
       for (const connection of this.#open) {
@@ -42,18 +46,18 @@ export class SharedConnections {
     return undefined;
   }
 
-  /** What is under way goes on, and then its connection ends. */
+  /** Closes each connection once its open streams have ended. */
   retire(): void {
     for (const connection of this.#open) connection.retire();
   }
 
-  /** Breaks off what is under way. */
+  /** Closes all connections and aborts their streams. */
   destroy(): void {
     this.#closed = true;
     for (const connection of this.#open) connection.destroy();
   }
 
-  /** Whoever comes while a connection is being made waits for that one. */
+  /** Concurrent callers share one dial per server. */
   #dialed(server: string): Promise<void> {
     const known = this.#dialing.get(server);
     if (known !== undefined) return known;
@@ -84,7 +88,7 @@ export class SharedConnections {
     this.#open.add(connection);
     session.once('close', () => this.#open.delete(connection));
     if (this.#closed) connection.destroy();
-    // Or whoever waits for it would dial again at once, without end.
+    // Without this error, `get` would redial in an endless loop.
     if (!connection.hasRoom()) throw new Error('the server allows no HTTP/2 streams on a new connection');
   }
 }

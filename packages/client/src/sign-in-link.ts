@@ -41,7 +41,8 @@ export async function createSignInLink(client: ApiClient, url: string): Promise<
   const { items } = await secrets.list({ ...names, labelSelector: 'flotilla.local/sign-in=link' });
   for (const { metadata } of items) {
     const ageMs = client.clock.wallMs() - Date.parse(metadata.creationTimestamp ?? '');
-    if (ageMs > linkLifetimeMs) await secrets.delete(metadata.name, names).catch(() => {}); // the next one tries again
+    // retried with the next link
+    if (ageMs > linkLifetimeMs) await secrets.delete(metadata.name, names).catch(() => {});
   }
   return `${url}/login/${code}`;
 }

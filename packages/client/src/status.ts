@@ -1,19 +1,23 @@
 import { type Status, StatusError, statusErrorFrom } from '@flotilla/api';
 
-/** The StatusError in an answer's body; proxies and half-started servers answer with something else than a Status. */
+/**
+ * Converts an error response to a StatusError. The body need not be a Status, since proxies and
+ * starting servers send other content.
+ */
 export function statusErrorOf(code: number, body: string): StatusError {
   try {
     const parsed: unknown = JSON.parse(body);
     if (isStatus(parsed)) return statusErrorFrom(parsed, code);
   } catch {
-    // Not JSON: the text itself is all there is to tell.
+    // Not JSON: use the text as the message.
   }
   const text = body.trim().slice(0, 1_000);
   return new StatusError(code, reasons[code] ?? '', text === '' ? `the server responded with HTTP status ${code}` : text);
 }
 
 export function isStatus(value: unknown): value is Status {
-  return typeof value === 'object' && value !== null && (value as { kind?: unknown }).kind === 'Status'; // read after checking
+  // checked to be an object
+  return typeof value === 'object' && value !== null && (value as { kind?: unknown }).kind === 'Status';
 }
 
 const reasons: Readonly<Record<number, string>> = {

@@ -31,7 +31,7 @@ export interface RawRequest {
   readonly contentType?: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly signal?: AbortSignal | undefined;
-  /** For answers without an end (logs, watches): no limit on the silence between two chunks. */
+  /** Disables the timeout between body chunks, for unbounded responses such as followed logs. */
   readonly streaming?: boolean;
 }
 
@@ -45,11 +45,11 @@ export interface RawResponse {
 /** One request to one server. */
 export interface Attempt {
   readonly method: RawRequest['method'];
-  /** With the port. */
+  /** The host and port. */
   readonly host: string;
-  /** Undefined: there was no answer. */
+  /** The HTTP status, or undefined if there was no response. */
   readonly code: number | undefined;
-  /** Until the answer began. */
+  /** The time until the response headers arrived or the attempt failed. */
   readonly seconds: number;
 }
 
@@ -60,13 +60,13 @@ export interface TransportOptions {
   readonly log: Logger;
   readonly userAgent?: string | undefined;
   readonly onAttempt?: ((attempt: Attempt) => void) | undefined;
-  /** Further headers of a request that is sent now. */
+  /** Returns additional headers when a request is sent. */
   readonly moreHeaders?: ((method: string) => Readonly<Record<string, string>>) | undefined;
 }
 
 const contexts = new WeakMap<ConnectionConfig, SecureContext>();
 
-/** Keys and authorities are read once, not for every connection: that takes longer than the handshake. */
+/** Caches the TLS context, because parsing keys and CAs takes longer than a handshake. */
 function contextOf(connection: ConnectionConfig): SecureContext {
   const known = contexts.get(connection);
   if (known !== undefined) return known;
@@ -81,9 +81,9 @@ function contextOf(connection: ConnectionConfig): SecureContext {
 }
 
 /**
- * HTTPS to whichever API server answers. Keeps connections alive; sticks to one server until it fails, then moves on.
- * Reads are tried on every server; a write only as long as no server can have seen it. What came from a kubeconfig is read again
- * when that changes, with no request lost.
+ * Sends requests over keep-alive connections to one API server, and fails over to the next when it
+ * fails. Reads are retried on every server. A write is retried only if no server can have received
+ * it. A changed kubeconfig is reloaded without failing any request.
  */
 export class Transport {
   readonly reachability: Reachability;
@@ -91,7 +91,7 @@ export class Transport {
   #connection: ConnectionConfig;
   #readAtMs: number;
   #agent: Agent;
-  /** For logs that are followed, each of which keeps a connection for itself. */
+  /** The agent for followed logs, each of which occupies a connection. */
   #streams: Agent;
   #watches: SharedConnections;
   #current: number;
@@ -108,7 +108,7 @@ export class Transport {
     this.#current = randomInt(options.random, 0, options.connection.servers.length);
   }
 
-  /** Before a request or a watch: whoever sends them comes as what the kubeconfig says now. Never rejects. */
+  /** Reloads the kubeconfig if it is due. Called before each request and watch. Never rejects. */
   async refresh(): Promise<void> {
     const { clock, log } = this.#options;
     const { source } = this.#connection;
@@ -125,7 +125,7 @@ export class Transport {
     const before = [this.#agent, this.#streams];
     this.#agent = this.#openAgent(connectionsMax);
     this.#streams = this.#openAgent(null);
-    for (const agent of before) void agent.close(); // once what is under way has ended
+    for (const agent of before) void agent.close(); // waits for in-flight requests
     this.#watches.retire();
     this.#watches = this.#openWatches();
     log.info({ path: source.path }, 'kubeconfig reloaded');
@@ -169,7 +169,7 @@ export class Transport {
     });
   }
 
-  /** What a TLS client socket needs to trust the servers and to be known to them. */
+  /** Returns the TLS options for verifying the servers and presenting the client certificate. */
   tls(): { secureContext?: SecureContext; servername?: string; rejectUnauthorized?: boolean } {
     const { servers, serverName, insecureSkipTlsVerify } = this.#connection;
     return {
@@ -179,7 +179,7 @@ export class Transport {
     };
   }
 
-  /** Headers of every request: who we are. */
+  /** Returns the User-Agent and Authorization headers of every request. */
   identity(): Record<string, string> {
     const { token, username, password } = this.#connection;
     const headers: Record<string, string> = { 'user-agent': this.#options.userAgent ?? 'flotilla' };
@@ -201,8 +201,8 @@ export class Transport {
   }
 
   /**
-   * @returns any answer, errors of the server too
-   * @throws ConnectionError when none came; the signal's reason when it aborts
+   * @returns the response, even if its status is an error
+   * @throws ConnectionError if there is no response; the signal's reason when it aborts
    */
   async request(request: RawRequest): Promise<RawResponse> {
     await this.refresh();
@@ -216,9 +216,9 @@ export class Transport {
   }
 
   /**
-   * An answer without an end over the HTTP/2 connection that they share.
-   * @returns undefined for a server that does not speak it
-   * @throws when there is no connection to be had
+   * Opens a watch stream on the shared HTTP/2 connection.
+   * @returns undefined if the server does not support HTTP/2
+   * @throws if no connection can be established
    */
   openStream(server: string, pathAndQuery: string): Promise<ClientHttp2Stream | undefined> {
     return this.#watches.get(server, pathAndQuery, { accept: 'application/json', ...this.identity() });
@@ -231,7 +231,7 @@ export class Transport {
 
   async #anyServer(request: RawRequest): Promise<RawResponse> {
     const readOnly = request.method === 'GET' || request.method === 'HEAD';
-    // One attempt more than there are servers: with a balancer in front, the second connection reaches another one.
+    // One extra attempt, because behind a load balancer a new connection may reach another server.
     let attemptsLeft = this.#connection.servers.length + 1;
     for (;;) {
       const { server } = this;
@@ -296,7 +296,7 @@ export class Transport {
   }
 }
 
-/** `?labelSelector=app%3Dweb&watch=1`, or '' for nothing. */
+/** Returns a query string such as `?labelSelector=app%3Dweb&watch=1`, or '' if it is empty. */
 export function queryText(query: Query | undefined): string {
   const search = new URLSearchParams();
   for (const [name, value] of Object.entries(query ?? {})) if (value !== undefined) search.set(name, String(value));
@@ -304,7 +304,10 @@ export function queryText(query: Query | undefined): string {
   return text === '' ? '' : `?${text}`;
 }
 
-/** 429 is a promise that nothing was done; a 503 is one only for reads. */
+/**
+ * Returns the Retry-After delay if a retry is safe. A 429 guarantees that the request was not
+ * executed. A 503 does not, so it is retried only for GET.
+ */
 function retryDelayMs(request: RawRequest, response: RawResponse): number | undefined {
   const header = response.headers['retry-after'];
   const seconds = typeof header === 'string' ? Number(header) : Number.NaN;

@@ -3,7 +3,7 @@ import { ConnectionError, mayHaveBeenSent } from './connection-error.js';
 import type { EventStream } from './event-stream.js';
 import { feedFromRequest } from './watch-request.js';
 
-/** One watch's connection, or its part of one. */
+/** The source of a watch's events: an HTTP/2 stream or a WebSocket. */
 export interface WatchFeed {
   pause(): void;
   resume(): void;
@@ -11,9 +11,9 @@ export interface WatchFeed {
 }
 
 /**
- * Feeds a watch's events, one text per event, into a stream until either side ends it: over the HTTP/2 connection that all watches share, or, where
- * a server has none to offer, over a WebSocket.
- * @returns what ends it
+ * Pushes a watch's serialized events into `stream` until either side ends the watch. Uses the
+ * shared HTTP/2 connection, or a WebSocket if the server does not support HTTP/2.
+ * @returns a function that closes the watch
  */
 export function feedWatch({ transport, clock }: ApiClient, pathAndQuery: string, stream: EventStream): () => void {
   const { server } = transport;
@@ -37,7 +37,7 @@ export function feedWatch({ transport, clock }: ApiClient, pathAndQuery: string,
     const request = await transport.openStream(server, pathAndQuery);
     transport.reachability.succeeded(server);
     if (request !== undefined) return feedFromRequest(request, stream, fail);
-    const { WatchSocket } = await import('./watch-socket.js'); // memory that most processes need not spend
+    const { WatchSocket } = await import('./watch-socket.js'); // loaded lazily to save memory
     return new WatchSocket(transport, clock, server, pathAndQuery, stream, fail);
   };
   open().then((opened) => {

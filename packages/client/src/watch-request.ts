@@ -5,7 +5,7 @@ import { onLines } from './lines.js';
 import { statusErrorOf } from './status.js';
 import type { WatchFeed } from './watch-feed.js';
 
-/** A watch as one of the requests of an HTTP/2 connection: lines of JSON. */
+/** Reads a watch from an HTTP/2 stream of JSON lines. */
 export function feedFromRequest(request: ClientHttp2Stream, stream: EventStream, fail: (error: unknown) => void): WatchFeed {
   let status: number | undefined;
   request.once('response', ({ ':status': answered = 500 }) => {
@@ -14,7 +14,7 @@ export function feedFromRequest(request: ClientHttp2Stream, stream: EventStream,
     else text(request).then((body) => stream.fail(statusErrorOf(answered, body)), fail);
   });
   request.on('error', fail);
-  // Node.js tells of an 'end' when a stream breaks off, too.
+  // Listen for 'close', because Node.js also emits 'end' when a stream is aborted.
   request.once('close', () => {
     if (request.rstCode !== constants.NGHTTP2_NO_ERROR || status === undefined)
       fail(new Error('the connection was closed unexpectedly'));

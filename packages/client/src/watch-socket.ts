@@ -8,7 +8,9 @@ import type { Transport } from './transport.js';
 import { refusalOf } from './upgrade-error.js';
 import type { WatchFeed } from './watch-feed.js';
 
-/** A watch over a WebSocket. A server or proxy that ignores the upgrade answers with lines of JSON instead, which do as well. */
+/**
+ * A watch over a WebSocket. Falls back to JSON lines if the server or a proxy ignores the upgrade.
+ */
 export class WatchSocket implements WatchFeed {
   readonly #clock: Clock;
   readonly #socket: WebSocket;
@@ -34,7 +36,7 @@ export class WatchSocket implements WatchFeed {
       headers: transport.identity(),
       perMessageDeflate: false,
       handshakeTimeout: connectTimeoutMs,
-      maxPayload: 0, // an object may have any size that the API server lets through
+      maxPayload: 0, // no limit: the API server limits the size of objects
       skipUTF8Validation: true,
     });
     this.#listen();
@@ -65,7 +67,7 @@ export class WatchSocket implements WatchFeed {
     });
     this.#socket.on('unexpected-response', (_request, response) => {
       this.#plain = response;
-      response.socket.setTimeout(0); // the handshake's limit; the stream itself may be silent
+      response.socket.setTimeout(0); // clear the handshake timeout: a watch may be idle
       response.on('error', this.#fail);
       if (response.statusCode === 200) {
         onLines(response, (line) => this.#stream.push(line));
@@ -73,7 +75,7 @@ export class WatchSocket implements WatchFeed {
       } else
         refusalOf(response).then(
           (refusal) => this.#stream.fail(refusal),
-          () => {}, // its error has been told
+          () => {}, // reported by the response's error listener
         );
     });
     this.#socket.on('error', this.#fail);
@@ -86,7 +88,10 @@ export class WatchSocket implements WatchFeed {
     });
   }
 
-  /** A server that vanished without a word (power, network) is found out by its silence. */
+  /**
+   * Detects a server that disappeared without closing the connection, as after a power or network
+   * failure.
+   */
   #ping(): void {
     if (this.#socket.readyState === WebSocket.OPEN) {
       if (!this.#heard) {

@@ -7,14 +7,16 @@ import { feedWatch } from './watch-feed.js';
 
 export type WatchEvent<T extends KubernetesObject> =
   | { readonly type: 'ADDED' | 'MODIFIED' | 'DELETED'; readonly object: Persisted<T> }
-  /** Nothing changed up to this resourceVersion; the object carries nothing else. */
+  /** Reports that the watch has reached this resourceVersion. The object has no other data. */
   | { readonly type: 'BOOKMARK'; readonly object: Persisted<T> };
 
 export interface WatchOptions {
   readonly namespace?: string | undefined;
   readonly labelSelector?: string | undefined;
   readonly fieldSelector?: string | undefined;
-  /** Events after this one; without it, synthetic ADDED events for what exists come first. */
+  /**
+   * Starts after this version. If unset, synthetic ADDED events for existing objects come first.
+   */
   readonly resourceVersion?: string;
   readonly allowWatchBookmarks?: boolean;
   readonly timeoutSeconds?: number;
@@ -45,7 +47,8 @@ export async function* openWatch<T extends KubernetesObject>(
 }
 
 function eventOf<T extends KubernetesObject>(text: string): WatchEvent<T> {
-  const event = parseJson(text) as WatchEvent<T> | { type: 'ERROR'; object: Status }; // the documented shape of a watch
+  // the documented watch event format
+  const event = parseJson(text) as WatchEvent<T> | { type: 'ERROR'; object: Status };
   if (event.type === 'ERROR') throw statusErrorFrom(event.object);
   if (isStatus(event)) throw statusErrorFrom(event);
   return event;

@@ -14,7 +14,7 @@ export interface AccessUser {
   readonly extra?: Readonly<Record<string, readonly string[]>>;
 }
 
-/** What somebody wants to do, as a SubjectAccessReview says it. */
+/** The action to authorize, in the form of a SubjectAccessReview's attributes. */
 export type AccessAttributes =
   | { readonly resourceAttributes: Readonly<Record<string, string>> }
   | { readonly nonResourceAttributes: { readonly path: string; readonly verb: string } };
@@ -27,14 +27,17 @@ interface SubjectAccessReview {
   readonly status?: { readonly allowed?: boolean | null } | null;
 }
 
-/** How long the API server's word stays good. */
+/** How long review results are cached. */
 export interface AccessTtls {
   readonly tokenMs: number;
   readonly allowedMs: number;
   readonly deniedMs: number;
 }
 
-/** Who may use a component's own HTTPS server: the API server knows, and is asked with the component's own identity. */
+/**
+ * Delegates authentication and authorization for a component's HTTPS server to the API server. The
+ * TokenReviews and SubjectAccessReviews are sent with the component's own credentials.
+ */
 export class DelegatedAccess {
   readonly #client: Pick<ApiClient, 'request'>;
   readonly #clock: Clock;
@@ -50,7 +53,11 @@ export class DelegatedAccess {
     this.#decisions = new ExpiringCache(clock, accessCacheEntriesMax);
   }
 
-  /** @returns undefined for who shows no credential, or none that is good @throws when the API server cannot be asked */
+  /**
+   * Authenticates a request by its client certificate or bearer token.
+   * @returns undefined if the request has no valid credential
+   * @throws if the TokenReview request fails
+   */
   async userOf(request: IncomingMessage): Promise<AccessUser | undefined> {
     const socket = request.socket as TLSSocket; // an HTTPS server's sockets are TLS sockets
     const subject = verifiedSubject(socket);
@@ -62,7 +69,7 @@ export class DelegatedAccess {
     return token === undefined ? undefined : (this.#tokens.get(token) ?? this.#review(token));
   }
 
-  /** @throws when the API server cannot be asked */
+  /** @throws if the SubjectAccessReview request fails */
   async allows({ username, uid, groups, extra }: AccessUser, attributes: AccessAttributes): Promise<boolean> {
     const spec = { user: username, uid, groups, extra, ...attributes };
     const key = JSON.stringify(spec);

@@ -5,7 +5,7 @@ interface Entry<T> {
   readonly expiresAtMs: number;
 }
 
-/** Answers that stay good for a while, each for its own. When it is full, the oldest goes. */
+/** A cache with a TTL per entry. When it is full, the oldest entry is evicted. */
 export class ExpiringCache<T> {
   readonly #clock: Clock;
   readonly #entriesMax: number;

@@ -8,7 +8,7 @@ import { ConnectionError } from '../connection-error.js';
 import type { RawRequest } from '../transport.js';
 import { pageAccess } from './page-access.js';
 
-/** An API server that knows one token, and allows who is named so. */
+/** A fake API server that accepts the token `good` and authorizes only the user `allowed`. */
 function reviews(allowed: string) {
   const asked: string[] = [];
   const request = async ({ path, body }: RawRequest) => {
@@ -29,7 +29,7 @@ const withCertificate = (CN: string, O: string) =>
     socket: { authorized: true, getPeerCertificate: () => ({ subject: { CN, O } }) },
   }) as unknown as IncomingMessage;
 
-test('who reads metrics is whom the API server allows to', async () => {
+test('serves /metrics only to users whom the API server authorizes, and caches the reviews', async () => {
   const { asked, client } = reviews('prometheus');
   const access = pageAccess(client, new ManualClock());
   assert.equal(await access(withToken('good'), '/metrics'), undefined);
@@ -46,7 +46,7 @@ test('who reads metrics is whom the API server allows to', async () => {
   });
 });
 
-test('an API server that does not answer is told of', async () => {
+test('responds with 500 when the API server is unreachable', async () => {
   const client = { request: () => Promise.reject(new Error('connection refused')) };
   const refusal = await pageAccess(client, new ManualClock())(withToken('good'), '/metrics');
   assert.deepEqual(refusal, { code: 500, text: 'Authorization error (TokenReview): connection refused\n' });

@@ -5,7 +5,7 @@ import { loadKubeconfig } from '../kubeconfig.js';
 import { pageAccessTtls } from '../limits.js';
 import { type AccessTtls, DelegatedAccess } from './delegated-access.js';
 
-/** Why somebody may not see a page. */
+/** The response to a rejected request. */
 interface Refusal {
   readonly code: 401 | 403 | 500;
   readonly text: string;
@@ -14,7 +14,8 @@ interface Refusal {
 type PageAccess = (request: IncomingMessage, path: string) => Promise<Refusal | undefined>;
 
 /**
- * Who may read pages such as `/metrics` of a component's own server: whom the API server allows to `get` that path.
+ * Guards a component's non-resource paths, such as `/metrics`. The API server must authorize the
+ * user to `get` the path.
  */
 export function pageAccess(client: Pick<ApiClient, 'request'>, clock: Clock, ttls: AccessTtls = pageAccessTtls): PageAccess {
   const access = new DelegatedAccess(client, clock, ttls);
@@ -40,8 +41,8 @@ interface DelegationFlags {
 }
 
 /**
- * `pageAccess` as the flags configure it.
- * @param own sends the reviews for which no kubeconfig is set
+ * Creates a `pageAccess` from the delegated authentication and authorization flags.
+ * @param own the component's client, used for reviews that have no kubeconfig flag
  * @throws KubeconfigError
  */
 export async function openPageAccess(flags: DelegationFlags, own: ApiClient): Promise<PageAccess> {

@@ -24,7 +24,10 @@ import { ApiClient, type ApiClientOptions } from '../api-client.js';
 import { FakeStorage } from './fake-storage.js';
 import { testClock, testRandom } from './test-clock.js';
 
-/** What becomes of a request; 'drop' breaks the connection before it is carried out, 'lose' after, 'cut' amid the answer. */
+/**
+ * A fault to inject into a request. The connection breaks before the request is executed ('drop'),
+ * after it ('lose'), or in the middle of the response ('cut'). An object is sent as an error.
+ */
 export type Fault =
   | 'drop'
   | 'lose'
@@ -41,21 +44,25 @@ interface Target {
 }
 
 /**
- * An API server in a test's own process, over real HTTP and WebSocket: for tests of what talks to one. No authentication,
- * no admission but `admit`; objects are defaulted and validated as the real one does it.
+ * An in-process fake API server with real HTTP and WebSocket, for testing clients. It has no
+ * authentication, and no admission other than `admit`. Created objects are defaulted and validated
+ * as in the real server.
  */
 export class FakeCluster {
   readonly storage = new FakeStorage();
-  /** What it serves; a test may add resources of its own, and take them away. */
+  /** The served resources. A test may add and remove some. */
   readonly definitions = new Set<Definition>(definitions);
   readonly requests: string[] = [];
   /** Called with `POST /api/v1/…` for every request. */
   fault: (request: string) => Fault = () => undefined;
-  /** Sees every object that is to be created, and may refuse it with a StatusError. */
+  /** Called before every create. May reject the object by throwing a StatusError. */
   admit: (object: KubernetesObject) => void = () => {};
-  /** Answers in the place of a kubelet, or of whatever else lies behind the server. @returns undefined for what is the server's own */
+  /**
+   * Responds in place of a kubelet or another backend that the API server proxies to.
+   * @returns undefined to let the fake server handle the request
+   */
   proxied: (request: string, body: unknown) => unknown = () => undefined;
-  /** Answers watches with lines of JSON, as a server would that knows no WebSocket. */
+  /** Responds to watches with JSON lines, like a server without WebSocket support. */
   plainWatches = false;
   readonly #server: Server = createServer((request, response) => void this.#answer(request, response));
   readonly #sockets = new WebSocketServer({ noServer: true });
@@ -74,10 +81,13 @@ export class FakeCluster {
   }
 
   get url(): string {
-    return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`; // a TCP server has no other kind
+    return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`; // always an AddressInfo for TCP
   }
 
-  /** For what wants a file that says how to reach it. @returns its path */
+  /**
+   * Writes a kubeconfig for this server into the directory.
+   * @returns the file's path
+   */
   writeKubeconfig(folder: string): string {
     const path = join(folder, 'kubeconfig');
     const config = {
@@ -98,7 +108,7 @@ export class FakeCluster {
     return client;
   }
 
-  /** Breaks every connection, as the death of the server would; it goes on listening. */
+  /** Breaks every connection, as a server crash would, but keeps listening. */
   breakConnections(): void {
     for (const socket of this.#connections) socket.destroy();
   }
@@ -150,7 +160,7 @@ export class FakeCluster {
     }
     if (method === 'GET') return name === undefined ? this.#list(target) : storage.get(definition, namespace, name);
     if (method === 'POST') {
-      this.admit(body as KubernetesObject); // what our own clients send
+      this.admit(body as KubernetesObject); // test clients send well-formed objects
       return storage.create(definition, namespace, body);
     }
     if (method === 'DELETE' && name === undefined) {
@@ -162,7 +172,8 @@ export class FakeCluster {
     if (method === 'DELETE') return storage.delete(definition, namespace, name, body as object); // DeleteOptions
     const old = storage.get(definition, namespace, name);
     if (subresource === 'finalize') return storage.delete(definition, namespace, name, {});
-    const next = method === 'PATCH' ? applyPatch(definition, contentType as PatchType, old, body) : body; // a bad type is refused by it
+    // applyPatch rejects an unknown type
+    const next = method === 'PATCH' ? applyPatch(definition, contentType as PatchType, old, body) : body;
     return storage.update(definition, namespace, name, next, subresource === 'status');
   }
 
@@ -177,7 +188,7 @@ export class FakeCluster {
       apiVersion: group === '' ? version : `${group}/${version}`,
       kind: `${kind}List`,
       metadata: { resourceVersion: String(this.storage.revision) },
-      // Items of a list do not name their kind.
+      // List items omit `apiVersion` and `kind`.
       items: this.#selected(target).map(({ apiVersion, kind: _kind, ...item }) => item),
     };
   }
@@ -227,7 +238,9 @@ export class FakeCluster {
     connection.on('close', stop);
   }
 
-  /** The documents `/api`, `/apis`, and those of a group's version, such as `/api/v1` and `/apis/apps/v1`. */
+  /**
+   * Returns the discovery document for `/api`, `/apis` or a group version such as `/apis/apps/v1`.
+   */
   #discoveryOf(url: string): unknown {
     const all = [...this.definitions];
     if (url === '/api') return { kind: 'APIVersions', versions: ['v1'] };
@@ -252,7 +265,7 @@ export class FakeCluster {
         pathname,
       );
     const [, group = '', version, namespace = '', plural, name, subresource] = match ?? [];
-    // `/namespaces/x/finalize` reads like a resource `finalize` in the namespace x.
+    // The pattern parses `/namespaces/x/finalize` as a resource `finalize` in the namespace x.
     const ofNamespace = plural === 'finalize' || plural === 'status';
     const resource = ofNamespace ? 'namespaces' : plural;
     const definition = [...this.definitions].find(
@@ -269,9 +282,9 @@ type Replicated = Persisted & {
   readonly status?: { readonly replicas?: number };
 };
 
-/** Of kinds whose replicas are where Kubernetes' own have them. */
+/** Builds the Scale of an object that has `spec.replicas` and `status.replicas`. */
 function scaleOf({ selector }: NonNullable<Definition['scale']>, object: Persisted): unknown {
-  const { metadata, spec, status } = object as Replicated; // the definition says that it can be scaled
+  const { metadata, spec, status } = object as Replicated; // the kind has a scale subresource
   const { name, namespace, uid, resourceVersion } = metadata;
   return {
     apiVersion: 'autoscaling/v1',
@@ -283,7 +296,7 @@ function scaleOf({ selector }: NonNullable<Definition['scale']>, object: Persist
 }
 
 function scaled(object: Persisted, scale: unknown): unknown {
-  const { spec } = object as Replicated; // as above
+  const { spec } = object as Replicated; // the kind has a scale subresource
   return { ...object, spec: { ...spec, replicas: (scale as Replicated).spec?.replicas } };
 }
 

@@ -31,12 +31,12 @@ export interface FakeDeletion {
 
 type AnyDraft = Draft<KubernetesObject> & { metadata: Draft<KubernetesObject['metadata']> };
 
-/** Objects in memory with revisions and history, in the API's semantics: what a test needs of an API server behind its HTTP. */
+/** The in-memory storage of `FakeCluster`, with revisions, watch history and API semantics. */
 export class FakeStorage {
   readonly #objects = new Map<string, Persisted>();
   readonly #listeners = new Set<(event: FakeEvent) => void>();
   readonly #history: FakeEvent[] = [];
-  /** Events up to this revision are forgotten. */
+  /** The last revision whose events have been compacted. */
   compacted = 0;
   revision = 1;
 
@@ -51,7 +51,7 @@ export class FakeStorage {
     return this.#history.filter((event) => event.revision > revision);
   }
 
-  /** Forgets the history, as a store's compaction does. */
+  /** Discards the watch history, like an etcd compaction. */
   compact(): void {
     this.compacted = this.revision;
     this.#history.length = 0;
@@ -73,7 +73,10 @@ export class FakeStorage {
     return object;
   }
 
-  /** Makes an object, or replaces it, just as it is given: for states that a test does not want to bring about. */
+  /**
+   * Creates or replaces an object without defaulting or validation, so that a test can set up any
+   * state directly.
+   */
   put<T extends KubernetesObject>(definition: Definition<T>, object: T): Persisted<T> {
     const { namespace = '', name = '' } = object.metadata;
     const old = this.find(definition, namespace, name);
@@ -119,7 +122,7 @@ export class FakeStorage {
     return gone ? this.#remove(definition, key, old) : this.#write(definition, key, 'MODIFIED', draft);
   }
 
-  /** Pods go at once, as if their kubelet were infinitely fast. */
+  /** Ignores grace periods: an object without finalizers is removed immediately, even a pod. */
   delete(definition: Definition, namespace: string, name: string, { propagationPolicy, preconditions }: FakeDeletion): Persisted {
     const old = this.get(definition, namespace, name);
     const { uid = old.metadata.uid, resourceVersion = old.metadata.resourceVersion } = preconditions ?? {};
@@ -136,7 +139,7 @@ export class FakeStorage {
 
   #write(definition: Definition, key: string, type: 'ADDED' | 'MODIFIED', draft: object): Persisted {
     this.revision++;
-    const copy = cloneJson(draft) as AnyDraft; // as above
+    const copy = cloneJson(draft) as AnyDraft; // callers pass objects with metadata
     copy.metadata.resourceVersion = String(this.revision);
     const object = copy as unknown as Persisted; // name, uid, times and version are set by now
     this.#objects.set(key, object);
