@@ -2,15 +2,21 @@ import { closeSync, fchmodSync, fsyncSync, mkdirSync, openSync, renameSync, rmSy
 import { dirname, resolve } from 'node:path';
 
 export interface AtomicWriteOptions {
-  /** Applied whatever the umask. Default: 0o600. */
+  /** The file mode, applied regardless of the umask. Default: 0o600. */
   readonly mode?: number;
   /** Creates missing parent directories with this mode. */
   readonly directoryMode?: number;
-  /** False skips fsync, for a file that means nothing after a reboot. A power cut may leave it empty, so its readers must tolerate that. */
+  /**
+   * False skips fsync, for a file that is not needed after a reboot. A power loss may leave the
+   * file empty, which its readers must tolerate.
+   */
   readonly durable?: boolean;
 }
 
-/** Replaces a file so that readers, and the disk after a power cut, have either the old content or the new. On failure the old stays. */
+/**
+ * Replaces a file atomically: readers see either the old or the new content, even after a power
+ * loss. A failed write keeps the old content.
+ */
 export function writeFileAtomic(path: string, data: string | Uint8Array, options: AtomicWriteOptions = {}): void {
   const { mode = 0o600, directoryMode, durable = true } = options;
   const directory = dirname(resolve(path));

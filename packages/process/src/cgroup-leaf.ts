@@ -1,17 +1,18 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** The leaf that a supervisor, or a daemon without one, moves into. Children are born there. */
+/** The leaf cgroup that a supervisor or standalone daemon moves into. Its children inherit it. */
 const leaf = 'control';
 /** The top-level cgroup of the pods that flotilla.service runs. */
 export const unitPodsCgroup = 'flotilla';
 
 /**
- * In cgroup v2 a group with members may have no groups below it that share out memory. So this process leaves its group for a leaf of it,
- * unless it was born in such a leaf.
- * @param root the file system that has `proc/self/cgroup` and `sys/fs/cgroup`
- * @returns the folder of the group that now has room for others
- * @throws Error when the group is not this user's; undefined without cgroup v2
+ * Finds or prepares a cgroup under which child cgroups can have limits. In cgroup v2, a cgroup with
+ * processes cannot enable controllers for its children, so this process moves into a leaf, unless
+ * it started in one.
+ * @param root the directory that contains `proc/self/cgroup` and `sys/fs/cgroup`
+ * @returns the directory of the parent for new cgroups, or undefined without cgroup v2
+ * @throws Error if this user may not write to the cgroup
  */
 export function leaveRoomForGroups(root = '/'): string | undefined {
   const mounted = join(root, 'sys/fs/cgroup');
@@ -25,7 +26,7 @@ export function leaveRoomForGroups(root = '/'): string | undefined {
     return join(mounted, unitPodsCgroup);
   }
   const base = join(mounted, own);
-  if (own === '/') return base; // the root group may have both
+  if (own === '/') return base; // the root cgroup may have both processes and children
   mkdirSync(join(base, leaf), { recursive: true });
   writeFileSync(join(base, leaf, 'cgroup.procs'), String(process.pid));
   return base;

@@ -39,7 +39,10 @@ export const leaderElectionFields: ConfigFields = {
   'leaderElection.resourceNamespace': 'leader-elect-resource-namespace',
 };
 
-/** Translates a file's fields into flag values. @throws ConfigError for another version and for unknown fields */
+/**
+ * Translates a file's fields into flag values.
+ * @throws ConfigError for another version and for unknown fields
+ */
 export function flagsOfConfig(
   { apiVersion, kind, ...document }: Readonly<Record<string, unknown>>,
   config: ComponentConfig,

@@ -3,13 +3,13 @@ import { test } from 'node:test';
 import { ManualClock } from '@flotilla/base';
 import { createMetrics, restClientMetrics, workQueueMetrics } from './index.js';
 
-/** The samples of a metric whose names begin so, without those of buckets. */
+/** Returns the samples whose names start with `prefix`, except histogram buckets. */
 async function samples(metrics: ReturnType<typeof createMetrics>, prefix: string): Promise<readonly string[]> {
   const lines = (await metrics.registry.metrics()).split('\n');
   return lines.filter((line) => line.startsWith(prefix) && !line.includes('_bucket'));
 }
 
-test('what becomes of the keys of a queue is counted and timed', async () => {
+test('work queue metrics report depth, adds, retries and durations', async () => {
   const metrics = createMetrics();
   const clock = new ManualClock();
   const queue = workQueueMetrics(metrics, clock)('replicaset-controller');
@@ -35,7 +35,7 @@ test('what becomes of the keys of a queue is counted and timed', async () => {
   ]);
 });
 
-test('requests are counted by their answers, and so are those without one', async () => {
+test('REST client metrics count requests by status code, and as <error> without a response', async () => {
   const metrics = createMetrics();
   const tell = restClientMetrics(metrics);
   const host = '127.0.0.1:6443';

@@ -12,10 +12,10 @@ export interface AppliedConfig {
 }
 
 /**
- * Fills in every option that the command line left at its default. The file holds `flag-name: value` lines (camelCase works too), or
- * the component's Kubernetes configuration.
+ * Sets every option that the command line did not set. The file has `flag-name: value` lines
+ * (camelCase works too), or is the component's Kubernetes configuration.
  * @param ownKind the `kind` of that configuration
- * @param component its fields; without them the daemon reads such a file itself
+ * @param component its field mapping; without it, the daemon reads such a file itself
  * @throws ConfigError for an unreadable file, an unknown field or an invalid value
  */
 export async function applyConfigFile(
@@ -53,7 +53,7 @@ function optionOf(command: Command, flag: string): Option | undefined {
 }
 
 async function readMapping(command: Command, path: string, ownKind: string | undefined): Promise<Record<string, unknown>> {
-  // Only now: loading it takes longer than starting most daemons, and few are started with a file.
+  // Imported lazily: the parser loads more slowly than most daemons start, and few use a file.
   const { parseConfig } = await import('@flotilla/yaml');
   let document: unknown;
   try {

@@ -34,12 +34,12 @@ for (const [argv, options] of [
     { address: '127.0.0.1', port: 10_259, tls: { cert: '/crt', key: '/key', clientCa: '/ca' } },
   ],
 ] as const) {
-  test(`serving with ${argv.length === 0 ? 'no flags' : argv.join(' ')}`, () => {
+  test(`derives the serving options from ${argv.length === 0 ? 'no flags' : argv.join(' ')}`, () => {
     assert.deepEqual(servingOptions(parse(...argv)), options);
   });
 }
 
-test("an election has Kubernetes' defaults, in milliseconds", () => {
+test("leader election flags have Kubernetes' defaults and yield milliseconds", () => {
   const defaults = {
     enabled: true,
     hostName: hostname(),
@@ -52,7 +52,7 @@ test("an election has Kubernetes' defaults, in milliseconds", () => {
   assert.deepEqual(electionOf(parse(...flags)), { ...defaults, enabled: false, hostName: 'cp-1', leaseDurationMs: 60_000 });
 });
 
-test('the gauge says who leads, and 0 before anybody does', async () => {
+test('the leader gauge is 1 while leading, and 0 before and after', async () => {
   const metrics = createMetrics();
   const tell = leaderGauge(metrics, 'kube-scheduler');
   const value = async () =>
@@ -64,7 +64,7 @@ test('the gauge says who leads, and 0 before anybody does', async () => {
   assert.equal(await value(), '0');
 });
 
-test('a flag that must be given is named', () => {
+test('the error for a missing required flag names the flag', () => {
   assert.equal(requiredFlag('kubeconfig', '/k'), '/k');
   for (const missing of [undefined, '']) {
     assert.throws(() => requiredFlag('kubeconfig', missing), new ConfigError('--kubeconfig is required'));

@@ -34,7 +34,7 @@ export interface Daemon {
   readonly description: string;
   /** Prefix of environment variables that set flags: `ETCD` for `ETCD_NAME`. Precedence: flags, variables, `--config`. */
   readonly environmentPrefix?: string;
-  /** The `kind` of Kubernetes' configuration files that `--config` may name as well. */
+  /** The `kind` of the Kubernetes configuration file that `--config` also accepts. */
   readonly configKind?: string;
   /** Which flags the fields of such a file set. Without it, the daemon reads the file itself. */
   readonly componentConfig?: ComponentConfig;
@@ -90,7 +90,10 @@ export interface DaemonSettings {
   readonly notices: readonly EnvironmentNotice[];
 }
 
-/** Completes a parsed command from `--config` and the environment, and applies the flag table. @throws ConfigError */
+/**
+ * Completes a parsed command from `--config` and the environment, and applies the flag table.
+ * @throws ConfigError
+ */
 export async function resolveSettings(daemon: Daemon, command: Command): Promise<DaemonSettings> {
   const { config } = command.opts<{ config?: string }>();
   const file =

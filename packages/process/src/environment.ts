@@ -1,7 +1,7 @@
 import { ConfigError, errorMessage } from '@flotilla/base';
 import type { Command } from 'commander';
 
-/** What an operator should know about the environment of a daemon. */
+/** A message about an environment variable, to be logged once the logger exists. */
 export interface EnvironmentNotice {
   readonly level: 'info' | 'warn';
   readonly message: string;
@@ -9,10 +9,10 @@ export interface EnvironmentNotice {
 }
 
 /**
- * Fills in, from variables such as `ETCD_INITIAL_CLUSTER` for `--initial-cluster`, every option that the command line left out.
- * Empty variables count as absent.
- * @param prefix without its underscore
- * @throws ConfigError for a value that the flag refuses
+ * Sets the options that the command line did not set from environment variables, such as
+ * `ETCD_INITIAL_CLUSTER` for `--initial-cluster`. Empty variables count as unset.
+ * @param prefix the variables' prefix, without its underscore
+ * @throws ConfigError for an invalid value
  */
 export function applyEnvironment(
   command: Command,

@@ -5,7 +5,10 @@ import { gatesOffByDefault, gatesOnByDefault, missingFeatures, restrictingGates 
 /** The gates that were set, by name. */
 export type FeatureGates = ReadonlyMap<string, boolean>;
 
-/** @param entries `Name=true`, or `kube:Name=true`; the last one for a name wins @throws ConfigError */
+/**
+ * @param entries `Name=true` or `kube:Name=true`; the last entry for a name wins
+ * @throws ConfigError
+ */
 export function parseFeatureGates(entries: readonly string[]): FeatureGates {
   return new Map(
     entries.map((entry) => {

@@ -61,7 +61,7 @@ function config(text: string): string {
   return `--config=${file}`;
 }
 
-test('an ignored flag warns once, unless its value describes what happens anyway', async () => {
+test('an ignored flag warns once, unless its value matches the actual behavior', async () => {
   assert.deepEqual((await read('--workers', '-1', '--workers=2', '--profiling', '--kubeconfig=a')).ignored, [
     '--profiling',
     '--workers',
@@ -95,7 +95,7 @@ acl:`);
   await assert.rejects(read(config('leaderElection: { retryPeriod: soon }')), /leaderElection\.retryPeriod: .*invalid duration/);
 });
 
-test('a feature gate matches, is switched, warns or is rejected', async () => {
+test('a feature gate is accepted if it matches or is switchable, and otherwise warns or is rejected', async () => {
   const gates = '--feature-gates=SidecarContainers=true, kube:WatchList=false,ImageVolume=true,DynamicResourceAllocation=true';
   assert.deepEqual((await read(gates)).ignored, ['feature gate ImageVolume=true', 'feature gate DynamicResourceAllocation=true']);
   await assert.rejects(read('--feature-gates=Nonsense=true'), /unrecognized feature gate: Nonsense/);
@@ -111,7 +111,7 @@ test('--v sets the log level unless --log-level does', async () => {
   );
 });
 
-test("Go's cipher suite names become names that OpenSSL has", () => {
+test("translates Go's cipher suite names into OpenSSL's", () => {
   const tlsCipherSuites = [
     'TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256',
     'TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA',

@@ -6,7 +6,7 @@ export interface FlagRule {
   readonly outcome: 'ignored' | 'rejected';
   /** Completes "--flag is ignored: …" or "--flag is not supported: …". */
   readonly reason: string;
-  /** By flag name, the values that describe what the daemon does anyway. Those are accepted silently. */
+  /** By flag name, the values that match the daemon's actual behavior and are accepted silently. */
   readonly flags: ReadonlyMap<string, readonly string[]>;
 }
 
@@ -76,8 +76,8 @@ export function addFlagTable(command: Command, table: FlagTable): void {
 }
 
 /**
- * Applies the table to the flags that were given.
- * @param origins by flag name, what to call a value that came from a configuration file
+ * Applies the table to the flags that were set.
+ * @param origins by flag name, the configuration file field that set it, for use in messages
  * @throws ConfigError that names every rejected flag
  */
 export function checkFlagTable(command: Command, origins: ReadonlyMap<string, string> = new Map()): readonly IgnoredSetting[] {

@@ -3,8 +3,8 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { parseDuration } from './duration.js';
 
 /**
- * `--name`, `--name=true`, `--name=false`, as Kubernetes' components take a boolean.
- * @param byDefault absent: the option has no value unless it is given
+ * Adds a Kubernetes-style boolean flag: `--name`, `--name=true` or `--name=false`.
+ * @param byDefault if omitted, the option is undefined unless it is set
  */
 export function booleanFlag(command: Command, name: string, description: string, byDefault?: boolean): Command {
   return command.option(`--${name} [boolean]`, description, parseBoolean, byDefault);
@@ -16,7 +16,7 @@ export function durationFlag(command: Command, name: string, description: string
   return command.addOption(option.default(parseDuration(byDefault), byDefault));
 }
 
-/** A whole number within bounds. */
+/** Adds an integer flag with optional inclusive bounds. */
 export function integerFlag(
   command: Command,
   name: string,
@@ -35,7 +35,8 @@ export function listFlag(command: Command, name: string, description: string, by
     return given;
   };
   if (byDefault.length > 0) return command.option(`--${name} <list>`, description, collect, byDefault);
-  // Not as a default, which the help would print as "[]" after whatever the description says that an empty list means.
+  // Not declared as a default, because `--help` would print "[]" after a description that already
+  // explains the empty list.
   command.option(`--${name} <list>`, description, collect);
   return command.setOptionValueWithSource(new Option(`--${name}`).attributeName(), byDefault, 'default');
 }
@@ -50,7 +51,10 @@ export function requiredFlag(name: string, value: string | undefined): string {
   return value;
 }
 
-/** Whether `--cloud-provider` leaves a part of the work to a cloud's own controller. @throws ConfigError */
+/**
+ * Whether `--cloud-provider` is `external`, meaning that a cloud controller manager runs.
+ * @throws ConfigError for any other non-empty value
+ */
 export function hasCloudController(cloudProvider = ''): boolean {
   if (cloudProvider !== '' && cloudProvider !== 'external')
     throw new ConfigError(`--cloud-provider: "${cloudProvider}" is not supported, want external or nothing`);

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
 import { feature, requires } from '@flotilla/testing';
 
-/** Lets go of 100 MB, but for a small piece every now and then, which keeps glibc from giving any of it back. */
+/** Frees 100 MB but keeps scattered small buffers, so that glibc cannot shrink the heap. */
 const script = `
   import { readFileSync } from 'node:fs';
   import { giveBackFreeMemory } from '${new URL('./free-memory.js', import.meta.url)}';
@@ -26,11 +26,12 @@ const script = `
 `;
 
 function isGlibc(): boolean {
-  const { header } = process.report.getReport() as { readonly header: { readonly glibcVersionRuntime?: string } }; // documented
+  // a documented field
+  const { header } = process.report.getReport() as { readonly header: { readonly glibcVersionRuntime?: string } };
   return header.glibcVersionRuntime !== undefined;
 }
 
-test('free memory between pieces that are in use goes back to the system', {
+test('returns free memory of a fragmented heap to the operating system', {
   ...requires(feature('glibc', isGlibc())),
 }, () => {
   const text = execFileSync(process.execPath, ['--expose-gc', '--input-type=module', '--eval', script], { encoding: 'utf8' });
@@ -40,7 +41,7 @@ test('free memory between pieces that are in use goes back to the system', {
   assert.equal(isWhole, true);
 });
 
-test('it needs no temp directory, and does nothing on a platform that koffi lacks', () => {
+test('giveBackFreeMemory needs no temp directory, and does nothing on a platform that koffi lacks', () => {
   const other = `
     import { giveBackFreeMemory } from '${new URL('./free-memory.js', import.meta.url)}';
     await giveBackFreeMemory();

@@ -2,7 +2,10 @@ import { loadKoffi } from './load-koffi.js';
 
 let trim: Promise<(padBytes: number) => unknown> | undefined;
 
-/** Has glibc release all free memory; on its own it releases only the top of the heap. Does nothing with another C library. */
+/**
+ * Returns glibc's free memory to the operating system. On its own, glibc releases only the top of
+ * the heap. Does nothing with another C library.
+ */
 export async function giveBackFreeMemory(): Promise<void> {
   trim ??= loadKoffi()
     .then((koffi) => koffi.load(null).func('int malloc_trim(size_t)'))

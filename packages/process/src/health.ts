@@ -16,7 +16,7 @@ export type HealthCheck = () => Promise<void> | void;
 
 export interface HealthOptions {
   readonly address: string;
-  /** 0: any free one. */
+  /** 0 selects a free port. */
   readonly port: number;
   /** File paths. Without `cert` and `key` the certificate is self-signed. With `clientCa`, `/metrics` requires credentials. */
   readonly tls?: { readonly cert?: string; readonly key?: string; readonly clientCa?: string };
@@ -24,11 +24,18 @@ export interface HealthOptions {
   /** Every path but `openPaths` requires credentials. With `authorizeCertificates`, a valid client certificate must pass `access` too. */
   readonly delegation?: { readonly openPaths: readonly string[]; readonly authorizeCertificates: boolean };
   readonly checks: Readonly<Record<string, HealthCheck>>;
-  /** Paths that a component has besides, such as CoreDNS' `/ready`, and their responses. Undefined leaves the path to the checks. */
+  /**
+   * Handlers for additional paths, such as CoreDNS' `/ready`. A handler that returns undefined
+   * falls through to the health checks.
+   */
   readonly pages?: Readonly<Record<string, () => HealthPage | undefined>>;
   /** Absent: `/metrics` is not served. */
   readonly metrics?: Metrics;
-  /** Whether somebody without a certificate of `clientCa` may read `/metrics`; nobody may without it. @returns why not */
+  /**
+   * Authorizes a request for a protected path that no client certificate has already allowed.
+   * Without it, such requests get 401.
+   * @returns the rejection, or undefined to allow the request
+   */
   readonly access?: (request: IncomingMessage, path: string) => Promise<HealthPage | undefined>;
   readonly log: Logger;
 }
@@ -47,8 +54,9 @@ export interface HealthServer {
 const roots: ReadonlySet<string> = new Set(['/healthz', '/livez', '/readyz']);
 
 /**
- * Serves `/healthz`, `/livez` and `/readyz` (each with `?verbose` and single checks below it, such as
- * `/readyz/informers`) to anybody, and `/metrics` in Prometheus' text format.
+ * Serves `/healthz`, `/livez` and `/readyz`, which by default need no credentials, and `/metrics`
+ * in the Prometheus text format. Each health path supports `?verbose` and single checks, such as
+ * `/readyz/informers`.
  * @throws ConfigError when the port cannot be bound
  */
 export async function serveHealth(options: HealthOptions): Promise<HealthServer> {
@@ -80,7 +88,7 @@ export async function serveHealth(options: HealthOptions): Promise<HealthServer>
     socket.once('close', () => sockets.delete(socket));
   });
   await listen(server, options.port, options.address);
-  const bound = server.address() as AddressInfo; // a TCP server has no other kind
+  const bound = server.address() as AddressInfo; // always an AddressInfo for TCP
   return {
     address: bound.address,
     port: bound.port,
@@ -114,7 +122,10 @@ async function answer(options: HealthOptions, request: IncomingMessage, response
   reply(response, report.code, report.text);
 }
 
-/** Who is vouched for by certificate may read: that works without an API server, too. */
+/**
+ * Returns the rejection of an unauthorized request. A verified client certificate suffices unless
+ * `authorizeCertificates` is set, so that scraping works without an API server.
+ */
 async function refusalOf(
   { tls, delegation, access }: HealthOptions,
   request: IncomingMessage,
@@ -131,9 +142,10 @@ async function refusalOf(
 }
 
 /**
- * The text that Kubernetes' health endpoints answer with. Why a check of many failed is not said: anybody may ask.
+ * Runs health checks and formats the response as Kubernetes does. The aggregate response withholds
+ * failure reasons, because it needs no credentials.
  * @param endpoint `healthz`, `livez` or `readyz`
- * @param only the name of a single check; empty for all
+ * @param only the name of a single check, or '' for all
  */
 export async function runChecks(
   checks: Readonly<Record<string, HealthCheck>>,
@@ -144,7 +156,8 @@ export async function runChecks(
   const all: Readonly<Record<string, HealthCheck>> = { ping: () => {}, ...checks };
   if (only !== '') return runCheck(Object.hasOwn(all, only) ? all[only] : undefined);
   const excluded = new Set(query.getAll('exclude'));
-  // All at once: two that wait for the same slow thing must not take twice as long, or the prober gives up.
+  // Run concurrently: checks that wait for the same slow dependency would add up and time the probe
+  // out.
   const results = await Promise.all(
     Object.entries(all).map(async ([name, check]) => {
       if (excluded.delete(name)) return `[+]${name} excluded: ok\n`;

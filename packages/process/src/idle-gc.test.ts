@@ -31,7 +31,7 @@ function heapOf(total: number) {
   };
 }
 
-test('garbage of busy times is collected once they are over, and once more when caches have let go of theirs', () => {
+test('collects garbage when the process becomes idle, and again after caches have expired', () => {
   const clock = new ManualClock();
   const heap = heapOf(10);
   const stop = collectWhenQuiet(clock, heap);
@@ -64,7 +64,7 @@ test('garbage of busy times is collected once they are over, and once more when 
   assert.equal(heap.collections, 5, 'it has ended');
 });
 
-test('a large heap is left to itself: it would stand still for too long', () => {
+test('skips a large heap, whose collection would pause the process for too long', () => {
   const clock = new ManualClock();
   const heap = heapOf(10);
   collectWhenQuiet(clock, heap);
@@ -73,7 +73,7 @@ test('a large heap is left to itself: it would stand still for too long', () => 
   assert.equal(heap.collections, 0);
 });
 
-test('what this process has left behind is collected', () => {
+test('ownHeap().collect() frees unreachable objects', () => {
   const heap = ownHeap();
   const count = Array.from({ length: 500_000 }, (_, i) => ({ i })).length;
   const before = heap.usedBytes();
@@ -81,11 +81,11 @@ test('what this process has left behind is collected', () => {
   assert.ok(before - heap.usedBytes() > count * 8, `${before} bytes before, ${heap.usedBytes()} after`);
 });
 
-test('buffers count: most of what servers hold lies in them', () => {
+test('the total heap size includes buffers', () => {
   const heap = ownHeap();
   heap.collect();
   const before = heap.totalBytes();
   const buffer = new Uint8Array(50 * mebibyte);
   const gained = heap.totalBytes() - before;
-  assert.ok(gained > buffer.length / 2, `${gained} bytes more`); // V8 may give back some of its own at the same time
+  assert.ok(gained > buffer.length / 2, `${gained} bytes more`); // V8 may shrink its heap meanwhile
 });

@@ -5,32 +5,39 @@ import type { Cancel, Clock } from '@flotilla/base';
 import { giveBackFreeMemory } from './free-memory.js';
 
 const periodMs = 60_000;
-/** Of the time, at most, in which a quiet process does something. */
+/** The process counts as idle below this event loop utilization. */
 const quietPart = 0.1;
-/** Less than this is not worth the work. */
+/** The minimum heap growth that justifies a collection. */
 const gainBytesMin = 4 * 1024 * 1024;
-/** A heap in which more is used would stand still for too long: some 5 ms for each 10 MiB. */
+/** A larger heap is not collected, because the pause takes about 5 ms per 10 MiB. */
 const usedBytesMax = 128 * 1024 * 1024;
-/** So long V8 may take to give back what was collected: it looks at it again after a while, and once more after 100 s. */
+/**
+ * The periods that V8 may need to release collected memory. It rechecks after a short delay, and
+ * once more after 100 s.
+ */
 const periodsToSettle = 3;
-/** After each busy time. Caches let go of what they hold of it a few minutes later: the last time finds that. */
+/**
+ * Collections after each busy period. The second one frees the cache entries that expire a few
+ * minutes later.
+ */
 const collections = 2;
 
-/** What the collector sees of the process. */
+/** The heap and event loop of a process, as `collectWhenQuiet` uses them. */
 export interface HeapView {
-  /** Taken from the system, with the buffers that objects hold. */
+  /** The allocated heap size, including external buffers. */
   totalBytes(): number;
   usedBytes(): number;
-  /** The part of the time, since it was last asked, in which the event loop was at work. */
+  /** The event loop utilization since the previous call, from 0 to 1. */
   busyPart(): number;
   collect(): void;
-  /** Gives the system what is free already. */
+  /** Returns memory that is already free to the operating system. */
   trim(): void;
 }
 
 /**
- * Collects garbage once a process has become quiet, and gives free memory back each minute that it stays so. V8 collects while new objects are
- * made, of which a quiet process makes few: what a busy hour took would stay taken.
+ * Collects garbage when the process becomes idle, and returns free memory to the operating system
+ * every minute while it stays idle. V8 collects only under allocation pressure, so an idle process
+ * would otherwise keep its peak memory.
  */
 export function collectWhenQuiet(clock: Clock, heap: HeapView = ownHeap()): Cancel {
   let keptBytes = heap.totalBytes();
@@ -45,7 +52,7 @@ export function collectWhenQuiet(clock: Clock, heap: HeapView = ownHeap()): Canc
   const look = () => {
     cancel = clock.after(periodMs, look);
     if (heap.busyPart() >= quietPart) {
-      settling = 0; // what there is now says nothing of what stays
+      settling = 0; // the size under load is no baseline
       return;
     }
     heap.trim();
@@ -62,7 +69,7 @@ export function collectWhenQuiet(clock: Clock, heap: HeapView = ownHeap()): Canc
   return () => cancel();
 }
 
-/** That of this process. */
+/** Returns the `HeapView` of the current process. */
 export function ownHeap(): HeapView {
   let last = performance.eventLoopUtilization();
   return {
@@ -79,7 +86,7 @@ export function ownHeap(): HeapView {
     },
     collect() {
       setFlagsFromString('--expose-gc');
-      (runInNewContext('gc') as () => void)(); // that is what the flag adds to new contexts
+      (runInNewContext('gc') as () => void)(); // the flag adds `gc` to new contexts
       setFlagsFromString('--no-expose-gc');
     },
     trim: () => void giveBackFreeMemory(),

@@ -33,7 +33,7 @@ export const gatesOnByDefault = names(`
   VolumeAttributesClass WatchList WinDSR WinOverlay WindowsGracefulNodeShutdown
 `);
 
-/** All its other gates. */
+/** The feature gates that Kubernetes 1.34 disables by default. */
 export const gatesOffByDefault = names(`
   APIServingWithRoutine AllAlpha AllBeta AllowDNSOnlyNodeCSR AllowInsecureKubeletCertificateSigningRequests
   AllowOverwriteTerminationGracePeriodSeconds AllowServiceLBStatusOnNonLB AllowUnsafeMalformedObjectDeletion

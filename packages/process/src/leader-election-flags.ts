@@ -14,8 +14,8 @@ export interface LeaderElectionFlags {
 }
 
 /**
- * The flags of every daemon of which one leads and the others stand by.
- * @param lease `namespace/name` of the Lease that they share
+ * Adds Kubernetes' leader election flags.
+ * @param lease the default Lease, as `namespace/name`
  */
 export function addLeaderElectionFlags(command: Command, lease: string): void {
   booleanFlag(command, 'leader-elect', `lead only while holding the Lease ${lease}`, true);
@@ -32,7 +32,7 @@ export function addLeaderElectionFlags(command: Command, lease: string): void {
   command.option('--hostname-override <name>', "first part of the leader's identity (default: the host's name)");
 }
 
-/** What an election is told by the flags. */
+/** Converts the flags to leader election options. */
 export function electionOf(flags: LeaderElectionFlags) {
   return {
     enabled: flags.leaderElect,

@@ -5,8 +5,8 @@ interface ErrnoException extends Error {
 }
 
 /**
- * Turns a failed `listen` into what Go's net package, and so every Kubernetes operator, calls it.
- * Errors that have another cause come back unchanged.
+ * Converts a `listen` error to a ConfigError worded like Go's net package, which Kubernetes
+ * operators recognize. Other errors are returned unchanged.
  */
 export function listenError(error: unknown, address: string, port: number, network: 'tcp' | 'udp' = 'tcp'): unknown {
   const code = error instanceof Error ? (error as ErrnoException).code : undefined; // Node.js puts the errno name there

@@ -10,8 +10,8 @@ export interface LogOptions {
 }
 
 /**
- * One JSON record per line on standard output. The last line before a crash is not lost.
- * `pretty` loads its formatter only when asked.
+ * Creates a logger that writes one record per line to standard output. The last line before a crash
+ * is not lost. The `pretty` formatter is loaded only when selected.
  */
 export async function createLogger(options: LogOptions): Promise<Logger> {
   const settings: LoggerOptions = {

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { Registry } from 'prom-client';
 import { Buckets, metricsText, readHistogram } from './index.js';
 
-test('the text is that of the registry, and other work has its turn while it is written', async () => {
+test('renders the same text as the registry, and yields to the event loop meanwhile', async () => {
   const registry = new Registry();
   const counted = new Buckets([1, 2]);
   counted.observe(2);

@@ -1,10 +1,13 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Metrics } from './metrics.js';
 
-/** After so long other work has its turn. */
+/** Rendering yields to the event loop after this long. */
 const turnMs = 5;
 
-/** What Prometheus reads. An API server has tens of thousands of series: requests go on being answered while they are written. */
+/**
+ * Renders the Prometheus text format. Yields between metrics, so that an API server with tens of
+ * thousands of series keeps serving requests.
+ */
 export async function metricsText({ registry }: Metrics): Promise<string> {
   const texts: string[] = [];
   let begin = performance.now();

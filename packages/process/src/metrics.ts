@@ -2,7 +2,10 @@ import { Counter, Gauge, Registry } from 'prom-client';
 import { registerProcFacts } from './proc-metrics.js';
 import { registerRuntime } from './runtime-metrics.js';
 
-/** A process's Prometheus registry, with what every process tells about itself. Values are read at scrape time, so an idle process stays idle. */
+/**
+ * A Prometheus registry with the standard process metrics. Values are read at scrape time, so an
+ * idle process stays idle.
+ */
 export interface Metrics {
   readonly registry: Registry;
 }
@@ -43,8 +46,9 @@ export function createMetrics(): Metrics {
 }
 
 /**
- * Whether this process leads, in the metric that Kubernetes' components have for it; 0 until told otherwise.
+ * Registers Kubernetes' `leader_election_master_status` gauge, initially 0.
  * @param lease the Lease's name, such as `kube-scheduler`
+ * @returns a function that sets whether this process is the leader
  */
 export function leaderGauge({ registry }: Metrics, lease: string): (leading: boolean) => void {
   const gauge = new Gauge({

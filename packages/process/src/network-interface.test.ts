@@ -15,7 +15,10 @@ before(() => {
   execFileSync(ip, ['link', 'add', 'name', 'eth0', 'address', device.mac, 'type', 'veth', 'peer', 'name', 'eth1']);
 });
 
-/** Announces with this shell script as the only `arping`. @returns its last arguments, and whether the kernel was used */
+/**
+ * Announces an address with this shell script as the only `arping`.
+ * @returns the arguments of the last call, and whether the kernel fallback was used
+ */
 async function announceWith(script: string | undefined) {
   const directory = mkdtempSync(join(tmpdir(), 'arping-'));
   const args = join(directory, 'args');

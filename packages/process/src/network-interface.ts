@@ -31,7 +31,11 @@ function sameSubnet(a: string, b: string, netmask: string): boolean {
   return mask?.every((bits, i) => ((first?.[i] ?? 0) & bits) === ((second?.[i] ?? 0) & bits)) === true;
 }
 
-/** @param cidr such as `10.0.0.10/32` @param options more arguments for `ip address` @throws if the kernel rejects it */
+/**
+ * @param cidr such as `10.0.0.10/32`
+ * @param options more arguments for `ip address`
+ * @throws if the kernel rejects the address
+ */
 export async function addAddress({ name }: NetworkInterface, cidr: string, options: readonly string[] = []): Promise<void> {
   await run('ip', ['address', 'replace', cidr, 'dev', name, ...options]);
 }

@@ -8,7 +8,7 @@ interface Address {
 }
 
 export interface NetworkFacts {
-  /** As `/proc/net/route` lists them. */
+  /** The contents of `/proc/net/route`. */
   readonly routes: string;
   readonly interfaces: Readonly<Record<string, readonly Address[] | undefined>>;
 }
@@ -18,12 +18,15 @@ export function readNetworkFacts(): NetworkFacts {
   try {
     routes = readFileSync('/proc/net/route', 'utf8');
   } catch {
-    // no Linux: the first address will do
+    // Not Linux: fall back to the first address.
   }
   return { routes, interfaces: networkInterfaces() };
 }
 
-/** The address that others reach this machine at: that of the interface with the default route, or else the first. IPv4. */
+/**
+ * Returns this machine's IPv4 address on the interface with the default route, or else its first
+ * usable address.
+ */
 export function ownAddress({ routes, interfaces }: NetworkFacts): string | undefined {
   const defaults = routes
     .split('\n')

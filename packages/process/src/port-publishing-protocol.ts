@@ -1,11 +1,11 @@
 /**
- * How a process inside of a network namespace gets listeners of the network outside: it asks its supervisor over the IPC channel of Node.js'
- * child processes, and the answer carries the open socket.
+ * A request to publish a port. A process inside a network namespace sends it to its supervisor over
+ * the Node.js IPC channel. The response carries a socket bound outside the namespace.
  */
 export interface DoorRequest {
   readonly door: 'open';
   readonly protocol: DoorProtocol;
-  /** Outside: a loopback address. */
+  /** A loopback address outside the namespace. */
   readonly host: string;
   readonly port: number;
 }
@@ -13,9 +13,9 @@ export interface DoorRequest {
 export type DoorProtocol = 'TCP' | 'UDP';
 
 export interface DoorAnswer {
-  /** `doorKey` of what was asked for. */
+  /** The `doorKey` of the request. */
   readonly door: string;
-  /** Set instead of a socket: why the door cannot be opened. */
+  /** Why the port cannot be published. Set instead of sending a socket. */
   readonly refused?: string;
 }
 

@@ -1,7 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { Gauge, type Registry } from 'prom-client';
 
-/** What only Linux's /proc tells of this process. Elsewhere the metrics have no value. */
+/** Registers the process metrics that come from Linux's /proc. Elsewhere they have no value. */
 export function registerProcFacts(registers: Registry[]): void {
   const fact = (name: string, help: string, read: () => Promise<number | undefined>) =>
     new Gauge({

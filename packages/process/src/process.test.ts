@@ -22,7 +22,7 @@ import {
   serveHealth,
 } from './index.js';
 
-test('durations read as Go reads them', () => {
+test('parses Go durations and rejects malformed ones', () => {
   for (const [text, ms] of [
     ['0', 0],
     ['15s', 15_000],
@@ -45,7 +45,7 @@ function flags(): Command {
   return command;
 }
 
-test('flags parse as Kubernetes’ components take them', () => {
+test('parses boolean, duration, integer and list flags as Kubernetes does', () => {
   const parsed = flags().parse(
     ['--leader-elect=false', '--node-monitor-period', '1m', '--max-pods=5', '--etcd-servers', 'a,b', '--etcd-servers=c'],
     { from: 'user' },
@@ -62,7 +62,7 @@ test('flags parse as Kubernetes’ components take them', () => {
   }
 });
 
-test('variables fill in what the command line left out', () => {
+test('environment variables set the options that the command line did not set', () => {
   const command = new Command().option('--data-dir <dir>').option('--name <name>', '', 'default');
   integerFlag(command, 'heartbeat-interval', '', 100, { min: 1 });
   booleanFlag(command, 'peer-client-cert-auth', '', false);
@@ -81,7 +81,7 @@ test('variables fill in what the command line left out', () => {
   });
 });
 
-test('a config file fills in what the command line left out, and refuses what it does not know', async (t) => {
+test('a config file sets the options that the command line did not set, and rejects unknown fields', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-'));
   t.after(() => rmSync(folder, { recursive: true }));
   const file = join(folder, 'config.yaml');
@@ -105,7 +105,7 @@ test('a config file fills in what the command line left out, and refuses what it
     await assert.rejects(read(bad), ConfigError, bad);
 });
 
-test('health endpoints tell all checks, one check, and metrics', async (t) => {
+test('the health server serves aggregate checks, single checks and metrics', async (t) => {
   let broken = false;
   const health = await serveHealth({
     address: '127.0.0.1',
@@ -148,7 +148,7 @@ test('health endpoints tell all checks, one check, and metrics', async (t) => {
   });
 });
 
-test('health checks run at the same time', async () => {
+test('health checks run concurrently', async () => {
   let open = () => {};
   const opened = new Promise<void>((resolve) => {
     open = resolve;
@@ -157,7 +157,7 @@ test('health checks run at the same time', async () => {
   assert.equal(code, 200);
 });
 
-test('a port that is taken is the operator’s to mend', async (t) => {
+test('a port that is in use is reported as a ConfigError', async (t) => {
   const holder = createServer().listen(0, '127.0.0.1');
   await new Promise((resolve) => holder.once('listening', resolve));
   t.after(() => holder.close());
@@ -166,7 +166,7 @@ test('a port that is taken is the operator’s to mend', async (t) => {
   await assert.rejects(serveHealth(options), new ConfigError(`listen tcp 127.0.0.1:${port}: bind: address already in use`));
 });
 
-test('a daemon stops cleanly on SIGTERM, says one line for a mistake, and exits 2 for a bug', async () => {
+test('a daemon exits with 0 on SIGTERM, 1 with one line on a configuration error, and 2 on a bug', async () => {
   const run = (argv: string[], onOutput?: (text: string, pid: number) => void) =>
     new Promise<{ code: number | null; out: string; err: string }>((resolve) => {
       const child = spawn(process.execPath, [fileURLToPath(new URL('./sample-daemon.js', import.meta.url)), ...argv]);

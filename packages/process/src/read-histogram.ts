@@ -1,8 +1,8 @@
 import type { Metric, Registry } from 'prom-client';
 
-/** What one series of a histogram has counted. */
+/** The observations of one histogram series. */
 export class Buckets {
-  /** By bound; the values above all of them are in `count` alone. */
+  /** Non-cumulative counts per bound. Values above the last bound appear only in `count`. */
   readonly counts: number[];
   sum = 0;
   count = 0;
@@ -31,18 +31,19 @@ export interface ReadHistogramOptions {
 }
 
 /**
- * Registers a histogram whose series are read when somebody asks: to count costs no sorting and joining of labels, as prom-client's own
- * histograms do at every value.
+ * Registers a histogram whose series are read at scrape time. Unlike prom-client's histograms, it
+ * does not sort and join labels on every observation.
  */
 export function readHistogram(
   { name, help, buckets, registry }: ReadHistogramOptions,
   read: () => Iterable<readonly [labels: Labels, buckets: Buckets]>,
 ): void {
   const get = async () => ({ name, help, type: 'histogram', aggregator: 'sum', values: [...valuesOf(name, buckets, read())] });
-  registry.registerMetric({ name, get } as unknown as Metric); // all that a registry asks of one
+  // the registry uses only these fields
+  registry.registerMetric({ name, get } as unknown as Metric);
 }
 
-/** Labels that are shared are made text once. */
+/** Uses `sharedLabels`, so that prom-client formats a series' labels only once. */
 function* valuesOf(name: string, bounds: readonly number[], series: Iterable<readonly [labels: Labels, buckets: Buckets]>) {
   for (const [labels, { counts, sum, count }] of series) {
     let below = 0;

@@ -5,7 +5,10 @@ import { lookEveryMs, readConfigBytes } from './watch-files.js';
 /** A file that is read again when it changes. */
 export type ReloadingFile = Reloading<Buffer>;
 
-/** As `reloading`. @throws ConfigError when it cannot be read at the start */
+/**
+ * Reloads one file; see `reloading`.
+ * @throws ConfigError if the first read fails
+ */
 export function reloadingFile(path: string, log: Logger): ReloadingFile {
   const read = () => readConfigBytes(path);
   const same = (a: Buffer, b: Buffer) => a.equals(b);

@@ -1,10 +1,10 @@
 import type { Logger } from '@flotilla/base';
 import { watchFiles } from './watch-files.js';
 
-/** What files say, read again when they change. */
+/** A value read from files and reloaded when they change. */
 export interface Reloading<T> {
   current(): T;
-  /** Calls `fn` with what they say now, after each change. */
+  /** Calls `fn` with the new value after each change. */
   onChange(fn: (now: T) => void): void;
   close(): void;
 }
@@ -14,15 +14,16 @@ interface Source<T> {
   /** @throws ConfigError */
   read(): T;
   same(a: T, b: T): boolean;
-  /** For the log: what it is, and where. */
+  /** The subject of log messages; `where` holds their fields. */
   readonly what: string;
   readonly where: object;
 }
 
 /**
- * A change that cannot be read is logged, and what was there before stays in use.
- * @param everyMs how often the files are looked at, whether something tells of a change or not
- * @throws ConfigError when they cannot be read at the start
+ * Reads the files and reloads them when they change. A failed reload is logged, and the previous
+ * value stays in use.
+ * @param everyMs the polling interval, which applies in addition to change notifications
+ * @throws ConfigError if the first read fails
  */
 export function reloading<T>({ paths, read, same, what, where }: Source<T>, log: Logger, everyMs: number): Reloading<T> {
   let current = read();

@@ -1,6 +1,9 @@
 import type { IncomingMessage } from 'node:http';
 
-/** A request's path and query; the host means nothing. What begins with two slashes is a path as well, and what is no path is `/`. */
+/**
+ * Parses a request's path and query; the URL's host is a placeholder. A target that starts with
+ * `//` is a path too, and one that does not start with `/` becomes `/`.
+ */
 export function requestUrl({ url = '/' }: Pick<IncomingMessage, 'url'>): URL {
   return new URL(`http://localhost${url.startsWith('/') ? url : '/'}`);
 }

@@ -3,20 +3,20 @@ import type { Metrics } from './metrics.js';
 
 const secondsBuckets = [0.005, 0.025, 0.1, 0.25, 0.5, 1, 2, 4, 8, 15, 30, 60];
 
-/** A request to an API server that was answered, or was not. */
+/** One attempt at an API request, whether or not it got a response. */
 interface Attempt {
   readonly method: string;
-  /** With the port. */
+  /** The host and port. */
   readonly host: string;
-  /** Undefined: there was no answer. */
+  /** The HTTP status, or undefined if there was no response. */
   readonly code: number | undefined;
-  /** Until the answer began. */
+  /** The time until the response headers arrived or the attempt failed. */
   readonly seconds: number;
 }
 
 /**
- * The metrics that Kubernetes' components have of their requests to API servers.
- * @returns to be told of every attempt
+ * Registers Kubernetes' `rest_client_*` metrics for API requests.
+ * @returns a function to call after every attempt
  */
 export function restClientMetrics({ registry }: Metrics): (attempt: Attempt) => void {
   const registers = [registry];

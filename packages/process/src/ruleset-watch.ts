@@ -6,11 +6,15 @@ import { type Logger, type SafeText, safe, safeName } from '@flotilla/base';
 /** Put this chain into an nftables table: its only rule disappears when the table is flushed or deleted, and at no other time. */
 export const canaryChain = 'chain canary { return; }';
 
-/** `nft monitor` gives no sign when it has subscribed. */
+/** The time allowed for `nft monitor` to subscribe, which it does not report. */
 const subscribeMs = 1_000;
 const restartMsMax = 60_000;
 
-/** Whether a table still has its `canaryChain`. @param table with its family @param nft runs nft and returns its output */
+/**
+ * Whether a table still has its `canaryChain`.
+ * @param table the table's family and name
+ * @param nft runs nft and returns its output
+ */
 export async function hasCanary(table: string, nft: (args: readonly SafeText[]) => Promise<string>): Promise<boolean> {
   return (await nft([safe`--terse`, ...`list chain ${table} canary`.split(' ').map(safeName)]).catch(() => '')).includes(
     'return',

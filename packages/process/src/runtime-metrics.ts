@@ -1,7 +1,7 @@
 import { performance } from 'node:perf_hooks';
 import { Counter, Gauge, type Registry } from 'prom-client';
 
-/** What Node.js tells of itself: the counterpart of Go's `go_*`. Nothing runs for it between scrapes. */
+/** Registers the `nodejs_*` metrics, the counterpart of `go_*`. Nothing runs between scrapes. */
 export function registerRuntime(registers: Registry[]): void {
   const gauge = (name: string, help: string, read: () => number) =>
     new Gauge({

@@ -4,7 +4,9 @@ import { durationFlag, integerFlag, listFlag } from './flags.js';
 import type { HealthOptions } from './health.js';
 import { addTlsPolicyFlags, type TlsPolicyFlags, tlsPolicy } from './tls-policy.js';
 
-/** Where and as whom a daemon serves health and metrics. Durations are milliseconds. */
+/**
+ * The address, TLS and access flags of the health and metrics server. Durations are milliseconds.
+ */
 export interface ServingFlags extends TlsPolicyFlags {
   readonly bindAddress: string;
   readonly securePort: number;
@@ -54,7 +56,10 @@ export function addDelegatedAccessFlags(command: Command): void {
 
 type ServingOptions = Pick<HealthOptions, 'address' | 'port' | 'tls' | 'tlsPolicy' | 'delegation'>;
 
-/** The options of `serveHealth` that the flags set. @throws ConfigError */
+/**
+ * Converts the flags to options of `serveHealth`.
+ * @throws ConfigError
+ */
 export function servingOptions(flags: ServingFlags): ServingOptions {
   const { bindAddress: address, securePort: port, tlsCertFile: cert, tlsPrivateKeyFile: key, clientCaFile: clientCa } = flags;
   if (!cert !== !key) throw new ConfigError('--tls-cert-file and --tls-private-key-file must be set together');

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Slabs } from './slabs.js';
 
-test('pieces share memory and do not overlap; a large one has its own', () => {
+test('small buffers share slabs without overlapping, and a large one is allocated separately', () => {
   const slabs = new Slabs();
   const pieces = Array.from({ length: 1_000 }, (_, i) => slabs.join([Buffer.from(`${i}:`), Buffer.alloc(i, 'x')]));
   for (const [i, piece] of pieces.entries()) assert.equal(String(piece), `${i}:${'x'.repeat(i)}`);

@@ -1,16 +1,20 @@
-/** So much that the system gets it back as soon as it is free: glibc keeps smaller pieces, and what lies beside them. */
+/**
+ * Large enough for glibc to return a freed slab to the operating system immediately. It keeps
+ * smaller blocks and the free space around them.
+ */
 const slabBytes = 262_144;
 
 /**
- * Memory for many texts that go about in the order in which they came. In pieces of their own, or in Node.js' pool, they would leave holes
- * that stay with the process; here one that lives much longer than its neighbours keeps theirs as well.
+ * A slab allocator for many buffers that are freed roughly in allocation order. Separate
+ * allocations, or Node.js' buffer pool, would fragment the heap. One long-lived buffer keeps its
+ * whole slab alive.
  */
 export class Slabs {
   readonly #own = new WeakSet<ArrayBufferLike>();
   #slab = Buffer.alloc(0);
   #used = 0;
 
-  /** Not filled with zeros. */
+  /** Allocates an uninitialized buffer. */
   take(length: number): Buffer {
     if (length > slabBytes / 8) return Buffer.allocUnsafeSlow(length);
     if (this.#used + length > this.#slab.length) {
@@ -32,7 +36,7 @@ export class Slabs {
     return whole;
   }
 
-  /** Whether it shares its memory with neighbours. */
+  /** Whether the buffer is part of one of these slabs. */
   holds({ buffer }: Uint8Array): boolean {
     return this.#own.has(buffer);
   }

@@ -1,14 +1,14 @@
 import { connect, type Socket } from 'node:net';
 import type { Clock } from '@flotilla/base';
 
-/** A side that sent FIN and waits for the other's, while no byte moves either way. */
+/** How long a half-closed connection stays open without traffic in either direction. */
 const halfClosedQuietMs = 30_000;
 
-/** A pair of joined sockets. */
+/** A pair of relayed sockets. */
 export interface Relayed {
   readonly bytesFromClient: number;
   readonly bytesFromBackend: number;
-  /** Cuts both sides with a RST. */
+  /** Resets both sides with a RST. */
   reset(): void;
 }
 
@@ -36,10 +36,10 @@ export function connectTcp(address: { host: string; port: number }, timeoutMs: n
 }
 
 /**
- * Joins two connected sockets until both are closed. A FIN of one side becomes a FIN to the other, so that half-closed
- * streams work; an error or an abort of one becomes a RST of the other, so that nobody takes a cut stream for a complete
- * one. `pipe` stops reading the fast side while the slow one's buffer is full.
- * Both sockets must have been created with `allowHalfOpen`.
+ * Relays between two connected sockets, with backpressure, until both are closed. A FIN is
+ * forwarded as a FIN, so half-closed streams work. An error or abort is forwarded as a RST, so the
+ * peer cannot mistake a truncated stream for a complete one. Both sockets must have been created
+ * with `allowHalfOpen`.
  */
 export function relaySockets(client: Socket, backend: Socket, clock: Clock, onClosed: (relayed: Relayed) => void): Relayed {
   const relayed: Relayed = {
@@ -85,18 +85,23 @@ export function relaySockets(client: Socket, backend: Socket, clock: Clock, onCl
   return relayed;
 }
 
-/** What net.Socket's own `destroy` looks at; undocumented. Where it is missing, FIN is sent instead of RST. */
+/**
+ * An undocumented flag that makes `net.Socket.destroy` send RST. If Node.js drops support for it,
+ * FIN is sent instead.
+ */
 interface ResettableSocket extends Socket {
   resetAndClosing?: boolean;
 }
 
 /**
- * RST now, where the socket has a peer. Not `resetAndDestroy`: that first waits until everything written has been flushed, for a
- * peer that does not read forever, and loses the descriptor when an error comes while its FIN is under way.
+ * Closes a socket immediately, with a RST if it is connected. `resetAndDestroy` is unsuitable: it
+ * first waits for pending writes, forever if the peer does not read, and it leaks the descriptor if
+ * an error occurs while a FIN is being sent.
  */
 export function abortSocket(socket: Socket): void {
   if (socket.destroyed) return;
-  const finUnderWay = socket.writableEnded && !socket.writableFinished; // libuv refuses a reset meanwhile
-  if (!socket.connecting && !finUnderWay) (socket as ResettableSocket).resetAndClosing = true; // see there
+  // libuv rejects a reset during a shutdown
+  const finUnderWay = socket.writableEnded && !socket.writableFinished;
+  if (!socket.connecting && !finUnderWay) (socket as ResettableSocket).resetAndClosing = true;
   socket.destroy();
 }

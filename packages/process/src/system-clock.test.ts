@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { systemClock } from './system-clock.js';
 
-test('what is due in a month is not due at once', async () => {
+test('a 30-day timer does not fire immediately', async () => {
   const due: string[] = [];
   const cancel = systemClock.after(30 * 24 * 3_600_000, () => due.push('in a month'));
   await new Promise<void>((resolve) => {
@@ -12,7 +12,7 @@ test('what is due in a month is not due at once', async () => {
   assert.deepEqual(due, []);
 });
 
-test('a long wait ends in time, and can be withdrawn in its last part', (t) => {
+test('a timer beyond the setTimeout limit fires on time, and can be cancelled in its last segment', (t) => {
   t.mock.timers.enable({ apis: ['setTimeout'] });
   const due: string[] = [];
   const days = (count: number) => count * 24 * 3_600_000;
@@ -21,6 +21,7 @@ test('a long wait ends in time, and can be withdrawn in its last part', (t) => {
   for (let day = 1; day < 60; day++) t.mock.timers.tick(days(1));
   assert.deepEqual(due, []);
   cancel();
-  for (let day = 60; day < 63; day++) t.mock.timers.tick(days(1)); // each part begins with a tick
+  // each segment starts only at a tick
+  for (let day = 60; day < 63; day++) t.mock.timers.tick(days(1));
   assert.deepEqual(due, ['kept']);
 });

@@ -1,7 +1,7 @@
 import { randomFillSync } from 'node:crypto';
 import { type Cancel, type Clock, type Random, timerMsMax } from '@flotilla/base';
 
-/** The machine's own clock. */
+/** The real clock. */
 export const systemClock: Clock = {
   monotonicMs: () => performance.now(),
   wallMs: () => Date.now(),
@@ -19,11 +19,11 @@ function inParts(delayMs: number, fn: () => void): Cancel {
   return () => cancel();
 }
 
-/** Drawn ahead, because a draw costs a system call, however few words it fills. */
+/** Buffered, because each refill costs a system call regardless of its size. */
 const words = new Uint32Array(256);
 let wordsLeft = 0;
 
-/** The machine's own entropy: safe for names and jitter that an adversary should not guess. */
+/** Cryptographically secure randomness, for names and jitter that must not be predictable. */
 export const systemRandom: Random = {
   next() {
     if (wordsLeft === 0) {

@@ -31,7 +31,10 @@ export function addTlsPolicyFlags(command: Command): void {
   listFlag(command, 'tls-cipher-suites', 'cipher suites for TLS 1.2, by IANA name; RC4 and 3DES are never offered');
 }
 
-/** Translates Go's names into OpenSSL's. @throws ConfigError */
+/**
+ * Translates Go's TLS version and cipher suite names into OpenSSL's.
+ * @throws ConfigError
+ */
 export function tlsPolicy({ tlsMinVersion, tlsCipherSuites = [] }: TlsPolicyFlags): TlsPolicy {
   const minVersion = tlsMinVersion ? versions.get(tlsMinVersion) : undefined;
   if (tlsMinVersion && minVersion === undefined)

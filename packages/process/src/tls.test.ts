@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { silentLogger } from '@flotilla/base';
 import { ConfigError, reloadingFile, reloadingTls, type TlsMaterial } from './index.js';
 
-test('certificate files are read again when they are replaced', async (t) => {
+test('reloads certificate files when they are replaced', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-'));
   const cert = join(folder, 'tls.crt');
   const key = join(folder, 'tls.key');
@@ -28,7 +28,7 @@ test('certificate files are read again when they are replaced', async (t) => {
   assert.equal(tls.current().cert.toString(), 'two');
 });
 
-test('a change that nothing tells of is seen when they are looked at', async (t) => {
+test('polling detects a change behind a symlink, which triggers no file system event', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-'));
   const elsewhere = mkdtempSync(join(tmpdir(), 'flotilla-'));
   const [cert, key] = [join(folder, 'tls.crt'), join(folder, 'tls.key')];
@@ -47,7 +47,7 @@ test('a change that nothing tells of is seen when they are looked at', async (t)
   clearInterval(alive);
 });
 
-test('a file is read again, and what cannot be read changes nothing', async (t) => {
+test('reloadingFile keeps its content while the file is missing, and reloads it when it returns', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-'));
   const path = join(folder, 'ca.crt');
   assert.throws(() => reloadingFile(path, silentLogger), new ConfigError(`open ${path}: no such file or directory`));

@@ -5,7 +5,7 @@ import { lookEveryMs, readConfigBytes } from './watch-files.js';
 export interface TlsPaths {
   readonly cert: string;
   readonly key: string;
-  /** The authorities that the other side's certificate is checked against. */
+  /** The CA bundle that verifies the peer's certificate. */
   readonly ca?: string;
 }
 
@@ -18,7 +18,10 @@ export interface TlsMaterial {
 /** Certificate files that are read again when they change, so that a rotated certificate needs no restart. */
 export type ReloadingTls = Reloading<TlsMaterial>;
 
-/** As `reloading`. @throws ConfigError when a file cannot be read at the start */
+/**
+ * Reloads TLS files; see `reloading`.
+ * @throws ConfigError if the first read of a file fails
+ */
 export function reloadingTls(paths: TlsPaths, log: Logger, everyMs = lookEveryMs): ReloadingTls {
   const read = () => readTls(paths);
   const where = { cert: paths.cert };

@@ -2,9 +2,12 @@ import { type FSWatcher, readFileSync, watch } from 'node:fs';
 import { dirname } from 'node:path';
 import { ConfigError, type Logger } from '@flotilla/base';
 
-/** How long files may keep changing before they are read: a rotation writes several of them. */
+/** The debounce delay, because a certificate rotation writes several files. */
 const settleMs = 200;
-/** For changes that the system does not tell of, such as those behind a symbolic link. As often as Kubernetes looks. */
+/**
+ * The polling interval for changes that cause no event, such as those behind a symlink. Kubernetes
+ * uses the same interval.
+ */
 export const lookEveryMs = 60_000;
 
 export interface FileWatch {
@@ -12,8 +15,9 @@ export interface FileWatch {
 }
 
 /**
- * Calls `changed` soon after any of the files may have changed, and every so often whether they have or not. Keeps no process alive.
- * @param everyMs how often
+ * Calls `changed` soon after any of the files may have changed, and also periodically. Does not
+ * keep the process alive.
+ * @param everyMs the polling interval
  */
 export function watchFiles(paths: readonly string[], changed: () => void, log: Logger, everyMs: number): FileWatch {
   let settling: NodeJS.Timeout | undefined;

@@ -2,10 +2,10 @@ import type { Clock } from '@flotilla/base';
 import { Counter, Gauge, Histogram } from 'prom-client';
 import type { Metrics } from './metrics.js';
 
-/** From 10 ns on, as in Kubernetes. */
+/** Powers of ten starting at 10 ns, as in Kubernetes. */
 const secondsBuckets = Array.from({ length: 10 }, (_, power) => Number(`1e${power - 8}`));
 
-/** The keys of one queue that wait or are worked on, each with when that began. */
+/** Tracks since when each key of a queue has been waiting or in progress. */
 class QueueTimes {
   readonly #clock: Clock;
   readonly waiting = new Map<string, number>();
@@ -36,8 +36,8 @@ class QueueTimes {
 }
 
 /**
- * The metrics that Kubernetes' components have of their work queues.
- * @returns for each queue, by its name: whom it tells what becomes of its keys
+ * Registers Kubernetes' `workqueue_*` metrics.
+ * @returns a function that creates the metrics callbacks for a named queue
  */
 export function workQueueMetrics({ registry }: Metrics, clock: Clock) {
   const queues = new Map<string, QueueTimes>();

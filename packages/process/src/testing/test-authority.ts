@@ -47,7 +47,7 @@ function withKey(subject: TestSubject): Identity {
 
 let madeRoot: string | undefined;
 
-/** One folder for all, so that there is one listener on the process however many authorities a test makes. */
+/** All CAs share one temporary root directory, so that a single exit listener cleans up. */
 function root(): string {
   if (madeRoot !== undefined) return madeRoot;
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-tls-'));
