@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http';
 
-/** The hop-by-hop headers of RFC 9110, 7.6.1, and those that the proxy itself answers. */
+/** The hop-by-hop headers of RFC 9110, 7.6.1, and those that the proxy handles itself. */
 const hopByHop: ReadonlySet<string> = new Set([
   'connection',
   'expect',

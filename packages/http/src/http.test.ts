@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
 import { Agent, connectToOrigin, endToEndHeaders, LazyAgent, requestWith } from './index.js';
 
-test('requests share a connection, those that delete something and say how, too', async (t) => {
+test('requests reuse one connection, even after a DELETE with a body', async (t) => {
   let connections = 0;
   const seen: string[] = [];
   const server = createServer(async (request, response) => {

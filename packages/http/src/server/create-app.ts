@@ -12,7 +12,10 @@ export interface AppOptions {
   /** Routes upgrade requests, which `upgradeOf` then identifies. By default they are treated as ordinary requests. */
   readonly upgrades?: boolean;
   readonly ignoreTrailingSlash?: boolean;
-  /** Runs before routing. @returns true if the request is for another virtual host, which now owns it */
+  /**
+   * Runs before routing.
+   * @returns true if the request is for another virtual host, which now owns it
+   */
   divert?(request: IncomingMessage, response: ServerResponse): boolean;
 }
 

@@ -4,20 +4,21 @@ import { HeaderInflater, type Headers, HeaderWriter } from './header-block.js';
 import { SpdyStream } from './stream.js';
 
 export interface SpdyOptions {
-  /** Streams of a client have odd numbers, a server's even ones. */
+  /** Clients open odd-numbered streams, and servers even-numbered ones. */
   readonly role: 'client' | 'server';
-  /** Streams that may be open at a time; more are refused. */
+  /** The maximum number of open streams. The peer's additional streams are refused. */
   readonly streamsMax: number;
-  /** The other end has opened a stream. */
+  /** Called when the peer opens a stream. */
   onStream(stream: SpdyStream): void;
 }
 
 /**
- * One end of a SPDY/3.1 connection, as Kubernetes' clients use it for exec, attach and port-forward: no push, no priorities, and no windows,
- * which they never grant. Who does not read a stream therefore holds up the whole connection, and with it the sender.
+ * One end of a SPDY/3.1 connection, as Kubernetes' clients use it for exec, attach and
+ * port-forward. There is no push, no priority and no flow control, since those clients never send
+ * window updates. An unread stream therefore blocks the whole connection, and so the sender.
  */
 export class SpdyConnection {
-  /** Resolves when the connection is closed, however. */
+  /** Resolves when the connection is closed for any reason. */
   readonly closed: Promise<void>;
   readonly #socket: Duplex;
   readonly #options: SpdyOptions;
@@ -35,7 +36,7 @@ export class SpdyConnection {
     this.closed = this.#run();
   }
 
-  /** Opens a stream; what is written to it goes out behind the opening. */
+  /** Opens a stream. It can be written to immediately, without waiting for SYN_REPLY. */
   open(headers: Headers): SpdyStream {
     const stream = this.#add(this.#nextId, headers);
     this.#nextId += 2;
@@ -43,7 +44,7 @@ export class SpdyConnection {
     return stream;
   }
 
-  /** Says goodbye once all that was written has gone out, and ends the connection. */
+  /** Sends GOAWAY after all pending writes, and ends the connection. */
   close(): void {
     if (this.#socket.writableEnded || this.#socket.destroyed) return;
     this.#socket.end(encodeFrame({ type: 'goaway', lastStreamId: this.#lastReceivedId, status: 0 }));
@@ -61,7 +62,7 @@ export class SpdyConnection {
         for (const frame of reader.push(chunk)) await this.#receive(frame);
       }
     } catch (error) {
-      failure = error instanceof SpdyError ? error : undefined; // else the connection broke, which is an end like any other
+      failure = error instanceof SpdyError ? error : undefined; // a socket error is treated as a normal close
     }
     // A peer that has only half-closed still gets what was written.
     if (failure === undefined && !this.#socket.destroyed) this.#socket.end(() => this.#socket.destroy());
@@ -83,14 +84,15 @@ export class SpdyConnection {
         return this.#accept(frame.streamId, await this.#inflater.read(frame.headerBlock), frame.fin);
       case 'syn-reply':
       case 'headers':
-        await this.#inflater.read(frame.headerBlock); // every block counts for the ones after it
+        // later header blocks depend on the zlib state
+        await this.#inflater.read(frame.headerBlock);
         if (frame.fin) this.#streams.get(frame.streamId)?.receiveEnd();
         return;
       case 'rst-stream':
         this.#streams.get(frame.streamId)?.disconnect();
         return;
       case 'ping':
-        // The numbers that we would choose are the other parity: this is a question, never an answer to ours.
+        // Echo the peer's pings, whose IDs have the opposite parity to those of this end.
         if (frame.id % 2 === (this.#options.role === 'client' ? 0 : 1)) this.#send(frame);
         return;
       case 'goaway':

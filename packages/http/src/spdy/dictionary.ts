@@ -1,4 +1,7 @@
-/** Words that header blocks are compressed against, each preceded by its length in 32 bits. Source: SPDY protocol, draft 3.1, §2.6.10.1. */
+/**
+ * The first part of the header compression dictionary. Each word is preceded by its 32-bit length.
+ * Source: SPDY protocol, draft 3.1, §2.6.10.1.
+ */
 const words = [
   'options head post put delete trace accept accept-charset accept-encoding accept-language accept-ranges age allow authorization',
   'cache-control connection content-base content-encoding content-language content-length content-location content-md5',
@@ -10,7 +13,7 @@ const words = [
   .split(' ')
   .concat('200 OK', 'version', 'HTTP/1.1', 'url', 'public', 'set-cookie', 'keep-alive', 'origin');
 
-/** What follows the words, without lengths between them. */
+/** The rest of the dictionary, which has no length prefixes. */
 const tail = [
   '100101201202205206300302303304305306307402405406407408409410411412413414415416417502504505',
   '203 Non-Authoritative Information204 No Content301 Moved Permanently400 Bad Request401 Unauthorized403 Forbidden',

@@ -1,4 +1,4 @@
-/** What the two ends of a SPDY/3.1 connection send each other. Header blocks are still compressed. Source: SPDY protocol, draft 3.1, §2. */
+/** A SPDY/3.1 frame. Header blocks are still compressed. Source: SPDY protocol, draft 3.1, §2. */
 export type Frame =
   | { readonly type: 'data'; readonly streamId: number; readonly data: Buffer; readonly fin: boolean }
   | {
@@ -19,15 +19,18 @@ const version = 3;
 const finFlag = 0x01;
 const frameHeaderBytes = 8;
 const kinds = { synStream: 1, synReply: 2, rstStream: 3, settings: 4, ping: 6, goaway: 7, headers: 8, windowUpdate: 9 } as const;
-/** Of a control frame; the headers of the streams that we serve are far below it. */
+/** The size limit of a control frame. Kubernetes' stream headers are far smaller. */
 const controlBytesMax = 64 * 1024;
 
-/** What breaks the rules so that nothing after it can be understood. */
+/** A protocol error after which the connection cannot continue. */
 export class SpdyError extends Error {
   override readonly name = 'SpdyError';
 }
 
-/** Cuts what arrives into frames. Data is handed on as it comes: a long data frame becomes several, the last with its `fin`. */
+/**
+ * Parses a byte stream into frames. Data is not buffered: a long data frame is emitted in several
+ * parts, and only the last one carries its `fin`.
+ */
 export class FrameReader {
   #rest: Buffer = Buffer.alloc(0);
   #data: { readonly streamId: number; remaining: number; readonly fin: boolean } | undefined;
@@ -77,7 +80,7 @@ function decodeControl(kind: number, fin: boolean, payload: Buffer): Frame {
   };
   switch (kind) {
     case kinds.synStream:
-      word(6); // the associated stream, priority and slot, which nobody here uses
+      word(6); // only checks the length: associated stream, priority and slot are unused
       return { type: 'syn-stream', streamId: word(0) & 0x7fff_ffff, headerBlock: payload.subarray(10), fin };
     case kinds.synReply:
     case kinds.headers: {
@@ -91,12 +94,12 @@ function decodeControl(kind: number, fin: boolean, payload: Buffer): Frame {
     case kinds.goaway:
       return { type: 'goaway', lastStreamId: word(0) & 0x7fff_ffff, status: word(4) };
     default:
-      // SETTINGS and WINDOW_UPDATE too: Kubernetes' clients never grant a window, so none is kept.
+      // Includes SETTINGS and WINDOW_UPDATE: Kubernetes' clients do not use flow control.
       return { type: 'ignored' };
   }
 }
 
-/** @throws SpdyError for data that no length field could name */
+/** @throws SpdyError if the data exceeds the 24-bit length field */
 export function encodeFrame(frame: Exclude<Frame, { type: 'ignored' }>): Buffer {
   switch (frame.type) {
     case 'data': {

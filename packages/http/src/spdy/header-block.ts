@@ -2,13 +2,16 @@ import { constants, createInflate } from 'node:zlib';
 import { headerDictionary } from './dictionary.js';
 import { SpdyError } from './frames.js';
 
-/** Names in lower case. */
+/** Header names are lowercase. */
 export type Headers = ReadonlyMap<string, string>;
 
-/** What the header blocks of one connection may unfold to, each: a few kilobytes of zlib can stand for gigabytes. */
+/** The decompressed size limit of a header block, which guards against zlib bombs. */
 const headerBytesMax = 64 * 1024;
 
-/** Undoes the compression of header blocks: one zlib stream for all those of a connection, so they have to come in their order, one at a time. */
+/**
+ * Decompresses header blocks. All blocks of a connection form one zlib stream, so they must be read
+ * in order, one at a time.
+ */
 export class HeaderInflater {
   readonly #inflate = createInflate({ dictionary: headerDictionary, flush: constants.Z_SYNC_FLUSH });
   #chunks: Buffer[] = [];
@@ -46,8 +49,8 @@ export class HeaderInflater {
 }
 
 /**
- * Writes header blocks of one connection. Those that we send hold next to nothing, so they are stored, not compressed: any inflater takes
- * that, and no state has to be kept.
+ * Encodes the header blocks of one connection. They are tiny, so it uses uncompressed deflate
+ * blocks, which every inflater accepts and which need no compression state.
  */
 export class HeaderWriter {
   #begun = false;
@@ -58,9 +61,9 @@ export class HeaderWriter {
       ...[...headers].flat().flatMap((text) => [length32(Buffer.byteLength(text)), Buffer.from(text)]),
     ]);
     if (plain.length > 0xffff) throw new SpdyError(`headers of ${plain.length} bytes are too large`);
-    const prologue = this.#begun ? [] : [Buffer.from([0x78, 0x01])]; // zlib's two bytes: deflate, no dictionary
+    const prologue = this.#begun ? [] : [Buffer.from([0x78, 0x01])]; // zlib header: deflate, no dictionary
     this.#begun = true;
-    // The empty block at the end is what a sync flush is: readers give out what they have when they meet it.
+    // The trailing empty block is a sync flush, which makes the inflater emit its output.
     return Buffer.concat([...prologue, storedBlock(plain), storedBlock(Buffer.alloc(0))]);
   }
 }

@@ -27,14 +27,14 @@ const frames: readonly (readonly [string, Exclude<Frame, { type: 'ignored' }>])[
 
 const bytesOf = (hex: string) => Buffer.from(hex.replaceAll(' ', ''), 'hex');
 
-test('every frame is written and read as the protocol says', () => {
+test('encodes and decodes each frame type as the protocol specifies', () => {
   for (const [hex, frame] of frames) {
     assert.equal(encodeFrame(frame).toString('hex'), hex.replaceAll(' ', ''), frame.type);
     assert.deepEqual([...new FrameReader().push(bytesOf(hex))], [frame]);
   }
 });
 
-test('frames are put together from pieces; data is not waited for', () => {
+test('reassembles frames from single bytes, and emits data as it arrives', () => {
   const all = Buffer.concat(frames.map(([hex]) => bytesOf(hex)));
   const reader = new FrameReader();
   const found = [...all].flatMap((byte) => [...reader.push(Buffer.from([byte]))]);
@@ -55,7 +55,7 @@ for (const [what, hex, message] of [
   ['a control frame without end', '80030001 00ffffff', /limit is/],
   ['a control frame that is too short', '80030003 00000004 00000001', /too short/],
 ] as const) {
-  test(`refused: ${what}`, () => {
+  test(`FrameReader rejects ${what}`, () => {
     assert.throws(
       () => [...new FrameReader().push(bytesOf(hex))],
       (error) => error instanceof SpdyError && message.test(error.message),
@@ -63,11 +63,11 @@ for (const [what, hex, message] of [
   });
 }
 
-test('windows and settings are passed over', () => {
+test('ignores WINDOW_UPDATE frames', () => {
   assert.deepEqual([...new FrameReader().push(bytesOf('80030009 00000008 00000001 00010000'))], [{ type: 'ignored' }]);
 });
 
-test('header blocks: ours, and those compressed against the dictionary, one stream of them', async () => {
+test('inflates stored and dictionary-compressed header blocks in sequence, and rejects an oversized one', async () => {
   assert.equal(headerDictionary.length, 1_423);
   const [writer, inflater] = [new HeaderWriter(), new HeaderInflater()];
   for (const headers of [
@@ -95,7 +95,7 @@ test('header blocks: ours, and those compressed against the dictionary, one stre
   deflate.close();
 });
 
-/** Two connected ends. */
+/** Returns the two ends of an in-memory connection. */
 function pair(): [Duplex, Duplex] {
   const ends: Duplex[] = [];
   const end = (other: () => Duplex) =>
@@ -129,7 +129,7 @@ function connected(streamsMax = 10): { client: SpdyConnection; server: SpdyConne
   return { client, server, opened };
 }
 
-/** All that comes, up to its end; `node:stream/consumers` would end the other direction too. */
+/** Reads a stream to its end. `node:stream/consumers` would close the write side too. */
 async function buffer(stream: SpdyStream): Promise<Buffer> {
   const chunks: Buffer[] = [];
   stream.on('data', (chunk: Buffer) => chunks.push(chunk));
@@ -137,7 +137,7 @@ async function buffer(stream: SpdyStream): Promise<Buffer> {
   return Buffer.concat(chunks);
 }
 
-test('streams: both ways at once, each direction ends by itself, megabytes without a window', async () => {
+test('streams are bidirectional, half-close independently and carry megabytes without flow control', async () => {
   const { client, server, opened } = connected();
   const [first, second] = [client.open(new Map([['n', '1']])), client.open(new Map([['n', '2']]))];
   await until(() => opened.length === 2);
@@ -156,7 +156,7 @@ test('streams: both ways at once, each direction ends by itself, megabytes witho
   await Promise.all([client.closed, server.closed]);
 });
 
-test('what was said before a reset or the end of the connection can be read after it', async () => {
+test('data sent before a reset or a connection close stays readable', async () => {
   const { client, opened } = connected();
   const [reset, left] = [client.open(new Map()), client.open(new Map())];
   await until(() => opened.length === 2);
@@ -167,7 +167,7 @@ test('what was said before a reset or the end of the connection can be read afte
   assert.equal((await buffer(opened[1]!)).toString(), 'before the end');
 });
 
-test('a stream too many is refused, the others go on', async () => {
+test('refuses a stream above the limit without affecting the others', async () => {
   const { client, opened } = connected(1);
   const [kept, refused] = [client.open(new Map()), client.open(new Map())];
   await once(refused, 'close');
@@ -178,7 +178,7 @@ test('a stream too many is refused, the others go on', async () => {
   await client.closed;
 });
 
-test('who does not read holds up the sender, not our memory', async () => {
+test('an unread stream applies backpressure instead of buffering', async () => {
   const { client, server, opened } = connected();
   const stream = client.open(new Map());
   await until(() => opened.length === 1);

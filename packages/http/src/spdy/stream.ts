@@ -4,10 +4,13 @@ import type { Headers } from './header-block.js';
 
 type Send = (frame: Exclude<Frame, { type: 'ignored' }>, sent?: (error?: Error | null) => void) => void;
 
-/** The length field of a frame has 24 bits. */
+/** Larger writes are split, well below the limit of a frame's 24-bit length field. */
 const frameBytesMax = 1024 * 1024;
 
-/** One stream of a SPDY connection. Each direction ends by itself; a stream that is destroyed before is reset at the other end. */
+/**
+ * One stream of a SPDY connection. Each direction closes independently. Destroying the stream
+ * before both have closed sends RST_STREAM.
+ */
 export class SpdyStream extends Duplex {
   readonly id: number;
   readonly headers: Headers;
@@ -21,10 +24,10 @@ export class SpdyStream extends Duplex {
     this.id = id;
     this.headers = headers;
     this.#send = send;
-    this.on('error', () => {}); // a stream of a connection that broke has ended, and its users see that
+    this.on('error', () => {}); // users see a broken connection as a closed stream
   }
 
-  /** Resolves when more may come. */
+  /** Pushes received data. Resolves when the reader can take more. */
   async receive(data: Buffer): Promise<void> {
     if (this.destroyed || this.#ended || this.push(data)) return;
     await new Promise<void>((resolve) => {

@@ -61,7 +61,7 @@ test('a half-closed tunnel that is idle is closed', async (t) => {
   assert.ok(back.destroyed);
 });
 
-test('a reset of the client ends the backend, although it keeps sending', async (t) => {
+test('a client reset closes the tunnel even while the backend keeps sending', async (t) => {
   const { client, backend, closed } = await openTunnel(t, 30_000);
   backend.on('error', () => {});
   const endless = new Readable({ read: () => endless.push(payload.subarray(0, 65_536)) });

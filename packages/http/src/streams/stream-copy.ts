@@ -2,7 +2,9 @@ import type { Duplex, Readable, Writable } from 'node:stream';
 
 /** Larger chunks are split, so that a destination never has to frame or queue more than this. */
 const writeBytesMax = 64 * 1024;
-/** More than the sockets of all hops hold: a source that sends more will not stop on its own. */
+/**
+ * More than the socket buffers of all hops hold. A source that exceeds it is assumed to be endless.
+ */
 const discardBytesMax = 16 * 1024 * 1024;
 /** How long a half-closed tunnel stays open while no byte is delivered. */
 const halfClosedIdleMs = 30_000;
@@ -77,7 +79,10 @@ export class StreamCopy {
   }
 }
 
-/** Writes a chunk and waits until it is flushed. @returns false if the stream has ended or failed */
+/**
+ * Writes a chunk and waits until it is flushed.
+ * @returns false if the stream has ended or failed
+ */
 export async function written(to: Writable, chunk: Uint8Array | string): Promise<boolean> {
   return to.writable && completion(to, (done) => to.write(chunk, done));
 }
