@@ -3,7 +3,10 @@ import { text } from 'node:stream/consumers';
 import type { StatusError } from '@flotilla/api';
 import { statusErrorOf } from './status.js';
 
-/** The error in the response to a rejected upgrade request. @throws if the response is truncated */
+/**
+ * Reads the error from the response to a rejected upgrade request.
+ * @throws if the response is truncated
+ */
 export async function refusalOf(response: IncomingMessage): Promise<StatusError> {
   return statusErrorOf(response.statusCode ?? 500, await text(response));
 }

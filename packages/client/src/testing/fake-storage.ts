@@ -64,7 +64,7 @@ export class FakeStorage {
   }
 
   find<T extends KubernetesObject>(definition: Definition<T>, namespace: string, name: string): Persisted<T> | undefined {
-    return this.#objects.get(keyFor(definition, namespace, name)) as Persisted<T> | undefined; // as above
+    return this.#objects.get(keyFor(definition, namespace, name)) as Persisted<T> | undefined; // the definition names the type
   }
 
   get(definition: Definition, namespace: string, name: string): Persisted {
@@ -84,7 +84,8 @@ export class FakeStorage {
     const metadata = { uid, creationTimestamp, ...object.metadata };
     const draft = { ...object, apiVersion: apiVersionOf(definition), kind: definition.kind, metadata };
     const type = old === undefined ? 'ADDED' : 'MODIFIED';
-    return this.#write(definition, keyFor(definition, namespace, name), type, draft) as unknown as Persisted<T>; // as above
+    // stored as T
+    return this.#write(definition, keyFor(definition, namespace, name), type, draft) as unknown as Persisted<T>;
   }
 
   create(definition: Definition, namespace: string, body: unknown): Persisted {

@@ -77,7 +77,10 @@ export class OddObjects {
     return `${++this.#serial}${this.one(['', '.x', 'n'.repeat(245)])}`;
   }
 
-  /** Generates objects until the API accepts one, replacing any of the same name. @throws Error if it accepts none */
+  /**
+   * Generates objects until the API accepts one, replacing any of the same name.
+   * @throws Error if it accepts none
+   */
   create<T extends KubernetesObject>(definition: Definition<T>, generate: () => object): Persisted<T> {
     const namespace = definition.namespaced ? this.namespace : '';
     let cause: unknown;

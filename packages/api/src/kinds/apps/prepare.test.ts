@@ -38,7 +38,7 @@ test('an update treats an empty list as equal to an absent one', () => {
 test('a DaemonSet counts template changes in its template generation annotation', () => {
   const annotation = 'deprecated.daemonset.template.generation';
   const told = (object: KubernetesObject) => object.metadata.annotations?.[annotation];
-  const daemons: Definition = kinds.daemonSets as unknown as Definition; // declared with its own object type
+  const daemons: Definition = kinds.daemonSets as unknown as Definition; // erases the object type
   const old = created(daemons, workload());
   assert.equal(told(old), '1');
   assert.deepEqual(statusOf(old), {

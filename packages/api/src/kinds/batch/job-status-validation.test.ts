@@ -5,7 +5,7 @@ import { StatusError } from '../../errors/status-error.js';
 import { created, updated } from '../../testing/refusal.js';
 import { kinds } from '../kinds.js';
 
-const jobs = kinds.jobs as unknown as Definition; // declared with its own object type
+const jobs = kinds.jobs as unknown as Definition; // erases the object type
 const template = { spec: { containers: [{ name: 'c', image: 'i' }], restartPolicy: 'Never' } };
 const startTime = '2026-01-01T00:00:00Z';
 const completionTime = '2026-01-01T00:01:00Z';

@@ -4,8 +4,8 @@ import type { Definition } from '../../definition.js';
 import { complaint } from '../../testing/refusal.js';
 import { kinds } from '../kinds.js';
 
-const core = kinds.events as unknown as Definition; // declared with its own object type
-const newer = kinds.eventsV1 as unknown as Definition; // as above
+const core = kinds.events as unknown as Definition; // erases the object type
+const newer = kinds.eventsV1 as unknown as Definition; // erases the object type
 
 const time = '2026-01-01T00:00:00.000000Z';
 const reported = { eventTime: time, reportingInstance: 'i', action: 'a', reason: 'r', type: 'Normal' };

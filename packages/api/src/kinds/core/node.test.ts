@@ -5,7 +5,7 @@ import { decodeModel } from '../../schema/decode.js';
 import { complaint, created, updated } from '../../testing/refusal.js';
 import { kinds } from '../kinds.js';
 
-const nodes = kinds.nodes as unknown as Definition; // declared with its own object type
+const nodes = kinds.nodes as unknown as Definition; // erases the object type
 const badCidr = 'must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)';
 const changed = 'node updates may not change podCIDR except from "" to valid';
 const address = { type: 'InternalIP', address: '10.0.0.1' };
