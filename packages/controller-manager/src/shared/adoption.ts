@@ -2,6 +2,9 @@ import type { GroupVersionKind, KubernetesObject, LabelSelector, Persisted } fro
 import { matchesLabelSelector } from '@flotilla/api';
 import type { ResourceClient } from '@flotilla/client';
 import { controllerOf, controllerReference } from '@flotilla/controller-kit';
+import { unlessGone } from './not-found.js';
+
+type OwnerLists = Pick<KubernetesObject['metadata'], 'ownerReferences' | 'finalizers'>;
 
 /** Who belongs to whom, by controller reference and selector. */
 export interface Claims<T> {
@@ -41,6 +44,7 @@ export function planClaims<T extends KubernetesObject>(
 
 /**
  * Writes adoptions and releases. Each write carries the object's resourceVersion: of two owners that adopt, one wins.
+ * An object that was deleted is skipped, and a failed write does not stop the others.
  * @param finalizer what owned objects carry
  * @returns what is owned now
  * @throws StatusError Conflict when an object, or the owner, is not what the cache said
@@ -58,20 +62,28 @@ export async function applyClaims<T extends KubernetesObject>(
   }
   const reference = controllerReference(owner, ownerType);
   const owned = [...claims.owned];
+  const errors: unknown[] = [];
+  const patch = (object: Persisted, lists: OwnerLists) =>
+    unlessGone(patchMeta(clients.objects, object, lists, signal)).catch((error: unknown) => {
+      errors.push(error);
+      return undefined;
+    });
+  const otherOwners = ({ metadata }: Persisted) => metadata.ownerReferences?.filter(({ uid }) => uid !== reference.uid) ?? [];
   for (const object of claims.adopt) {
-    const { ownerReferences = [], finalizers = [] } = object.metadata;
+    const { finalizers = [] } = object.metadata;
     const added = finalizer === undefined || finalizers.includes(finalizer) ? {} : { finalizers: [...finalizers, finalizer] };
-    owned.push(await patchMeta(clients.objects, object, { ownerReferences: [...ownerReferences, reference], ...added }, signal));
+    const adopted = await patch(object, { ownerReferences: [...otherOwners(object), reference], ...added });
+    if (adopted !== undefined) owned.push(adopted);
   }
   for (const object of claims.release) {
-    const { ownerReferences = [], finalizers = [] } = object.metadata;
-    const others = ownerReferences.filter(({ uid }) => uid !== owner.metadata.uid);
+    const { finalizers = [] } = object.metadata;
     const removed =
       finalizer !== undefined && finalizers.includes(finalizer)
         ? { finalizers: finalizers.filter((one) => one !== finalizer) }
         : {};
-    await patchMeta(clients.objects, object, { ownerReferences: others, ...removed }, signal);
+    await patch(object, { ownerReferences: otherOwners(object), ...removed });
   }
+  if (errors.length > 0) throw errors[0];
   return owned;
 }
 
@@ -86,7 +98,7 @@ async function ownerLives(owner: Persisted, owners: ResourceClient<KubernetesObj
 function patchMeta<T extends KubernetesObject>(
   objects: ResourceClient<T>,
   object: Persisted,
-  lists: Pick<KubernetesObject['metadata'], 'ownerReferences' | 'finalizers'>,
+  lists: OwnerLists,
   signal: AbortSignal,
 ): Promise<Persisted<T>> {
   const { name, namespace, uid, resourceVersion } = object.metadata;

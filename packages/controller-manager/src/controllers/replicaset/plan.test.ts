@@ -84,3 +84,15 @@ test('status: a pod is available once it has been ready for minReadySeconds', ()
   const failed = observeReplicas(replicaSet(3), pods, { reason: 'FailedCreate', message: 'quota' }, nowMs);
   assert.equal(failed.status.conditions?.[0]?.message, 'quota');
 });
+
+test('deletion prefers a pod whose sidecar restarts, and breaks ties by UID', () => {
+  const steady = pod('a');
+  const sidecar = { name: 's', image: '', imageID: '', ready: true, restartCount: 2 };
+  const restarting: Persisted<Pod> = {
+    ...pod('z'),
+    spec: { containers: [], initContainers: [{ name: 's', restartPolicy: 'Always' }] },
+    status: { ...steady.status, initContainerStatuses: [sidecar] },
+  };
+  const names = rankForDeletion([pod('b'), steady, restarting], [], nowMs).map(({ metadata }) => metadata.name);
+  assert.deepEqual(names, ['z', 'a', 'b']);
+});

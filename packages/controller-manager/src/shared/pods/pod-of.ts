@@ -1,6 +1,7 @@
 import type { GroupVersionKind, Persisted, Pod, PodTemplateSpec } from '@flotilla/api';
 import { type Random, randomSuffix } from '@flotilla/base';
 import { controllerReference } from '@flotilla/controller-kit';
+import { namePrefix } from '../name-prefix.js';
 
 /** What names of pods can be long before their random end: with it, they are still labels. */
 const prefixMax = 58;
@@ -13,7 +14,7 @@ export interface PodName {
 
 /** `web-` and five random letters; a long owner's name is cut, what follows it never. */
 export function randomPodName(owner: string, random: Random, infix = '-'): PodName {
-  const generateName = `${owner.slice(0, prefixMax - infix.length)}${infix}`;
+  const generateName = `${namePrefix(owner, prefixMax - infix.length)}${infix}`;
   return { name: `${generateName}${randomSuffix(random, 5)}`, generateName };
 }
 

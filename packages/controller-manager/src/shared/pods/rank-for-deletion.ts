@@ -1,5 +1,6 @@
 import type { Persisted, Pod } from '@flotilla/api';
 import { podCondition, podIsReady } from '@flotilla/controller-kit';
+import { sidecarStatuses } from './sidecars.js';
 
 const deletionCostAnnotation = 'controller.kubernetes.io/pod-deletion-cost';
 const phaseOrder: Readonly<Record<string, number>> = { Pending: 0, Unknown: 1, Running: 2 };
@@ -14,30 +15,59 @@ export function rankForDeletion(
   for (const { spec } of related) {
     if (spec.nodeName !== undefined) perNode.set(spec.nodeName, (perNode.get(spec.nodeName) ?? 0) + 1);
   }
-  const ranks = new Map(pods.map((pod) => [pod, rankOf(pod, perNode, nowMs)]));
-  return [...pods].sort((a, b) => compareRanks(ranks.get(a) ?? [], ranks.get(b) ?? []));
-}
-
-/** Each number: the smaller, the sooner to be deleted. */
-function rankOf(pod: Persisted<Pod>, perNode: ReadonlyMap<string, number>, nowMs: number): readonly number[] {
-  const nodeName = pod.spec.nodeName ?? '';
-  const ready = podIsReady(pod);
-  return [
-    nodeName === '' ? 0 : 1,
-    phaseOrder[pod.status?.phase ?? 'Pending'] ?? 1,
-    ready ? 1 : 0,
+  return sortByRank(pods, (pod) => [
+    ...stateRank(pod),
     Number(pod.metadata.annotations?.[deletionCostAnnotation] ?? 0) || 0,
-    -(perNode.get(nodeName) ?? 0),
-    ready ? ageClass(podCondition(pod, 'Ready')?.lastTransitionTime, nowMs) : 0,
-    -Math.max(0, ...(pod.status?.containerStatuses ?? []).map(({ restartCount }) => restartCount)),
-    ageClass(pod.metadata.creationTimestamp, nowMs),
-  ];
+    -(perNode.get(pod.spec.nodeName ?? '') ?? 0),
+    ageClass(readySeconds(pod, nowMs)),
+    ...restartRank(pod),
+    ageClass(secondsSince(pod.metadata.creationTimestamp, nowMs)),
+  ]);
 }
 
-/** Ages of the same magnitude count as equal, so that chance decides between them and not a few seconds. */
-function ageClass(since: string | undefined, nowMs: number): number {
-  const ageSeconds = Math.max(0, nowMs - Date.parse(since ?? '')) / 1_000;
-  return Number.isNaN(ageSeconds) ? 0 : Math.floor(Math.log2(ageSeconds + 1));
+/** The deletion order for Jobs: the pods that have done the least work come first. */
+export function rankByProgress(pods: readonly Persisted<Pod>[], nowMs: number): readonly Persisted<Pod>[] {
+  return sortByRank(pods, (pod) => [
+    ...stateRank(pod),
+    readySeconds(pod, nowMs),
+    ...restartRank(pod),
+    secondsSince(pod.metadata.creationTimestamp, nowMs),
+  ]);
+}
+
+/** Lower ranks come first. The UID breaks ties, so that the choice is random but repeatable. */
+function sortByRank(
+  pods: readonly Persisted<Pod>[],
+  rankOf: (pod: Persisted<Pod>) => readonly number[],
+): readonly Persisted<Pod>[] {
+  return pods
+    .map((pod) => ({ pod, rank: rankOf(pod) }))
+    .sort((a, b) => compareRanks(a.rank, b.rank) || (a.pod.metadata.uid < b.pod.metadata.uid ? -1 : 1))
+    .map(({ pod }) => pod);
+}
+
+function stateRank(pod: Pod): readonly number[] {
+  const isScheduled = (pod.spec.nodeName ?? '') !== '';
+  return [Number(isScheduled), phaseOrder[pod.status?.phase ?? 'Pending'] ?? 1, Number(podIsReady(pod))];
+}
+
+function restartRank(pod: Pod): readonly number[] {
+  return [pod.status?.containerStatuses ?? [], sidecarStatuses(pod)].map(
+    (statuses) => -Math.max(0, ...statuses.map(({ restartCount }) => restartCount)),
+  );
+}
+
+function readySeconds(pod: Pod, nowMs: number): number {
+  return podIsReady(pod) ? secondsSince(podCondition(pod, 'Ready')?.lastTransitionTime, nowMs) : 0;
+}
+
+function secondsSince(time: string | undefined, nowMs: number): number {
+  return Math.max(0, nowMs - Date.parse(time ?? '')) / 1_000 || 0;
+}
+
+/** Ages within the same power of two rank as equal. */
+function ageClass(seconds: number): number {
+  return Math.floor(Math.log2(seconds + 1));
 }
 
 function compareRanks(a: readonly number[], b: readonly number[]): number {
