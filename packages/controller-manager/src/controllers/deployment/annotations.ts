@@ -5,6 +5,9 @@ const revisionHistoryAnnotation = 'deployment.kubernetes.io/revision-history';
 const desiredReplicasAnnotation = 'deployment.kubernetes.io/desired-replicas';
 const maxReplicasAnnotation = 'deployment.kubernetes.io/max-replicas';
 
+/** The maximum length of the revision history annotation, as in Kubernetes. */
+const maxHistoryLength = 2_000;
+
 type Annotations = Readonly<Record<string, string>>;
 
 /** Annotations of a Deployment that say something about itself only; all others are its ReplicaSets' too. */
@@ -33,9 +36,8 @@ export function maxReplicasOf(replicaSet: ReplicaSet): number | undefined {
 }
 
 function numberIn(object: Pick<ReplicaSet, 'metadata'>, name: string): number | undefined {
-  const text = object.metadata.annotations?.[name];
-  const number = Number(text);
-  return text === undefined || !Number.isInteger(number) ? undefined : number;
+  const text = object.metadata.annotations?.[name] ?? '';
+  return /^\d+$/.test(text) && Number(text) < 2 ** 31 ? Number(text) : undefined;
 }
 
 /** What a ReplicaSet is told of the size that it is a part of. */
@@ -51,10 +53,16 @@ export function newestAnnotations(deployment: Deployment, current: ReplicaSet | 
   const annotations = { ...old, ...Object.fromEntries(copied) };
   if (oldRevision >= revision) return annotations;
   const history = [old[revisionHistoryAnnotation], oldRevision === 0n ? undefined : String(oldRevision)];
-  const text = history.filter((part) => part !== undefined && part !== '').join(',');
+  const text = latestRevisions(history.filter((part) => part !== undefined && part !== '').join(','));
   return {
     ...annotations,
     [revisionAnnotation]: String(revision),
     ...(text !== '' && { [revisionHistoryAnnotation]: text }),
   };
+}
+
+/** Drops the oldest entries of a comma-separated history until it fits. */
+function latestRevisions(history: string): string {
+  if (history.length <= maxHistoryLength) return history;
+  return history.slice(history.indexOf(',', history.length - maxHistoryLength - 1) + 1);
 }

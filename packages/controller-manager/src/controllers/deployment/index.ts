@@ -1,6 +1,6 @@
 import { type Persisted, type Pod, resourceTypes } from '@flotilla/api';
 import { joinKey } from '@flotilla/client';
-import { controllerOf, only } from '@flotilla/controller-kit';
+import { controllerOf, podIsTerminal } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { byOrphanNamespace, orphanIndex } from '../../shared/orphans.js';
 import { reconcile } from './reconcile.js';
@@ -18,7 +18,7 @@ export const deploymentController: Controller = {
     const pods = informers.informer(resourceTypes.pods);
     replicaSets.addIndex(orphanIndex, byOrphanNamespace);
 
-    // With the Recreate strategy, a Deployment waits for its last old pod to be deleted.
+    // With the Recreate strategy, a Deployment waits for its last old pod to terminate or be deleted.
     const recreatingOwner = ({ metadata }: Persisted<Pod>) => {
       const replicaSet = replicaSets.get(joinKey(metadata.namespace, controllerOf({ metadata })?.name ?? ''));
       const key = joinKey(metadata.namespace, (replicaSet && controllerOf(replicaSet))?.name ?? '');
@@ -36,7 +36,10 @@ export const deploymentController: Controller = {
     return newController(name, { workers })
       .for(deployments)
       .owns(replicaSets, ({ spec }) => spec.selector)
-      .watches(pods, recreatingOwner, only('delete'))
+      .watches(pods, {
+        update: (before, pod) => (podIsTerminal(pod) && !podIsTerminal(before) ? recreatingOwner(pod) : []),
+        delete: recreatingOwner,
+      })
       .complete((key, signal) => reconcile(key, deps, signal));
   },
 };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { Deployment, Persisted, ReplicaSet } from '@flotilla/api';
-import { revisionAnnotation, sizeAnnotations } from './annotations.js';
+import { newestAnnotations, revisionAnnotation, sizeAnnotations } from './annotations.js';
 import { familyOf, nextRevision, planCleanup, planStep } from './plan.js';
 import { rolloutLimits } from './rollout-limits.js';
 import { isComplete, msUntilDeadline, statusOf } from './status.js';
@@ -195,4 +195,38 @@ describe('status', () => {
   test('a paused one says so', () => {
     assert.equal(progressing(deployment(4, { paused: true }), [set('old', 'old', 4)])?.reason, 'DeploymentPaused');
   });
+});
+
+test('a Recreate Deployment is available only with all of its replicas', () => {
+  const d = deployment(4, recreate);
+  const available = (count: number) => {
+    const { conditions } = statusOf(d, familyOf(d, [set('new', 'new', 4, count)]), {}, nowMs);
+    return conditions?.find(({ type }) => type === 'Available')?.status;
+  };
+  assert.deepEqual([0, 3, 4].map(available), ['False', 'False', 'True']);
+});
+
+test('Recreate waits while an old ReplicaSet reports pods that the pod cache lacks', () => {
+  assert.equal(steps(deployment(4, recreate), [{ ...set('old', 'old', 0), status: { replicas: 1 } }]), 'nothing');
+});
+
+test('a rolling update does not count available pods that an earlier scale-down is about to delete', () => {
+  const sets = [set('old', 'old', 8, 10, 10), set('new', 'new', 3, 3, 10, 2)];
+  assert.equal(steps(deployment(10, limits(1, 0)), sets), 'old=7');
+});
+
+test('an invalid desired-replicas annotation is not a scaling event', () => {
+  const old = set('old', 'old', 4);
+  for (const text of ['', '-1', '1e3']) {
+    const metadata = { ...old.metadata, annotations: { 'deployment.kubernetes.io/desired-replicas': text } };
+    assert.equal(steps(deployment(4), [{ ...old, metadata }]), 'create 1');
+  }
+});
+
+test('the revision history annotation drops its oldest entries beyond 2,000 characters', () => {
+  const name = 'deployment.kubernetes.io/revision-history';
+  const revisions = Array.from({ length: 401 }, (_, index) => 1_000 + index);
+  const annotations = { [name]: revisions.slice(0, -1).join(), [revisionAnnotation]: '1400' };
+  const current = { ...set('new', 'new', 0), metadata: meta('new', { annotations }) };
+  assert.equal(newestAnnotations(deployment(1), current, 1_402n)[name], revisions.slice(1).join());
 });

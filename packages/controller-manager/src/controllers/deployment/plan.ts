@@ -61,7 +61,9 @@ function planRolling(deployment: Deployment, family: Family): Step {
 function planRecreate(deployment: Deployment, family: Family, oldPods: readonly Pod[]): Step {
   const active = family.old.filter((replicaSet) => replicasOf(replicaSet) > 0);
   if (active.length > 0) return changeSizes(deployment, family, new Map(active.map((replicaSet) => [replicaSet, 0])));
-  if (oldPods.some((pod) => !podIsTerminal(pod))) return changeSizes(deployment, family, noSizes);
+  // The pod cache may not show all old pods yet, so the ReplicaSets' own counts must agree.
+  const isCounted = family.old.some(({ status }) => (status?.replicas ?? 0) > 0);
+  if (isCounted || oldPods.some((pod) => !podIsTerminal(pod))) return changeSizes(deployment, family, noSizes);
   if (family.newest === undefined) return createNewest(deployment, family);
   return changeSizes(deployment, family, new Map([[family.newest, desiredReplicas(deployment)]]));
 }
@@ -101,7 +103,7 @@ export function planCleanup(deployment: Deployment, { old }: Family): readonly P
   const excess = candidates.length - limit;
   if (excess <= 0) return [];
   return [...candidates]
-    .sort((a, b) => (revisionOf(a) < revisionOf(b) ? -1 : 1))
+    .sort((a, b) => Number(revisionOf(a) - revisionOf(b)))
     .slice(0, excess)
     .filter(
       ({ metadata, spec, status }) =>

@@ -6,11 +6,13 @@ import {
   done,
   type EventRecorder,
   isControlledBy,
+  isNamespaceTerminating,
   type ReconcileResult,
   withoutZeroes,
 } from '@flotilla/controller-kit';
 import { applyClaims, planClaims } from '../../shared/adoption.js';
 import { createOnce } from '../../shared/create-once.js';
+import { namePrefix } from '../../shared/name-prefix.js';
 import { unlessGone } from '../../shared/not-found.js';
 import { orphanIndex } from '../../shared/orphans.js';
 import { revisionAnnotation } from './annotations.js';
@@ -18,6 +20,8 @@ import { familyOf, nextRevision, planCleanup, planStep, type ReplicaSetChange, t
 import { type Family, replicasOf } from './sizes.js';
 import { isComplete, msUntilDeadline, type Outcome, sameStatus, statusOf } from './status.js';
 import { sameTemplate, templateHash, templateHashLabel } from './template.js';
+
+const maxNameLength = 253;
 
 export interface DeploymentDeps {
   readonly deployments: ObjectReader<Deployment>;
@@ -46,9 +50,13 @@ export async function reconcile(key: string, deps: DeploymentDeps, signal: Abort
   try {
     outcome = await take(step, deployment, deps, signal);
   } catch (error) {
-    if (signal.aborted || hasReason(error, 'Conflict')) throw error;
+    if (signal.aborted || hasReason(error, 'Conflict', 'AlreadyExists') || isNamespaceTerminating(error)) throw error;
     failure = { error };
-    if (step.do === 'create') outcome = { createError: errorMessage(error) };
+    if (step.do === 'create') {
+      const createError = `Failed to create new replica set "${replicaSetName(deployment)}": ${errorMessage(error)}`;
+      deps.recorder.warning(deployment, 'ReplicaSetCreateError', createError);
+      outcome = { createError };
+    }
   }
   const result = await tell(deployment, family, outcome, deps, signal);
   if (failure !== undefined) throw failure.error;
@@ -78,7 +86,7 @@ async function tell(
   const nowMs = deps.clock.wallMs();
   const status = statusOf(deployment, family, outcome, nowMs);
   if (deployment.metadata.deletionTimestamp === undefined) {
-    if (isComplete(deployment, status)) await cleanUp(deployment, family, deps, signal);
+    if (deployment.spec.paused === true || isComplete(deployment, status)) await cleanUp(deployment, family, deps, signal);
   }
   const revision = newRevision(deployment, family, outcome);
   if (revision !== undefined || !sameStatus(deployment.status, status)) {
@@ -176,14 +184,14 @@ function newReplicaSet(
   annotations: Readonly<Record<string, string>>,
 ): ReplicaSet {
   const { selector, template, minReadySeconds } = deployment.spec;
-  const hash = { [templateHashLabel]: templateHash(template, deployment.status?.collisionCount ?? 0) };
+  const hash = { [templateHashLabel]: hashOf(deployment) };
   const labels = { ...template.metadata?.labels, ...hash };
-  const { name, namespace } = deployment.metadata;
+  const { namespace } = deployment.metadata;
   return {
     apiVersion: 'apps/v1',
     kind: 'ReplicaSet',
     metadata: {
-      name: `${name}-${hash[templateHashLabel]}`,
+      name: replicaSetName(deployment),
       ...(namespace !== undefined && { namespace }),
       labels,
       annotations,
@@ -196,6 +204,15 @@ function newReplicaSet(
       template: { ...template, metadata: { ...template.metadata, labels } },
     },
   };
+}
+
+function hashOf({ spec, status }: Deployment): string {
+  return templateHash(spec.template, status?.collisionCount ?? 0);
+}
+
+function replicaSetName(deployment: Persisted<Deployment>): string {
+  const suffix = `-${hashOf(deployment)}`;
+  return `${namePrefix(deployment.metadata.name, maxNameLength - suffix.length)}${suffix}`;
 }
 
 function requireSpec(replicaSet: ReplicaSet): NonNullable<ReplicaSet['spec']> {

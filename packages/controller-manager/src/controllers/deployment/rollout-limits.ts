@@ -12,7 +12,7 @@ export function isRolling(deployment: Deployment): boolean {
 
 /** Percentages round up for the surge and down for the unavailable; when both come to 0, one pod may be unavailable. */
 export function rolloutLimits(deployment: Deployment): RolloutLimits {
-  if (!isRolling(deployment)) return { maxSurge: 0, maxUnavailable: desiredReplicas(deployment) };
+  if (!isRolling(deployment)) return { maxSurge: 0, maxUnavailable: 0 };
   const desired = desiredReplicas(deployment);
   const { maxSurge = '25%', maxUnavailable = '25%' } = deployment.spec.strategy?.rollingUpdate ?? {};
   const surge = scaledValue(maxSurge, desired, 'up');

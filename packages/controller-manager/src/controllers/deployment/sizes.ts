@@ -21,6 +21,11 @@ export function availableOf(replicaSet: ReplicaSet): number {
   return replicaSet.status?.availableReplicas ?? 0;
 }
 
+/** The available pods that remain once a ReplicaSet has acted on its spec. Its status lags behind a scale-down. */
+function remainingAvailableOf(replicaSet: ReplicaSet): number {
+  return Math.min(availableOf(replicaSet), replicasOf(replicaSet));
+}
+
 export function allOf({ newest, old }: Family): readonly Persisted<ReplicaSet>[] {
   return newest === undefined ? old : [...old, newest];
 }
@@ -51,9 +56,9 @@ export function shrinkOld(deployment: Deployment, family: Family): Sizes {
   const { newest, old } = family;
   const all = allOf(family);
   const minAvailable = desiredReplicas(deployment) - rolloutLimits(deployment).maxUnavailable;
-  const newestUnavailable = newest === undefined ? 0 : replicasOf(newest) - availableOf(newest);
+  const newestUnavailable = newest === undefined ? 0 : replicasOf(newest) - remainingAvailableOf(newest);
   let removable = totalReplicas(all) - minAvailable - newestUnavailable;
-  let spare = all.reduce((sum, replicaSet) => sum + availableOf(replicaSet), 0) - minAvailable;
+  let spare = all.reduce((sum, replicaSet) => sum + remainingAvailableOf(replicaSet), 0) - minAvailable;
   const sizes = new Map<Persisted<ReplicaSet>, number>();
   if (removable <= 0) return sizes;
   for (const replicaSet of old) {
@@ -119,6 +124,6 @@ function shareOut(deployment: Deployment, active: readonly Persisted<ReplicaSet>
 function shareOf(deployment: Deployment, replicaSet: ReplicaSet, allowed: number): number {
   const size = replicasOf(replicaSet);
   if (desiredReplicas(deployment) === 0) return -size;
-  const before = maxReplicasOf(replicaSet) ?? deployment.status?.replicas ?? 0;
+  const before = maxReplicasOf(replicaSet) || (deployment.status?.replicas ?? 0);
   return before === 0 ? 0 : Math.round((size * allowed) / before) - size;
 }

@@ -1,0 +1,59 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { type DeploymentSpec, kinds, statusErrors } from '@flotilla/api';
+import { eventually } from '@flotilla/testing';
+import { startControllers } from '../../testing/running-controllers.js';
+import { replicaSetController } from '../replicaset/index.js';
+import { deploymentController } from './index.js';
+
+const namespace = 'default';
+const labels = { app: 'web' };
+const template = (image: string) => ({ metadata: { labels }, spec: { containers: [{ name: 'c', image }] } });
+
+/** Pods never become ready here, so no rollout completes. */
+async function start(t: TestContext) {
+  const { cluster, client, stop } = await startControllers([deploymentController, replicaSetController]);
+  t.after(stop);
+  const { storage } = cluster;
+  return {
+    cluster,
+    storage,
+    create: (name: string, spec: Partial<DeploymentSpec> = {}) =>
+      storage.create(kinds.deployments, namespace, {
+        metadata: { name },
+        spec: { selector: { matchLabels: labels }, template: template('one'), ...spec },
+      }),
+    patch: (spec: object) => client.resource(kinds.deployments).patch('web', { spec }, { namespace, type: 'merge' }),
+    images: () => storage.list(kinds.pods, namespace).map(({ spec }) => spec.containers[0]?.image),
+  };
+}
+
+test('a Deployment with a name of the maximum length gets a ReplicaSet and a pod', async (t) => {
+  const { create, images } = await start(t);
+  create('a'.repeat(253));
+  await eventually('a pod', () => images().length === 1);
+});
+
+test('a rejected ReplicaSet is reported in an event and in the Progressing condition', async (t) => {
+  const { cluster, storage, create } = await start(t);
+  cluster.admit = ({ kind }) => {
+    if (kind === 'ReplicaSet') throw statusErrors.forbidden({ group: 'apps', resource: 'replicasets' }, 'web', 'over quota');
+  };
+  create('web');
+  const isError = ({ reason }: { readonly reason?: string }) => reason === 'ReplicaSetCreateError';
+  const condition = () => storage.find(kinds.deployments, namespace, 'web')?.status?.conditions?.find(isError);
+  await eventually('the event', () => storage.list(kinds.events, namespace).some(isError));
+  await eventually('the condition', () => condition() !== undefined);
+  assert.match(condition()?.message ?? '', /^Failed to create new replica set "web-\w+": .*over quota$/);
+});
+
+test('a paused Deployment trims its history although its rollout is incomplete', async (t) => {
+  const { storage, create, patch, images } = await start(t);
+  create('web', { strategy: { type: 'Recreate' }, revisionHistoryLimit: 0 });
+  await eventually('the first pod', () => images().includes('one'));
+  await patch({ template: template('two') });
+  await eventually('the second pod', () => images().includes('two'));
+  assert.equal(storage.list(kinds.replicaSets, namespace).length, 2);
+  await patch({ paused: true });
+  await eventually('one ReplicaSet', () => storage.list(kinds.replicaSets, namespace).length === 1);
+});
