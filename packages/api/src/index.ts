@@ -117,6 +117,7 @@ export {
   sameLevelVersion,
 } from './pod-security/level.js';
 export { claimNameOf, claimNamesOf } from './pods/claim-names.js';
+export { defaultPodTemplate } from './pods/default-pod-spec.js';
 export { isMirror, mirrorAnnotation } from './pods/mirror.js';
 export { type Amounts, addAmounts, podAmounts } from './pods/pod-amounts.js';
 export { chargeQuotas, type QuotaRequest } from './quota/charge.js';

@@ -1,5 +1,7 @@
 import {
   type ControllerRevision,
+  type Draft,
+  defaultPodTemplate,
   equalJson,
   type GroupVersionKind,
   hasReason,
@@ -15,6 +17,7 @@ import { type Informer, ownerUidIndex, type ResourceClient } from '@flotilla/cli
 import { controllerReference } from '@flotilla/controller-kit';
 import { applyClaims, planClaims } from './adoption.js';
 import { createOnce } from './create-once.js';
+import { namePrefix } from './name-prefix.js';
 import { unlessGone } from './not-found.js';
 import { orphanIndex } from './orphans.js';
 import { sortedJson, templateHash } from './template-hash.js';
@@ -55,13 +58,41 @@ export function templateOf({ data }: ControllerRevision): PodTemplateSpec {
   return template;
 }
 
+/**
+ * Whether a revision has this template once today's defaults are applied to it. The API server defaults a stored template on every
+ * read but not a revision's opaque data, so without this check a new default would restart every pod.
+ */
+function isEquivalent(revision: Revision, template: PodTemplateSpec): boolean {
+  try {
+    return equalJson(normalized(templateOf(revision)), normalized(template));
+  } catch (error) {
+    if (error instanceof TypeError) return false; // the data is not a pod template
+    throw error;
+  }
+}
+
+function normalized(template: PodTemplateSpec): Draft<PodTemplateSpec> {
+  const draft = withoutNulls(template) as Draft<PodTemplateSpec>; // a deep copy
+  defaultPodTemplate(draft);
+  return draft;
+}
+
+/** Kubernetes before 1.34 wrote `creationTimestamp: null` into revisions. */
+function withoutNulls(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withoutNulls);
+  if (typeof value !== 'object' || value === null) return value;
+  const members = Object.entries(value).filter(([, member]) => member !== null);
+  return Object.fromEntries(members.map(([name, member]) => [name, withoutNulls(member)]));
+}
+
 /** The revision of a template, if it has one, and the number that makes it the newest. */
 function planRevision(
   template: PodTemplateSpec,
   all: readonly Revision[],
 ): { readonly known: Revision | undefined; readonly number: number | bigint } {
   const data = dataOf(template);
-  const known = all.findLast((revision) => equalJson(revision.data, data));
+  const known =
+    all.findLast((revision) => equalJson(revision.data, data)) ?? all.findLast((revision) => isEquivalent(revision, template));
   const last = all.at(-1);
   return { known, number: known !== undefined && known === last ? known.revision : increment(last?.revision ?? 0) };
 }
@@ -121,7 +152,7 @@ async function create<O extends Revised>(
       apiVersion: 'apps/v1',
       kind: resourceTypes.controllerRevisions.kind,
       metadata: {
-        name: `${name.slice(0, 223)}-${hash}`,
+        name: `${namePrefix(name, 223)}-${hash}`,
         ...(namespace !== undefined && { namespace }),
         labels: { ...template.metadata?.labels, [hashLabel]: hash },
         ...(annotations !== undefined && { annotations }),

@@ -9,7 +9,7 @@ import {
 } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { joinKey, type ObjectReader, type ResourceClient } from '@flotilla/client';
-import { controllerReference, type EventRecorder } from '@flotilla/controller-kit';
+import { controllerOf, controllerReference, type EventRecorder } from '@flotilla/controller-kit';
 import { claimsAt, isWanted, ordinalOf, podNameOf } from './identity.js';
 
 export interface ClaimDeps {
@@ -76,11 +76,16 @@ export async function createClaims(
   for (const { claim } of claimsAt(set, ordinal)) {
     const { name = '' } = claim.metadata;
     const existing = claims.get(joinKey(set.metadata.namespace, name));
-    if (existing?.metadata.deletionTimestamp !== undefined) throw new Error(`pvc ${name} is being deleted`);
+    if (existing?.metadata.deletionTimestamp !== undefined) {
+      const why = `pvc ${name} is being deleted`;
+      recorder.warning(set, 'FailedCreate', `create Pod ${pod} in StatefulSet ${set.metadata.name} failed error: ${why}`);
+      throw new Error(why);
+    }
     if (existing !== undefined) continue;
     const what = `create Claim ${name} `;
     const goesWithSet = set.spec.persistentVolumeClaimRetentionPolicy?.whenDeleted === 'Delete';
-    const owners = goesWithSet ? { ownerReferences: [controllerReference(set, resourceTypes.statefulSets)] } : {};
+    const ownerReferences = [...(claim.metadata.ownerReferences ?? []), controllerReference(set, resourceTypes.statefulSets)];
+    const owners = goesWithSet && controllerOf(claim) === undefined ? { ownerReferences } : {};
     try {
       await claimClient.create({ ...claim, metadata: { ...claim.metadata, ...owners } }, { signal });
       recorder.normal(set, 'SuccessfulCreate', `${what}Pod ${pod} in StatefulSet ${set.metadata.name} success`);
@@ -100,16 +105,27 @@ export async function createClaims(
 export async function ownClaims(
   set: Persisted<StatefulSet>,
   pod: Persisted<Pod>,
-  { claims, claimClient }: ClaimDeps,
+  { claims, claimClient, recorder }: ClaimDeps,
   signal: AbortSignal,
 ): Promise<boolean> {
   let isChanged = false;
   for (const { claim } of claimsAt(set, ordinalOf(set, pod) ?? -1)) {
     const existing = claims.get(joinKey(set.metadata.namespace, claim.metadata.name ?? ''));
+    if (existing !== undefined && pod.status?.phase === 'Pending' && isPolicyIgnored(existing, set, pod)) {
+      const text = `PersistentVolumeClaim ${existing.metadata.name} has another controller, so the retention policy is ignored for it`;
+      recorder.warning(set, 'ConflictingController', text);
+    }
     const ownerReferences = existing === undefined ? undefined : claimOwners(existing, set, pod);
     if (existing === undefined || ownerReferences === undefined) continue;
     await claimClient.update({ ...existing, metadata: { ...existing.metadata, ownerReferences } }, { signal });
     isChanged = true;
   }
   return isChanged;
+}
+
+/** Whether the set would delete the claim, but another object controls it. */
+function isPolicyIgnored(claim: PersistentVolumeClaim, set: Persisted<StatefulSet>, pod: Persisted<Pod>): boolean {
+  const { whenDeleted, whenScaled } = set.spec.persistentVolumeClaimRetentionPolicy ?? {};
+  const uid = controllerOf(claim)?.uid;
+  return [whenDeleted, whenScaled].includes('Delete') && ![undefined, set.metadata.uid, pod.metadata.uid].includes(uid);
 }

@@ -78,7 +78,7 @@ export function claimsAt(
   const { namespace } = set.metadata;
   return (set.spec.volumeClaimTemplates ?? []).map(({ metadata, spec }) => {
     const template = metadata.name ?? '';
-    const { annotations } = metadata;
+    const { annotations, finalizers, ownerReferences } = metadata;
     const labels = { ...metadata.labels, ...set.spec.selector.matchLabels };
     const name = `${template}-${podNameOf(set, ordinal)}`;
     const claim = {
@@ -89,6 +89,8 @@ export function claimsAt(
         ...(namespace !== undefined && { namespace }),
         labels,
         ...(annotations !== undefined && { annotations }),
+        ...(finalizers !== undefined && { finalizers }),
+        ...(ownerReferences !== undefined && { ownerReferences }),
       },
       spec,
     };

@@ -1,7 +1,7 @@
 import { type ControllerRevision, hasReason, type Persisted, type Pod, type StatefulSet } from '@flotilla/api';
 import { type Clock, defined, errorMessage } from '@flotilla/base';
 import type { ResourceClient } from '@flotilla/client';
-import { done, type ReconcileResult } from '@flotilla/controller-kit';
+import { done, podIsActive, podIsTerminal, type ReconcileResult } from '@flotilla/controller-kit';
 import { lookAgainMs, type OwnedPods } from '../../shared/pods/owned-pods.js';
 import { type RevisionDeps, reviseHistory, trimHistory } from '../../shared/revisions.js';
 import { writeStatus } from '../../shared/write-status.js';
@@ -29,10 +29,11 @@ export async function reconcile(key: string, deps: StatefulSetDeps, signal: Abor
   const pods = await deps.pods.claim(set, signal);
   const nowMs = deps.clock.wallMs();
 
-  const plan = caughtUp && set.metadata.deletionTimestamp === undefined ? planPods(set, pods, names, nowMs) : nothing;
+  const managed = caughtUp && set.metadata.deletionTimestamp === undefined;
+  const plan = managed ? planPods(set, pods, names, nowMs) : nothing;
   const create = plan.create.filter(({ ordinal }) => !hasStaleClaim(set, ordinal, deps.claims.claims));
   const waits = !caughtUp || create.length < plan.create.length;
-  const error = plan === nothing ? undefined : await carryOut(set, { ...plan, create }, pods, revisions.all, deps, signal);
+  const error = managed ? await carryOut(set, { ...plan, create }, pods, revisions.all, deps, signal) : undefined;
 
   const { status, nextAvailableMs } = observeSet(set, pods, names, revisions.collisionCount, nowMs);
   await writeStatus(deps.pods.owners.resource, set, status, signal);
@@ -53,9 +54,13 @@ async function carryOut(
 ): Promise<unknown> {
   const errors: unknown[] = [];
   const attempt = (work: Promise<void>) => work.catch((error: unknown) => void errors.push(error));
+  const isReplica = (pod: Pod) => isWanted(set, ordinalOf(set, pod) ?? -1);
+  const restored = new Set<Pod>();
   for (const pod of pods) {
-    if (pod.status?.phase === 'Pending') await attempt(createClaims(set, ordinalOf(set, pod) ?? -1, claims, signal));
-    await attempt(restore(set, pod, claims, podClient, signal));
+    if (pod.status?.phase === 'Pending' && podIsActive(pod) && isReplica(pod)) {
+      await attempt(createClaims(set, ordinalOf(set, pod) ?? -1, claims, signal));
+    }
+    await attempt(restore(set, pod, claims, podClient, signal).then(() => void restored.add(pod)));
   }
   const made: Pod[] = [];
   for (const { ordinal, revision } of plan.create) {
@@ -64,7 +69,11 @@ async function carryOut(
     await attempt(createClaims(set, ordinal, claims, signal).then(() => void made.push(pod)));
   }
   const created = await owned.create(set, made, signal);
-  const deleted = await owned.delete(set, plan.delete, signal);
+  const lacksPods = created !== undefined || made.length < plan.create.length;
+  // A scale-down waits until the pod's claims have the owners that the retention policy requires. A rolling update also waits
+  // while pods cannot be created, since the replacement would probably fail too.
+  const mayDelete = (pod: Pod) => (isReplica(pod) ? podIsTerminal(pod) || (restored.has(pod) && !lacksPods) : restored.has(pod));
+  const deleted = await owned.delete(set, plan.delete.filter(mayDelete), signal);
   return errors[0] ?? created ?? deleted;
 }
 

@@ -1,6 +1,14 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, test } from 'node:test';
-import { type ControllerRevision, kinds, type Persisted, type Pod, type StatefulSet, type StatefulSetSpec } from '@flotilla/api';
+import {
+  type ControllerRevision,
+  kinds,
+  type Persisted,
+  type Pod,
+  type StatefulSet,
+  type StatefulSetSpec,
+  statusErrors,
+} from '@flotilla/api';
 import { eventually } from '@flotilla/testing';
 import { runPods } from '../../testing/run-pods.js';
 import { type RunningControllers, startControllers } from '../../testing/running-controllers.js';
@@ -139,4 +147,78 @@ test('a pod that has left its set keeps its name, and nobody complains', async (
   assert.ok(!reasons.includes('FailedCreate'), reasons.join());
   await running.client.resource(kinds.pods).delete('web-0', { namespace });
   await eventually('the next one comes', available(1));
+});
+
+const requests = (pattern: RegExp) => running.cluster.requests.filter((line) => pattern.test(line)).length;
+
+test('a scale-down keeps the pod until its claim can be marked for deletion', async () => {
+  await running.client
+    .resource(sets)
+    .create(web({ replicas: 2, persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' } }));
+  await eventually('2 pods', available(2));
+  const update = /^PUT .*persistentvolumeclaims/;
+  running.cluster.fault = (line) => (update.test(line) ? { code: 409, reason: 'Conflict' } : undefined);
+  await change({ replicas: 1 });
+  await eventually('a retry', () => requests(update) >= 2);
+  assert.deepEqual(names(), ['web-0', 'web-1']);
+  running.cluster.fault = () => undefined;
+  await eventually('the claim is deleted', () => claims().join() === 'data-web-0');
+});
+
+test('a parallel rolling update deletes no pod while a missing one cannot be created', async () => {
+  await running.client.resource(sets).create(web({ podManagementPolicy: 'Parallel' }));
+  await eventually('3 pods', available(3));
+  running.cluster.admit = ({ kind }) => {
+    if (kind === 'Pod') throw statusErrors.forbidden({ group: '', resource: 'pods' }, 'web-0', 'denied');
+  };
+  const creates = /^POST .*\/pods/;
+  await running.client.resource(kinds.pods).delete('web-0', { namespace });
+  await eventually('a rejected create', () => requests(creates) > 3);
+  const { metadata } = await change({ template: template('two') });
+  await eventually('the new template is seen', async () => (await set()).status?.observedGeneration === metadata.generation);
+  assert.deepEqual(names().sort(), ['web-1', 'web-2']);
+});
+
+test('claims get the finalizers of their template, and a terminating claim is reported', async () => {
+  const finalizers = ['example.com/backup'];
+  const volumeClaimTemplates = (web().spec.volumeClaimTemplates ?? []).map((claim) => ({
+    ...claim,
+    metadata: { name: 'data', finalizers },
+  }));
+  await running.client.resource(sets).create(web({ replicas: 1, volumeClaimTemplates }));
+  await eventually('1 pod', available(1));
+  const { storage } = running.cluster;
+  assert.deepEqual(storage.get(kinds.persistentVolumeClaims, namespace, 'data-web-0').metadata.finalizers, finalizers);
+  storage.delete(kinds.persistentVolumeClaims, namespace, 'data-web-0', {});
+  await eventually('the event', () => {
+    if (names().length > 0) storage.delete(kinds.pods, namespace, 'web-0', {});
+    return storage.list(kinds.events, namespace).some(({ message }) => message?.endsWith('pvc data-web-0 is being deleted'));
+  });
+});
+
+test('a revision that lacks only defaults remains the update revision', async () => {
+  const old = { metadata: { creationTimestamp: null, labels: { app: 'web' } }, spec: template('one').spec, $patch: 'replace' };
+  const revision = { metadata: { name: 'web-old', labels: { app: 'web' } }, revision: 1, data: { spec: { template: old } } };
+  await running.stop();
+  running = await startControllers([statefulSetController], {
+    prepare(cluster) {
+      cluster.storage.create(kinds.controllerRevisions, namespace, revision);
+      cluster.storage.create(sets, namespace, web());
+    },
+  });
+  await eventually('a status', async () => (await set()).status?.updateRevision !== undefined);
+  assert.equal((await set()).status?.updateRevision, 'web-old');
+});
+
+test('a claim with another controller causes a warning that the retention policy is ignored', async () => {
+  const { storage } = running.cluster;
+  endPods();
+  const { uid } = storage.create(kinds.configMaps, namespace, { metadata: { name: 'keeper' } }).metadata;
+  const ownerReferences = [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'keeper', uid, controller: true }];
+  const spec = web().spec.volumeClaimTemplates?.[0]?.spec;
+  storage.create(kinds.persistentVolumeClaims, namespace, { metadata: { name: 'data-web-0', ownerReferences }, spec });
+  await running.client.resource(sets).create(web({ persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Delete' } }));
+  await eventually('the warning', () =>
+    storage.list(kinds.events, namespace).some(({ reason }) => reason === 'ConflictingController'),
+  );
 });
