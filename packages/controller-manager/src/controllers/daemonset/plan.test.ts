@@ -151,3 +151,15 @@ test('a pod that fails again and again stays longer each time', () => {
   clock.advance(1_000);
   assert.equal(backoff.next('a'), 0);
 });
+
+test('an adopted pod without a target node is left to the scheduler', () => {
+  const unscheduled = podsOf('a:new').map((pod) => ({ ...pod, spec: { containers: [] } }));
+  assert.deepEqual(surveyNodes(setOf(), nodes, unscheduled).lost, []);
+});
+
+test('the status keeps conditions that other controllers wrote', () => {
+  const conditions = [{ type: 'example.com/Verified', status: 'True' }];
+  const { status } = observeDaemons(setOf(), [], 'new', {}, nowMs);
+  const set = { ...setOf(), status: { ...status, conditions } };
+  assert.deepEqual(observeDaemons(set, [], 'new', {}, nowMs).status.conditions, conditions);
+});

@@ -30,7 +30,7 @@ export function surveyNodes(
 ): { readonly nodes: readonly DaemonNode[]; readonly lost: readonly Persisted<Pod>[] } {
   const byNode = new Map<string, Persisted<Pod>[]>();
   for (const pod of [...pods].sort(scheduledThenOldest)) {
-    if (podIsTerminal(pod) && isGoing(pod)) continue;
+    if (nodeOf(pod) === '' || (podIsTerminal(pod) && isGoing(pod))) continue;
     const there = byNode.get(nodeOf(pod));
     if (there === undefined) byNode.set(nodeOf(pod), [pod]);
     else there.push(pod);

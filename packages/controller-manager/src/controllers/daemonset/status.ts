@@ -11,7 +11,7 @@ export interface ObservedDaemons {
 
 /** Of each node, the oldest pod counts. */
 export function observeDaemons(
-  { spec }: DaemonSet,
+  { spec, status: before }: DaemonSet,
   nodes: readonly DaemonNode[],
   hash: string,
   counted: Pick<DaemonSetStatus, 'observedGeneration' | 'collisionCount'>,
@@ -35,6 +35,7 @@ export function observeDaemons(
     numberUnavailable: desired.length - numberAvailable,
     updatedNumberScheduled: pods.filter(({ metadata }) => metadata.labels?.[hashLabel] === hash).length,
     ...counted,
+    ...(before?.conditions !== undefined && { conditions: before.conditions }),
   };
   return { status, nextAvailableMs: pending.length === 0 ? undefined : Math.min(...pending) };
 }
