@@ -1,11 +1,16 @@
 import { durationMs, type Job, type Persisted, type Pod } from '@flotilla/api';
 import { podCondition } from '@flotilla/controller-kit';
+import { sidecarStatuses } from '../../shared/pods/sidecars.js';
 
 /** A job's pod carries it until it is counted, so that none is counted twice or not at all. */
 export const trackingFinalizer = 'batch.kubernetes.io/job-tracking';
 export const indexName = 'batch.kubernetes.io/job-completion-index';
 export const failureCountAnnotation = 'batch.kubernetes.io/job-index-failure-count';
 export const ignoredFailureCountAnnotation = 'batch.kubernetes.io/job-index-ignored-failure-count';
+
+export function isManagedExternally({ spec }: Job): boolean {
+  return spec.managedBy !== undefined && spec.managedBy !== 'kubernetes.io/job-controller';
+}
 
 export function isIndexed({ spec }: Job): boolean {
   return spec.completionMode === 'Indexed';
@@ -34,10 +39,12 @@ export function hasFailed(pod: Pod, job: Job): boolean {
 }
 
 /** When a pod ended, as far as can be told: by its containers, by its readiness, by its deletion. */
-export function endedMs({ metadata, status }: Persisted<Pod>): number {
-  const ends = (status?.containerStatuses ?? []).map(({ state }) => Date.parse(state?.terminated?.finishedAt ?? ''));
+export function endedMs(pod: Persisted<Pod>): number {
+  const { metadata, status } = pod;
+  const containers = [...(status?.containerStatuses ?? []), ...sidecarStatuses(pod)];
+  const ends = containers.map(({ state }) => Date.parse(state?.terminated?.finishedAt ?? ''));
   if (ends.length > 0 && ends.every((end) => !Number.isNaN(end))) return Math.max(...ends);
-  const ready = podCondition({ metadata, ...(status !== undefined && { status }) }, 'Ready');
+  const ready = podCondition(pod, 'Ready');
   const unreadyMs = ready?.status === 'False' ? Date.parse(ready.lastTransitionTime ?? '') : Number.NaN;
   if (!Number.isNaN(unreadyMs)) return unreadyMs;
   const deletedMs = Date.parse(metadata.deletionTimestamp ?? '') - durationMs(metadata.deletionGracePeriodSeconds ?? 0);

@@ -132,3 +132,25 @@ test('at rest, nothing is written', async () => {
   await eventually('a later job has its pod', () => pods().length === 2);
   assert.equal(writes(), before + 1); // the test's own
 });
+
+test('a Job is marked as resumed even if its pods are rejected', async () => {
+  await jobs().create(sums({ suspend: true }));
+  await eventually('suspended', () => holds('Suspended', 'JobSuspended'));
+  running.cluster.fault = (line) => (/^POST .*\/pods/.test(line) ? { code: 403, reason: 'Forbidden' } : undefined);
+  await jobs().patch('sums', { spec: { suspend: false } }, { namespace, type: 'merge' });
+  await eventually('resumed', () => events().includes('Resumed'));
+  assert.equal(await holds('Suspended', 'JobSuspended'), false);
+});
+
+test('the tracking finalizer stays on a pod whose controller is a Job of another API group', async () => {
+  statusOf = () => ready;
+  const finalizers = ['batch.kubernetes.io/job-tracking'];
+  const ownerReferences = [{ apiVersion: 'example.com/v1', kind: 'Job', name: 'other', uid: 'other', controller: true }];
+  const { storage } = running.cluster;
+  const { spec } = sums({}).spec.template;
+  storage.create(kinds.pods, namespace, { metadata: { name: 'foreign', finalizers, ownerReferences }, spec });
+  storage.create(kinds.pods, namespace, { metadata: { name: 'orphan', finalizers }, spec });
+  const finalizersOf = (name: string) => storage.get(kinds.pods, namespace, name).metadata.finalizers ?? [];
+  await eventually('the orphan is released', () => finalizersOf('orphan').length === 0);
+  assert.deepEqual(finalizersOf('foreign'), finalizers);
+});

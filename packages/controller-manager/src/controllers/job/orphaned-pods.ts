@@ -4,7 +4,7 @@ import { controllerOf, done, matching, only, ownerKeyOf, type Runnable } from '@
 import type { ControllerContext } from '../../controller.js';
 import { endOfJob } from '../../shared/job-end.js';
 import type { TrackingFinalizers } from './finalizers.js';
-import { isTracked } from './job-pods.js';
+import { isManagedExternally, isTracked } from './job-pods.js';
 
 /** Removes the tracking finalizer from pods whose Job is deleted or finished, which would otherwise keep them forever. */
 export function orphanedPodsController(
@@ -16,9 +16,9 @@ export function orphanedPodsController(
   const isOrphaned = (pod: Persisted<Pod>) => {
     if (!isTracked(pod)) return false;
     const owner = controllerOf(pod);
-    if (owner !== undefined && owner.kind !== resourceTypes.jobs.kind) return false;
+    if (owner !== undefined && (owner.kind !== resourceTypes.jobs.kind || owner.apiVersion !== 'batch/v1')) return false;
     const job = jobs.get(ownerKeyOf(pod, jobs) ?? '');
-    return job === undefined || endOfJob(job) !== undefined;
+    return job === undefined || (endOfJob(job) !== undefined && !isManagedExternally(job));
   };
   const orphansOf = (job: Persisted<Job>) => pods.byIndex(ownerUidIndex, job.metadata.uid).filter(isOrphaned).map(keyOf);
 

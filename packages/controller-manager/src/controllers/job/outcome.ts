@@ -46,6 +46,8 @@ export function judgeJob(view: JobView, nowMs: number): Verdict | undefined {
 /** @returns undefined when there is no deadline, or the job does not run */
 export function msUntilDeadline({ spec, status }: Job, nowMs: number): number | undefined {
   if (spec.activeDeadlineSeconds === undefined || status?.startTime === undefined || spec.suspend === true) return undefined;
+  // A Job that is being resumed still has the start time of its previous run.
+  if (status.conditions?.some((condition) => condition.type === 'Suspended' && condition.status === 'True')) return undefined;
   return Date.parse(status.startTime) + durationMs(spec.activeDeadlineSeconds) - nowMs;
 }
 

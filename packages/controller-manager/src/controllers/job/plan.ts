@@ -1,5 +1,5 @@
 import type { Job, Persisted, Pod } from '@flotilla/api';
-import { rankForDeletion } from '../../shared/pods/rank-for-deletion.js';
+import { rankByProgress } from '../../shared/pods/rank-for-deletion.js';
 import { type Failures, msUntilIndexRetry, msUntilRetry } from './backoff.js';
 import { firstMissing, union } from './indexes.js';
 import { completionIndexOf, isIndexed, replacesOnlyFailed } from './job-pods.js';
@@ -63,7 +63,7 @@ function chooseSuperfluous(
   atLeast: number,
   nowMs: number,
 ): readonly Persisted<Pod>[] {
-  const ranked = rankForDeletion(active, active, nowMs);
+  const ranked = rankByProgress(active, nowMs);
   if (!isIndexed(job)) return ranked.slice(0, Math.max(0, atLeast));
   const keeper = new Map(ranked.map((pod) => [completionIndexOf(pod, job), pod])); // of each index, the last
   const isKept = (pod: Persisted<Pod>) => {

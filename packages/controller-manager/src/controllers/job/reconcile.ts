@@ -6,7 +6,7 @@ import { lookAgainMs, type OwnedPods } from '../../shared/pods/owned-pods.js';
 import { writeStatus } from '../../shared/write-status.js';
 import { type Failures, withNewFailures } from './backoff.js';
 import type { TrackingFinalizers } from './finalizers.js';
-import { isTracked } from './job-pods.js';
+import { isManagedExternally, isTracked } from './job-pods.js';
 import { newJobPod } from './new-pod.js';
 import { completed, judgeJob, msUntilDeadline, type Verdict } from './outcome.js';
 import { planJob } from './plan.js';
@@ -15,6 +15,8 @@ import { type JobView, viewJob } from './view.js';
 
 /** What is known of a job and stands nowhere else. */
 interface Memory {
+  /** The Job's UID. A Job that is recreated under the same name starts without backoff. */
+  readonly uid: string;
   readonly failures: Failures;
   /** The version of the last status written: an older one does not say which pods are counted. */
   readonly version: string;
@@ -33,7 +35,7 @@ export interface JobDeps {
 interface Step {
   readonly verdict?: Verdict | undefined;
   readonly removed: readonly Persisted<Pod>[];
-  /** Whether the pods are as the job wants them, suspended or not. */
+  /** Whether the controller acted on the spec, successfully or not. The Suspended condition then follows the spec. */
   readonly managed: boolean;
   readonly waitMs?: number | undefined;
   readonly error?: unknown;
@@ -43,11 +45,11 @@ interface Step {
 export async function reconcile(key: string, deps: JobDeps, signal: AbortSignal): Promise<ReconcileResult> {
   const { pods, finalizers, memories, clock } = deps;
   const job = pods.owners.get(key);
-  const { managedBy = ownName } = job?.spec ?? {};
-  if (job === undefined || endOfJob(job) !== undefined || managedBy !== ownName) {
+  if (job === undefined || endOfJob(job) !== undefined || isManagedExternally(job)) {
     memories.delete(key);
     return done;
   }
+  if (memories.get(key)?.uid !== job.metadata.uid) memories.delete(key);
   const memory = memories.get(key);
   if (memory !== undefined && !hasReached(memory.version, job.metadata.resourceVersion)) return done; // the newer one wakes it
 
@@ -64,8 +66,6 @@ export async function reconcile(key: string, deps: JobDeps, signal: AbortSignal)
   return soonest === Infinity ? done : { requeueAfterMs: soonest };
 }
 
-const ownName = 'kubernetes.io/job-controller';
-
 async function act(
   view: JobView,
   failures: Failures,
@@ -75,6 +75,8 @@ async function act(
 ): Promise<Step> {
   const { job, active, succeeded, predecessors } = view;
   const verdict = judgeJob(view, clock.wallMs());
+  // Pods that are deleted before the success is recorded would count as failures.
+  if (verdict?.type === 'SuccessCriteriaMet' && !caughtUp) return { removed: [], managed: false };
   if (verdict !== undefined) {
     // They keep their finalizers until they are counted.
     const error = await pods.delete(job, active, signal);
@@ -94,7 +96,10 @@ async function act(
   const { completions = 1 } = job.spec; // without, one success is enough
   return {
     verdict: idle && succeeded >= completions ? completed : undefined,
-    ...{ removed, managed: failed === undefined, waitMs: plan.waitMs, error: failed },
+    removed,
+    managed: true,
+    waitMs: plan.waitMs,
+    error: failed,
   };
 }
 
@@ -111,7 +116,7 @@ async function track(
   const nowMs = clock.wallMs();
   const write = async (old: Persisted<Job>, status: NonNullable<Job['status']>) => {
     const written = await writeStatus(pods.owners.resource, old, status, signal);
-    memories.set(key, { failures, version: written.metadata.resourceVersion });
+    memories.set(key, { uid: job.metadata.uid, failures, version: written.metadata.resourceVersion });
     return written;
   };
   const counted = countPods(view, verdict, removed, nowMs);

@@ -4,8 +4,10 @@ import type { Job, JobSpec, JobStatus, Persisted, Pod, PodFailurePolicyRule } fr
 import { msUntilRetry, withNewFailures } from './backoff.js';
 import { judgeFailure } from './failure-policy.js';
 import { countCommon, countIndexes, firstMissing, hasIndex, indexesOf, indexesText, parseIndexes, union } from './indexes.js';
+import { endedMs } from './job-pods.js';
 import { judgeJob } from './outcome.js';
 import { planJob } from './plan.js';
+import { countPods } from './status.js';
 import { viewJob } from './view.js';
 
 const nowMs = Date.parse('2026-01-01T01:00:00Z');
@@ -178,4 +180,56 @@ test('failed pods are replaced later each time, until one succeeds', () => {
     delete: [],
     waitMs: 6_000,
   });
+});
+
+test('a full list of uncounted pods is drained after a restart', () => {
+  const pods = podsOf('0s '.repeat(501));
+  const succeeded = pods.slice(1).map(({ metadata }) => metadata.uid);
+  const job = jobOf({ completions: 600 }, { uncountedTerminatedPods: { succeeded } });
+  const { release, full } = countPods(
+    viewJob(job, pods, () => false),
+    undefined,
+    [],
+    nowMs,
+  );
+  assert.deepEqual([release.length, full], [500, true]);
+});
+
+test('a pod that matches a FailJob rule keeps its finalizer until the failure is recorded', () => {
+  const failing = view({ podFailurePolicy: { rules: [exits('FailJob', 'In', 3)] } }, '0f 0r');
+  assert.equal(countPods(failing, undefined, [], nowMs).release.length, 0);
+  assert.equal(countPods(failing, judgeJob(failing, nowMs), [], nowMs).release.length, 2);
+});
+
+test('a resumed Job is not failed by the deadline of its previous run', () => {
+  const status = { startTime: creationTimestamp, conditions: [{ type: 'Suspended', status: 'True' }] };
+  assert.equal(judgeJob(view({ activeDeadlineSeconds: 60, suspend: false }, '', status), nowMs), undefined);
+});
+
+test('lowering parallelism deletes the pod that started last', () => {
+  const pods = podsOf('0r 1r').map((pod, index) => ({
+    ...pod,
+    metadata: { ...pod.metadata, creationTimestamp: `2026-01-01T00:0${index}:00Z` },
+  }));
+  assert.deepEqual(
+    planJob(
+      viewJob(jobOf(), pods, () => false),
+      none,
+      nowMs,
+    ).delete,
+    [pods[1]],
+  );
+});
+
+test('a pod ends when its last sidecar does', () => {
+  const finishedAt = '2026-01-01T00:31:00Z';
+  const sidecar = { name: 's', image: '', imageID: '', ready: false, restartCount: 0 };
+  const ends = podsOf('0f').map((pod) =>
+    endedMs({
+      ...pod,
+      spec: { containers: [], initContainers: [{ name: 's', restartPolicy: 'Always' }] },
+      status: { ...pod.status, initContainerStatuses: [{ ...sidecar, state: { terminated: { exitCode: 0, finishedAt } } }] },
+    }),
+  );
+  assert.deepEqual(ends, [Date.parse(finishedAt)]);
 });

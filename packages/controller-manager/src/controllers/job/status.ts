@@ -33,11 +33,17 @@ export function countPods(
   const succeeded = [...(before.uncountedTerminatedPods?.succeeded ?? [])];
   const failed = [...(before.uncountedTerminatedPods?.failed ?? [])];
   const release: Persisted<Pod>[] = [];
+  let full = false;
   for (const pod of tracked) {
     if (!mayGo(view, verdict, pod)) continue;
-    if (succeeded.length + failed.length >= uncountedMax || release.length >= uncountedMax) break;
-    release.push(pod);
     const { uid } = pod.metadata;
+    // A pod that is already listed needs no room, and only its release can shorten a full list.
+    const hasRoom = succeeded.length + failed.length < uncountedMax || succeeded.includes(uid) || failed.includes(uid);
+    if (!hasRoom || release.length >= uncountedMax) {
+      full = true;
+      continue;
+    }
+    release.push(pod);
     if (pod.status?.phase === 'Succeeded' && !failed.includes(uid)) {
       if (!isIndexed(job) && !succeeded.includes(uid)) succeeded.push(uid);
     } else if ((hasFailed(pod, job) || verdict?.type === 'FailureTarget') && !failed.includes(uid)) {
@@ -57,7 +63,7 @@ export function countPods(
     ...(failedIndexes !== undefined && { failedIndexes: indexesText(failedIndexes) }),
     uncountedTerminatedPods: uncounted(succeeded, failed),
   };
-  return { status, release, full: release.length >= uncountedMax };
+  return { status, release, full };
 }
 
 /** Pods whose finalizer is gone move from the list to the counters. @param tracked uids of those that have it still */
@@ -92,10 +98,14 @@ export function withSuspension(status: JobStatus, suspended: boolean, nowMs: num
   return { ...status, conditions, ...(!suspended && { startTime: timestamp(nowMs) }) };
 }
 
-/** Failed pods of an index with a limit of its own stay until the next one has taken over their count. */
+/**
+ * Whether a pod's tracking finalizer may be removed. With a backoff limit per index, a failed pod keeps it until its replacement
+ * carries the failure count. A pod that matches a `FailJob` rule keeps it until the Job's condition is written.
+ */
 function mayGo({ job, predecessors }: JobView, verdict: Verdict | undefined, pod: Persisted<Pod>): boolean {
   if (job.metadata.deletionTimestamp !== undefined || verdict !== undefined || pod.status?.phase === 'Succeeded') return true;
-  return hasFailed(pod, job) && predecessors.get(completionIndexOf(pod, job) ?? -1) !== pod;
+  if (!hasFailed(pod, job) || judgeFailure(job.spec.podFailurePolicy, pod).action === 'FailJob') return false;
+  return predecessors.get(completionIndexOf(pod, job) ?? -1) !== pod;
 }
 
 function startOf({ spec, status }: Job, nowMs: number): Pick<JobStatus, 'startTime'> {
