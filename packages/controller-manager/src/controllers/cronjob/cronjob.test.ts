@@ -109,3 +109,58 @@ test('finished jobs go when their time is over', async () => {
   assert.ok(['later', 'runs'].every((name) => storage.get(kinds.jobs, namespace, name).metadata.deletionTimestamp === undefined));
   await stop();
 });
+
+test('a finished Job that cannot be deleted does not stop the schedule', async (t) => {
+  const { cluster, client, jobs, reasons, stop } = await run({ suspend: true }, [], ['tick-1']);
+  t.after(stop);
+  cluster.fault = (line) => (line.startsWith('DELETE') ? { code: 403, reason: 'Forbidden' } : undefined);
+  const spec = { suspend: false, successfulJobsHistoryLimit: 0 };
+  await client.resource(kinds.cronJobs).patch('tick', { spec }, { namespace, type: 'merge' });
+  await eventually('the next Job', () => jobs().length === 2);
+  await eventually('the warning', () => reasons().includes('FailedDelete'));
+});
+
+test('the history limit spares a Job that the CronJob owns but does not control', async (t) => {
+  const { storage, jobs, stop } = await run({ suspend: true, successfulJobsHistoryLimit: 0 });
+  t.after(stop);
+  const reference = controllerReference(storage.get(kinds.cronJobs, namespace, 'tick'), kinds.cronJobs);
+  for (const controller of [false, true]) {
+    const metadata = { name: controller ? 'scheduled' : 'manual', ownerReferences: [{ ...reference, controller }] };
+    finish(storage, storage.create(kinds.jobs, namespace, { metadata, spec: { template } }));
+  }
+  const names = () => jobs().map(({ metadata }) => metadata.name);
+  await eventually('the cleanup', () => !names().includes('scheduled'));
+  assert.deepEqual(names(), ['manual']);
+});
+
+test('a time zone in the schedule causes a warning', async (t) => {
+  const { storage, reasons, stop } = await run({});
+  t.after(stop);
+  for (const { spec, ...cronJob } of storage.list(kinds.cronJobs, namespace)) {
+    const metadata = { name: 'zoned', namespace };
+    storage.put(kinds.cronJobs, { ...cronJob, metadata, status: {}, spec: { ...spec, schedule: 'TZ=UTC 0 0 1 1 *' } });
+  }
+  await eventually('the warning', () => reasons().includes('UnsupportedSchedule'));
+});
+
+test('editing the schedule does not start a Job for a time in the past', async (t) => {
+  const { client, storage, jobs, status, stop } = await run({ schedule: '@every 24h' }, [], ['tick-1']);
+  t.after(stop);
+  await eventually('the first sync', () => status()?.lastSuccessfulTime !== undefined && status()?.active === undefined);
+  const cronJobs = client.resource(kinds.cronJobs);
+  // A second CronJob's warning shows that the controller has processed the earlier events.
+  const sync = async (name: string) => {
+    const { spec } = await cronJobs.get('tick', { namespace });
+    const metadata = { name, namespace };
+    storage.put(kinds.cronJobs, { apiVersion: 'batch/v1', kind: 'CronJob', metadata, spec: { ...spec, schedule: 'never' } });
+    await eventually('the warning', () =>
+      storage
+        .list(kinds.events, namespace)
+        .some((event) => event.involvedObject.name === name && event.reason === 'UnparseableSchedule'),
+    );
+  };
+  await sync('before');
+  await cronJobs.patch('tick', { spec: { schedule: '@every 40m' } }, { namespace, type: 'merge' });
+  await sync('after');
+  assert.equal(jobs().length, 1);
+});

@@ -1,6 +1,8 @@
-import { resourceTypes } from '@flotilla/api';
+import { type CronJob, type Persisted, resourceTypes } from '@flotilla/api';
+import { keyOf } from '@flotilla/client';
 import type { Controller } from '../../controller.js';
-import { reconcile } from './reconcile.js';
+import { marginMs, reconcile } from './reconcile.js';
+import { nextAfterEdit } from './schedule.js';
 
 const name = 'cronjob-controller';
 const workers = 5;
@@ -13,8 +15,15 @@ export const cronJobController: Controller = {
     const cronJobs = informers.informer(resourceTypes.cronJobs);
     const jobs = informers.informer(resourceTypes.jobs);
     const deps = { cronJobs, jobs, written: new Map<string, string>(), recorder: recorder(name), clock };
-    return newController(name, { workers })
-      .for(cronJobs)
+    const controller = newController(name, { workers });
+    const update = (before: Persisted<CronJob>, after: Persisted<CronJob>) => {
+      const nowMs = clock.wallMs();
+      const nextMs = nextAfterEdit(before, after, nowMs);
+      if (nextMs !== undefined) controller.queue.addAfter(keyOf(after), nextMs + marginMs - nowMs);
+      return nextMs === undefined;
+    };
+    return controller
+      .for(cronJobs, { update })
       .owns(jobs)
       .complete((key, signal) => reconcile(key, deps, signal));
   },

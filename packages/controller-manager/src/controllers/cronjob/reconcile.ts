@@ -29,7 +29,7 @@ export interface CronJobDeps {
 type Active = NonNullable<CronJobStatus['active']>;
 
 /** So much later than its time a job is made, in case clocks differ a little. */
-const marginMs = 100;
+export const marginMs = 100;
 
 /** Makes a CronJob's job when its time has come, and tells which of its jobs run. */
 export async function reconcile(key: string, deps: CronJobDeps, signal: AbortSignal): Promise<ReconcileResult> {
@@ -40,10 +40,8 @@ export async function reconcile(key: string, deps: CronJobDeps, signal: AbortSig
     return done;
   }
   if (!hasReached(written.get(key) ?? '', cronJob.metadata.resourceVersion)) return done; // the newer one wakes it
-  const owned = jobs.byIndex(ownerUidIndex, cronJob.metadata.uid);
-  const past = planCleanup(cronJob, owned);
-  for (const job of past) await remove(cronJob, job, deps, signal);
-  const gone = new Set(past.map(({ metadata }) => metadata.uid));
+  const owned = jobs.byIndex(ownerUidIndex, cronJob.metadata.uid).filter((job) => isControlledBy(job, cronJob));
+  const gone = await cleanUp(cronJob, owned, deps, signal);
   const named = (cronJob.status?.active ?? []).filter(({ uid = '' }) => !gone.has(uid));
   const active = await stillActive(cronJob, named, owned, deps, signal);
   const status = { ...cronJob.status, ...lastSuccess(cronJob, owned), active };
@@ -58,6 +56,28 @@ export async function reconcile(key: string, deps: CronJobDeps, signal: AbortSig
   await write(key, cronJob, next, deps, signal);
   if (error !== undefined) throw error;
   return nextMs === undefined ? done : { requeueAfterMs: nextMs + marginMs - clock.wallMs() };
+}
+
+/**
+ * Deletes finished Jobs beyond the history limits. A failure must not stop the schedule, so it only records an event.
+ * @returns the UIDs of the deleted Jobs
+ */
+async function cleanUp(
+  cronJob: Persisted<CronJob>,
+  owned: readonly Persisted<Job>[],
+  deps: CronJobDeps,
+  signal: AbortSignal,
+): Promise<ReadonlySet<string>> {
+  const deleted = new Set<string>();
+  for (const job of planCleanup(cronJob, owned)) {
+    try {
+      await remove(cronJob, job, deps, signal);
+      deleted.add(job.metadata.uid);
+    } catch (error) {
+      if (signal.aborted) throw error;
+    }
+  }
+  return deleted;
 }
 
 async function write(
@@ -88,6 +108,10 @@ async function start(
   signal: AbortSignal,
 ): Promise<Started> {
   const { jobs, recorder, clock } = deps;
+  if (cronJob.spec.schedule.includes('TZ')) {
+    const text = `CRON_TZ or TZ used in schedule ${JSON.stringify(cronJob.spec.schedule)} is not officially supported`;
+    recorder.warning(cronJob, 'UnsupportedSchedule', `${text}; use spec.timeZone instead`);
+  }
   const due = findDue(cronJob, timetable, clock.wallMs());
   if ('reason' in due) {
     recorder.warning(cronJob, due.reason, due.message);

@@ -13,7 +13,7 @@ const manyMissed = 100;
 
 /** What is wrong with a CronJob, as its event tells it. */
 export interface TimetableProblem {
-  readonly reason: 'UnknownTimeZone' | 'UnparsableSchedule' | 'InvalidSchedule';
+  readonly reason: 'UnknownTimeZone' | 'UnparseableSchedule' | 'InvalidSchedule';
   readonly message: string;
 }
 
@@ -24,7 +24,7 @@ export function timetableOf({ spec }: CronJob): Timetable | TimetableProblem {
   try {
     const offsetAt = zoneOffset(zone);
     if (problem === undefined) return { schedule: parseCronSchedule(schedule), offsetAt };
-    return { reason: 'UnparsableSchedule', message: `unparsable schedule: ${JSON.stringify(spec.schedule)} : ${problem}` };
+    return { reason: 'UnparseableSchedule', message: `unparseable schedule: ${JSON.stringify(spec.schedule)} : ${problem}` };
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     return { reason: 'UnknownTimeZone', message: `invalid timeZone: ${JSON.stringify(zone)}: ${errorMessage(error)}` };
@@ -57,4 +57,16 @@ export function findDue(cronJob: Persisted<CronJob>, { schedule, offsetAt }: Tim
   }
   const secondMs = nextTime(schedule, offsetAt, firstMs) ?? Infinity;
   return { atMs, tooMany: (nowMs - firstMs) / (secondMs - firstMs) >= manyMissed, nextMs };
+}
+
+/**
+ * The next start after an edit of the schedule or the time zone. The edit itself must not start a Job for a time that only the new
+ * schedule has missed.
+ * @returns undefined if neither changed, or if the new schedule is invalid or has missed nothing
+ */
+export function nextAfterEdit(before: CronJob, after: Persisted<CronJob>, nowMs: number): number | undefined {
+  if (before.spec.schedule === after.spec.schedule && before.spec.timeZone === after.spec.timeZone) return undefined;
+  const timetable = timetableOf(after);
+  const due = 'reason' in timetable ? timetable : findDue(after, timetable, nowMs);
+  return 'reason' in due || due.atMs === undefined ? undefined : due.nextMs;
 }
