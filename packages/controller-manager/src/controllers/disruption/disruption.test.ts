@@ -3,6 +3,7 @@ import { afterEach, beforeEach, describe, test } from 'node:test';
 import { type KubernetesObject, kinds, type OwnerReference, type PodDisruptionBudget } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import type { FakeCluster } from '@flotilla/client/testing';
+import { timestamp } from '@flotilla/controller-kit';
 import { eventually } from '@flotilla/testing';
 import { type RunningControllers, startControllers } from '../../testing/running-controllers.js';
 import { disruptionController } from './index.js';
@@ -121,6 +122,31 @@ describe('disruption budgets, on one API server', () => {
     );
     assert.equal((await status())?.conditions?.[0]?.message, 'batch/v1, Resource=jobs does not implement the scale subresource');
     assert.equal(await allowed(), 0);
+  });
+
+  test('resets a DisruptionTarget condition after two minutes, unless the kubelet set it', async () => {
+    const mark = async (name: string, reason: string, ageMs: number) => {
+      await pod(name);
+      const conditions = [
+        { type: 'DisruptionTarget', status: 'True', reason, lastTransitionTime: timestamp(Date.now() - ageMs) },
+      ];
+      await client.resource(kinds.pods).patchStatus(name, { status: { conditions } }, { namespace, type: 'merge' });
+    };
+    await mark('recent', 'PreemptionByScheduler', 0);
+    await mark('kubelet', 'TerminationByKubelet', 600_000);
+    await mark('stale', 'EvictionByEvictionAPI', 119_000);
+    const statusOf = (name: string) => cluster.storage.find(kinds.pods, namespace, name)?.status?.conditions?.[0]?.status;
+    await eventually('the reset', () => statusOf('stale') === 'False');
+    assert.deepEqual(['recent', 'kubelet'].map(statusOf), ['True', 'True']);
+  });
+
+  test('a ReplicaSet counts by itself if its controller is a Deployment of another API group', async () => {
+    const ownerReferences = [{ apiVersion: 'example.com/v1', kind: 'Deployment', name: 'd', uid: 'd', controller: true }];
+    const metadata = { name: 'r', ownerReferences };
+    const replicaSet = cluster.storage.create(kinds.replicaSets, namespace, { metadata, spec: { replicas: 1, ...scaled } });
+    await pod('a', owner('apps/v1', replicaSet));
+    await budget({ maxUnavailable: 1 });
+    await eventually('one eviction is allowed', async () => (await allowed()) === 1);
   });
 
   test('pods that nobody manages are told of', async () => {

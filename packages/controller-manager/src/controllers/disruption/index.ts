@@ -1,16 +1,19 @@
 import { equalJson, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
 import { keyOf, namespaceIndex } from '@flotilla/client';
+import { together } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { reconcile, selects } from './reconcile.js';
 import { scaleFinder } from './scale.js';
+import { staleConditionController } from './stale-conditions.js';
 
 const name = 'disruption-controller';
 
-/** Reports in the status of each PodDisruptionBudget how many evictions it allows. */
+/** Reports in the status of each PodDisruptionBudget how many evictions it allows, and resets stale DisruptionTarget conditions. */
 export const disruptionController: Controller = {
   name,
   alias: 'disruption',
-  start({ client, informers, served, recorder, newController }) {
+  start(context) {
+    const { client, informers, served, recorder, newController } = context;
     const budgets = informers.informer(resourceTypes.podDisruptionBudgets);
     const pods = informers.informer(resourceTypes.pods);
     const events = recorder('controllermanager');
@@ -30,9 +33,10 @@ export const disruptionController: Controller = {
       (equalJson(before.metadata.labels, pod.metadata.labels) ? [pod] : [before, pod]).flatMap(budgetsOf);
     const expectedScale = scaleFinder(informers, client, served);
     const deps = { client, budgets, pods, recorder: events, expectedScale };
-    return newController(name)
+    const budgetController = newController(name)
       .for(budgets)
       .watches(pods, { create: budgetsOf, update, delete: budgetsOf })
       .complete((key, signal) => reconcile(key, deps, signal));
+    return together(budgetController, staleConditionController(context, pods));
   },
 };

@@ -45,7 +45,8 @@ export function scaleFinder(
     'ReplicaSet.apps': async (reference, namespace) => {
       const replicaSet = replicaSets.get(joinKey(namespace, reference.name));
       const above = replicaSet?.metadata.uid === reference.uid ? controllerOf(replicaSet) : undefined;
-      if (above?.kind !== 'Deployment') return alive(replicaSet, reference);
+      const isBuiltIn = ['apps', 'extensions'].includes(parseApiVersion(above?.apiVersion ?? 'v1').group);
+      if (above?.kind !== 'Deployment' || !isBuiltIn) return alive(replicaSet, reference);
       return alive(deployments.get(joinKey(namespace, above.name)), above);
     },
     'ReplicationController.': async (reference, namespace) =>

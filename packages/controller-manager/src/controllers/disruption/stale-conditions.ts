@@ -1,0 +1,41 @@
+import type { Persisted, Pod } from '@flotilla/api';
+import type { Informer } from '@flotilla/client';
+import { done, matching, podCondition, podIsActive, type Runnable, timestamp } from '@flotilla/controller-kit';
+import type { ControllerContext } from '../../controller.js';
+import { unlessGone } from '../../shared/not-found.js';
+
+const type = 'DisruptionTarget';
+/** A pod that is not terminating this long after it was marked has survived the disruption, as in Kubernetes. */
+const staleAfterMs = 2 * 60_000;
+
+/** The kubelet sets the condition without deleting the pod, and then terminates the pod itself. */
+function awaitsDeletion(pod: Persisted<Pod>): boolean {
+  const condition = podCondition(pod, type);
+  return condition?.status === 'True' && condition.reason !== 'TerminationByKubelet' && podIsActive(pod);
+}
+
+/**
+ * Resets the DisruptionTarget condition of pods whose eviction or preemption never happened. Otherwise a Job's pod failure policy
+ * would treat a later failure as a disruption.
+ */
+export function staleConditionController({ newController, clock }: ControllerContext, pods: Informer<Pod>): Runnable {
+  return newController('disruption-controller-stale-conditions')
+    .for(pods, matching(awaitsDeletion))
+    .complete(async (key, signal) => {
+      const pod = pods.get(key);
+      if (pod === undefined || !awaitsDeletion(pod)) return done;
+      const nowMs = clock.wallMs();
+      const remainingMs = Date.parse(podCondition(pod, type)?.lastTransitionTime ?? '') + staleAfterMs - nowMs;
+      if (remainingMs > 0) return { requeueAfterMs: remainingMs };
+      const { generation } = pod.metadata;
+      const reset = {
+        type,
+        status: 'False',
+        lastTransitionTime: timestamp(nowMs),
+        ...(generation !== undefined && { observedGeneration: generation }),
+      };
+      const conditions = (pod.status?.conditions ?? []).map((condition) => (condition.type === type ? reset : condition));
+      await unlessGone(pods.resource.updateStatus({ ...pod, status: { ...pod.status, conditions } }, { signal }));
+      return done;
+    });
+}
