@@ -84,3 +84,77 @@ test('an autoscaler says what it lacks, and scales as soon as it has it', async 
   endPods();
   await stop();
 });
+
+test('a conflict while scaling is retried within the same sync', async (t) => {
+  let conflicts = 0;
+  const { cluster, stop } = await startControllers([horizontalPodAutoscalerController], {
+    settings: { autoscaling: { ...autoscalingDefaults, syncPeriodMs: 3_600_000 } },
+    prepare(starting) {
+      starting.fault = (line) => (/^PUT .*\/scale/.test(line) && conflicts++ < 2 ? { code: 409, reason: 'Conflict' } : undefined);
+      starting.storage.create(kinds.deployments, namespace, { ...busy, spec: { ...busy.spec, replicas: 9 } });
+      starting.storage.create(kinds.horizontalPodAutoscalers, namespace, autoscaler);
+    },
+  });
+  t.after(stop);
+  await eventually('maxReplicas', () => cluster.storage.find(kinds.deployments, namespace, 'busy')?.spec.replicas === 3);
+});
+
+test('utilization is measured against a pod-level request', async (t) => {
+  const { cluster, stop } = await startControllers([horizontalPodAutoscalerController], {
+    prepare({ storage, definitions }) {
+      definitions.add(podMetrics);
+      const metadata = { name: 'busy-1', namespace, labels };
+      storage.put(kinds.pods, {
+        apiVersion: 'v1',
+        kind: 'Pod',
+        metadata,
+        spec: { resources: { requests: { cpu: '200m' } }, containers: [{ name: 'c', image: 'i' }] },
+        status: { ...ready, startTime: '2026-01-01T00:00:00Z' },
+      });
+      storage.create(podMetrics, namespace, {
+        apiVersion: 'metrics.k8s.io/v1beta1',
+        kind: 'PodMetrics',
+        metadata,
+        timestamp: new Date().toISOString(),
+        window: '30s',
+        containers: [{ name: 'c', usage: { cpu: '200m' } }],
+      });
+      storage.create(kinds.deployments, namespace, busy);
+      storage.create(kinds.horizontalPodAutoscalers, namespace, autoscaler);
+    },
+  });
+  t.after(stop);
+  await eventually('2 replicas', () => cluster.storage.find(kinds.deployments, namespace, 'busy')?.spec.replicas === 2);
+});
+
+test("a Namespace metric is read from the autoscaler's own namespace", async (t) => {
+  const object = {
+    metric: { name: 'load' },
+    describedObject: { apiVersion: 'v1', kind: 'Namespace', name: 'other' },
+    target: { type: 'Value', value: '1' },
+  };
+  const { cluster, stop } = await startControllers([horizontalPodAutoscalerController], {
+    prepare({ storage }) {
+      storage.create(kinds.deployments, namespace, busy);
+      const spec = { ...autoscaler.spec, metrics: [{ type: 'Object', object }] };
+      storage.create(kinds.horizontalPodAutoscalers, namespace, { ...autoscaler, spec });
+    },
+  });
+  t.after(stop);
+  const request = () => cluster.requests.find((line) => line.includes('/metrics/load'));
+  await eventually('the metric is requested', () => request() !== undefined);
+  assert.match(request() ?? '', /\/namespaces\/default\/metrics\/load/);
+});
+
+test('an invalid selector in the scale is reported in the ScalingActive condition', async (t) => {
+  const scale = { metadata: { name: 'busy' }, spec: { replicas: 1 }, status: { replicas: 1, selector: 'app in (' } };
+  const { cluster, stop } = await startControllers([horizontalPodAutoscalerController], {
+    prepare(starting) {
+      starting.proxied = (line) => (line.includes('/busy/scale') ? scale : undefined);
+      starting.storage.create(kinds.horizontalPodAutoscalers, namespace, autoscaler);
+    },
+  });
+  t.after(stop);
+  const conditions = () => cluster.storage.find(kinds.horizontalPodAutoscalers, namespace, 'busy')?.status?.conditions ?? [];
+  await eventually('the condition', () => conditions().some(({ reason }) => reason === 'InvalidSelector'));
+});

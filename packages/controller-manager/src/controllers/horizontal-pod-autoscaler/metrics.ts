@@ -90,8 +90,8 @@ export class MetricsReader {
     namespace: string,
     signal: AbortSignal,
   ): Promise<number> {
-    const where =
-      object.kind === 'Namespace' ? `namespaces/${object.name}/metrics` : `namespaces/${namespace}/${resource}/${object.name}`;
+    // An autoscaler may read only its own namespace, whichever Namespace object it names.
+    const where = `namespaces/${namespace}/${resource === 'namespaces' ? 'metrics' : `${resource}/${object.name}`}`;
     const query = { metricLabelSelector: textOf(selector) };
     const path = `${custom}/${where}/${name}`;
     const request = this.#client.request<{ readonly items: readonly MetricValue[] }>({ method: 'GET', path, query, signal });

@@ -197,9 +197,9 @@ function ofAverage(samples: ReadonlyMap<string, Sample>, name: string, target: s
   return { replicas, name, current: { averageValue: milliText(averageOf(grouped.values)) } };
 }
 
-function ofTotal(total: number, name: string, { value, averageValue }: V2MetricTarget, scaled: Scaled): Found {
+function ofTotal(total: number, name: string, { type, value, averageValue }: V2MetricTarget, scaled: Scaled): Found {
   const { specReplicas, statusReplicas, pods, settings } = scaled;
-  if (value !== undefined) {
+  if (value !== undefined && (type === 'Value' || averageValue === undefined)) {
     if (specReplicas !== 0) requirePods(pods);
     const replicas = replicasForRatio(specReplicas, total / quantityMilliValue(value), pods, settings.tolerance);
     return { replicas, name, current: { value: milliText(total) } };
@@ -219,10 +219,12 @@ function requirePods(pods: readonly unknown[]): void {
   if (pods.length === 0) throw new Error('no pods returned by selector while calculating replica count');
 }
 
-/** What the containers of each pod ask for, in thousandths. */
+/** The request of each pod in thousandths: its pod-level request, or else the sum over its containers. */
 function requestsOf(pods: readonly Persisted<Pod>[], resource: string, container: string | undefined): PodValues {
   return new Map(
     pods.map(({ metadata, spec }) => {
+      const podLevel = container === undefined ? spec.resources?.requests?.[resource] : undefined;
+      if (podLevel !== undefined) return [metadata.name, quantityMilliValue(podLevel)];
       const lasting = (spec.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always');
       const counted = [...spec.containers, ...lasting].filter(({ name }) => container === undefined || name === container);
       const requests = counted.map(({ name, resources }) => {

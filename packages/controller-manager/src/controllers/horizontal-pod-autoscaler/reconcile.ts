@@ -19,6 +19,7 @@ import { historyMs, limitChange, type ScalingHistory } from './limit-change.js';
 import type { MetricsReader } from './metrics.js';
 import { MetricError, type Proposal, propose } from './propose.js';
 import type { AutoscalingSettings } from './settings.js';
+import { updateScale } from './update-scale.js';
 
 type Autoscaler = V2HorizontalPodAutoscaler;
 type Condition = V2HorizontalPodAutoscalerCondition;
@@ -115,8 +116,7 @@ async function rescale(
   }
   if (desired === current) return { ...metrics, currentReplicas: current, desiredReplicas: current };
   try {
-    const wanted = { ...scale, spec: { ...scale.spec, replicas: desired } };
-    await target.updateSubresource(scaleTargetRef.name, 'scale', wanted, { namespace, signal });
+    await updateScale(target, scaleTargetRef.name, scale, desired, { namespace, signal });
   } catch (error) {
     if (signal.aborted) throw error;
     recorder.warning(autoscaler, 'FailedRescale', `New size: ${desired}; reason: ${reason}; error: ${errorMessage(error)}`);
@@ -171,7 +171,15 @@ async function askMetrics(
     conditions.set('ScalingActive', 'False', 'InvalidSelector', "the HPA target's scale is missing a selector");
     return { statuses: [] };
   }
-  const requirements = parseLabelSelector(selector);
+  let requirements: ReturnType<typeof parseLabelSelector>;
+  try {
+    requirements = parseLabelSelector(selector);
+  } catch (error) {
+    const text = `the HPA target's scale has an invalid selector: ${errorMessage(error)}`;
+    recorder.warning(autoscaler, 'InvalidSelector', text);
+    conditions.set('ScalingActive', 'False', 'InvalidSelector', text);
+    return { statuses: [] };
+  }
   const pods = deps.pods
     .byIndex(namespaceIndex, namespace)
     .filter(({ metadata }) => matchesRequirements(requirements, metadata.labels ?? {}));

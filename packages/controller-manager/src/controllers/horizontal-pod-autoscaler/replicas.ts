@@ -72,6 +72,7 @@ export function replicasFor(
   tolerance: number,
 ): number {
   const ratio = ratioOf(values);
+  if (ratio === 1) return current;
   const rebalances = unready.length > 0 && ratio > 1;
   if (!rebalances && missing.length === 0) return isClose(ratio, tolerance) ? current : roundUp(ratio * values.size);
   const all = new Map(values);
@@ -99,7 +100,7 @@ function isRunningAndReady(pod: Pod): boolean {
 }
 
 function isClose(ratio: number, tolerance: number): boolean {
-  return Math.abs(1 - ratio) <= tolerance;
+  return ratio >= 1 - tolerance && ratio <= 1 + tolerance;
 }
 
 /** Products of floats may lie a trifle above the whole number that they are. */

@@ -37,6 +37,8 @@ function podsOf(text: string): { pods: readonly Persisted<Pod>[]; samples: Reado
 for (const [what, text, expected] of [
   ['as it should be', 'r500 r500', 2],
   ['within the tolerance', 'r540 r540', 2],
+  ['at the upper bound of the tolerance', 'r550 r550', 2],
+  ['exactly on target, with missing metrics', 'r500 m m', 3],
   ['twice as much', 'r1000 r1000', 4],
   ['half as much', 'r250 r250', 1],
   ['a starting pod does not count', 'r500 u2000', 2],
