@@ -4,7 +4,9 @@ import { CriClient, isCode } from './cri/cri-client.js';
 import { runtimeService } from './cri/protocol/runtime-service.js';
 import { runtimeChoiceTimeoutMs } from './limits.js';
 
-/** containerd, if it answers on its socket and speaks CRI; else the built-in runtime. The log says why. */
+/**
+ * Chooses containerd if it serves CRI on its socket, else the built-in runtime. Logs the reason.
+ */
 export async function chooseRuntime(socketPath: string, log: Logger): Promise<'cri' | 'builtin'> {
   if (!existsSync(socketPath)) {
     log.info({ socket: socketPath }, 'containerd not found; using the built-in runtime');

@@ -1,17 +1,16 @@
 import type { CollectionPolicy } from '@flotilla/images';
 
-/** How long containers' logs may grow. */
+/** Container log rotation settings. */
 export interface LogLimits {
   readonly bytesMax: number;
   readonly filesMax: number;
-  /** How often they are looked at. */
+  /** The interval between log size checks. */
   readonly everyMs: number;
 }
 
-/** What a node keeps in order for its container runtime. */
+/** The node's log rotation and image garbage collection settings. */
 export interface Housekeeping {
   readonly logs: LogLimits;
-  /** When images are deleted that nobody uses. */
   readonly images: CollectionPolicy;
 }
 

@@ -1,31 +1,37 @@
-/** Ours: how often the process runtime looks at /proc for what no file event tells, such as a killed shim. */
+/** How often local runtimes poll /proc for changes without a file event, such as a killed shim. */
 export const relistMs = 2_000;
-/** Ours: how long a shim may take to start its container before that counts as failed. */
+/** How long a shim may take to start its container before the start fails. */
 export const startTimeoutMs = 20_000;
-/** Ours: how long after SIGKILL the shim may take to report the exit. */
+/** How long after SIGKILL the shim may take to report the exit. */
 export const killTimeoutMs = 3_000;
 /** How long a client may take to open the streams of its exec or attach: Kubernetes' default. */
 export const streamCreationTimeoutMs = 30_000;
-/** Ours: how long a connection to a pod's port may take to be accepted. */
+/** The timeout of a port-forward connection to a pod. Flotilla's own limit. */
 export const portForwardConnectTimeoutMs = 10_000;
-/** Ours: how long what opens connections inside of a pod waits for the next one. */
+/** How long a pod's port-forward helper process may be idle before it is stopped. */
 export const dialerIdleMs = 30_000;
-/** How long a container runtime may take to answer: Kubernetes' `runtimeRequestTimeout`. What waits for a command or a stop waits so much longer. */
+/**
+ * The timeout of a CRI call: Kubernetes' `runtimeRequestTimeout`. Exec and stop calls add it to
+ * their own timeout.
+ */
 export const runtimeRequestTimeoutMs = 120_000;
 /** The pauses before a stop that raced with the container's exit is repeated. */
 export const stopRetryDelaysMs: readonly number[] = [100, 400, 900];
-/** A runtime that tells no events is asked for all its pods this often; one that does, as rarely as this in case one is lost. */
+/**
+ * The relist period without container events. With events, `eventedRelistMs` applies, to catch a
+ * lost event.
+ */
 export const runtimeRelistMs = 1_000;
 export const eventedRelistMs = 300_000;
-/** Ours: Kubernetes waits for a pull without end; the runtime itself gives up on one that gets nowhere. */
+/** Flotilla's own limit. Kubernetes has no pull timeout; the runtime cancels stalled pulls. */
 export const imagePullTimeoutMs = 24 * 3_600_000;
-/** Ours: how long a registry may take to give the small image for pod sandboxes, which can be made here as well. */
+/** The timeout for pulling the pause image. It is short, since the image can be built locally. */
 export const sandboxImagePullTimeoutMs = 30_000;
-/** How long a kubelet that starts waits for its container runtime: as long as Kubernetes'. */
+/** How long a starting kubelet waits for its container runtime, as in Kubernetes. */
 export const runtimeConnectTimeoutMs = 120_000;
-/** Ours: how long a containerd may take to answer before `auto` does without it. */
+/** How long `auto` waits for containerd to respond before it selects the built-in runtime. */
 export const runtimeChoiceTimeoutMs = 5_000;
-/** How often images that nobody uses are looked for: Kubernetes' number. */
+/** The image garbage collection period, as in Kubernetes. */
 export const imageCollectionMs = 300_000;
 /** Flotilla's own limit on the processes of one container, so that a fork bomb does not take the node down. */
 export const containerProcessesMax = 8_192;

@@ -9,7 +9,7 @@ const text = `21 1 254:0 / / rw,relatime shared:1 - ext4 /dev/vda rw
 33 21 0:43 / /homes ro,noexec - tmpfs tmpfs rw
 `;
 
-test('mounts below a folder come deepest first, names with blanks and neighbours included', () => {
+test('mountsBelow lists the deepest mount first, decodes spaces and skips siblings with the same prefix', () => {
   const mounts = parseMountInfo(text);
   assert.deepEqual(
     mountsBelow(mounts, '/home/a b/pods/x').map(({ path, type }) => `${type} ${path}`),
@@ -21,7 +21,7 @@ test('mounts below a folder come deepest first, names with blanks and neighbours
   );
 });
 
-test('a path has the locked options of the mount that it lies on', () => {
+test('a path has the locked options of the mount that contains it', () => {
   const mounts = parseMountInfo(text);
   assert.deepEqual(lockedOptions(mounts, '/home/somebody/file'), ['nosuid', 'nodev']);
   assert.deepEqual(lockedOptions(mounts, '/homes'), ['noexec']);

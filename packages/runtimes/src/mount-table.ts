@@ -10,11 +10,11 @@ export interface MountPoint {
   /** `rw`, `nosuid`, `nodev`, … */
   readonly options: readonly string[];
   readonly type: string;
-  /** What is mounted below it here, other mount namespaces are told. */
+  /** Whether the mount has shared propagation. */
   readonly isShared: boolean;
 }
 
-/** What is mounted where, as this process sees it; later ones lie over earlier ones. */
+/** Lists the mounts in this process's mount namespace. Later entries cover earlier ones. */
 export async function readMounts(): Promise<readonly MountPoint[]> {
   return parseMountInfo(await readFile('/proc/self/mountinfo', 'utf8'));
 }
@@ -31,7 +31,7 @@ export function parseMountInfo(text: string): readonly MountPoint[] {
   });
 }
 
-/** Mounts at or below a folder, the deepest and latest first: the order in which they can be taken away. */
+/** The mounts at or below a directory, in unmount order: deepest and most recent first. */
 export function mountsBelow(mounts: readonly MountPoint[], folder: string): readonly MountPoint[] {
   return mounts.filter(({ path }) => path === folder || path.startsWith(`${folder}/`)).reverse();
 }
@@ -56,25 +56,26 @@ export async function unmountBelow(folder: string): Promise<void> {
   }
 }
 
-/** @throws Error with what `mount` says */
+/** @throws Error with the message of mount(8) */
 export async function mountTmpfs(folder: string, options: string): Promise<void> {
   await run('mount', ['-t', 'tmpfs', '-o', options, 'tmpfs', folder]);
 }
 
-/** @throws Error with what `mount` says */
+/** @throws Error with the message of mount(8) */
 export async function mountNfs(source: string, folder: string, options: readonly string[]): Promise<void> {
   await run('mount', ['-t', 'nfs', ...(options.length > 0 ? ['-o', options.join(',')] : []), source, folder]);
 }
 
 /**
- * Flags that a mount made in another user namespace has for good: whoever binds a path of it has to name them, or is refused.
- * @returns some of `nosuid`, `nodev`, `noexec`
+ * The flags that are locked on a mount inherited from another user namespace. A bind mount of the
+ * path must repeat them, or the kernel rejects it.
+ * @returns a subset of `nosuid`, `nodev` and `noexec`
  */
 export function lockedOptions(mounts: readonly MountPoint[], path: string): readonly string[] {
   return (mountOf(mounts, path)?.options ?? []).filter((option) => ['nosuid', 'nodev', 'noexec'].includes(option));
 }
 
-/** The mount that a path, without symbolic links, lies on. */
+/** The mount that contains a path, which must have no symbolic links. */
 export function mountOf(mounts: readonly MountPoint[], path: string): MountPoint | undefined {
   const holds = ({ path: at }: MountPoint) => at === '/' || path === at || path.startsWith(`${at}/`);
   return mounts
@@ -82,7 +83,11 @@ export function mountOf(mounts: readonly MountPoint[], path: string): MountPoint
     .reduce((best, one) => (one.path.length >= (best?.path.length ?? 0) ? one : best), undefined as MountPoint | undefined);
 }
 
-/** What is mounted below the path from now on reaches mount namespaces that are made from this one, and the other way round. @throws Error with what `mount` says */
+/**
+ * Gives the mount that contains the path shared propagation, so that new mounts propagate to and
+ * from namespaces derived from this one.
+ * @throws Error with the message of mount(8)
+ */
 export async function shareMountOf(path: string): Promise<void> {
   const mount = mountOf(await readMounts(), path);
   if (mount !== undefined && !mount.isShared) await run('mount', ['--make-shared', mount.path]);

@@ -1,6 +1,6 @@
 import { type ContainerConfig, RuntimeConfigError } from './runtime.js';
 
-/** Kubernetes' words for what `runAsNonRoot` refuses. */
+/** Enforces `runAsNonRoot`, with the same error messages as Kubernetes. */
 export function checkNonRoot({ security }: Pick<ContainerConfig, 'security'>, imageUser: string, uid: number): void {
   if (!security.runAsNonRoot) return;
   const name = imageUser.split(':')[0] ?? '';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 
-/** Where a runtime keeps its records under a root folder. */
+/** A runtime's state directory under the kubelet's root directory. */
 export function runtimeDir(rootDir: string, runtime: 'process' | 'builtin'): string {
   return join(rootDir, 'runtimes', runtime);
 }

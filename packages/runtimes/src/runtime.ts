@@ -73,7 +73,10 @@ export interface ContainerRuntime {
   /** A directory on the image file system; undefined if the runtime has no images. */
   imageFolder(): Promise<string | undefined>;
 
-  /** Calls the listener with the pod's uid whenever a container of it changed state. @returns how to stop listening */
+  /**
+   * Calls the listener with the pod's UID whenever one of its containers changes state.
+   * @returns a function that removes the listener
+   */
   onChange(listener: (podUid: string) => void): () => void;
   /** Releases watches and timers; containers keep running. */
   close(): Promise<void>;
@@ -128,7 +131,7 @@ export interface PodSandboxConfig {
     ContainerSecurity,
     'runAsUser' | 'runAsGroup' | 'supplementalGroups' | 'privileged' | 'seLinux' | 'supplementalGroupsPolicy'
   >;
-  /** Of the pod's cgroup. Undefined: the lowest weight and no limits. */
+  /** The resources of the pod's cgroup. Undefined: the lowest weight and no limits. */
   readonly resources?: PodResources | undefined;
   /** `hostUsers: false`: the pod gets a user namespace with this mapping, and all mounts of its containers are ID-mapped. */
   readonly userNamespace?: IdRange | undefined;
@@ -400,7 +403,7 @@ export class StopDeadline {
     for (const listener of [...this.#listeners]) listener();
   }
 
-  /** @returns how to stop listening */
+  /** @returns a function that removes the listener */
   onChange(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);

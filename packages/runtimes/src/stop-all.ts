@@ -17,14 +17,15 @@ import { stopStrays } from './process/stray-processes.js';
 import { StopDeadline } from './runtime.js';
 import { runtimeDir } from './runtime-dir.js';
 
-/** How long containers may take to end by themselves. */
+/** The grace period between the stop signal and SIGKILL. */
 const graceMs = 2_000;
 
 /**
- * Ends every container of a root folder without asking anybody. Their records stay: the next kubelet finds them ended and
- * starts them again.
- * Containers whose records somebody deleted are ended too.
- * @param remove for a root folder that is about to be deleted: leaves no records elsewhere
+ * Stops every container under a kubelet root directory, without the kubelet or the API server. The
+ * records are kept, so the next kubelet sees the containers as exited and restarts them. Containers
+ * whose records were deleted are stopped too.
+ * @param remove also removes the node's state from a CRI runtime, before the root directory is
+ *   deleted
  * @returns how many were running
  */
 export async function stopAllContainers(
@@ -53,12 +54,15 @@ async function stopContainers(dir: string, launcher: Launcher, clock: Clock): Pr
   return running.length;
 }
 
-/** With what stays while a kubelet is away: the processes that hold pods' namespaces, the keeper of the logs, ports of the node, mounts, cgroups. */
+/**
+ * Stops the containers and releases everything else that outlives a kubelet: the processes that
+ * hold pod namespaces, the log keeper, hostPort rules, mounts and cgroups.
+ */
 async function stopBuiltin(dir: string, clock: Clock): Promise<number> {
   if (!existsSync(dir)) return 0;
   const keeper = new KeeperProcess(dir, containersDir(dir), clock, silentLogger);
   await detachUnrecorded(containersDir(dir));
-  keeper.start(); // it writes down the exits
+  keeper.start(); // it records the exits
   const stopped = await stopContainers(containersDir(dir), parentLauncher, clock);
   for (const sandbox of new SandboxStore(join(dir, 'sandboxes')).list())
     await releaseSandbox(sandboxDir(dir, sandbox.id), sandbox);

@@ -90,7 +90,7 @@ export class BuiltinRuntime extends LocalRuntime {
   readonly #use: ImageUse;
   readonly #hostPorts: HostPorts;
   readonly #dialers = new Map<string, PodDialer>();
-  /** The images of bundles that have no record yet, by their IDs. */
+  /** Image IDs of the bundles that have no record yet, by container or sandbox ID. */
   readonly #pendingImages = new Map<string, string>();
 
   private constructor(options: BuiltinRuntimeOptions, images: ImageStore, node: NodeSetup) {
@@ -147,7 +147,7 @@ export class BuiltinRuntime extends LocalRuntime {
     }
   }
 
-  /** To what listens on localhost of the pod, too. */
+  /** Connects from inside the pod's network namespace, so it reaches localhost listeners. */
   override async portForward(sandboxId: string, port: number): Promise<Duplex> {
     const sandbox = this.sandboxes.get(sandboxId);
     if (sandbox?.state !== 'SANDBOX_READY' || sandbox.holder === undefined)

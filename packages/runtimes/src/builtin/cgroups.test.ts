@@ -6,7 +6,7 @@ import { type TestContext, test } from 'node:test';
 import { openCgroupHome, ranOutOfMemory } from './cgroups.js';
 import { cgroupUsage } from './stats.js';
 
-/** A recorded tree: files by their paths. */
+/** Creates a temporary directory tree from a map of paths to contents. */
 async function tree(t: TestContext, files: Record<string, string>): Promise<string> {
   const root = await mkdtemp(join(tmpdir(), 'flotilla-cgroups-'));
   t.after(() => rm(root, { recursive: true }));
@@ -19,7 +19,7 @@ async function tree(t: TestContext, files: Record<string, string>): Promise<stri
 
 const scope = 'user.slice/user-1000.slice/user@1000.service/app.slice/run-u7.scope';
 
-test('in a delegated group of cgroup v2 the kubelet makes room for pods beside itself', async (t) => {
+test('in a delegated v2 cgroup, the kubelet moves to a child cgroup and creates kubepods beside it', async (t) => {
   const root = await tree(t, {
     'proc/self/cgroup': `0::/${scope}\n`,
     'sys/fs/cgroup/cgroup.controllers': 'cpuset cpu io memory pids\n',
@@ -34,7 +34,7 @@ test('in a delegated group of cgroup v2 the kubelet makes room for pods beside i
   assert.equal(await readFile(join(base, 'pods/cgroup.subtree_control'), 'utf8'), '+cpu +memory +pids');
 });
 
-test('where others are members of the group, the topmost one takes the pods', async (t) => {
+test("kubepods is created under the root cgroup when the kubelet's cgroup has other processes", async (t) => {
   const session = 'user.slice/user-0.slice/session-4.scope';
   const root = await tree(t, {
     'proc/self/cgroup': `0::/${session}\n`,
@@ -46,7 +46,7 @@ test('where others are members of the group, the topmost one takes the pods', as
   assert.deepEqual(openCgroupHome('pods', { root })?.folders, [join(root, 'sys/fs/cgroup/pods/kubepods')]);
 });
 
-test('who was started beside others that moved already takes the group above', async (t) => {
+test('a kubelet that starts in the "control" cgroup creates kubepods under its parent', async (t) => {
   const root = await tree(t, {
     'proc/self/cgroup': `0::/${scope}/control\n`,
     'sys/fs/cgroup/cgroup.controllers': 'memory\n',
@@ -55,7 +55,7 @@ test('who was started beside others that moved already takes the group above', a
   assert.deepEqual(openCgroupHome('pods', { root })?.folders, [join(root, 'sys/fs/cgroup', scope, 'pods/kubepods')]);
 });
 
-test('cgroup v1 has a folder a controller; without any there are no limits', async (t) => {
+test('cgroup v1 gets one directory per hierarchy, and none without hierarchies', async (t) => {
   const root = await tree(t, {
     'proc/self/cgroup': '4:memory:/a\n3:cpu,cpuacct:/b\n1:name=systemd:/c\n',
     'sys/fs/cgroup/memory/a/tasks': '',
@@ -87,7 +87,7 @@ test('usage is CPU time and the working set, in both versions', async (t) => {
   assert.equal(usage('pids'), undefined);
 });
 
-test('a container killed for its memory is told apart', async (t) => {
+test("detects an OOM kill from the cgroup's counters", async (t) => {
   const root = await tree(t, {
     'two/memory.events': 'low 0\nmax 12\noom 1\noom_kill 1\n',
     'one/memory.oom_control': 'oom_kill_disable 0\nunder_oom 0\noom_kill 0\n',

@@ -18,7 +18,10 @@ import { readExitCode, readStarted } from './parent-files.js';
 
 const openRetryMs = 5;
 
-/** One container's pipes, from its start, or from the keeper's, until everything that it printed is in its log. */
+/**
+ * Copies one container's stdout and stderr FIFOs to its log and to attach clients, from the start
+ * of the container or log keeper until all output is written.
+ */
 export class ContainerPipes {
   readonly #dir: string;
   #watcher: FSWatcher | undefined;
@@ -39,7 +42,7 @@ export class ContainerPipes {
     }
   }
 
-  /** Does what the files in the container's folder now ask for. */
+  /** Reads the container's state files and starts or finishes copying accordingly. */
   look(): void {
     const record = readRecord(this.#dir);
     if (record === undefined) return;
@@ -82,7 +85,10 @@ export class ContainerPipes {
     this.#outputs = Promise.all(outputs);
   }
 
-  /** The parent waits for this: once it is gone, the pipes end by themselves after the last byte. */
+  /**
+   * Releases the container's parent, drains the pipes and writes the exit record. The pipes reach
+   * EOF only after the parent has exited.
+   */
   async #end(): Promise<void> {
     this.#input?.destroy();
     this.#attached?.exited();
@@ -130,11 +136,11 @@ export class ContainerPipes {
     await written(this.#input, data);
   }
 
-  /** Everybody who holds the input open lets go of it. */
+  /** Closes the container's stdin: this process's end of the FIFO, then the parent's (SIGUSR1). */
   #endInput(): void {
     const release = () => {
       const parent = readJson<ProcessIdentity>(this.#dir, shimFile);
-      // Its number may be another process's by now.
+      // The PID may have been reused.
       if (parent !== undefined && isAlive(parent)) signalQuietly(parent.pid, 'SIGUSR1');
     };
     if (this.#input === undefined) release();
@@ -147,7 +153,7 @@ export class ContainerPipes {
   }
 }
 
-/** A named pipe as a stream. Errors end it, as its end does. */
+/** Opens a FIFO as a stream. An error closes the stream, as EOF does. */
 function openPipe(path: string, mode: number): Socket {
   const fd = openSync(path, mode | constants.O_NONBLOCK);
   const reads = mode === constants.O_RDONLY;

@@ -51,7 +51,7 @@ echo "$input" | ${findPrograms('nft')[0]} "$@"
   }
 }
 
-/** Prints who responds to one client socket after each change. */
+/** Prints which server responds to the same client socket after each mapping change. */
 async function scenario(): Promise<void> {
   await run('sh', ['-ec', 'ip link set lo up; ip address add 192.0.2.1/32 dev lo']);
   const [first, second] = await Promise.all([startPod('first', '10.244.0.2'), startPod('second', '10.244.0.3')]);

@@ -22,7 +22,7 @@ const run = promisify(execFile);
 export class HostPorts {
   readonly #log: Logger;
   readonly #table: SafeText;
-  /** What the kernel has, as far as this process knows. */
+  /** The nftables script that was last applied; undefined if the kernel's state is unknown. */
   #present: string | undefined;
   #mapped: readonly PodPorts[] = [];
   /** The UDP mappings in the kernel, by hostPort and pod IP. */
@@ -33,13 +33,16 @@ export class HostPorts {
   #stopWatching: (() => void) | undefined;
   #last: Promise<void> = Promise.resolve();
 
-  /** @param dir the runtime's: several kubelets may share a network */
+  /** @param dir the runtime's directory; it names the table, since kubelets may share a network */
   constructor(dir: string, log: Logger) {
     this.#log = log;
     this.#table = safeName(`flotilla-ports-${createHash('sha256').update(dir).digest('hex').slice(0, 8)}`);
   }
 
-  /** Never rejects; see `problemOf`. @param pods those that run */
+  /**
+   * Applies the mappings. Never rejects; see `problemOf`.
+   * @param pods the running pods
+   */
   async apply(pods: readonly MappedPod[]): Promise<void> {
     this.#mapped = pods.flatMap((pod) => checkPod(pod).ports ?? []);
     for (const id of this.#rejected.keys()) if (!pods.some((pod) => pod.id === id)) this.#rejected.delete(id);
@@ -68,7 +71,7 @@ export class HostPorts {
       if (mapped.length === 0) this.close();
       else this.#stopWatching ??= watchRuleDeletions(new RegExp(`${this.#table} canary`), () => this.#restore(), this.#log);
       await this.#deleteStaleFlows(mapped);
-      // Only now, when the table keeps pods from the host's own 127.0.0.1.
+      // Enable route_localnet only after the table blocks pod traffic to the host's 127.0.0.0/8.
       for (const { id } of mapped)
         await writeFile(`/proc/sys/net/ipv4/conf/${linkName(id)}/route_localnet`, '1').catch((error: NodeJS.ErrnoException) => {
           if (error.code !== 'ENOENT') throw error; // the link is missing while a sandbox starts or stops

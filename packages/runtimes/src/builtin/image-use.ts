@@ -8,7 +8,7 @@ interface ImageUseOptions {
   readonly collection: CollectionPolicy;
 }
 
-/** Tells the shared store which images this node's containers run on, and has it cleaned up when the disk gets full. */
+/** Marks this node's images as in use in the shared store, and runs periodic image GC. */
 export class ImageUse {
   readonly #store: ImageStore;
   readonly #node: string;
@@ -17,7 +17,7 @@ export class ImageUse {
   #telling: Promise<void> = Promise.resolve();
   #cancel: Cancel | undefined;
 
-  /** @param node tells the nodes apart that share the store */
+  /** @param node identifies this node among those that share the store */
   constructor(store: ImageStore, node: string, options: ImageUseOptions) {
     this.#store = store;
     this.#node = node;
@@ -25,7 +25,10 @@ export class ImageUse {
     this.#collectLater();
   }
 
-  /** To be called before a container's layers are mounted, and after those of one are not any more. @throws ImageError when one has gone */
+  /**
+   * Records the images in use. Call it before mounting and after unmounting a container's layers.
+   * @throws ImageError if one of the images has been deleted
+   */
   tell(imageIds: Iterable<string>): Promise<void> {
     const ids = [...new Set(imageIds)].sort();
     const text = ids.join();

@@ -2,9 +2,9 @@ import type { SafeText } from '@flotilla/base';
 import { runProgram } from './run-program.js';
 
 /**
- * Hands commands to `ip -batch`, all at once.
- * @param prefix what runs `ip` elsewhere, such as nsenter(1) with its flags
- * @throws RuntimeError with what `ip` says
+ * Runs commands in a single `ip -batch` call.
+ * @param prefix a wrapper command, such as nsenter(1) with its flags
+ * @throws RuntimeError with the error output of `ip`
  */
 export async function ipBatch(commands: readonly SafeText[], prefix: readonly string[] = []): Promise<void> {
   await runProgram([...prefix, 'ip', '-batch', '-'], { input: `${commands.join('\n')}\n` });

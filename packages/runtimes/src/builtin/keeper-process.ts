@@ -11,7 +11,7 @@ const program = fileURLToPath(new URL('./keeper.js', import.meta.url));
 const file = 'keeper.json';
 const lookMs = 1_000;
 
-/** Sees to it that the node's one keeper of logs runs. It outlives the kubelet, as containers do. */
+/** Keeps the node's log keeper process running. Like containers, it outlives the kubelet. */
 export class KeeperProcess {
   readonly #dir: string;
   readonly #containersDir: string;
@@ -19,7 +19,7 @@ export class KeeperProcess {
   readonly #log: Logger;
   #cancel: Cancel | undefined;
 
-  /** @param dir where its pid is noted */
+  /** @param dir the directory of the keeper's PID file */
   constructor(dir: string, containersDir: string, clock: Clock, log: Logger) {
     this.#dir = dir;
     this.#containersDir = containersDir;
@@ -31,12 +31,12 @@ export class KeeperProcess {
     this.#look();
   }
 
-  /** Stops looking after it. */
+  /** Stops supervising the keeper, which keeps running. */
   close(): void {
     this.#cancel?.();
   }
 
-  /** Ends it; for when all containers have ended. */
+  /** Terminates the keeper. Call it after all containers have exited. */
   stop(): void {
     this.close();
     const keeper = readJson<ProcessIdentity>(this.#dir, file);

@@ -1,5 +1,6 @@
-// A program of its own, one per node: `node keeper.js <folder of all containers>`. It writes the logs of containers and serves those who
-// attach to them. It may be killed and started again at any time: the containers' parents hold the pipes open meanwhile.
+// The log keeper, one process per node: `node keeper.js <containers directory>`. It writes
+// container logs and serves attach clients. It can be killed and restarted at any time, because
+// each container's parent holds the pipes open.
 import { readdirSync, watch } from 'node:fs';
 import { join } from 'node:path';
 import { collectWhenQuiet, systemClock } from '@flotilla/process';

@@ -1,9 +1,9 @@
 import { connect, type Socket } from 'node:net';
 
 /**
- * Connects to a port of this network namespace's own loopback, over IPv4 or else IPv6, as CRI runtimes do for port-forward. Nothing is read
- * before somebody asks, so that the socket can be handed to another process.
- * @throws the error of IPv4
+ * Connects to a loopback port in this network namespace, over IPv4 and then IPv6, as CRI runtimes
+ * do for port-forward. The socket is paused, so that it can be passed to another process.
+ * @throws the IPv4 error if both fail
  */
 export async function connectLocalhost(port: number): Promise<Socket> {
   try {

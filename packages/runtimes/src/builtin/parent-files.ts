@@ -32,7 +32,7 @@ export function readStarted(dir: string): StartedRecord | undefined {
   return started;
 }
 
-/** `code`, which `launch/container.sh` writes when the container has exited. */
+/** Reads the `code` file, which `launch/container.sh` writes when the container exits. */
 export function readExitCode(dir: string): { readonly code: number; readonly atMs: number } | undefined {
   const file = readLine(join(dir, 'code'));
   return file === undefined ? undefined : { code: Number(file.text), atMs: file.atMs };
@@ -66,7 +66,7 @@ export function readRuntimeError(log: string): string | undefined {
   return missing === undefined ? errors.at(-1) : describeSpawnError(missing, { code: 'ENOENT', message: '' });
 }
 
-/** The line is written in one piece, but the file may exist before it. */
+/** Reads a one-line file. The line is written atomically, but the file may still be empty. */
 function readLine(path: string): { readonly text: string; readonly atMs: number } | undefined {
   try {
     const text = readFileSync(path, 'utf8').trim();

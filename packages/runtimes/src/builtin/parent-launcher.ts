@@ -5,10 +5,10 @@ import { spawnParent, spawnShim } from '../local/spawn-parent.js';
 import { ranOutOfMemory } from './cgroups.js';
 import { readExitCode, readFailure, readStarted, wasOomKilled } from './parent-files.js';
 
-/** How long the keeper may take to write down an exit before it is believed without its word. */
+/** How long to wait for the log keeper's exit record before using the `code` file instead. */
 const keeperMsMax = 5_000;
 
-/** Every container has a shell as its parent; on a terminal a shim, which holds that terminal. */
+/** A container's parent is a shell or, for a TTY container, a shim that holds the terminal. */
 export const parentLauncher: Launcher = {
   spawn(dir, record) {
     if (record.tty) return spawnShim(dir, record);

@@ -1,4 +1,5 @@
-// A program of its own that runs in a pod's network namespace: for each port that the kubelet names it sends back an open connection.
+// A helper process in a pod's network namespace. It connects to each localhost port that the
+// kubelet requests and passes the socket back over IPC.
 import { connectLocalhost } from './localhost.js';
 import type { DialAnswer, DialRequest } from './pod-dialer.js';
 

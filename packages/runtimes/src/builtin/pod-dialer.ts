@@ -12,7 +12,7 @@ export interface DialRequest {
   readonly port: number;
 }
 
-/** Comes with the open socket, unless it was refused. */
+/** The helper's reply. It carries the connected socket unless `refused` is set. */
 export interface DialAnswer {
   readonly id: number;
   readonly refused?: string;
@@ -24,8 +24,9 @@ interface Waiting {
 }
 
 /**
- * Opens connections to a pod's own localhost. Who makes a socket decides its network, and a process of Node.js cannot change its own: a child in
- * the pod's network makes them and hands them over. It stays for the next connection, and goes when there is none for a while.
+ * Opens connections to a pod's localhost. A socket belongs to the network namespace of the process
+ * that creates it, and Node.js cannot switch namespaces, so a helper in the pod's namespace
+ * connects and passes the socket back. The helper is stopped after `dialerIdleMs` without requests.
  */
 export class PodDialer {
   readonly #holderPid: number;
@@ -41,7 +42,7 @@ export class PodDialer {
     this.#clock = clock;
   }
 
-  /** @throws RuntimeError when nobody listens there */
+  /** @throws RuntimeError if the connection is refused or times out */
   async connect(port: number): Promise<Socket> {
     this.#cancelIdle();
     this.#child ??= this.#start();
@@ -63,7 +64,7 @@ export class PodDialer {
     }
   }
 
-  /** Gives the pod's network free. */
+  /** Kills the helper, which would otherwise keep the pod's network namespace alive. */
   close(): void {
     this.#cancelIdle();
     this.#child?.kill('SIGKILL');

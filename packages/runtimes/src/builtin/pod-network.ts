@@ -1,14 +1,15 @@
 import { ipOf, type SafeText, safe, safeInteger, safeName } from '@flotilla/base';
 import { ipBatch } from './ip.js';
 
-/** The far end of every pod's link: no address of any network, so that it can be the same for all. */
+/** The address of the host end of every veth pair. It is link-local, so all pods can share it. */
 const gateway = '169.254.1.1';
-/** All pods' links, as nft(8) writes it. */
+/** The nft(8) pattern that matches the host-side interfaces of all pods. */
 export const podLinks = 'pod*';
 
 /**
- * Gives a pod its link: a pair of virtual interfaces, routed, not bridged, so that the host sees and routes all that pods say to one another.
- * @param holder a process in the pod's network namespace
+ * Connects a pod with a veth pair. It is routed, not bridged, so that all pod-to-pod traffic passes
+ * through the host's network stack.
+ * @param holder the PID of a process in the pod's network namespace
  */
 export async function connectPod(sandboxId: string, holder: number, address: string): Promise<void> {
   const ip = ipOf(address);

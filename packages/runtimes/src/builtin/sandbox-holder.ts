@@ -14,7 +14,10 @@ interface HolderOptions {
   readonly idCount: number;
 }
 
-/** Starts the process that holds a pod's namespaces. @throws RuntimeError with what went wrong in it */
+/**
+ * Starts the process that holds a pod's namespaces.
+ * @throws RuntimeError with the process's error output
+ */
 export async function startHolder(config: PodSandboxConfig, { holdsPids, idCount }: HolderOptions): Promise<ProcessIdentity> {
   const { hostAddress, hostIpc, hostname, userNamespace } = config;
   const flags = [
@@ -53,7 +56,10 @@ export async function startHolder(config: PodSandboxConfig, { holdsPids, idCount
   return identity;
 }
 
-/** Files and values in turn. As under containerd 2, every user may ping and bind low ports in a pod's own network. */
+/**
+ * Returns alternating sysctl paths and values. As in containerd 2, any user may ping and bind
+ * privileged ports in a pod's own network namespace.
+ */
 function sysctlFiles({ hostAddress, sysctls }: PodSandboxConfig, idCount: number): readonly string[] {
   const defaults = {
     'net.ipv4.ip_unprivileged_port_start': '0',

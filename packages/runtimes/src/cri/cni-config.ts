@@ -14,7 +14,7 @@ export interface CniConfigOptions {
   readonly podCidr: string;
   readonly confDir: string;
   readonly binDirs: readonly string[];
-  /** Where the addresses in use are written down. */
+  /** The data directory of the host-local IPAM plugin. */
   readonly leasesDir: string;
   readonly log: Logger;
 }
@@ -26,8 +26,8 @@ export async function isOwnCniConfig(confDir: string): Promise<boolean> {
 }
 
 /**
- * Gives pods a network where nobody else does: a link of its own for each pod, with addresses of the node's range. The way between nodes, and
- * out of the cluster, is `flotilla proxy`'s.
+ * Writes a CNI configuration unless a network add-on has one: a veth pair per pod, with addresses
+ * from the node's pod CIDR. `flotilla proxy` handles routing between nodes and egress.
  */
 export async function writeCniConfig({ podCidr, confDir, binDirs, leasesDir, log }: CniConfigOptions): Promise<void> {
   const foreign = (await configsIn(confDir)).find((name) => !ownPattern.test(name) && !singleHostPattern.test(name));
@@ -53,14 +53,14 @@ export async function writeCniConfig({ podCidr, confDir, binDirs, leasesDir, log
   log.info({ file: path, podCIDR: podCidr }, 'wrote the CNI configuration');
 }
 
-/** Removes the configuration if the kubelet with this directory of leases has written it. */
+/** Removes Flotilla's CNI configuration if it was written by the kubelet that uses `leasesDir`. */
 export async function removeCniConfig(confDir: string, leasesDir: string): Promise<void> {
   for (const name of (await configsIn(confDir)).filter((one) => ownPattern.test(one))) {
     if ((await readFile(join(confDir, name), 'utf8')).includes(JSON.stringify(leasesDir))) await rm(join(confDir, name));
   }
 }
 
-/** In the order in which runtimes look at them: the first counts. */
+/** Lists the CNI configuration files in sorted order. Runtimes use the first. */
 async function configsIn(confDir: string): Promise<readonly string[]> {
   const files = await readdir(confDir).catch(() => []);
   return files.filter((name) => /\.(conf|conflist|json)$/.test(name)).sort();

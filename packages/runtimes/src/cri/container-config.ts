@@ -8,13 +8,13 @@ import type { containerConfig } from './protocol/container-messages.js';
 import type { linuxResources } from './protocol/shared-messages.js';
 import type { CriSandboxConfig } from './sandbox-config.js';
 
-/** Whom an image names as its user. */
+/** The user that an image specifies. */
 export interface ImageUser {
   readonly uid: number | undefined;
   readonly username: string;
 }
 
-/** The parts of `/proc` and `/sys` that say too much, and those that only the host may change: Kubernetes' lists. */
+/** Kubernetes' default masked and read-only paths in `/proc` and `/sys`. */
 const maskedPaths = [
   ...['asound', 'acpi', 'interrupts', 'kcore', 'keys', 'latency_stats', 'timer_list', 'timer_stats', 'sched_debug', 'scsi'].map(
     (name) => `/proc/${name}`,
@@ -24,7 +24,7 @@ const maskedPaths = [
 ];
 const readonlyPaths = ['bus', 'fs', 'irq', 'sys', 'sysrq-trigger'].map((name) => `/proc/${name}`);
 
-/** What CRI is told of a container. */
+/** Builds the CRI `ContainerConfig`. */
 export function criContainerConfig(
   config: ContainerConfig,
   sandboxId: string,

@@ -3,7 +3,7 @@ import type { ContainerStatus } from '../runtime.js';
 import { annotations, labels } from './labels.js';
 import type { containerStatus } from './protocol/container-messages.js';
 
-/** What a runtime shows of a container, as the kubelet sees it. Of a container in an unknown state nothing runs any more. */
+/** Converts a CRI container status. `CONTAINER_UNKNOWN` is treated as exited. */
 export function toContainerStatus(shown: Decoded<typeof containerStatus>): ContainerStatus {
   const state = shown.state === 'CONTAINER_UNKNOWN' ? 'CONTAINER_EXITED' : shown.state;
   const ended = state === 'CONTAINER_EXITED';
@@ -16,7 +16,8 @@ export function toContainerStatus(shown: Decoded<typeof containerStatus>): Conta
     attempt: shown.metadata?.attempt ?? 0,
     state,
     createdAtMs: toMs(shown.createdAt) ?? 0,
-    // containerd looks at the clock after the start: a short life may have ended by then.
+    // containerd records the start time after the start, so for a short-lived container it can be
+    // later than the finish time.
     startedAtMs: ended && startedAtMs !== undefined ? Math.min(startedAtMs, finishedAtMs ?? startedAtMs) : startedAtMs,
     finishedAtMs: ended ? finishedAtMs : undefined,
     exitCode: ended ? shown.exitCode : undefined,
@@ -30,7 +31,7 @@ export function toContainerStatus(shown: Decoded<typeof containerStatus>): Conta
   };
 }
 
-/** Nanoseconds; 0 for what has not happened. */
+/** Converts a CRI timestamp in nanoseconds, where 0 means unset. */
 function toMs(nanos: number): number | undefined {
   return nanos === 0 ? undefined : Math.floor(nanos / 1e6);
 }

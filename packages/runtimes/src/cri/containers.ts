@@ -31,13 +31,13 @@ export interface ContainersOptions {
   readonly images: Images;
 }
 
-/** An ended container may still be told to have been killed for its memory: its status is final after so long. */
+/** How long after an exit the status is re-read, since the runtime may report OOMKilled late. */
 const settledMs = 2_000;
 
-/** The containers that a runtime has of this node's pods. */
+/** Manages this node's containers in a CRI runtime. */
 export class Containers {
   readonly #options: ContainersOptions;
-  /** Statuses as they were last read: they change only with the container's state, which lists tell for all at once. */
+  /** Cached statuses. One is re-read when `ListContainers` shows a different state. */
   readonly #known = new Map<string, ContainerStatus>();
 
   constructor(options: ContainersOptions) {
@@ -66,7 +66,8 @@ export class Containers {
       const request = { containerId, timeout: Math.ceil(ms / 1_000) };
       return retryStop(clock, () => client.find(runtimeService.stopContainer, request, ms + runtimeRequestTimeoutMs));
     };
-    // The runtime counts whole seconds and keeps to what it was told first: at the deadline, wherever that is by then, it is told to kill.
+    // The CRI timeout is in whole seconds and cannot be changed once sent. The deadline can move,
+    // so a second stop with timeout 0 kills the container when it expires.
     let cancel = () => {};
     const killed = new Promise<void>((resolve, reject) => {
       const arm = () => {
@@ -102,7 +103,7 @@ export class Containers {
     return status;
   }
 
-  /** @param podUid of all pods if there is none */
+  /** @param podUid omit it to list the containers of all pods */
   async list(podUid?: string): Promise<readonly ContainerStatus[]> {
     const { client, clock } = this.#options;
     const { containers } = await client.call(runtimeService.listContainers, {
@@ -124,7 +125,10 @@ export class Containers {
     for (const id of this.#known.keys()) if (!ids.has(id)) this.#known.delete(id);
   }
 
-  /** @returns where to attach, and whether to a terminal @throws RuntimeError */
+  /**
+   * @returns the streaming URL and the streams to open, including whether there is a TTY
+   * @throws RuntimeError
+   */
   async attach(containerId: string, streams: Omit<StreamOptions, 'tty'>): Promise<{ url: string; streams: StreamOptions }> {
     const { client } = this.#options;
     const status = (await client.find(runtimeService.containerStatus, { containerId }))?.status;
@@ -135,7 +139,7 @@ export class Containers {
     return { url, streams: asked };
   }
 
-  /** Of those that run. */
+  /** Returns the stats of running containers, by container ID. */
   async stats(): Promise<ReadonlyMap<string, ContainerStats>> {
     const filter = { labelSelector: this.#selector() };
     const { client, sandboxes } = this.#options;

@@ -2,12 +2,15 @@ import { type Decoded, type Encodable, type Fields, GrpcClient, GrpcError, type 
 import { runtimeRequestTimeoutMs } from '../limits.js';
 import { RuntimeError } from '../runtime.js';
 
-/** Calls to a container runtime. What it refuses, or that it cannot be reached, is a RuntimeError in Kubernetes' words. */
+/**
+ * A CRI client. gRPC errors, including connection failures, become RuntimeErrors with the same
+ * message as in Kubernetes.
+ */
 export class CriClient {
   readonly endpoint: string;
   readonly #grpc: GrpcClient;
 
-  /** @param headers of calls that are made now, such as the trace that they belong to */
+  /** @param headers returns the metadata for each call, such as the current trace context */
   constructor(socketPath: string, headers?: () => Readonly<Record<string, string>>) {
     this.endpoint = `unix://${socketPath}`;
     this.#grpc = new GrpcClient({ socketPath }, headers);
@@ -26,7 +29,7 @@ export class CriClient {
     }
   }
 
-  /** The same for what the runtime may not have: undefined then. */
+  /** Like `call`, but returns undefined on `NotFound`. */
   async find<Q extends Fields, A extends Fields>(
     method: Method<Q, A>,
     request: Encodable<Message<Q>>,

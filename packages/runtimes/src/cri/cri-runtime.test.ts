@@ -57,7 +57,10 @@ runtimeContract('containerd', open, { skip: missing ?? false });
 
 let pods = 0;
 
-/** Runs a script to its end in a pod of its own. @returns what it printed */
+/**
+ * Runs a script to completion in a new pod.
+ * @returns its output lines
+ */
 async function outputOf(
   subject: RuntimeUnderTest,
   script: string,
@@ -86,7 +89,7 @@ async function textOf(stream: Readable | undefined): Promise<string> {
   return text;
 }
 
-test('a container is whom the image or the pod names, and may do what it may', options, async (t) => {
+test('a container runs with the user, groups and capabilities from its image and securityContext', options, async (t) => {
   const subject = await open(t);
   const who = 'id -u; id -g; id -G; grep -E "CapEff|NoNewPrivs|Seccomp:" /proc/self/status | cut -f2';
   const ada = { image: { image: 'test/ada', command: [] } };
@@ -108,7 +111,7 @@ test('a container is whom the image or the pod names, and may do what it may', o
   await assert.rejects(outputOf(subject, who, ada, { runAsNonRoot: true }), /image has non-numeric user \(ada\), cannot verify/);
 });
 
-test('a seccomp profile of the node holds', options, async (t) => {
+test('a Localhost seccomp profile is enforced', options, async (t) => {
   const subject = await open(t);
   await mkdir(join(host.rootDir, 'seccomp'), { recursive: true });
   const syscalls = [{ names: ['mkdir', 'mkdirat'], action: 'SCMP_ACT_ERRNO' }];
@@ -121,7 +124,7 @@ test('a seccomp profile of the node holds', options, async (t) => {
   ]);
 });
 
-test('the host keeps its kernel to itself, unless the container is privileged', options, async (t) => {
+test('kernel paths are masked unless the container is privileged', options, async (t) => {
   const subject = await open(t);
   const script = 'touch /file 2>/dev/null || echo read-only; cat /proc/kcore 2>/dev/null | wc -c; ls /sys/firmware | wc -l';
   assert.deepEqual(await outputOf(subject, script, {}, { readOnlyRootFilesystem: true }), ['read-only', '0', '0']);
@@ -140,7 +143,7 @@ test('the host keeps its kernel to itself, unless the container is privileged', 
   assert.equal(mounted, 'mounted');
 });
 
-test('a pod has its name, its DNS, its sysctls; processes are shared when it says so', options, async (t) => {
+test("applies a pod's hostname, DNS config, sysctls and shared PID namespace", options, async (t) => {
   const subject = await open(t);
   const { runtime } = subject;
   const sysctls = { 'net.ipv4.ip_unprivileged_port_start': '7' };
@@ -166,14 +169,14 @@ test('a pod has its name, its DNS, its sysctls; processes are shared when it say
   ]);
 });
 
-test('a handler that the runtime does not have is refused, another one runs pods', options, async (t) => {
+test('rejects an unknown runtime handler and accepts a configured one', options, async (t) => {
   const { runtime } = await open(t);
   await assert.rejects(runtime.runPodSandbox({ ...pod('a'), runtimeHandler: 'none' }), /no runtime for "none" is configured/);
   const { state } = await runtime.runPodSandbox({ ...pod('b'), runtimeHandler: 'other' });
   assert.equal(state, 'SANDBOX_READY');
 });
 
-test('exec has streams of its own, an exit code, and a terminal if asked', options, async (t) => {
+test('exec provides separate streams, an exit code and an optional TTY', options, async (t) => {
   const subject = await open(t);
   const id = await run(subject, shell(subject, 'sleep 600'));
   const all = { stdin: true, stdout: true, stderr: true, tty: false };
@@ -193,7 +196,7 @@ test('exec has streams of its own, an exit code, and a terminal if asked', optio
   await assert.rejects(none.ended, /\/none.*no such file or directory/);
 });
 
-test('attach joins in on a running container', options, async (t) => {
+test('attach connects to a running container and fails on an exited one', options, async (t) => {
   const subject = await open(t);
   const config = { ...shell(subject, 'read line; echo "got $line"'), stdin: true, stdinOnce: true };
   const id = await run(subject, config);
@@ -205,7 +208,7 @@ test('attach joins in on a running container', options, async (t) => {
   await assert.rejects(subject.runtime.attach(id, { stdin: false, stdout: true, stderr: true }), /is not running/);
 });
 
-test('attach to a terminal has its size, too', options, async (t) => {
+test("attach resizes the container's TTY", options, async (t) => {
   const subject = await open(t);
   const waitForSize = 'while [ "$(stty size)" != "33 101" ]; do sleep 0.05; done';
   const config = { ...shell(subject, `${waitForSize}; read line; echo "got $line"`), stdin: true, tty: true };
@@ -217,7 +220,7 @@ test('attach to a terminal has its size, too', options, async (t) => {
   await untilState(subject, id, 'CONTAINER_EXITED');
 });
 
-test('connections reach what listens in a pod, and are told when nobody does', options, async (t) => {
+test('port-forward reaches a listener in the pod, and reports a refused connection', options, async (t) => {
   const subject = await open(t);
   const config = shell(subject, 'echo up; while :; do echo from inside | nc -l -p 80; done');
   const id = await run(subject, config);
@@ -228,7 +231,7 @@ test('connections reach what listens in a pod, and are told when nobody does', o
     connection.end('from outside\n');
     return textOf(connection);
   };
-  // nc may not be there yet, and it leaves as soon as it has heard the end, maybe without a word.
+  // Retry: nc may not be listening yet, and it exits on EOF, possibly before it has replied.
   let text = '';
   while (text === '') text = await answerOf(80).catch(() => '');
   assert.equal(text, 'from inside\n');
@@ -239,7 +242,7 @@ test('connections reach what listens in a pod, and are told when nobody does', o
   await assert.rejects(textOf(waiting), /connection refused/);
 });
 
-test('images are pulled, shown and removed', options, async (t) => {
+test('images are pulled, listed and removed', options, async (t) => {
   const subject = await open(t);
   const registry = await startRegistry();
   t.after(() => registry.stop());
@@ -258,7 +261,7 @@ test('images are pulled, shown and removed', options, async (t) => {
   assert.equal(await subject.runtime.imageStatus(image), undefined);
 });
 
-test('the images that come with Flotilla are made here, whatever their tag', options, async (t) => {
+test('built-in images are built locally for any tag', options, async (t) => {
   const subject = await open(t);
   const image = { image: 'flotilla/pause:any', command: [] };
   assert.equal(await subject.runtime.imageStatus(image), undefined);
@@ -267,7 +270,7 @@ test('the images that come with Flotilla are made here, whatever their tag', opt
   assert.deepEqual(await outputOf(subject, 'echo made', { image }), ['made']);
 });
 
-test('a long log is continued in another file, and nothing is lost', options, async (t) => {
+test('log rotation loses no lines', options, async (t) => {
   const subject = await open(t);
   const config = shell(subject, 'i=0; while [ $i -lt 20000 ]; do i=$((i+1)); echo line $i; done; echo over; sleep 600');
   await run(subject, config);
@@ -292,7 +295,7 @@ test('a long log is continued in another file, and nothing is lost', options, as
   assert.deepEqual(lines((await all()).join('')), [...Array.from({ length: 20_000 }, (_, i) => `line ${i + 1}`), 'over']);
 });
 
-test('a container that uses up its memory is killed, and its status says why', options, async (t) => {
+test('a container that exceeds its memory limit is OOMKilled', options, async (t) => {
   const subject = await open(t);
   const plain = shell(subject, 'a=xxxxxxxx; while :; do a=$a$a; done');
   const id = await run(subject, { ...plain, resources: { ...plain.resources, memoryBytes: 16 * 1024 * 1024 } });
@@ -301,7 +304,7 @@ test('a container that uses up its memory is killed, and its status says why', o
   await until(async () => (await subject.runtime.containerStatus(id))?.reason === 'OOMKilled');
 });
 
-test('a running container gets other limits', options, async (t) => {
+test('updates the CPU and memory limits of a running container', options, async (t) => {
   const subject = await open(t);
   const { runtime } = subject;
   const config = shell(subject, 'sleep 600');
@@ -313,7 +316,7 @@ test('a running container gets other limits', options, async (t) => {
   assert.match(stdout, /^67108864\n25000\b/);
 });
 
-test('what other nodes and tools run is not seen', options, async (t) => {
+test('sandboxes of another node on the same runtime are not listed', options, async (t) => {
   const { runtime } = await open(t);
   const neighbour = await host.open('node-2');
   t.after(async () => {
@@ -330,7 +333,7 @@ test('what other nodes and tools run is not seen', options, async (t) => {
   assert.equal((await neighbour.listPodSandboxes())[0]?.id, theirs.id);
 });
 
-test('a runtime that is started anew finds all containers as they were', options, async (t) => {
+test('containers keep their state across a containerd restart', options, async (t) => {
   const subject = await open(t);
   const config = shell(subject, 'echo up; while [ ! -e /go ]; do sleep 0.05; done; exit 5');
   const id = await run(subject, config);

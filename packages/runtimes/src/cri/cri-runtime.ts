@@ -39,7 +39,7 @@ import { connectCommand, connectPort } from './streaming.js';
 
 export interface CriRuntimeOptions {
   readonly client: CriClient;
-  /** Of this kubelet, whose pods and files the runtime's are. */
+  /** This kubelet's node name. It labels the node's sandboxes and containers. */
   readonly nodeName: string;
   readonly hostIp: string;
   readonly rootDir: string;
@@ -51,7 +51,9 @@ export interface CriRuntimeOptions {
   readonly log: Logger;
 }
 
-/** containerd, CRI-O, or whatever else speaks the Container Runtime Interface (CRI `runtime.v1`) on a Unix socket. */
+/**
+ * A container runtime that serves CRI `runtime.v1` on a Unix socket, such as containerd or CRI-O.
+ */
 export class CriRuntime implements ContainerRuntime {
   readonly name: string;
   readonly version: string;
@@ -66,11 +68,11 @@ export class CriRuntime implements ContainerRuntime {
   readonly #options: CriRuntimeOptions;
   #sandboxImage: Promise<void> | undefined;
   #knowsPodCidr = false;
-  /** Read once: a runtime that is set up anew is started anew, and its kubelet with it. */
+  /** Read once: a change to the runtime's configuration needs a kubelet restart. */
   readonly #facts = once(() => readRuntimeFacts(this.#client));
   readonly #prepared = once(() => this.#prepare());
 
-  /** @param version what the runtime has answered to `Version` */
+  /** @param version the runtime's response to `Version` */
   constructor(options: CriRuntimeOptions, version: { readonly runtimeName: string; readonly runtimeVersion: string }) {
     const { client, nodeName, hostIp, rootDir, cgroupRoot, sandboxImage, clock, log } = options;
     this.name = version.runtimeName;
@@ -169,7 +171,7 @@ export class CriRuntime implements ContainerRuntime {
     await this.#client.call(runtimeService.updateContainerResources, { containerId, linux: criResources(resources) });
   }
 
-  /** Has the runtime write the log of a container into a new file, after its own has been moved. */
+  /** Makes the runtime reopen a container's log file after rotation. */
   async reopenLog(containerId: string): Promise<void> {
     await this.#client.call(runtimeService.reopenContainerLog, { containerId });
   }
@@ -254,7 +256,7 @@ export class CriRuntime implements ContainerRuntime {
   }
 }
 
-/** Keeps what was had once, and asks again after a failure. */
+/** Caches the first successful result. After a failure, the next call retries. */
 function once<T>(get: () => Promise<T>): () => Promise<T> {
   let kept: Promise<T> | undefined;
   return () => {

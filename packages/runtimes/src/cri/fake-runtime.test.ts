@@ -24,7 +24,7 @@ import { runtimeService } from './protocol/runtime-service.js';
 import { Relist } from './relist.js';
 import { readRuntimeFacts } from './runtime-info.js';
 
-/** A runtime of which a test says what it answers. */
+/** A fake CRI server whose handlers each test defines. */
 async function fakeRuntime(t: TestContext) {
   const dir = await mkdtemp(join(tmpdir(), 'flotilla-cri-fake-'));
   const socketPath = join(dir, 'cri.sock');
@@ -47,7 +47,7 @@ function recorder(): { readonly log: Logger; readonly said: string[] } {
 const housekeeping = defaultHousekeeping();
 const version = { runtimeName: 'fake', runtimeVersion: '1.0.0' };
 
-test('auto takes containerd if that speaks CRI, and says why not', async (t) => {
+test('auto selects containerd only if it serves CRI, and logs the reason otherwise', async (t) => {
   const { socketPath, service } = await fakeRuntime(t);
   const { log, said } = recorder();
   assert.equal(await chooseRuntime(socketPath, log), 'builtin');
@@ -59,7 +59,7 @@ test('auto takes containerd if that speaks CRI, and says why not', async (t) => 
   assert.equal(await chooseRuntime(socketPath, log), 'cri');
 });
 
-test('a runtime that comes later than its kubelet is waited for, one without CRI is not', async (t) => {
+test('waits for a runtime that starts late, and fails immediately if it lacks CRI', async (t) => {
   const { dir, socketPath, service } = await fakeRuntime(t);
   const clock = new ManualClock();
   const { log, said } = recorder();
@@ -81,7 +81,7 @@ test('a runtime that comes later than its kubelet is waited for, one without CRI
   );
 });
 
-test('changes are heard of at once where the runtime tells events, and by comparing where it does not', async (t) => {
+test('detects pod changes from container events and by relisting', async (t) => {
   const { socketPath, service, client } = await fakeRuntime(t);
   const item = (id: string, uid: string, state: 'CONTAINER_RUNNING' | 'CONTAINER_EXITED') => ({
     id,
@@ -145,7 +145,7 @@ for (const method of ['stopContainer', 'stopPodSandbox'] as const) {
   });
 }
 
-test('images that nobody uses go when the disk is full, the sandbox image and pinned ones stay', async (t) => {
+test('image GC deletes unused images on a full disk, but not sandbox or pinned images', async (t) => {
   const { socketPath, service, client } = await fakeRuntime(t);
   const removed: string[] = [];
   const size = 10;
@@ -186,7 +186,7 @@ test('images that nobody uses go when the disk is full, the sandbox image and pi
   collector.close();
 });
 
-test('credentials are tried one after the other', async (t) => {
+test('a pull tries each credential in order', async (t) => {
   const { socketPath, service, client } = await fakeRuntime(t);
   const tried: string[] = [];
   service
@@ -208,7 +208,7 @@ test('credentials are tried one after the other', async (t) => {
   assert.deepEqual(tried, ['nobody', 'ada', 'bob']);
 });
 
-test('pods get a network where nobody else gives them one', async (t) => {
+test('writes a CNI configuration unless the plugins are missing or an add-on has one', async (t) => {
   const { dir } = await fakeRuntime(t);
   const confDir = join(dir, 'net.d');
   const { log, said } = recorder();
@@ -239,7 +239,7 @@ test('pods get a network where nobody else gives them one', async (t) => {
   assert.deepEqual(await readdir(confDir), ['10-flannel.conflist']);
 });
 
-test('how a runtime makes its groups is asked of it, or read in what it tells of itself', async (t) => {
+test('reads the cgroup driver from RuntimeConfig, or else from the verbose status', async (t) => {
   const { socketPath, service, client } = await fakeRuntime(t);
   const runc = (SystemdCgroup: boolean) => ({
     config: JSON.stringify({

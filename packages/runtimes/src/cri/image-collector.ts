@@ -10,17 +10,20 @@ export interface ImageCollectorOptions {
   readonly client: CriClient;
   readonly clock: Clock;
   readonly log: Logger;
-  /** `--pod-infra-container-image`: stays though no container names it. */
+  /** `--pod-infra-container-image`: never deleted, although no container refers to it. */
   readonly sandboxImage: string;
   readonly policy: CollectionPolicy;
-  /** Of the file system that a folder is on. */
+  /** Returns the capacity and free space of the file system that contains a path. */
   diskOf?(path: string): Promise<Disk>;
 }
 
-/** Deletes images that no container uses when their disk gets full, the longest unused first, as Kubernetes' kubelet does. */
+/**
+ * Image garbage collection: deletes unused images when the disk fills up, least recently used
+ * first, as Kubernetes' kubelet does.
+ */
 export class ImageCollector {
   readonly #options: ImageCollectorOptions;
-  /** Since when an image is known, and when it was last seen in use. */
+  /** When each image was first seen and last seen in use. */
   readonly #seen = new Map<string, { readonly addedMs: number; readonly lastUsedMs: number }>();
   #cancel: Cancel;
 
@@ -39,7 +42,7 @@ export class ImageCollector {
     const { client, clock, log, sandboxImage, diskOf = diskAt } = this.#options;
     const [{ images }, { containers }, { imageFilesystems }] = await Promise.all([
       client.call(imageService.listImages, {}),
-      client.call(runtimeService.listContainers, {}), // of all who use the runtime
+      client.call(runtimeService.listContainers, {}), // of all clients of the runtime
       client.call(imageService.imageFsInfo, {}),
     ]);
     const nowMs = clock.wallMs();
@@ -69,7 +72,7 @@ export class ImageCollector {
     return remove;
   }
 
-  /** Deletes all that nobody uses, but for what has just come. */
+  /** Deletes all unused images except those that were just added. */
   async collectAll(): Promise<void> {
     await this.collect(urgent(this.#options.policy));
   }

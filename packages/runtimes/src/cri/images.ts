@@ -8,14 +8,14 @@ import type { CriClient } from './cri-client.js';
 import { importImage } from './import-image.js';
 import { imageService } from './protocol/image-service.js';
 
-/** Until a runtime has noticed what was imported. */
+/** How many times to poll for an imported image to appear in the runtime. */
 const noticeTries = 100;
 
-/** The images of a runtime. */
+/** Manages the images of a CRI runtime. */
 export class Images {
   readonly #client: CriClient;
   readonly #clock: Clock;
-  /** Images of our own that this kubelet has made: they are of the machine's present programs. */
+  /** Imports of built-in images by this kubelet, which builds them from the node's programs. */
   readonly #own = new Map<string, Promise<void>>();
 
   constructor(client: CriClient, clock: Clock) {
@@ -47,7 +47,7 @@ export class Images {
     throw failure;
   }
 
-  /** @throws Error when the runtime takes none: only containerd does */
+  /** @throws Error if the import fails; only containerd supports it */
   async import(image: LocalImage): Promise<void> {
     await importImage(this.#client.endpoint, image);
     for (let tries = 0; (await this.status({ image: image.name })) === undefined; tries++) {
@@ -64,7 +64,10 @@ export class Images {
     await this.#client.find(imageService.removeImage, { image: { image } });
   }
 
-  /** Whom a container runs as if its pod does not say. @throws RuntimeConfigError when that is root and must not be */
+  /**
+   * Returns the image's user, which applies unless the pod sets one.
+   * @throws RuntimeConfigError if the container violates `runAsNonRoot`
+   */
   async userFor(config: ContainerConfig): Promise<ImageUser> {
     const found = await this.#find(config.image.image);
     const uid = found?.uid?.value;
@@ -73,7 +76,7 @@ export class Images {
     return { uid, username };
   }
 
-  /** No registry has the images that come with Flotilla. */
+  /** Builds and imports a built-in image, which no registry has. Undefined for other images. */
   async #pullOwn(image: string): Promise<Image | undefined> {
     const found = await findOwnImage(image);
     if (found === undefined) return undefined;
@@ -87,7 +90,7 @@ export class Images {
     }
     const status = await this.status({ image });
     if (status !== undefined) return status;
-    this.#own.delete(image); // somebody has removed it since
+    this.#own.delete(image); // removed since it was imported
     return this.#pullOwn(image);
   }
 

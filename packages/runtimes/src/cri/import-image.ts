@@ -19,7 +19,7 @@ export async function importArchive(
     );
     ctr.once('close', resolve);
   });
-  // If it exits before it has read everything, it says why.
+  // Ignore pipe errors: if ctr exits early, its stderr has the cause.
   const [code, output, errors] = await Promise.all([
     exited,
     text(ctr.stdout),

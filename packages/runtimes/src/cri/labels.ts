@@ -1,20 +1,23 @@
-/** What Kubernetes' kubelet writes on what it makes, so that other tools find their way too. */
+/** The labels that Kubernetes' kubelet sets on sandboxes and containers, which other tools read. */
 export const labels = {
   podName: 'io.kubernetes.pod.name',
   podNamespace: 'io.kubernetes.pod.namespace',
   podUid: 'io.kubernetes.pod.uid',
   containerName: 'io.kubernetes.container.name',
-  /** Ours: several nodes may share a runtime, and other tools use it too. What does not bear this node's name is not touched. */
+  /**
+   * Flotilla-specific. Several nodes and other tools may share a runtime, so the kubelet only
+   * touches objects labeled with its node name.
+   */
   node: 'io.flotilla.node',
 } as const;
 
 export const annotations = {
   hash: 'io.kubernetes.container.hash',
   restartCount: 'io.kubernetes.container.restartCount',
-  /** Ours: the sandbox of a container, which only lists tell. */
+  /** Flotilla-specific: the container's sandbox ID, which `ContainerStatus` does not return. */
   sandboxId: 'io.flotilla.sandbox-id',
-  /** Ours: there if the container has a terminal, which who attaches has to know. */
+  /** Flotilla-specific: set if the container has a TTY, which attach needs to know. */
   tty: 'io.flotilla.tty',
-  /** Ours: the sandbox's own configuration, which CRI wants to see again with each container. */
+  /** Flotilla-specific: the sandbox config, which every `CreateContainer` call must repeat. */
   sandboxConfig: 'io.flotilla.sandbox-config',
 } as const;

@@ -9,11 +9,11 @@ export interface LogRotationOptions extends LogLimits {
   readonly clock: Clock;
   readonly log: Logger;
   containers(): Promise<readonly ContainerStatus[]>;
-  /** Has the runtime write into a new file. */
+  /** Makes the runtime reopen the container's log file. */
   reopen(containerId: string): Promise<void>;
 }
 
-/** The runtime writes the logs of containers, but does not mind how long they grow: that is its kubelet's to see. */
+/** Rotates container logs. A CRI runtime writes them but leaves rotation to the kubelet. */
 export class LogRotation {
   readonly #options: LogRotationOptions;
   #cancel: Cancel;
@@ -41,7 +41,7 @@ export class LogRotation {
       try {
         await this.#options.reopen(id);
       } catch (error) {
-        renameSync(moved, logPath); // it still writes there
+        renameSync(moved, logPath); // the runtime still writes to the old file
         log.warn({ container: id, error: errorMessage(error) }, 'failed to rotate a container log');
       }
     }

@@ -34,7 +34,11 @@ export class CriNodeImages {
     return { id: (await this.#images.pull({ image }, credentials)).ref };
   }
 
-  /** Only containerd can. @param path an archive, compressed or not, or a directory @returns what `ctr` printed */
+  /**
+   * Imports images. Only containerd supports this.
+   * @param path an archive, compressed or not, or a directory
+   * @returns the output of `ctr`
+   */
   async load(path: string, name: string | undefined): Promise<string> {
     const flags = name === undefined ? [] : ['--index-name', parseReference(name).name];
     const archive = (await stat(path)).isDirectory()

@@ -11,8 +11,9 @@ interface OpenCriOptions extends Omit<CriRuntimeOptions, 'client'> {
 }
 
 /**
- * The runtime behind a socket. One that does not answer yet is waited for: after a boot it may come later than its kubelet.
- * @throws RuntimeError when it never comes, or does not speak CRI v1
+ * Connects to the CRI runtime on a socket, and waits for it: after a boot it may start later than
+ * the kubelet.
+ * @throws RuntimeError on timeout, or if the runtime does not implement CRI v1
  */
 export async function openCri(socketPath: string, options: OpenCriOptions): Promise<CriRuntime> {
   const client = new CriClient(socketPath, options.headers);
@@ -35,7 +36,7 @@ async function firstAnswer(client: CriClient, clock: Clock, log: Logger) {
         throw new RuntimeError(
           `validate service connection: CRI v1 runtime API is not implemented for endpoint "${client.endpoint}": ${why}`,
         );
-      // Whatever else it says, it may still be starting.
+      // Any other error may mean that the runtime is still starting.
       if (clock.monotonicMs() >= endMs)
         throw new RuntimeError(
           `validate service connection: validate CRI v1 runtime API for endpoint "${client.endpoint}": ${why}`,

@@ -123,7 +123,7 @@ function createAncestors(home: string): void {
   }
 }
 
-/** How many processes a container has now, and one of them; none where nobody counts them. */
+/** Returns a container's process count and one of its PIDs; 0 without the pids controller. */
 export function processesOf(
   parent: string,
   containerId: string,

@@ -12,8 +12,8 @@ export interface RelistOptions {
 }
 
 /**
- * Tells which pods have changed: by the runtime's events where it has them, and by comparing what there is with what there was before.
- * It works only while somebody listens.
+ * Reports which pods have changed, like Kubernetes' PLEG: from container events if the runtime
+ * supports them, and by periodic relisting. Runs only while it has listeners.
  */
 export class Relist {
   readonly #options: RelistOptions;
@@ -29,7 +29,7 @@ export class Relist {
     this.#options = options;
   }
 
-  /** @returns how to stop listening */
+  /** @returns a function that removes the listener */
   onChange(listener: (podUid: string) => void): () => void {
     this.#listeners.add(listener);
     if (this.#stop === undefined) this.#start();
@@ -91,7 +91,7 @@ export class Relist {
     for (const podUid of changed) this.#tell(podUid);
   }
 
-  /** Until the runtime says that it has none, or nobody listens any more. */
+  /** Streams container events, reconnecting until aborted or the runtime returns Unimplemented. */
   async #followEvents(signal: AbortSignal): Promise<void> {
     const { client, clock } = this.#options;
     while (!signal.aborted) {
@@ -105,7 +105,7 @@ export class Relist {
         if (isCode(error, 'Unimplemented')) return;
       }
       this.#hasEvents = false;
-      await sleep(clock, runtimeRelistMs, signal).catch(() => {}); // the loop sees that it has ended
+      await sleep(clock, runtimeRelistMs, signal).catch(() => {}); // an abort ends the loop
     }
   }
 

@@ -6,17 +6,17 @@ import { runtimeService } from './protocol/runtime-service.js';
 
 export type CgroupDriver = 'SYSTEMD' | 'CGROUPFS';
 
-/** How a runtime is set up, as far as its kubelet has to know. */
+/** The parts of a runtime's configuration that the kubelet needs. */
 export interface RuntimeFacts {
   readonly cgroupDriver: CgroupDriver;
-  /** The image of the process that holds a pod's namespaces; undefined where the runtime needs none or does not say. */
+  /** The pause image; undefined if the runtime needs none or does not report it. */
   readonly sandboxImage: string | undefined;
   readonly cniConfDir: string;
   readonly cniBinDirs: readonly string[];
   features(handler: string): RuntimeFeatures;
 }
 
-/** What containerd tells of itself; all of it may be missing. */
+/** containerd's configuration, from its verbose `Status` response. Any field may be missing. */
 interface ContainerdConfig {
   readonly sandboxImage?: string;
   readonly enableSelinux?: boolean;
@@ -55,7 +55,7 @@ export async function readRuntimeFacts(client: CriClient): Promise<RuntimeFacts>
   };
 }
 
-/** Runtimes before 2023 do not have the question. */
+/** Gets the cgroup driver from `RuntimeConfig`, which runtimes older than 2023 lack. */
 async function askedDriver(client: CriClient): Promise<CgroupDriver | undefined> {
   try {
     return (await client.call(runtimeService.runtimeConfig, {})).linux?.cgroupDriver;
@@ -67,7 +67,7 @@ async function askedDriver(client: CriClient): Promise<CgroupDriver | undefined>
 
 function parse<T extends object>(text: string | undefined): Partial<T> {
   try {
-    return JSON.parse(text ?? '{}') as Partial<T>; // every member is looked at as if it could be missing
+    return JSON.parse(text ?? '{}') as Partial<T>; // every field is treated as optional
   } catch {
     return {}; // CRI-O writes another format
   }

@@ -6,15 +6,16 @@ import { sandboxConfig } from './protocol/sandbox-messages.js';
 export type CriSandboxConfig = Encodable<typeof sandboxConfig>;
 
 /**
- * What CRI is told of a pod. It goes along as an annotation of its own: who creates a container has to say it again, maybe after a restart.
+ * Builds the CRI `PodSandboxConfig`. A copy is stored in an annotation, because `CreateContainer`
+ * must repeat it, possibly after a kubelet restart.
  * @param attempt 0 for the pod's first sandbox
- * @param cgroupParent as the runtime's cgroup driver writes it
+ * @param cgroupParent in the format of the runtime's cgroup driver
  */
 export function criSandboxConfig(config: PodSandboxConfig, attempt: number, cgroupParent: string): CriSandboxConfig {
   const { podUid: uid, namespace, name, nodeName, dns, security } = config;
   const plain: CriSandboxConfig = {
     metadata: { name, uid, namespace, attempt },
-    // With the host's network the name is the host's too.
+    // A hostNetwork pod uses the node's hostname.
     hostname: config.hostAddress === undefined ? config.hostname : '',
     logDirectory: config.logDirectory,
     dnsConfig: dns,
@@ -46,7 +47,7 @@ export function criSandboxConfig(config: PodSandboxConfig, attempt: number, cgro
   };
 }
 
-/** The configuration of a sandbox that is there, from what the runtime shows of it. */
+/** Restores an existing sandbox's config from its labels and annotations. */
 export function readSandboxConfig(shown: {
   readonly labels: Readonly<Record<string, string>>;
   readonly annotations: Readonly<Record<string, string>>;

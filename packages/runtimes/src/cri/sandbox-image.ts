@@ -5,8 +5,9 @@ import { pauseCommand, pauseImage, pauseUser } from '../pause.js';
 import type { Images } from './images.js';
 
 /**
- * Without the image of the process that holds a pod's namespaces, a runtime starts no pod. It is pulled, or, where no registry can be reached,
- * made here and handed to containerd. What fails is left for the runtime to tell.
+ * Ensures that the runtime has the pause image, without which no pod starts. If the pull fails, the
+ * image is built locally and imported into containerd. If that fails too, it is only logged, and
+ * the runtime reports the missing image.
  */
 export async function ensureSandboxImage(image: string, images: Images, log: Logger): Promise<void> {
   if ((await images.status({ image })) !== undefined) return;

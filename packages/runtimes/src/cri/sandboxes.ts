@@ -16,21 +16,21 @@ export interface SandboxesOptions {
   readonly client: CriClient;
   readonly clock: Clock;
   readonly nodeName: string;
-  /** The address of pods with the host's network. */
+  /** The IP address of hostNetwork pods. */
   readonly hostIp: string;
   /** `--cgroup-root` */
   readonly cgroupRoot: string;
-  /** Makes sure that the runtime has what a sandbox needs. */
+  /** Ensures that the runtime has the sandbox image, and returns its configuration. */
   prepare(): Promise<RuntimeFacts>;
 }
 
-/** What does not change as long as a sandbox is there. */
+/** The immutable properties of a sandbox, which are cached. */
 interface Known {
   readonly ips: readonly string[];
   readonly config: CriSandboxConfig;
 }
 
-/** The sandboxes that a runtime has of this node's pods. */
+/** Manages this node's pod sandboxes in a CRI runtime. */
 export class Sandboxes {
   readonly #options: SandboxesOptions;
   readonly #known = new Map<string, Known>();
@@ -41,10 +41,10 @@ export class Sandboxes {
 
   async run(config: PodSandboxConfig): Promise<PodSandbox> {
     const { client, prepare, cgroupRoot, nodeName } = this.#options;
-    // The runtime tells sandboxes of one pod apart by their attempt.
+    // The runtime distinguishes the sandboxes of one pod by their attempt number.
     const before = await this.#items(config.podUid);
     const attempts = before.map(({ metadata }) => (metadata?.attempt ?? 0) + 1);
-    // One that has ended by itself still has its address.
+    // A sandbox that died holds its IP address until it is stopped.
     for (const { id, state } of before) if (state === 'SANDBOX_NOTREADY') await this.stop(id);
     const parent = cgroupParent((await prepare()).cgroupDriver, cgroupRoot, config);
     if (config.resources !== undefined) await configureCgroup(parent, config.resources);
@@ -90,7 +90,10 @@ export class Sandboxes {
       await releaseCgroup(parent);
   }
 
-  /** Newest first. @param podUid of all pods if there is none */
+  /**
+   * Lists sandboxes, newest first.
+   * @param podUid omit it to list the sandboxes of all pods
+   */
   async list(podUid?: string): Promise<readonly PodSandbox[]> {
     const items = [...(await this.#items(podUid))].sort((a, b) => b.createdAt - a.createdAt);
     const sandboxes = await Promise.all(
@@ -105,7 +108,7 @@ export class Sandboxes {
     return sandboxes.flat();
   }
 
-  /** @throws RuntimeError when it is not there */
+  /** @throws RuntimeError if the sandbox does not exist */
   async configOf(id: string): Promise<CriSandboxConfig> {
     const known = await this.#know(id);
     if (known === undefined) throw new RuntimeError(`pod sandbox ${id} not found`);

@@ -18,7 +18,7 @@ interface Record {
 
 const fileName = 'cri.json';
 
-/** Writes down where the pods of a kubelet are, for who has to end them without it. */
+/** Records the kubelet's runtime and node name, so that its pods can be stopped without it. */
 export function rememberPods(rootDir: string, record: Record): void {
   writeFileAtomic(join(rootDir, fileName), `${JSON.stringify(record)}\n`);
 }
@@ -26,15 +26,16 @@ export function rememberPods(rootDir: string, record: Record): void {
 /** @returns undefined unless the kubelet with this root directory uses a CRI runtime */
 export function readRecord(rootDir: string): Record | undefined {
   try {
-    return JSON.parse(readFileSync(join(rootDir, fileName), 'utf8')) as Record; // written above
+    // written by `rememberPods`
+    return JSON.parse(readFileSync(join(rootDir, fileName), 'utf8')) as Record;
   } catch {
     return undefined;
   }
 }
 
 /**
- * Ends the pods that a kubelet with this root folder has left in a container runtime.
- * @param remove leaves nothing of them there
+ * Stops the pods that the kubelet with this root directory left in a CRI runtime.
+ * @param remove also removes the sandboxes, the CNI configuration and the node's cgroups
  * @returns how many containers were running
  * @throws RuntimeError
  */

@@ -10,7 +10,10 @@ import { type AttachedProcess, type CommandEnd, RuntimeError, type StreamOptions
 const commandProtocol = 'v4.channel.k8s.io';
 const forwardProtocol = 'portforward.k8s.io';
 
-/** The client's side of exec and attach: a stream for each of the process' own, one for what becomes of it, one for the terminal's size. */
+/**
+ * The SPDY client for exec and attach. Opens the requested stdio streams, the error stream that
+ * carries the exit status and, with a TTY, the resize stream.
+ */
 export async function connectCommand(url: string, { stdin, stdout, stderr, tty }: StreamOptions): Promise<AttachedProcess> {
   const connection = await openSpdy(url, commandProtocol);
   const open = (streamType: string) => connection.open(new Map([['streamtype', streamType]]));
@@ -21,7 +24,7 @@ export async function connectCommand(url: string, { stdin, stdout, stderr, tty }
     stderr: stderr && !tty ? open('stderr') : undefined,
   };
   const sizes = tty ? open('resize') : undefined;
-  outcome.end(); // we have nothing to say on it
+  outcome.end(); // the client only reads this stream
   streams.stdout?.end();
   streams.stderr?.end();
   const ended = commandEnd(outcome);
@@ -34,7 +37,7 @@ export async function connectCommand(url: string, { stdin, stdout, stderr, tty }
   };
 }
 
-/** A connection to a port of a pod. That nobody listens there is told where the answer would end. */
+/** Opens a port-forward connection. A refused connection surfaces as an error on the read side. */
 export async function connectPort(url: string, port: number): Promise<Duplex> {
   const connection = await openSpdy(url, forwardProtocol);
   const open = (streamtype: string) =>
@@ -47,12 +50,13 @@ export async function connectPort(url: string, port: number): Promise<Duplex> {
     try {
       yield* data.iterator({ destroyOnReturn: false });
     } catch {
-      // reset: there is no more to come
+      // a stream reset is treated as EOF
     }
     const text = await failure;
-    if (text !== '') throw new RuntimeError(text.replace(/^error forwarding port \d+ to pod [^ ]*, uid [^ ]*: /, '')); // said by our callers
+    // callers add this prefix themselves
+    if (text !== '') throw new RuntimeError(text.replace(/^error forwarding port \d+ to pod [^ ]*, uid [^ ]*: /, ''));
   };
-  // What cannot be written is not worth an error of its own: the answer says why.
+  // Write errors are ignored: the read side reports the cause.
   const question = new Writable({
     write: (chunk: Buffer, _encoding, done) => void data.write(chunk, () => done()),
     final: (done) => void data.end(() => done()),
@@ -74,7 +78,8 @@ async function openSpdy(address: string, protocol: string): Promise<SpdyConnecti
   });
   request.setTimeout(streamCreationTimeoutMs, () => request.destroy(new Error('timed out')));
   request.end();
-  const upgraded = once(request, 'upgrade') as Promise<[unknown, Duplex, Buffer]>; // by its documentation
+  // the documented arguments of the event
+  const upgraded = once(request, 'upgrade') as Promise<[unknown, Duplex, Buffer]>;
   const answered = once(request, 'response').then(async ([response]) => {
     const text = await readText(response as Readable);
     throw new RuntimeError(`unable to upgrade connection: ${text.trim()}`);
@@ -88,7 +93,10 @@ async function openSpdy(address: string, protocol: string): Promise<SpdyConnecti
   return new SpdyConnection(socket, { role: 'client', streamsMax: 0, onStream: () => {} });
 }
 
-/** The Status that ends a command, as the protocol has it from version 4 on. @throws RuntimeError when it could not be run */
+/**
+ * Reads the exit code from the Status on the error stream (protocol v4 and later).
+ * @throws RuntimeError if the command could not be run
+ */
 async function commandEnd(stream: SpdyStream): Promise<CommandEnd> {
   const text = await readText(stream);
   if (text === '') throw new RuntimeError('the container runtime closed the stream without an exit status');
@@ -109,7 +117,7 @@ async function readText(stream: Readable): Promise<string> {
   try {
     for await (const chunk of stream) chunks.push(chunk as Buffer);
   } catch {
-    // cut off: what has come is all there is
+    // the stream was cut off: return the partial text
   }
   return Buffer.concat(chunks).toString();
 }

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { RuntimeError } from '../runtime.js';
 import { nextAddress } from './addresses.js';
 
-test('addresses go round the range, from .2 to the last but one', () => {
+test('allocates pod IPs round-robin, from .2 to the address before the broadcast address', () => {
   const cidr = '127.10.1.0/29';
   for (const [used, last, expected] of [
     [[], undefined, '127.10.1.2'],

@@ -2,10 +2,10 @@ import { addressAt, assert, inRange, ipv4Number, ipv4Range } from '@flotilla/bas
 import { RuntimeError } from '../runtime.js';
 
 /**
- * The next free pod address. Goes round the range rather than taking the lowest, so that a released address rests before
- * somebody else gets it and proxies have time to forget it. The first two addresses (network, node) and the last (broadcast) are never given out.
- * @param last the address given out most recently, if any
- * @throws RuntimeError when the range is used up
+ * Returns the next free pod IP. Allocation is round-robin, so that proxies have time to drop a
+ * released address before it is reused. The network, node and broadcast addresses are skipped.
+ * @param last the most recently allocated address, if any
+ * @throws RuntimeError if the range is exhausted
  */
 export function nextAddress(cidr: string, used: ReadonlySet<string>, last: string | undefined): string {
   const range = ipv4Range(cidr);

@@ -1,4 +1,4 @@
-/** How glibc was told to handle memory, for processes of ours that get nothing else of this one's environment. */
+/** This process's glibc `MALLOC_*` variables, for helpers that inherit no other environment. */
 export function allocatorSettings(): Record<string, string | undefined> {
   return Object.fromEntries(Object.entries(process.env).filter(([name]) => name.startsWith('MALLOC_')));
 }

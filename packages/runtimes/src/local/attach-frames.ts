@@ -1,11 +1,11 @@
-/** What a shim and whoever attaches to its container send each other: a kind, a length in 32 bits, and so many bytes. */
+/** Frame types of the attach protocol. A frame is a type byte, a 32-bit length and the payload. */
 export const attachKinds = {
   /** To the shim, first: which of `stdin`, `stdout` and `stderr` are wanted, as JSON. */
   open: 0,
   stdin: 1,
-  /** To the shim: nothing more comes on stdin. */
+  /** To the shim: EOF on stdin. */
   stdinEnd: 2,
-  /** To the shim: how large the terminal is, as JSON. */
+  /** To the shim: the terminal size, as JSON. */
   resize: 3,
   stdout: 4,
   stderr: 5,
@@ -27,7 +27,7 @@ export function encodeAttachFrame(kind: number, data: Buffer): Buffer {
   return Buffer.concat([head, data]);
 }
 
-/** Cuts what arrives into frames. Both ends are ours, so that lengths are what they should be. */
+/** Splits a byte stream into frames. Both ends are trusted, so lengths are not validated. */
 export class AttachFrameReader {
   #rest: Buffer = Buffer.alloc(0);
 

@@ -12,7 +12,7 @@ import { listenInFolder } from './attach-socket.js';
 import type { ContainerProcess } from './container-process.js';
 
 const all = { stdin: true, stdout: true, stderr: true };
-/** What attaching looks at. */
+/** A stub with only the container fields that attach reads. */
 const containerIn = (dir: string) => ({ dir, record: { id: 'c', stdin: true, tty: false } }) as ContainerProcess;
 
 async function setUp(context: TestContext, stdinOnce: boolean, stallMs = 30_000) {
@@ -33,7 +33,7 @@ for (const [stdinOnce, heard] of [
   [true, 'early late'],
   [false, ' late'],
 ] as const)
-  test(`who comes a moment late hears ${stdinOnce ? 'all, if the container was started for him' : 'what comes then'}`, async (context) => {
+  test(`a late client gets ${stdinOnce ? 'all, if the container was started for him' : 'what comes then'}`, async (context) => {
     const { server, attach } = await setUp(context, stdinOnce);
     server.output('stdout', Buffer.from('early'));
     const first = await attach();
@@ -44,7 +44,7 @@ for (const [stdinOnce, heard] of [
     assert.deepEqual(await first.ended, { exitCode: 0 });
   });
 
-test('who comes before the socket is there waits for it, unless the container has ended', async (context) => {
+test('attach waits for the socket to appear, unless the container has exited', async (context) => {
   const dir = mkdtempSync(join(tmpdir(), 'flotilla-attach-'));
   context.after(() => rmSync(dir, { recursive: true }));
   const ended = { ...containerIn(dir), exit: { exitCode: 0 } } as ContainerProcess;
@@ -59,7 +59,7 @@ test('who comes before the socket is there waits for it, unless the container ha
   await server.close();
 });
 
-test('who comes when it is over is told so', async (context) => {
+test('attach reports that the container is not running if the socket closes without a frame', async (context) => {
   const dir = mkdtempSync(join(tmpdir(), 'flotilla-attach-'));
   const ending = await listenInFolder(dir, (socket) => void socket.end());
   context.after(() => {
@@ -74,7 +74,7 @@ test('who comes when it is over is told so', async (context) => {
 });
 
 for (const stdinOnce of [true, false])
-  test(`who has sent all input ${stdinOnce ? 'hears the container to its end' : 'leaves, and the container keeps its input'}`, async (context) => {
+  test(`after EOF, a client ${stdinOnce ? 'hears the container to its end' : 'leaves, and the container keeps its input'}`, async (context) => {
     const { server, attach } = await setUp(context, stdinOnce);
     const seen: string[] = [];
     const left = new Promise<void>((resolve) => {

@@ -8,15 +8,18 @@ import { listenInFolder } from './attach-socket.js';
 const unreadBytesMax = 256 * 1024;
 /** A client that blocks the output for this long is dropped, so that it cannot freeze the container. */
 const stallMsByDefault = 30_000;
-/** Who starts a container to talk to it (`kubectl run -i`) attaches a moment later: what it has printed by then is kept for him. */
+/**
+ * With `stdinOnce` (`kubectl run -i`), the client attaches shortly after the start. Early output is
+ * buffered for it, within these limits.
+ */
 const earlyBytesMax = 64 * 1024;
 const earlyMsMax = 10_000;
 
-/** The container's process, as far as those who attach reach it. */
+/** The operations that attach clients can perform on the container's process. */
 export interface AttachTarget {
-  /** @returns a promise when there should come no more for now; undefined for a process without an input */
+  /** Writes to stdin and returns a promise on backpressure. Undefined if there is no stdin. */
   readonly write: ((data: Buffer) => Promise<unknown> | undefined) | undefined;
-  /** Ends the process's input. */
+  /** Closes the process's stdin. */
   endInput(): void;
   resize(size: TerminalSize): void;
 }
@@ -35,7 +38,9 @@ interface AttachServerOptions {
   readonly stallMs?: number;
 }
 
-/** The shim's side of attach: hands a container's output to whoever listens, and their input to the container. */
+/**
+ * The server side of attach: sends container output to clients and their input to the container.
+ */
 export class AttachServer {
   readonly #stdinOnce: boolean;
   readonly #stallMs: number;
@@ -52,11 +57,11 @@ export class AttachServer {
     this.#stdinOnce = stdinOnce;
     if (stdinOnce) this.#early = [];
     setTimeout(() => this.#forgetEarly(), earlyMsMax).unref();
-    // A container runs also where nobody can attach to it, such as on a file system without sockets.
+    // The container still runs if listening fails, as on a file system without socket support.
     this.#listening = listenInFolder(dir, (socket) => void this.#serve(socket)).catch(() => undefined);
   }
 
-  /** Resolves when clients can come. */
+  /** Resolves when the server is listening, or has failed to. */
   async ready(): Promise<void> {
     await this.#listening;
   }
@@ -103,7 +108,7 @@ export class AttachServer {
       for await (const chunk of socket as AsyncIterable<Buffer>)
         for (const frame of reader.push(chunk)) await this.#receive(client, frame);
     } catch {
-      // the client has gone, which is how attaching ends
+      // the client disconnected, which is the normal way to detach
     }
     this.#clients.delete(client);
     if (client.stdin) this.#inputLeft(client);
@@ -113,7 +118,7 @@ export class AttachServer {
     switch (kind) {
       case attachKinds.open:
         Object.assign(client, JSON.parse(data.toString()));
-        // Nothing, which tells that from here on all is heard.
+        // An empty frame acknowledges the attach: the client gets all output from here on.
         client.socket.write(encodeAttachFrame(attachKinds.stdout, Buffer.alloc(0)));
         for (const early of this.#early ?? [])
           if (client[early.stream]) client.socket.write(encodeAttachFrame(attachKinds[early.stream], early.data));
@@ -124,7 +129,8 @@ export class AttachServer {
         return;
       case attachKinds.stdinEnd:
         this.#inputLeft(client);
-        // The container reads on, whoever comes next: he who has said all leaves, as with other runtimes.
+        // Without stdinOnce, stdin stays open for later clients and this client is disconnected, as
+        // in other runtimes.
         if (!this.#stdinOnce) this.#finish(client);
         return;
       case attachKinds.resize:

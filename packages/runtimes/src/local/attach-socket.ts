@@ -7,11 +7,12 @@ import { join } from 'node:path';
 const socketFile = 'attach.sock';
 
 /**
- * A Unix socket's path may have 107 bytes, a container's folder has more: it is reached through an open descriptor of the folder.
- * @returns once the socket is there
+ * Listens on the attach socket. A Unix socket path is limited to 107 bytes and the container's
+ * directory path is longer, so the socket is addressed through a descriptor of the directory.
+ * @returns once the server is listening
  */
 export function listenInFolder(dir: string, onConnection: (socket: Socket) => void): Promise<Server> {
-  rmSync(join(dir, socketFile), { force: true }); // of a listener that was killed
+  rmSync(join(dir, socketFile), { force: true }); // left by a killed listener
   const folder = openSync(dir, 'r');
   const server = createServer({ allowHalfOpen: true }, onConnection);
   return new Promise<Server>((resolve, reject) => {
@@ -20,7 +21,7 @@ export function listenInFolder(dir: string, onConnection: (socket: Socket) => vo
   }).finally(() => closeSync(folder));
 }
 
-/** @throws when nobody listens there */
+/** @throws if no server is listening */
 export function connectInFolder(dir: string): Promise<Socket> {
   const folder = openSync(dir, 'r');
   return new Promise<Socket>((resolve, reject) => {

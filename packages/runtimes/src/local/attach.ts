@@ -6,11 +6,17 @@ import { AttachFrameReader, attachKinds, encodeAttachFrame } from './attach-fram
 import { connectInFolder } from './attach-socket.js';
 import type { ContainerProcess } from './container-process.js';
 
-/** A container can run a moment before its socket is there, and without one while the program that keeps its log starts anew. */
+/**
+ * How long to retry connecting. The socket is briefly missing after a container starts and while
+ * the log keeper restarts.
+ */
 const socketMsMax = 10_000;
 const socketRetryMs = 20;
 
-/** The kubelet's side of attach. @throws RuntimeError when nobody answers for the container */
+/**
+ * The kubelet's side of attach.
+ * @throws RuntimeError if it cannot connect to the container's attach socket
+ */
 export async function attachToContainer(
   container: ContainerProcess,
   wanted: Omit<StreamOptions, 'tty'>,
@@ -40,12 +46,12 @@ export async function attachToContainer(
         }
       }
     } catch {
-      // cut off, by us or by the shim: the end, either way
+      // either side closed the connection: treat it as EOF
     }
     outputs.stdout.end();
     outputs.stderr.end();
     if (isDropped) throw new RuntimeError('the client stopped reading and was disconnected; see the container log for the rest');
-    // It ended while we came: clients then read its log.
+    // The container exited while attaching. On this error, clients fall back to its log.
     if (!isHeard && !isDetached) throw new RuntimeError(`container ${record.id} is not running`);
     return { exitCode: 0 };
   };

@@ -4,9 +4,10 @@ import { writeFileAtomic } from '@flotilla/process/atomic-write'; // not the ind
 import type { ProcessIdentity } from './proc.js';
 
 /**
- * What kubelet and shim tell each other, as files in one folder per container:
- * `spec.json` (kubelet, before the start) → `shim.json` (shim, first thing) → `started.json` (shim) → `exit.json` (shim, last thing).
- * Each is written once and appears whole, so that either side may die at any moment.
+ * The kubelet and the shim communicate through files in the container's directory, in this order:
+ * `spec.json` (this record, written by the kubelet before the start), then `shim.json`,
+ * `started.json` and `exit.json` (written by the shim). Each is written once and atomically, so
+ * either side may crash at any time.
  */
 export interface ContainerRecord {
   readonly id: string;
@@ -31,7 +32,7 @@ export interface ContainerRecord {
   readonly logPath: string;
   readonly logBytesMax: number;
   readonly logFilesMax: number;
-  /** What asks it to end; SIGTERM unless the image says otherwise. */
+  /** The stop signal; SIGTERM unless the image sets another. */
   readonly stopSignal?: NodeJS.Signals | number;
   /** The image's id, in runtimes that keep images. */
   readonly imageId?: string;
@@ -78,7 +79,7 @@ export const exitFile = 'exit.json';
 /** Every process of a container inherits this variable, with the container's id as its value. */
 export const containerIdVariable = 'FLOTILLA_CONTAINER_ID';
 
-/** @returns undefined when the file is not there (yet) or was cut short by a crash of the machine */
+/** @returns undefined if the file is missing or was truncated by a machine crash */
 export function readJson<T>(dir: string, file: string): T | undefined {
   try {
     return JSON.parse(readFileSync(join(dir, file), 'utf8')) as T; // only this module's writers write these files
@@ -87,7 +88,10 @@ export function readJson<T>(dir: string, file: string): T | undefined {
   }
 }
 
-/** The file appears with all of its content or not at all. @throws ENOENT when the folder is gone */
+/**
+ * Writes the file atomically.
+ * @throws ENOENT if the directory was removed
+ */
 export function writeJson(dir: string, file: string, value: object): void {
   writeFileAtomic(join(dir, file), JSON.stringify(value), { durable: false });
 }

@@ -6,15 +6,16 @@ import { listPids, pidsWithEnvironment, readStat } from './proc.js';
 const prlimit = '/usr/bin/prlimit';
 
 /**
- * A number that every process of a container carries as a soft limit on real-time CPU time, which nobody else sets and which binds no
- * ordinary process. Children inherit it wherever they go, and unlike the environment it survives what daemons do to become one: nginx
- * overwrites its own when it changes its title.
+ * A number that marks every process of a container. It is stored as the RLIMIT_RTTIME soft limit,
+ * which is otherwise unused and affects only real-time processes. Children inherit it, and unlike
+ * an environment variable it survives daemonizing: nginx overwrites its environment to set its
+ * process title.
  */
 export function markOf(containerId: string): number {
   return createHash('sha256').update(containerId).digest().readUIntBE(0, 6);
 }
 
-/** The words before a command that mark it and all that it starts; none where the program for it is missing. */
+/** A command prefix that sets the mark on a process and its children; empty without prlimit. */
 export function marked(containerId: string): readonly string[] {
   return existsSync(prlimit) ? [prlimit, `--rttime=${markOf(containerId)}:`, '--'] : [];
 }

@@ -11,19 +11,19 @@ import {
 import { pidsOfContainer } from './container-mark.js';
 import { isAlive, type ProcessIdentity, signalQuietly } from './proc.js';
 
-/** How a runtime starts its containers, and what their files are called. */
+/** How a runtime starts its containers and reads their state files. */
 export interface Launcher {
-  /** Starts the container's parent, which starts the container; the parent's files tell the rest. */
+  /** Starts the container's parent, which starts the container and reports its state in files. */
   spawn(dir: string, record: ContainerRecord): void;
   /** @returns undefined until the container's own process runs */
   readStarted(dir: string): StartedRecord | undefined;
-  /** @returns undefined until it has ended */
+  /** @returns undefined until the container has exited */
   readExit(dir: string, record: ContainerRecord): ExitRecord | undefined;
-  /** Whether the container has ended and only its last output is still on its way. */
+  /** Whether the container has exited and its last output is still being written. */
   isEnding(dir: string): boolean;
 }
 
-/** A container as its files and /proc show it. Everything here can be found out again by a kubelet that has just started. */
+/** A container's state, read from its files and /proc, so a restarted kubelet can recover it. */
 export class ContainerProcess {
   readonly dir: string;
   readonly record: ContainerRecord;
@@ -52,12 +52,15 @@ export class ContainerProcess {
     return this.#exit;
   }
 
-  /** Reads what changed on disk and in /proc; an ended container costs nothing. @returns whether the state changed */
+  /**
+   * Re-reads the state from disk and /proc, unless the container has exited.
+   * @returns whether the state changed
+   */
   refresh(): boolean {
     if (this.#exit !== undefined) return false;
     const before = this.state;
     this.#shim ??= readJson<ProcessIdentity>(this.dir, shimFile);
-    // Asked before the exit file is read: a shim that is gone has written it, if it ever will.
+    // Check this before reading the exit file: a dead shim cannot write the file afterwards.
     const shimGone = this.#shim !== undefined && !isAlive(this.#shim);
     this.#started ??= this.#launcher.readStarted(this.dir);
     this.#exit = this.#launcher.readExit(this.dir, this.record);
@@ -75,22 +78,23 @@ export class ContainerProcess {
   signal(signal: NodeJS.Signals | number): boolean {
     const main = this.#started?.container;
     if (main === undefined || !isAlive(main)) return false;
-    // The group gets the kill, the main process alone everything else: it is the one to hand a signal on, as pid 1 of a container is.
+    // SIGKILL goes to the process group. Other signals go only to the main process, which is
+    // expected to forward them, like a container's PID 1.
     return (signal === 'SIGKILL' && signalQuietly(-main.pid, signal)) || signalQuietly(main.pid, signal);
   }
 
-  /** Kills everything of this container, also what left its process group, and the shim if it is stuck. */
+  /** Kills all of the container's processes, including those that left its process group. */
   killAll(): void {
     if (this.signal('SIGKILL') && this.record.sharesPids === false) return; // the kernel kills the rest of the PID namespace
     for (const pid of pidsOfContainer(this.record.id, this.#shim?.pid)) signalQuietly(pid, 'SIGKILL');
   }
 
-  /** The shim did not report in time: ends it, so that `refresh` records the loss. */
+  /** Kills a shim that did not report in time, so that `refresh` records the container as lost. */
   killShim(): void {
     if (this.#shim !== undefined && isAlive(this.#shim)) signalQuietly(this.#shim.pid, 'SIGKILL');
   }
 
-  /** Declares a container dead whose shim cannot tell any more. */
+  /** Records an exit that the shim can no longer report. */
   declareExit(exit: ExitRecord): void {
     writeJson(this.dir, exitFile, exit);
     this.#exit = exit;
@@ -120,7 +124,10 @@ export class ContainerProcess {
     };
   }
 
-  /** Without its shim nobody reads the container's output or waits for it: it goes too, and counts as killed. */
+  /**
+   * Kills a container whose shim has died, and records exit code 137. Without the shim, nothing
+   * reads its output or collects its exit status.
+   */
   #lost(): void {
     this.killAll();
     this.declareExit({

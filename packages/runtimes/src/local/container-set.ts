@@ -13,7 +13,7 @@ interface Watched {
   readonly listeners: Set<() => void>;
 }
 
-/** The containers of one folder, their state kept fresh by file events and, where no file tells, by a look at /proc every few seconds. */
+/** The containers in one directory. File events and periodic relists keep their state current. */
 export class ContainerSet {
   readonly dir: string;
   readonly #clock: Clock;
@@ -23,7 +23,7 @@ export class ContainerSet {
   readonly #listeners = new Set<(podUid: string) => void>();
   #cancelRelist: Cancel | undefined;
 
-  /** Takes over what the folder holds. */
+  /** Adopts the containers that already exist in the directory. */
   constructor(dir: string, launcher: Launcher, clock: Clock, log: Logger) {
     this.dir = dir;
     this.#launcher = launcher;
@@ -55,7 +55,7 @@ export class ContainerSet {
     });
   }
 
-  /** Takes up a container whose folder and record are there. */
+  /** Starts tracking a container whose directory and record exist. */
   add(record: ContainerRecord): void {
     const container = new ContainerProcess(join(this.dir, record.id), record, this.#launcher);
     container.refresh();
@@ -65,11 +65,12 @@ export class ContainerSet {
     this.#watched.set(record.id, watched);
   }
 
-  /** Forgets a container that has ended, and its files. */
+  /** Stops tracking an exited container and deletes its directory. */
   async delete({ dir, record }: ContainerProcess): Promise<void> {
     this.#watched.get(record.id)?.watcher?.close();
     this.#watched.delete(record.id);
-    // Renamed first: a shim that is only now starting finds its folder gone and does nothing, instead of half of it.
+    // Rename first, so that a shim that is just starting finds no directory rather than a partly
+    // deleted one.
     const gone = `${dir}.removed`;
     renameSync(dir, gone);
     await removeTree(gone);
@@ -82,7 +83,7 @@ export class ContainerSet {
     if (watched !== undefined) this.#notify(watched);
   }
 
-  /** Asks a container to end, and kills it at the deadline. Resolves when it has ended. */
+  /** Sends the stop signal, and SIGKILL at the deadline. Resolves when the container has exited. */
   async stop(container: ContainerProcess, deadline: StopDeadline): Promise<void> {
     const ended = () => container.state === 'CONTAINER_EXITED';
     const signal = container.record.stopSignal ?? 'SIGTERM';
@@ -91,7 +92,7 @@ export class ContainerSet {
     await this.kill(container);
   }
 
-  /** Kills a container with all that belongs to it. Resolves when it has ended. */
+  /** Kills all of a container's processes. Resolves when it has exited. */
   async kill(container: ContainerProcess): Promise<void> {
     const ended = () => this.get(container.record.id)?.exit !== undefined || container.exit !== undefined;
     if (ended()) return;
@@ -117,7 +118,7 @@ export class ContainerSet {
     }
   }
 
-  /** Resolves when the condition, asked at each change of the container, holds, the time is over or the signal aborts. */
+  /** Waits for the condition, the timeout or the abort. Checks on each container state change. */
   async waitUntil(container: ContainerProcess, condition: () => boolean, timeoutMs: number, signal?: AbortSignal): Promise<void> {
     const watched = this.#watched.get(container.record.id);
     if (watched === undefined) return;
@@ -132,7 +133,7 @@ export class ContainerSet {
     this.#refresh(watched);
   }
 
-  /** @returns how to stop listening */
+  /** @returns a function that removes the listener */
   onChange(listener: (podUid: string) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
@@ -143,7 +144,7 @@ export class ContainerSet {
     for (const { watcher } of this.#watched.values()) watcher?.close();
   }
 
-  /** Where the system has no watches left, the look at /proc and the files every few seconds has to do. */
+  /** If the watch fails, as at the inotify limit, the periodic relist still detects changes. */
   #watch(dir: string, onEvent: () => void): FSWatcher | undefined {
     try {
       const watcher = watch(dir, { persistent: false }, onEvent);
@@ -165,7 +166,7 @@ export class ContainerSet {
     }
   }
 
-  /** The only caller of a known container's `refresh`: a change that is seen is told, whoever happened to look. */
+  /** The only caller of `refresh` on a tracked container, so listeners see every state change. */
   #refresh(watched: Watched): void {
     if (watched.container.refresh()) this.#notify(watched);
   }
@@ -176,7 +177,7 @@ export class ContainerSet {
     for (const listener of this.#listeners) listener(container.record.podUid);
   }
 
-  /** The safety net under the file events: a shim killed with SIGKILL writes no file. */
+  /** Polls for changes that cause no file event: a shim killed with SIGKILL writes no file. */
   #relist(): void {
     for (const watched of this.#watched.values()) this.#refresh(watched);
     this.#cancelRelist = this.#clock.after(relistMs, () => this.#relist());

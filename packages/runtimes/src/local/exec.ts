@@ -14,12 +14,15 @@ export interface Command extends TerminalCommand {
   readonly finish?: (result?: ExecResult) => string | undefined;
 }
 
-/** More output than this of a probe or hook is of no use to anybody. */
+/** The output limit per stream for a probe or hook. The rest is discarded. */
 const outputBytesMax = 65_536;
-/** What a command has written is read to its end, unless something that it left behind keeps that open. */
+/** How long to keep reading after the exit, if a background process holds the output open. */
 const lastOutputMs = 1_000;
 
-/** Runs a command to its end, in a process group of its own that is killed at the timeout. @throws RuntimeError when it cannot be started */
+/**
+ * Runs a command to completion in its own process group, which is killed on timeout.
+ * @throws RuntimeError if it cannot be started
+ */
 export function runCommand({ argv, cwd, env, kill, finish }: Command, timeoutMs: number): Promise<ExecResult> {
   return new Promise((resolve, reject) => {
     const [file = '', ...args] = argv;
@@ -64,7 +67,8 @@ export async function startCommand(command: Command, streams: StreamOptions): Pr
     wanted ? ('pipe' as const) : ('ignore' as const),
   );
   const child = spawn(file, args, { cwd, env, stdio, detached: true });
-  for (const stream of child.stdio) stream?.on('error', () => {}); // who reads and writes them sees that they have ended
+  // the caller sees the streams close
+  for (const stream of child.stdio) stream?.on('error', () => {});
   child.once('close', () => command.finish?.());
   await spawned(child, file);
   return {

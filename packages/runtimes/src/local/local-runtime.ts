@@ -34,7 +34,7 @@ import { removeLogs } from './remove-logs.js';
 import { type SandboxRecord, SandboxStore } from './sandbox-store.js';
 
 export interface LocalRuntimeOptions {
-  /** Where records and the containers' folders live; survives the kubelet. */
+  /** The directory of sandbox records and container directories. It persists across restarts. */
   readonly dir: string;
   readonly logBytesMax: number;
   readonly logFilesMax: number;
@@ -42,14 +42,14 @@ export interface LocalRuntimeOptions {
   readonly log: Logger;
 }
 
-/** Where a runtime keeps a folder per container. */
+/** The parent of a runtime's per-container directories. */
 export function containersDir(runtimeDir: string): string {
   return join(runtimeDir, 'containers');
 }
 
 /**
- * What runtimes have in common that start their containers themselves: records in files, a parent for each container, and exits that are
- * seen whoever was there to see them.
+ * The base class of runtimes that start containers themselves. State is kept in files, and each
+ * container has a parent process that records its exit even while the kubelet is down.
  */
 export abstract class LocalRuntime implements ContainerRuntime {
   abstract readonly name: string;
@@ -59,7 +59,7 @@ export abstract class LocalRuntime implements ContainerRuntime {
   protected readonly sandboxes: SandboxStore;
   protected readonly containers: ContainerSet;
 
-  /** Takes over whatever the folder holds from an earlier kubelet. */
+  /** Adopts the sandboxes and containers that a previous kubelet left in the directory. */
   constructor(options: LocalRuntimeOptions, launcher: Launcher) {
     this.options = options;
     this.sandboxes = new SandboxStore(join(options.dir, 'sandboxes'));
@@ -75,14 +75,14 @@ export abstract class LocalRuntime implements ContainerRuntime {
   abstract imageFolder(): Promise<string | undefined>;
   abstract containerStats(): Promise<ReadonlyMap<string, ContainerStats>>;
 
-  /** What a new pod's containers are to join. */
+  /** Creates the sandbox that a new pod's containers join. */
   protected abstract makeSandbox(config: PodSandboxConfig): Promise<PodSandbox>;
-  /** Lays out the container's folder, which is there, and says what its parent is to run. */
+  /** Populates the container's directory, and returns the record with its parent's command. */
   protected abstract prepare(identity: ContainerIdentity, config: ContainerConfig): Promise<ContainerRecord>;
-  /** The command as a child of the kubelet that runs inside the container. */
+  /** Builds a command that the kubelet spawns to run `command` inside the container. */
   protected abstract inContainer(container: ContainerProcess, command: readonly string[], tty: boolean): Command;
 
-  /** With all that the container has written. */
+  /** The container's directory, which includes the files that it has written. */
   protected containerDir(id: string): string {
     return join(containersDir(this.options.dir), id);
   }
@@ -98,7 +98,8 @@ export abstract class LocalRuntime implements ContainerRuntime {
 
   async runPodSandbox(config: PodSandboxConfig): Promise<PodSandbox> {
     const { runtimeHandler: handler } = config;
-    // Who asks for stronger walls, or weaker ones, must not get ours unawares.
+    // Reject other handlers, so that a pod never silently gets different isolation than it
+    // requested.
     if (handler !== '' && handler !== this.name)
       throw new RuntimeError(`no runtime for ${JSON.stringify(handler)} is configured`);
     return this.makeSandbox(config);
@@ -168,7 +169,7 @@ export abstract class LocalRuntime implements ContainerRuntime {
     const container = this.containers.get(containerId);
     if (container === undefined) return;
     await this.containers.kill(container);
-    if (this.containers.get(containerId) === undefined) return; // somebody else removed it meanwhile
+    if (this.containers.get(containerId) === undefined) return; // removed concurrently
     await this.containers.delete(container);
     removeLogs(container.record.logPath);
   }
@@ -207,7 +208,7 @@ export abstract class LocalRuntime implements ContainerRuntime {
     this.containers.close();
   }
 
-  /** The sandbox as it is now, whatever its record says. */
+  /** The sandbox's current state, which may differ from its record. */
   protected describe(record: SandboxRecord): PodSandbox {
     return toSandbox(record);
   }
@@ -236,7 +237,7 @@ export interface ContainerIdentity {
   readonly sandbox: SandboxRecord;
 }
 
-/** What a container's record says whatever runs it. */
+/** The fields of a container record that are the same in all local runtimes. */
 export function commonRecord(
   { id, dir, sandbox }: ContainerIdentity,
   config: ContainerConfig,
@@ -269,7 +270,7 @@ export function toSandbox(record: SandboxRecord): PodSandbox {
   return { id, podUid, namespace, name, ip, ips: [ip], createdAtMs, state };
 }
 
-/** The parent has not reported in time; what it printed, if anything, tells why. */
+/** The exit record for a start timeout, with the end of the parent's stderr, if any. */
 function startFailure(dir: string, finishedAtMs: number): ExitRecord {
   const errors = readFileSync(join(dir, 'shim.err'), 'utf8').trim();
   const message = `the container's parent did not start it in ${startTimeoutMs / 1_000}s${errors === '' ? '' : `: ${errors.slice(-500)}`}`;

@@ -8,8 +8,9 @@ export const lineBytesMax = 16_384;
 const newline = 0x0a;
 
 /**
- * Writes a container's output in CRI's log format, one record a line: `<RFC 3339 time> <stdout|stderr> <F|P> <text>`.
- * The file is renamed to `<file>.<UTC time>` when it has grown past `bytesMax`; the oldest of such files go, `filesMax` stay in all.
+ * Writes a container's output in the CRI log format, one record per line: `<RFC 3339 time>
+ * <stdout|stderr> <F|P> <text>`. A file larger than `bytesMax` is rotated to `<file>.<UTC time>`.
+ * At most `filesMax` files are kept, including the current one.
  */
 export class LogWriter {
   readonly #path: string;
@@ -62,7 +63,7 @@ export class LogWriter {
       from = end + 1;
     }
     this.#append(records);
-    return Buffer.from(data.subarray(from)); // a copy, so that the big chunk can go
+    return Buffer.from(data.subarray(from)); // a copy, so that the large chunk can be freed
   }
 
   #append(records: readonly Buffer[]): void {

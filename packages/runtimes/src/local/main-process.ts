@@ -14,16 +14,19 @@ interface MainExit {
   readonly signal: number | undefined;
 }
 
-/** The process that a container is, seen from its shim. */
+/** A container's main process, as seen by its shim. */
 export interface MainProcess extends AttachTarget {
   readonly pid: number;
   readonly stdout: Readable;
-  /** Not on a terminal, where there is one output. */
+  /** Undefined with a TTY, which has a single output stream. */
   readonly stderr: Readable | undefined;
   readonly exited: Promise<MainExit>;
 }
 
-/** In a session of its own, so that a signal reaches the group and nothing beside it. @throws RuntimeError when it cannot be started */
+/**
+ * Starts the process in its own session, so that a signal to its group reaches no other process.
+ * @throws RuntimeError if it cannot be started
+ */
 export function startMainProcess(record: ContainerRecord): Promise<MainProcess> {
   return record.tty ? onTerminal(record) : onPipes(record);
 }

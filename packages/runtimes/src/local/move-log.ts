@@ -3,10 +3,10 @@ import { basename, dirname } from 'node:path';
 import { pinLogDirectory } from '../pinned/log-directory.js';
 
 /**
- * Gives a log that is long enough another name, `<file>.<UTC time>`, and removes the oldest of such files.
- * @param filesMax how many files there may be with the one that begins now
- * @param rotation how often it was done before: tells files of one millisecond apart
- * @returns the new name
+ * Rotates a log: renames it to `<file>.<UTC time>` and deletes the oldest rotated files.
+ * @param filesMax the number of files to keep, including the new current one
+ * @param rotation a counter that distinguishes rotations within one millisecond
+ * @returns the rotated file's path
  */
 export function moveLog(path: string, filesMax: number, rotation = 0): string {
   const stamp = new Date().toISOString().replace(/[-:.TZ]/g, '');

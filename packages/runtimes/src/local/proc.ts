@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
-/** One process of this machine, told apart from a later one with the same pid, even across a reboot. */
+/** Identifies a process uniquely, despite PID reuse and reboots. */
 export interface ProcessIdentity {
   readonly pid: number;
   /** Field `starttime` of /proc/<pid>/stat, in clock ticks since boot. */
@@ -58,13 +58,13 @@ export function identify(pid: number): ProcessIdentity | undefined {
   return stat === undefined ? undefined : { pid, startTicks: stat.startTicks, bootId: bootId() };
 }
 
-/** The process whose `/proc/<pid>/stat` the text is. */
+/** Parses a process identity from the contents of `/proc/<pid>/stat`. */
 export function identityOf(stat: string): ProcessIdentity {
   const { pid, startTicks } = parseStat(stat);
   return { pid, startTicks, bootId: bootId() };
 }
 
-/** A zombie counts as dead: nothing of it runs any more, whether or not its parent has noticed. */
+/** A zombie counts as dead. */
 export function isAlive(identity: ProcessIdentity): boolean {
   if (identity.bootId !== bootId()) return false;
   const stat = readStat(identity.pid);

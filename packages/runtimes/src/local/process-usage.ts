@@ -5,7 +5,7 @@ const pageBytes = 4_096;
 /** USER_HZ, the unit of times in /proc, is 100 on every architecture that Node.js runs on. */
 const nanosPerTick = 10_000_000;
 
-/** What some processes use together. */
+/** Sums the CPU time and RSS of the processes. */
 export function sumOf(pids: readonly number[]): Omit<ContainerStats, 'written'> {
   const stats = pids.flatMap((pid) => readStat(pid) ?? []);
   return {

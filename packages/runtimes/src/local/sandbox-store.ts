@@ -18,8 +18,8 @@ export interface SandboxRecord extends PodSandboxConfig {
 }
 
 /**
- * The pods' sandboxes, a file each. A sandbox of this runtime is no more than an address and a name, so the files *are* the address
- * allocation: what is in a file is taken, and it survives the kubelet.
+ * Stores one file per sandbox. The files are also the IP allocation state: the address of a ready
+ * sandbox is in use, even across kubelet restarts.
  */
 export class SandboxStore {
   readonly #dir: string;
@@ -40,7 +40,6 @@ export class SandboxStore {
     this.#lastAddress = newest?.ip;
   }
 
-  /** The range that addresses come from. */
   get podCidr(): string | undefined {
     return this.#podCidr;
   }
@@ -57,7 +56,7 @@ export class SandboxStore {
     return [...this.#records.values()];
   }
 
-  /** @throws RuntimeError when no address is free or the node has no range yet */
+  /** @throws RuntimeError if no address is free or the node has no pod CIDR yet */
   create(config: PodSandboxConfig, createdAtMs: number): SandboxRecord {
     const record: SandboxRecord = {
       ...config,
@@ -94,7 +93,7 @@ export class SandboxStore {
 
   #allocate(): string {
     if (this.#podCidr === undefined) throw new RuntimeError('the node has no podCIDR yet');
-    // A pod that has ended keeps its record, for its logs, but not its address.
+    // A stopped sandbox keeps its record, for its logs, but releases its address.
     const used = new Set(this.list().flatMap((record) => (record.state === 'SANDBOX_READY' ? [record.ip] : [])));
     this.#lastAddress = nextAddress(this.#podCidr, used, this.#lastAddress);
     return this.#lastAddress;

@@ -1,5 +1,6 @@
-// A program of its own, one per container: `node shim.js <folder of the container>`. It is the container's parent, writes its log and keeps
-// its exit status, in a session of its own, so that a kubelet can die and come back. It decides nothing: the kubelet signals the container directly.
+// The shim, one process per container: `node shim.js <container directory>`. It is the container's
+// parent, writes its log and records its exit status. It runs in its own session, so it survives
+// kubelet restarts. The kubelet signals the container directly.
 import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
@@ -57,7 +58,7 @@ async function run(dir: string, record: ContainerRecord): Promise<void> {
   process.exit(0);
 }
 
-/** Into the log, and to whoever is attached. Resolves at its end. */
+/** Copies a stream to the log and to attach clients. Resolves when it closes. */
 function copyOutput(
   name: 'stdout' | 'stderr',
   from: Readable | undefined,
@@ -87,7 +88,7 @@ function report(dir: string, pid: number, startedAtMs: number): void {
   }
 }
 
-/** What the container left behind, and what was executed in it, dies with its main process, as in a pid namespace. */
+/** Kills leftover and exec processes when the main process exits, as a PID namespace would. */
 function killRest({ id }: ContainerRecord, mainPid: number): void {
   signalQuietly(-mainPid, 'SIGKILL');
   for (const pid of pidsOfContainer(id, process.pid)) signalQuietly(pid, 'SIGKILL');

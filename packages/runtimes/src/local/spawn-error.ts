@@ -1,7 +1,7 @@
 import { accessSync, constants, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
-/** What container runtimes say of a program that cannot be started. */
+/** Formats a spawn error with the same message as other container runtimes. */
 export function describeSpawnError(
   file: string,
   error: { readonly code?: string | undefined; readonly message: string },
@@ -12,7 +12,10 @@ export function describeSpawnError(
   return `exec: "${file}": ${error.message}`;
 }
 
-/** For what starts programs without telling when it could not: looks as execvp(3) would. @returns what is wrong, if anything is */
+/**
+ * Searches for a program as execvp(3) does, for launchers that do not report exec failures.
+ * @returns the error message, or undefined if the program is executable
+ */
 export function findSpawnError(file: string, cwd: string, path: string): string | undefined {
   const candidates = file.includes('/') ? [resolve(cwd, file)] : path.split(':').map((folder) => join(folder, file));
   let code = 'ENOENT';

@@ -22,13 +22,13 @@ export function spawnParent(
 ): number | undefined {
   const errors = openSync(join(dir, 'shim.err'), 'a', 0o600);
   const parent = spawn(file, args, { detached: true, stdio: ['ignore', 'ignore', errors], cwd: '/', env });
-  parent.on('error', () => {}); // nothing will appear in the folder; the start times out with what shim.err says
+  parent.on('error', () => {}); // the start then times out and reports the contents of shim.err
   parent.unref();
   closeSync(errors);
   return parent.pid;
 }
 
-/** What `ps` shows of whose parent a process is. */
+/** Identifies the container in the shim's command line, for `ps`. */
 function labelOf({ namespace, podName, name, attempt }: ContainerRecord): string {
   return `${namespace}/${podName}/${name}/${attempt}`;
 }

@@ -21,7 +21,7 @@ export interface Terminal {
   /** Resolves when the terminal has accepted all of it, or is closed. */
   write(data: Buffer): Promise<void>;
   resize(size: TerminalSize): void;
-  /** Hangs up, as when a line drops. */
+  /** Sends SIGHUP. */
   hangUp(): void;
 }
 

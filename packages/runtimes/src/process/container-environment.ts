@@ -4,11 +4,11 @@ import type { ContainerConfig, Mount, PodSandboxConfig } from '../runtime.js';
 import type { CatalogImage } from './image-catalog.js';
 
 /**
- * Without root there is nothing to mount: a container gets a folder of its own instead, in which every `mountPath` is a symbolic link
- * to the volume. `/etc/config` is at `$FLOTILLA_ROOT/etc/config`.
+ * Emulates volume mounts without root: each `mountPath` becomes a symbolic link to its volume
+ * inside a per-container directory. `/etc/config` is at `$FLOTILLA_ROOT/etc/config`.
  */
 export function layOutRoot(root: string, mounts: readonly Mount[]): void {
-  rmSync(root, { recursive: true, force: true }); // links only, and what the container left beside them: a restart begins afresh
+  rmSync(root, { recursive: true, force: true }); // start clean; volumes are only linked
   mkdirSync(root, { recursive: true, mode: 0o755 });
   // Shorter paths first: a mount inside another one then lands in the outer volume, as it would when mounted.
   for (const mount of [...mounts].sort((a, b) => a.containerPath.length - b.containerPath.length)) {
@@ -16,12 +16,16 @@ export function layOutRoot(root: string, mounts: readonly Mount[]): void {
     if (link === root) continue;
     mkdirSync(dirname(link), { recursive: true, mode: 0o755 });
     rmSync(link, { recursive: true, force: true });
-    if (!existsSync(mount.hostPath)) mkdirSync(mount.hostPath, { recursive: true }); // a subPath that nobody has made yet
+    // a subPath that does not exist yet
+    if (!existsSync(mount.hostPath)) mkdirSync(mount.hostPath, { recursive: true });
     symlinkSync(mount.hostPath, link);
   }
 }
 
-/** A `workingDir` is meant as a path in the container: there if it is there, else the host's if it has it, else made in the container. */
+/**
+ * Resolves `workingDir`: in the container's root if it exists there, else on the host if it exists
+ * there. Otherwise it is created in the container's root.
+ */
 export function workingDirectory(root: string, wanted: string | undefined): string {
   if (wanted === undefined || wanted === '') return root;
   const inside = insideRoot(root, wanted);
@@ -31,7 +35,7 @@ export function workingDirectory(root: string, wanted: string | undefined): stri
   return inside;
 }
 
-/** What every container of this runtime finds in its environment, then the image's variables, then the container's own. */
+/** The runtime's default variables, overridden by the image's and then by the container's. */
 export function containerEnvironment(
   sandbox: PodSandboxConfig & { readonly ip: string },
   config: ContainerConfig,

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { RuntimeError } from '../runtime.js';
 import { builtInCatalog, ImageCatalog, parseCatalogImage } from './image-catalog.js';
 
-test('names are found with registry, tag and digest, the most exact first', async (t) => {
+test('resolves image names with a registry, tag or digest, preferring the most specific match', async (t) => {
   const folder = await mkdtemp(join(tmpdir(), 'flotilla-catalog-'));
   t.after(() => rm(folder, { recursive: true }));
   const catalog = new ImageCatalog([builtInCatalog, folder]);
@@ -29,7 +29,7 @@ test('names are found with registry, tag and digest, the most exact first', asyn
   assert.equal(catalog.pull({ image: 'whatever', command: ['ls'] }).ref, 'process://whatever');
 });
 
-test('a bad description is refused with its file and what is wrong', () => {
+test('rejects an invalid catalog file, naming the file and the problem', () => {
   for (const [text, problem] of [
     ['{', 'JSON'],
     ['null', '"name"'],

@@ -6,9 +6,9 @@ import { errorMessage } from '@flotilla/base';
 import type { EnvEntry, Image, ImageSpec } from '../runtime.js';
 import { RuntimeError } from '../runtime.js';
 
-/** One JSON file of a catalogue folder: what the runtime starts for an image name. */
+/** One JSON file in a catalog directory: the command that the runtime starts for an image name. */
 export interface CatalogImage {
-  /** `flotilla/hello`, or with a tag: `flotilla/hello:v2`. Without one it stands for every tag. */
+  /** `flotilla/hello`, or with a tag: `flotilla/hello:v2`. Without a tag it matches every tag. */
   readonly name: string;
   /** `node` is this Node.js; an element that begins with `./` or `../` is a path from the JSON file. */
   readonly command: readonly string[];
@@ -23,8 +23,8 @@ export interface CatalogImage {
 export const builtInCatalog = fileURLToPath(new URL('../../../kubelet/images', import.meta.url));
 
 /**
- * Images of the process runtime are descriptions: a name and a command to run. The folders are read at each look-up that misses, so that
- * a file added later is found when the pull is tried again.
+ * The process runtime's images, each a name and a command. The directories are re-read on every
+ * lookup miss, so a retried pull finds a file that was added later.
  */
 export class ImageCatalog {
   readonly #folders: readonly string[];
@@ -55,7 +55,7 @@ export class ImageCatalog {
     return spec.command.length > 0 ? { ref: `process://${spec.image}`, sizeBytes: 0, names: [spec.image] } : undefined;
   }
 
-  /** @throws RuntimeError telling what to do */
+  /** @throws RuntimeError if the image is not in the catalog and the container has no command */
   pull(spec: ImageSpec): Image {
     const image = this.status(spec);
     if (image !== undefined) return image;
@@ -89,7 +89,7 @@ export function parseCatalogImage(file: string, text: string): CatalogImage {
   };
   let value: Record<string, unknown>;
   try {
-    value = JSON.parse(text) as Record<string, unknown>; // every member that is used is checked below
+    value = JSON.parse(text) as Record<string, unknown>; // the fields are validated below
   } catch (error) {
     return fail(errorMessage(error));
   }

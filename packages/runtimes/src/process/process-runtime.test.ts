@@ -13,7 +13,7 @@ import { stopAllContainers } from '../stop-all.js';
 import { pod, type RuntimeUnderTest, run, runtimeContract, shell, untilLog, untilState } from '../testing/runtime-contract.js';
 import { ProcessRuntime } from './process-runtime.js';
 
-/** What has been killed takes a moment to be gone. */
+/** Waits until the container's killed processes have exited. */
 async function untilGone(containerId: string): Promise<void> {
   await until(() => pidsWithEnvironment(`${containerIdVariable}=${containerId}`).length === 0);
 }
@@ -63,13 +63,13 @@ runtimeContract('process', open);
 
 const forever = 'echo up; while :; do sleep 0.05; done';
 
-test('a signal that ends a container is told apart from an exit code', { timeout: 20_000 }, async (t) => {
+test('a container killed by a signal reports the signal and exit code 128 + n', { timeout: 20_000 }, async (t) => {
   const subject = await open(t);
   const ended = await untilState(subject, await run(subject, shell(subject, 'kill -15 $$')), 'CONTAINER_EXITED');
   assert.deepEqual([ended.exitCode, ended.signal], [143, 15]);
 });
 
-test('a shim killed with SIGKILL takes its container along, and that counts as exit 137', { timeout: 20_000 }, async (t) => {
+test('killing the shim with SIGKILL kills its container, with exit code 137', { timeout: 20_000 }, async (t) => {
   const subject = await open(t);
   const id = await run(subject, shell(subject, forever));
   const shim = readJson<ProcessIdentity>(subject.containerDir(id), shimFile);
@@ -81,7 +81,7 @@ test('a shim killed with SIGKILL takes its container along, and that counts as e
   await until(() => !isAlive(started.container));
 });
 
-test('everything killed at once: the next runtime sees it, and does not take a stranger with the same pid for it', {
+test('a restarted runtime detects that shim and container were killed, and isAlive ignores a reused PID', {
   timeout: 20_000,
 }, async (t) => {
   const subject = await open(t);
@@ -111,7 +111,7 @@ test('a container that was created but never started can be started by the next 
   assert.equal(((await readFile(config.logPath, 'utf8')).match(/up/g) ?? []).length, 1);
 });
 
-test('processes that leave the group die with the sandbox all the same', { timeout: 20_000 }, async (t) => {
+test('stopping the sandbox kills processes that left the process group', { timeout: 20_000 }, async (t) => {
   const subject = await open(t);
   const config = shell(subject, `setsid sleep 600 & ${forever}`);
   const id = await run(subject, config);
@@ -121,7 +121,7 @@ test('processes that leave the group die with the sandbox all the same', { timeo
   await untilGone(id);
 });
 
-test('a daemon that leaves its group and forgets its environment does not survive its pod', { timeout: 20_000 }, async (t) => {
+test('stopping the sandbox kills a daemon that cleared its environment', { timeout: 20_000 }, async (t) => {
   const subject = await open(t);
   const config = shell(subject, `env -i setsid sh -c 'sleep 600 & echo $! ; exit' ; ${forever}`);
   const id = await run(subject, config);
@@ -133,7 +133,7 @@ test('a daemon that leaves its group and forgets its environment does not surviv
   await until(() => identify(daemon) === undefined);
 });
 
-test('a log is rotated at its size and only so many files stay', { timeout: 20_000 }, async (t) => {
+test('a log is rotated at the size limit, and at most logFilesMax files are kept', { timeout: 20_000 }, async (t) => {
   const subject = await open(t);
   const config = shell(subject, 'for i in $(seq 1 200); do echo line $i; done');
   await untilState(subject, await run(subject, config), 'CONTAINER_EXITED');
@@ -141,7 +141,7 @@ test('a log is rotated at its size and only so many files stay', { timeout: 20_0
   assert.ok(files.length <= 3 && files.includes('0.log'), files.join(' '));
 });
 
-test('stop-pods ends what a kubelet left running, and keeps the records', { timeout: 20_000 }, async (t) => {
+test('stop-pods stops the containers that a kubelet left, and keeps their records', { timeout: 20_000 }, async (t) => {
   const subject = await open(t);
   const id = await run(subject, shell(subject, forever));
   await subject.runtime.close();
@@ -152,7 +152,7 @@ test('stop-pods ends what a kubelet left running, and keeps the records', { time
   assert.equal((await runtime.containerStatus(id))?.exitCode, 143);
 });
 
-test('stop-pods ends what runs although somebody deleted its records', { timeout: 20_000 }, async (t) => {
+test('stop-pods stops containers whose records were deleted', { timeout: 20_000 }, async (t) => {
   const subject = await open(t);
   const id = await run(subject, shell(subject, forever));
   await subject.runtime.close();

@@ -72,9 +72,9 @@ export class ProcessRuntime extends LocalRuntime {
       throw new RuntimeError(`image "${image}" is defined by a file in --image-catalog; delete that file instead`);
   }
 
-  async updateContainerResources(): Promise<void> {} // there are none
+  async updateContainerResources(): Promise<void> {} // this runtime enforces no limits
 
-  async removeUnusedImages(): Promise<void> {} // they are files that people have written
+  async removeUnusedImages(): Promise<void> {} // catalog files are written by users
 
   async imageFolder(): Promise<undefined> {}
 

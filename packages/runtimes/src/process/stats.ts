@@ -2,7 +2,7 @@ import { listPids, readStat } from '../local/proc.js';
 import { sumOf } from '../local/process-usage.js';
 import type { ContainerStats } from '../runtime.js';
 
-/** Sums up /proc over the session that each container's main process leads. One pass over all processes, made only when somebody asks. */
+/** Sums /proc usage over the session of each container's main process, in one pass on demand. */
 export function statsOf(
   containers: readonly { readonly id: string; readonly sessionId: number; readonly dir: string }[],
 ): ReadonlyMap<string, ContainerStats> {

@@ -12,14 +12,14 @@ interface Stray {
 }
 
 /**
- * Ends containers that still run although their records are gone: somebody deleted the folder under a running kubelet.
- * Only their shims' command lines tell of them then.
- * @param dir the folder that had a folder per container
- * @returns how many there were
+ * Stops running containers whose records are gone because their directory was deleted. They are
+ * found by their shims' command lines.
+ * @param dir the parent of the per-container directories
+ * @returns how many were found
  */
 export async function stopStrays(dir: string, graceMs: number, clock: Clock): Promise<number> {
   const strays = listPids().flatMap((pid) => strayOf(pid, dir));
-  for (const { shim } of strays) signalQuietly(shim.pid, 'SIGTERM'); // it hands the signal on
+  for (const { shim } of strays) signalQuietly(shim.pid, 'SIGTERM'); // the shim forwards the signal
   const deadlineMs = clock.monotonicMs() + graceMs;
   while (strays.some(({ shim }) => isAlive(shim)) && clock.monotonicMs() < deadlineMs) await sleep(clock, pollMs);
   for (const { shim, containerId } of strays) {
@@ -40,6 +40,6 @@ function argumentsOf(pid: number): readonly string[] {
   try {
     return readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0');
   } catch {
-    return []; // gone meanwhile
+    return []; // the process has exited
   }
 }

@@ -40,7 +40,7 @@ export const busyboxFiles: readonly LocalFile[] = [
   { path: '/etc/group', text: 'root:x:0:\nada:x:1001:\npilots:x:2000:ada\n' },
 ];
 
-/** `test/busybox`, and `test/echo`, which prints its arguments: made of this machine's static busybox, without a registry. */
+/** Test images built from the host's static busybox. `test/echo` prints its arguments. */
 export const busyboxImages: readonly LocalImage[] = [
   { name: 'test/busybox', files: busyboxFiles, config: { Cmd: ['sh'] } },
   { name: 'test/ada', files: busyboxFiles, config: { Cmd: ['sh'], User: 'ada' } },

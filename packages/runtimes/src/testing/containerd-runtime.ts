@@ -16,11 +16,11 @@ import { readMounts } from '../mount-table.js';
 import { busyboxImages } from './busybox-images.js';
 import { TestContainerd } from './containerd.js';
 
-/** A containerd with the images of the tests, and runtimes that speak to it; shared by the tests of a file. */
+/** A containerd with the test images, shared by the tests of one file. */
 export class ContainerdHost {
   readonly rootDir: string;
   readonly containerd: TestContainerd;
-  /** A group of its own, so that nothing is left of it. */
+  /** A separate cgroup root, so that `stop` can remove all of the tests' cgroups. */
   readonly cgroupRoot = `flotilla-test-${process.pid}`;
 
   readonly #shared: string[] = [];
@@ -47,7 +47,7 @@ export class ContainerdHost {
     return runtime;
   }
 
-  /** A folder whose mounts are seen in containers and theirs in it, as hosts have it that CSI drivers run on. */
+  /** Creates a directory with shared mount propagation, as CSI drivers require. */
   async shared(): Promise<string> {
     const folder = join(this.rootDir, 'shared');
     await mkdir(folder);
@@ -64,7 +64,7 @@ export class ContainerdHost {
     await runtime.close();
   }
 
-  /** Everything has to be gone by then. */
+  /** Stops containerd and asserts that no mounts are left. Remove all pods first. */
   async stop(): Promise<void> {
     await this.containerd.stop();
     for (const folder of this.#shared) execFileSync('umount', [folder]);

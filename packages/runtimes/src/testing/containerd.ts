@@ -7,12 +7,12 @@ import { feature, privileged, requires, until } from '@flotilla/testing';
 
 const programs = ['/usr/bin/containerd', '/usr/bin/ctr', '/usr/sbin/runc', '/usr/lib/cni/ptp', '/bin/busybox'];
 
-/** Why there can be no containerd of a test's own here; undefined if there can. */
+/** The reason to skip tests that need containerd; undefined if they can run. */
 export function whyNoContainerd(): string | undefined {
   return requires(privileged, ...programs.map((path) => feature(path, existsSync(path)))).skip || undefined;
 }
 
-/** A containerd with all of its files in one folder. It can be killed and started again: containers outlive it. */
+/** A containerd with all its files in one directory. Containers survive its restart. */
 export class TestContainerd {
   readonly dir: string;
   readonly socketPath: string;
@@ -53,7 +53,7 @@ export class TestContainerd {
   }
 }
 
-/** Of a containerd that keeps everything in a folder. */
+/** A containerd configuration that keeps all state in `dir`. */
 export function containerdConfiguration(dir: string, socketPath: string): string {
   return `
 version = 2

@@ -13,21 +13,21 @@ import {
   StopDeadline,
 } from '../runtime.js';
 
-/** One implementation under test. `reopen` stands for a kubelet that was killed and comes back: same records, new process. */
+/** A runtime under test. `reopen` simulates a kubelet restart: a new instance, the same records. */
 export interface RuntimeUnderTest {
   readonly dir: string;
   readonly clock: Clock;
   readonly runtime: ContainerRuntime;
   /** An image whose entry point prints its arguments. */
   readonly echoImage: string;
-  /** An image with the usual small programs. */
+  /** An image with a shell and basic utilities. */
   readonly shellImage: string;
-  /** How a container names the folder that its mounts and files hang from: `$FLOTILLA_ROOT`, or nothing where it has a root of its own. */
+  /** The prefix of mount paths in a container: `$FLOTILLA_ROOT`, or empty with a real root. */
   readonly root: string;
   reopen(): Promise<ContainerRuntime>;
 }
 
-/** What every container runtime must do, whatever it runs containers with. */
+/** Registers the tests that every container runtime must pass. */
 export function runtimeContract(
   name: string,
   open: (t: TestContext) => Promise<RuntimeUnderTest>,
@@ -64,7 +64,8 @@ export function runtimeContract(
   });
 
   contract('an image that is not there and no command: the pull fails and says what to do', async ({ runtime }) => {
-    const image = { image: '127.0.0.1:1/nobody/knows:1', command: [] }; // where nobody listens
+    // nothing listens on this port
+    const image = { image: '127.0.0.1:1/nobody/knows:1', command: [] };
     assert.equal(await runtime.imageStatus(image), undefined);
     await assert.rejects(runtime.pullImage(image, []), RuntimeError);
   });
@@ -181,7 +182,8 @@ export function runtimeContract(
     assert.deepEqual(done, { stdout: 'hi\n', stderr: 'oh\n', exitCode: 4 });
     const late = await subject.runtime.execSync(id, ['sleep', '600'], 100);
     assert.equal(late.exitCode, undefined);
-    // It ends once the other has a session of its own: until then that would be killed with it.
+    // Exit only after the background process has its own session; before that, it would be killed
+    // with the command's process group.
     const leaves = ['sh', '-c', 'exec 3>&1; { setsid sh -c "echo up; sleep 0.2; echo last >&3" & } | read up; exit 3'];
     assert.deepEqual(await subject.runtime.execSync(id, leaves, 5_000), { stdout: 'last\n', stderr: '', exitCode: 3 });
     await assert.rejects(subject.runtime.execSync(id, ['nothing'], 5_000), (error: unknown) => {
@@ -241,7 +243,7 @@ export function runtimeContract(
 
   contract('a container with a target sees its processes, and leaves them alone', async (subject) => {
     const { runtime, dir } = subject;
-    if (!runtime.ownRoot) return; // whose containers see all processes anyway
+    if (!runtime.ownRoot) return; // without isolation, containers see all processes
     const sandbox = await runtime.runPodSandbox(pod('a'));
     const target = await runtime.createContainer(sandbox.id, shell(subject, 'exec sleep 4321'));
     await runtime.startContainer(target);

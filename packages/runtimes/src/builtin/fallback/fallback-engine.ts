@@ -100,7 +100,8 @@ function enterCommands({ user, capabilities, noNewPrivileges, cwd, env }: SpecPr
     `setpriv ${identity} --bounding-set=${bounding.join(',')} --ambient-caps=+sys_chroot ${noNewPrivileges ? '--no-new-privs' : ''} --`,
     `unshare --root=/${rootfsName} --wd=${quote(cwd)} --`,
     'setpriv --inh-caps=-all --ambient-caps=-all --',
-    // Under other names until here, so that they neither affect the tools nor appear in a command line.
+    // The container's variables are passed as ENTRY<n> up to this point, so that they neither
+    // affect the tools nor appear in a command line.
     `env -S '--default-signal -i -- ${env.map((_entry, index) => `\${ENTRY${index}}`).join(' ')}' $term "$@"`,
   ];
   return [

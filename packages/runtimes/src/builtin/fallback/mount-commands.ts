@@ -12,7 +12,7 @@ const devLinks = { fd: '/proc/self/fd', stdin: 'fd/0', stdout: 'fd/1', stderr: '
 export interface MountPlan {
   /** Shell commands that apply the spec's mounts below the root file system. */
   readonly commands: readonly string[];
-  /** Where the node has, before those commands run, what the container will have at a path without links. */
+  /** Maps a symlink-free container path to its source on the node, before the mounts exist. */
   readonly onNode: (path: string) => string;
 }
 

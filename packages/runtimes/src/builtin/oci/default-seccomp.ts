@@ -77,7 +77,10 @@ const byCapability: Readonly<Record<string, string>> = {
 /** `CLONE_NEW…` for mount, cgroup, UTS, IPC, user, PID and network namespaces. */
 const cloneNamespaces = 0x7e02_0000;
 const [addressFamilyAlg, addressFamilyVsock] = [38, 40];
-/** `PER_LINUX` and `PER_LINUX32`, each with and without `UNAME26`, and the query. */
+/**
+ * Allowed personality(2) values: `PER_LINUX` and `PER_LINUX32`, each with and without `UNAME26`,
+ * and 0xffffffff, which queries the current value.
+ */
 const personalities = [0, 0x8, 0x2_0000, 0x2_0008, 0xffff_ffff];
 const enosys = 38;
 

@@ -18,7 +18,7 @@ import { configFile, rootfsName } from './spec.js';
 export const ociRuntimeVariable = 'FLOTILLA_OCI_RUNTIME';
 
 export interface OciSearch {
-  /** A runtime that Flotilla has obtained is kept with the images, for all nodes that share them. */
+  /** The image directory, which also holds a downloaded runc for all nodes that share it. */
   readonly imageDir: string | undefined;
   /** Default: the value of `ociRuntimeVariable`. */
   readonly choice?: string | undefined;
@@ -28,7 +28,7 @@ export interface OciSearch {
 
 export interface OciSearchResult {
   readonly found?: { readonly runtime: OciRuntime; readonly host: Host };
-  /** Why each failed trial failed. */
+  /** The error of each candidate that failed to run a test container. */
   readonly failures: readonly string[];
 }
 

@@ -5,7 +5,7 @@ import { allCapabilities } from './capabilities.js';
 
 /** The properties of a node that a container's spec depends on. */
 export interface Host {
-  /** As Node.js names it. */
+  /** The CPU architecture, as in `process.arch`. */
   readonly arch: string;
   /** The runtime runs in a user namespace. */
   readonly rootless: boolean;

@@ -101,7 +101,7 @@ export class OciEngine implements Engine {
   }
 }
 
-/** The words that run a command in a mount namespace which has the bundle's staged mounts at `stagedPath`. */
+/** A command prefix that creates a mount namespace with the staged mounts at `stagedPath`. */
 function withStagedMounts(dir: string): readonly string[] {
   const script = 'mount -n --rbind "$1" "$2" && shift 2 && exec "$@"';
   return ['unshare', '--mount', '--propagation=slave', '/bin/sh', '-c', script, 'sh', join(dir, stagedName), stagedPath];

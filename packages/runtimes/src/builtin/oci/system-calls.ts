@@ -13,7 +13,7 @@ export interface SystemCalls {
   /** Orphaned descendants become children of this process. */
   becomeSubreaper(): void;
   listen(path: string): number;
-  /** Waits a moment for one. */
+  /** Polls the listener for a pending connection, for up to `pollMs`. */
   hasConnection(listener: number): boolean;
   /** Accepts a connection. @returns undefined if it closes without sending a descriptor */
   receiveDescriptor(listener: number): number | undefined;

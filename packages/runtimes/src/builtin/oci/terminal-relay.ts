@@ -43,6 +43,7 @@ rmSync(socketName, { force: true });
 if (runtime.exitCode !== 0) process.exit(runtime.exitCode ?? 1);
 const status = await system.waitFor(Number(readFileSync(pidFile, 'utf8')));
 await Promise.race([drained, setTimeout(lastOutputMs)]);
-// Without such a process the output is finite, and only a slow client delays its end.
+// If no background process holds the terminal open, the output is finite: wait for all of it,
+// however slow the client is.
 if (master !== undefined && system.isHungUp(master)) await drained;
 process.exit(status);

@@ -72,7 +72,10 @@ export async function createBundle(request: BundleRequest, { host, features }: N
   return spec;
 }
 
-/** @param copyCount how many of the first mounts were copied from the root file system, and so already have the pod's host IDs */
+/**
+ * @param copyCount the number of leading mounts that were copied from the root file system, and so
+ *   already have the pod's host IDs
+ */
 async function stageMounts(stage: MountStage, mounts: readonly ResolvedMount[], copyCount: number): Promise<ResolvedMount[]> {
   const staged: ResolvedMount[] = [];
   for (const [index, mount] of mounts.entries()) {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { Device, DeviceNumber } from '../oci/spec.js';
 import { entryAt } from './rootfs.js';
 
-/** Each container has its own of these. */
+/** Entries of /dev that are not passed through, because each container has its own. */
 const skipped = ['pts', 'ptmx', 'shm', 'fd', 'mqueue', 'console', '.lxc', '.lxd-mounts', '.udev'];
 
 /** The node's devices, which a privileged container gets. */

@@ -1,10 +1,13 @@
 import { RuntimeError } from '../../runtime.js';
 
-/** Whom a container runs as. */
+/** The user and groups that a container runs as. */
 export interface ContainerUser {
   readonly uid: number;
   readonly gid: number;
-  /** Supplementary groups: the one above, and the user's own ones by the image's `/etc/group` among them, as containerd has it. */
+  /**
+   * Supplementary groups. As in containerd, they include `gid` and the user's groups from the
+   * image's `/etc/group`.
+   */
   readonly groups: readonly number[];
   readonly home: string;
 }
@@ -16,12 +19,15 @@ export interface UserRequest {
   readonly runAsGroup: number | undefined;
   readonly supplementalGroups: readonly number[];
   readonly supplementalGroupsPolicy?: 'Merge' | 'Strict' | undefined;
-  /** The image's own files; empty where it has none. */
+  /** The contents of the image's `/etc/passwd` and `/etc/group`; empty if a file is missing. */
   readonly passwd: string;
   readonly group: string;
 }
 
-/** Finds user and groups as container runtimes do. @throws RuntimeError for a name that the image does not know */
+/**
+ * Resolves a container's user and groups as other container runtimes do.
+ * @throws RuntimeError if the image does not define a user or group name
+ */
 export function findUser(request: UserRequest): ContainerUser {
   const [userText = '', groupText] = request.imageUser.split(':');
   const users = parse(request.passwd);

@@ -68,7 +68,7 @@ export function resolveInRoot(path: string, onNode: (path: string) => string): s
   return resolved;
 }
 
-/** The node's path of what the image has at `path`. */
+/** Resolves a path inside the root file system to a path on the node. */
 export function pathInRootfs(rootfs: string, path: string): string {
   const onNode = (inside: string) => join(rootfs, inside);
   return onNode(resolveInRoot(path, onNode));

@@ -37,7 +37,7 @@ export function parseSeccompProfile(text: string, arch: string, capabilities: re
     if (typeof value === 'number' && !Number.isSafeInteger(value)) throw new Error(`${key}: must be an integer below 2^53`);
     return value ?? undefined;
   });
-  // runc takes a profile without a default action for no profile.
+  // runc treats a profile without a default action as unconfined.
   if (!/^SCMP_ACT_/.test(profile.defaultAction))
     throw new Error(`defaultAction: ${JSON.stringify(profile.defaultAction)} is not an action`);
   const outcomes = ({ caps = [], arches = [], minKernel }: Condition = {}) => [

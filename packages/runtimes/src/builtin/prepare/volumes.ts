@@ -16,7 +16,8 @@ export async function imageVolumes(bundle: string, image: ImageConfig, mounts: r
   const volumes: Mount[] = [];
   for (const containerPath of Object.keys(image.Volumes ?? {})) {
     const content = inImage(containerPath);
-    // containerd also mounts one below a volume of the pod. Here that would hide data that the volume already holds.
+    // Skip a VOLUME at or below a pod volume. containerd mounts one below a pod volume, but here
+    // that would hide the volume's existing data.
     const isCovered = mounts.some((mount) => `${content}/`.startsWith(`${inImage(mount.containerPath)}/`));
     if (isCovered || content === inImage('/')) continue;
     const hostPath = join(bundle, writableName, `volume-${volumes.length}`);

@@ -13,7 +13,7 @@ const command = promisify(execFile);
 
 /** Mounts and devices: what every engine provides. */
 export function mountSuite(test: EngineTest): void {
-  test("volumes are where they were asked for, through the image's links, read-only when they are to be", async (subject) => {
+  test("mounts volumes at their paths, follows the image's symlinks and honors readOnly", async (subject) => {
     const file = join(subject.dir, 'a file');
     await writeFile(file, 'content\n');
     const plain = shell(subject, 'cat "/run/secrets/the file" /etc/one; echo x >>/etc/one; echo $?');
@@ -65,7 +65,7 @@ export function mountSuite(test: EngineTest): void {
     });
   }
 
-  test("a privileged container sees the host's devices, and no other does", async (subject) => {
+  test("only a privileged container sees the host's devices", async (subject) => {
     const device = readdirSync('/dev').find((name) => /^(loop-control|fuse|kmsg|hwrng)$/.test(name));
     assert.ok(device !== undefined, 'this machine has devices');
     const script = `stat -c %t:%T /dev/${device} 2>/dev/null || echo none; echo x >/dev/null; ls -A /dev/shm | grep -c '^[^/]'`;
@@ -75,10 +75,10 @@ export function mountSuite(test: EngineTest): void {
     assert.deepEqual(await outputOf(subject, script), ['none', '0']);
   });
 
-  test('mounts pass between host and container where a volume wants it, in the direction that it wants', async (subject, t) => {
+  test('mounts propagate between host and container according to mountPropagation', async (subject, t) => {
     const folders = ['None', 'HostToContainer', 'Bidirectional'] as const;
     const volume = await mkdtemp(join(tmpdir(), 'flotilla-mounts-'));
-    // A mount of its own: whatever this machine shares or not stays as it is.
+    // Use a separate tmpfs, so that the propagation of the machine's own mounts does not change.
     await command('mount', ['-t', 'tmpfs', 'tmpfs', volume]);
     t.after(async () => {
       for (const { path } of mountsBelow(await readMounts(), volume)) await command('umount', [path]);
@@ -99,7 +99,8 @@ export function mountSuite(test: EngineTest): void {
       readOnly: false,
       ...(name !== 'None' && { propagation: name }),
     }));
-    // Other tests mount and unmount meanwhile: in the temporary folder, and network namespaces in /run.
+    // Ignore the mounts of concurrent tests: in the temporary directory, and network namespaces in
+    // /run.
     const ofTests = [tmpdir(), '/run/'];
     const lasting = async () =>
       (await readMounts()).map(({ path }) => path).filter((path) => !ofTests.some((folder) => path.startsWith(folder)));
@@ -124,7 +125,7 @@ export function mountSuite(test: EngineTest): void {
     );
   });
 
-  test('a container may have files and folders of its own in /dev', async (subject) => {
+  test('files and directories can be mounted below /dev', async (subject) => {
     const word = join(subject.dir, 'word');
     await writeFile(word, '');
     const config = {

@@ -7,7 +7,7 @@ import { cgroups, type EngineTest, outputOf, outputWith } from './subject.js';
 
 /** What runc and crun provide, and the fallback does not. */
 export function ociSuite(test: EngineTest): void {
-  test('a container has the seccomp filter that it asks for, and so has what is run in it later', async (subject) => {
+  test('the requested seccomp profile applies to the container and to exec', async (subject) => {
     const mode = 'grep Seccomp: /proc/self/status | cut -f2';
     const script = `${mode}; busybox unshare -U true 2>&1 || echo refused`;
     const refused = ['2', 'unshare: unshare(0x10000000): Operation not permitted', 'refused'];
@@ -30,7 +30,7 @@ export function ociSuite(test: EngineTest): void {
     }
   });
 
-  test('a seccomp profile of the node holds; one that is missing or broken keeps the container from being made', async (subject) => {
+  test('a Localhost seccomp profile is enforced, and a missing or invalid one fails container creation', async (subject) => {
     const folder = join(subject.dir, 'seccomp');
     await mkdir(folder);
     const profile = (localhost: string) => ({ type: 'Localhost', localhost }) as const;

@@ -11,7 +11,7 @@ import { cgroups, type EngineTest, outputOf, outputWith } from './subject.js';
 
 /** Users, privileges, signals and streams: what every engine provides. */
 export function processSuite(test: EngineTest): void {
-  test('a container is whom the image or the pod names, and may do what containers may', async (subject) => {
+  test('a container runs with the user, groups and capabilities from its image and securityContext', async (subject) => {
     const who = 'id -u; id -g; id -G; grep CapEff /proc/self/status | cut -f2';
     // Without a device filter there is no CAP_MKNOD.
     const defaults = subject.engine !== 'none' && cgroups() === undefined ? '00000000a80425fb' : '00000000a00425fb';
@@ -37,14 +37,14 @@ export function processSuite(test: EngineTest): void {
     ]);
   });
 
-  test('the kernel knows which container is to be killed first when memory runs out', async (subject) => {
+  test("sets the container's oom_score_adj", async (subject) => {
     const plain = shell(subject, 'cat /proc/self/oom_score_adj');
     const id = await run(subject, { ...plain, resources: { ...plain.resources, oomScoreAdj: 900 } });
     await untilState(subject, id, 'CONTAINER_EXITED');
     assert.match(await readFile(plain.logPath, 'utf8'), / F 900\n$/);
   });
 
-  test('a pod that wants no root gets none', async (subject) => {
+  test('runAsNonRoot rejects root and non-numeric image users', async (subject) => {
     await assert.rejects(
       outputOf(subject, 'id', { runAsNonRoot: true }),
       /container has runAsNonRoot and image will run as root/,
@@ -56,7 +56,7 @@ export function processSuite(test: EngineTest): void {
     assert.deepEqual(await outputOf(subject, 'id -u', { runAsNonRoot: true, runAsUser: 1000 }), ['1000']);
   });
 
-  test('a read-only root is one, and no privileges come back by a program', async (subject) => {
+  test('enforces readOnlyRootFilesystem and no_new_privs', async (subject) => {
     const script = 'touch /file 2>&1; touch /dev/shm/file && echo shm; grep NoNewPrivs /proc/self/status | cut -f2';
     assert.deepEqual(await outputOf(subject, script, { readOnlyRootFilesystem: true, noNewPrivileges: true }), [
       'touch: /file: Read-only file system',
@@ -65,13 +65,13 @@ export function processSuite(test: EngineTest): void {
     ]);
   });
 
-  test('the host keeps its kernel to itself', async (subject) => {
+  test('kernel paths are masked or read-only, and host processes are hidden', async (subject) => {
     const script =
       'echo 1 2>/dev/null >/proc/sys/kernel/panic || echo refused; cat /proc/kcore 2>/dev/null | wc -c; ls /sys/firmware | wc -l; echo /proc/[0-9]*';
     assert.deepEqual(await outputOf(subject, script), ['refused', '0', '0', '/proc/1']);
   });
 
-  test('containers that share their processes see one another, and leave nothing behind', async (subject) => {
+  test('containers in a shared PID namespace see each other, and removing one kills all its processes', async (subject) => {
     const sandbox = await subject.runtime.runPodSandbox({ ...pod('a'), shareProcesses: true });
     const start = async (name: string, script: string) => {
       const config = { ...shell(subject, script), name, logPath: join(subject.dir, `${name}.log`) };
@@ -93,7 +93,7 @@ export function processSuite(test: EngineTest): void {
   });
 
   test(
-    'a container that uses up its memory is killed, and its status says why',
+    'a container that exceeds its memory limit is OOMKilled',
     async (subject) => {
       const plain = shell(subject, 'busybox dd if=/dev/zero of=/dev/null bs=100M count=1');
       const id = await run(subject, { ...plain, resources: { ...plain.resources, memoryBytes: 16 * 1024 * 1024 } });
@@ -152,7 +152,7 @@ export function processSuite(test: EngineTest): void {
     assert.equal((await subject.runtime.containerStatus(id))?.exitCode, 3);
   });
 
-  test('what an exec leaves in the background survives it; one that times out is killed', async (subject) => {
+  test('background processes survive their exec, and an exec that times out is killed', async (subject) => {
     const id = await run(subject, shell(subject, 'exec sleep 600'));
     const exec = (script: string, timeoutMs = 20_000) => subject.runtime.execSync(id, ['sh', '-c', script], timeoutMs);
     await exec('sleep 601 >/dev/null 2>&1 &');
@@ -197,7 +197,7 @@ export function processSuite(test: EngineTest): void {
     cgroups,
   );
 
-  test('an AppArmor profile that cannot be enforced stops the container', async (subject) => {
+  test('a container with an unenforceable AppArmor profile does not start', async (subject) => {
     await assert.rejects(outputOf(subject, 'true', { appArmor: { type: 'Localhost', localhost: 'absent' } }), /apparmor/i);
   });
 }

@@ -65,7 +65,7 @@ const containerState = (number: number) =>
 
 export const containerFilter = new Message({ id: text(1), podSandboxId: text(3), labelSelector: textMap(4) });
 
-/** As lists have it. */
+/** An item of a `ListContainers` response. */
 export const containerItem = new Message({
   id: text(1),
   podSandboxId: text(2),

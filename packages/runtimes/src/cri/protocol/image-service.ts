@@ -24,7 +24,7 @@ const credentials = new Message({
 
 const fileSystem = new Message({ fsId: one(2, new Message({ mountpoint: text(1) })), usedBytes: one(3, number64) });
 
-/** What this kubelet calls of CRI's `ImageService`. */
+/** The methods of CRI's `ImageService` that the kubelet uses. */
 export const imageService = {
   listImages: method('ListImages', nothing, new Message({ images: many(1, image) })),
   imageStatus: method('ImageStatus', new Message({ image: one(1, imageSpec) }), new Message({ image: one(1, image) })),

@@ -30,7 +30,7 @@ const runtimeHandler = new Message({
 });
 const condition = new Message({ type: text(1), status: flag(2), reason: text(3), message: text(4) });
 
-/** What this kubelet calls of CRI's `RuntimeService`. */
+/** The methods of CRI's `RuntimeService` that the kubelet uses. */
 export const runtimeService = {
   version: method(
     'Version',

@@ -36,7 +36,7 @@ const sandboxState = (number: number) => choice(number, ['SANDBOX_READY', 'SANDB
 
 export const sandboxFilter = new Message({ id: text(1), labelSelector: textMap(3) });
 
-/** As lists have it. */
+/** An item of a `ListPodSandbox` response. */
 export const sandboxItem = new Message({
   id: text(1),
   metadata: one(2, sandboxMetadata),
