@@ -7,9 +7,9 @@ export function digestOf(data: Buffer | string): string {
 }
 
 /**
- * Hands on what it reads, and fails at the end when it was something else than what was asked for.
+ * Passes a stream through, and throws at its end if the digest does not match.
  * @param digest `sha256:…`
- * @param what names it in the error: `layer`
+ * @param what the content's name in the error, such as `layer`
  */
 export async function* verified(source: AsyncIterable<Buffer>, digest: string, what: string): AsyncIterable<Buffer> {
   const hash = createHash('sha256');

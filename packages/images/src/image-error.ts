@@ -1,6 +1,6 @@
 import { ConfigError } from '@flotilla/base';
 
-/** Why an image cannot be had, by gRPC's names, as a container runtime tells them to a kubelet. */
+/** The gRPC status codes that a CRI runtime would return for image errors. */
 export type ImageErrorCode =
   | 'InvalidArgument'
   | 'NotFound'
@@ -10,11 +10,11 @@ export type ImageErrorCode =
   | 'ResourceExhausted'
   | 'DataLoss';
 
-/** An expected failure around images. `message` is in the words of containerd, where it has any. */
+/** An expected image failure. `message` matches containerd's where it has an equivalent. */
 export class ImageError extends ConfigError {
   override readonly name = 'ImageError';
   readonly code: ImageErrorCode;
-  /** The same may work a moment later: a broken connection, a registry that is overloaded. */
+  /** A retry may succeed, as after a broken connection or from an overloaded registry. */
   readonly isTransient: boolean;
 
   constructor(code: ImageErrorCode, message: string, isTransient = false) {
@@ -24,7 +24,7 @@ export class ImageError extends ConfigError {
   }
 }
 
-/** Refusals of the file system that are no bug of ours. */
+/** File system errors that are expected failures, not bugs. */
 const fileErrorCodes: Readonly<Record<string, ImageErrorCode>> = {
   ENOSPC: 'ResourceExhausted',
   EDQUOT: 'ResourceExhausted',
@@ -34,7 +34,7 @@ const fileErrorCodes: Readonly<Record<string, ImageErrorCode>> = {
   EROFS: 'FailedPrecondition',
 };
 
-/** The same failure, told by the one who asked. What is no expected failure is returned as it is. */
+/** Prefixes an expected error's message with context. Other errors are returned unchanged. */
 export function withContext(context: string, error: unknown): unknown {
   if (error instanceof ImageError) return new ImageError(error.code, `${context}: ${error.message}`, error.isTransient);
   const { code, message } = (error ?? {}) as NodeJS.ErrnoException;

@@ -1,4 +1,4 @@
-/** How an image wants its program to be started: `config` of the OCI image configuration. */
+/** The execution parameters of an image: `config` in the OCI image configuration. */
 export interface ImageConfig {
   /** `nginx`, `1000`, `1000:1000`. */
   readonly User?: string;
@@ -12,7 +12,7 @@ export interface ImageConfig {
   readonly ExposedPorts?: Readonly<Record<string, object>>;
 }
 
-/** An image of which every layer lies unpacked on this machine. */
+/** An image whose layers are all unpacked on this machine. */
 export interface StoredImage {
   /** `sha256:…` of the image's configuration, as Docker and containerd show it. */
   readonly id: string;
@@ -20,9 +20,9 @@ export interface StoredImage {
   readonly repoTags: readonly string[];
   /** `docker.io/library/nginx@sha256:…`. */
   readonly repoDigests: readonly string[];
-  /** What its files take up on disk, layers that it shares with others included. */
+  /** The total size of its files, including layers shared with other images. */
   readonly sizeBytes: number;
   readonly config: ImageConfig;
-  /** Folders directly below `ImageStore.layersDir`, the lowest first. */
+  /** Directory names in `ImageStore.layersDir`, lowest layer first. */
   readonly layers: readonly string[];
 }

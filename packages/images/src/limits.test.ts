@@ -21,7 +21,7 @@ async function temporaryDir(t: TestContext): Promise<string> {
   return dir;
 }
 
-test("an archive's documents are limited one by one and in total", async (t) => {
+test("limits the size of an archive's manifests and configs, individually and in total", async (t) => {
   const dir = await temporaryDir(t);
   const read = () => readImages(dir, new BlobUnpacker(silentLogger));
   await symlink('/dev/zero', join(dir, 'manifest.json'));
@@ -51,7 +51,7 @@ test('a PAX header and the metadata of a whole layer are limited', async () => {
   }
 });
 
-test("a registry's error message and token are not read to their end", async (t) => {
+test("stops reading a registry's error or token response at the size limit", async (t) => {
   const registry = await startFakeRegistry();
   t.after(() => registry.stop());
   const store = await ImageStore.open({ dir: await temporaryDir(t), log: silentLogger, clock: realClock });

@@ -1,7 +1,7 @@
-/** Layers of one image that are downloaded and unpacked at once; containerd's `max_concurrent_downloads`. */
+/** Concurrent layer downloads per image, as containerd's `max_concurrent_downloads`. */
 export const parallelLayersMax = 3;
 
-/** Manifests, indexes and configurations are small; containerd refuses larger ones too. */
+/** The size limit of a manifest, index or image config. containerd rejects larger ones too. */
 export const documentBytesMax = 4 * 1024 * 1024;
 
 /** All manifests and configurations of one archive, which may list a document many times. */
@@ -16,25 +16,25 @@ export const zstdWindowBytesMax = 128 * 1024 * 1024;
 /** The names, link targets and attributes that are held until a layer ends: over a million typical files. */
 export const layerMetadataBytesMax = 256 * 1024 * 1024;
 
-/** overlayfs mounts no more lower folders than its options have room for; Docker's limit. */
+/** Docker's layer limit. The lower directories must fit into the overlayfs mount options. */
 export const layersMax = 127;
 
-/** Until a registry has begun to answer. */
+/** How long to wait for a registry's response headers. */
 export const headersTimeoutMs = 30_000;
 
-/** Between two pieces of a download; the kubelet and containerd give up on a pull without progress too. */
+/** The idle timeout of a download. containerd also cancels a pull that makes no progress. */
 export const bodyTimeoutMs = 60_000;
 
 export const connectTimeoutMs = 15_000;
 
-/** Attempts in a row without a single byte of progress. */
+/** The limit on consecutive download attempts that receive no data. */
 export const attemptsMax = 5;
 
 export const retryDelay = { baseMs: 200, maxMs: 10_000 };
 
 export const redirectsMax = 10;
 
-/** What `tar` has to say is kept to its first words. */
+/** How much of a helper program's stderr is kept for the error message. */
 export const stderrCharsMax = 2_000;
 
 /** As in Go's archive/tar. */
@@ -44,14 +44,14 @@ export const sparseMapBytesMax = 1024 * 1024;
 export const pathBytesMax = 4_096;
 export const symlinksMax = 40;
 
-/** Indexes and manifests that are read in search of this platform's image. */
+/** How many indexes and manifests are read to find this platform's image. */
 export const manifestReadsMax = 16;
 
-/** A registry that asks for a longer pause fails the pull; the kubelet's back-off takes over. */
+/** A longer `Retry-After` fails the pull, and the kubelet's back-off takes over. */
 export const retryAfterMsMax = 30_000;
 
 /** The kubelet's limit for credential providers. */
 export const credentialProgramTimeoutMs = 60_000;
 
-/** Longer than any pull takes between its first layer and its last. */
+/** The minimum age of an unreferenced layer before it is deleted: longer than any pull takes. */
 export const orphanAgeMsMin = 3_600_000;

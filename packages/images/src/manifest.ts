@@ -3,7 +3,7 @@ import type { ImageConfig } from './image.js';
 import { ImageError } from './image-error.js';
 import { layersMax } from './limits.js';
 
-/** Names a document or layer by its content. */
+/** An OCI content descriptor. */
 export interface Descriptor {
   readonly mediaType?: string;
   readonly digest: string;
@@ -28,7 +28,7 @@ export interface Manifest {
   readonly layers: readonly Descriptor[];
 }
 
-/** The document that an image's id is the digest of. */
+/** The OCI image configuration. Its digest is the image ID. */
 export interface ImageConfiguration {
   readonly config: ImageConfig;
   readonly rootfs: { readonly diff_ids: readonly string[] };
@@ -66,12 +66,12 @@ export function parseConfiguration(bytes: Buffer): ImageConfiguration {
   const diffIds = (value['rootfs'] as { diff_ids?: unknown } | undefined)?.diff_ids;
   if (!Array.isArray(diffIds) || !diffIds.every((id) => typeof id === 'string' && digestPattern.test(id)))
     throw new ImageError('InvalidArgument', 'the image configuration names no layers: "rootfs.diff_ids" is missing');
-  // Go's programs write `null` for what is not there.
+  // Go tools encode unset fields as `null`.
   const config = Object.entries(value['config'] ?? {}).filter(([, member]) => member !== null);
   return { config: Object.fromEntries(config), rootfs: { diff_ids: diffIds } };
 }
 
-/** Each layer's archive with the digest of its content. */
+/** Pairs each layer archive with its diff ID, the digest of its uncompressed content. */
 export function pairLayers<T>(archives: readonly T[], { rootfs }: ImageConfiguration): [T, string][] {
   if (archives.length !== rootfs.diff_ids.length) {
     const counts = `${archives.length} and ${rootfs.diff_ids.length}`;

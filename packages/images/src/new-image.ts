@@ -1,19 +1,19 @@
-/** An image on its way into the store. */
+/** An image to be added to the store. */
 export interface NewImage {
-  /** In full: `docker.io/library/nginx:latest`, `docker.io/library/nginx@sha256:…`. */
+  /** Fully qualified: `docker.io/library/nginx:latest`, `docker.io/library/nginx@sha256:…`. */
   readonly names: readonly string[];
-  /** The document that its id is the digest of. */
+  /** The OCI image configuration. Its digest is the image ID. */
   readonly configuration: Buffer;
   /** The lowest first. */
   readonly layers: readonly NewLayer[];
-  /** Made of this machine's own files: no registry has it, and it stands for every tag of its name. */
+  /** Built from this machine's files. It is never pulled, and matches every tag of its name. */
   readonly isOwn?: boolean;
 }
 
 export interface NewLayer {
-  /** `sha256:…`, the same for the same content. */
+  /** The layer's content digest, `sha256:…`. */
   readonly diffId: string;
-  /** Puts its files into an empty folder; not called for a layer that is there already. */
+  /** Unpacks the layer into an empty directory. Not called if the layer is already stored. */
   fill(
     folder: string,
     signal: AbortSignal,

@@ -21,21 +21,21 @@ const cases = [
 ] as const;
 
 for (const [wanted, offered, chosen] of cases) {
-  test(`${wanted} takes ${chosen} of ${offered.join(', ')}`, () => assert.equal(choose(wanted, ...offered), chosen));
+  test(`${wanted} selects ${chosen} from ${offered.join(', ')}`, () => assert.equal(choose(wanted, ...offered), chosen));
 }
 
-test('an entry that names no platform is the last resort', () => {
+test('a manifest without a platform is selected only if no other matches', () => {
   const silent = { digest: 'silent', size: 1 };
   const wanted = { os: 'linux', architecture: 'amd64' };
   assert.equal(choosePlatform([silent, manifest('linux/amd64')], wanted)?.digest, 'linux/amd64');
   assert.equal(choosePlatform([manifest('linux/s390x'), silent], wanted)?.digest, 'silent');
 });
 
-test('the first of equals wins', () => {
+test('the first of equally good matches is selected', () => {
   assert.equal(choose('linux/amd64', 'linux/amd64', 'linux/amd64/v1'), 'linux/amd64');
 });
 
-test('Node.js names processors otherwise', () => {
+test('maps Node.js architecture names to OCI names', () => {
   assert.deepEqual(hostPlatform('x64'), { os: 'linux', architecture: 'amd64' });
   assert.deepEqual(hostPlatform('arm64'), { os: 'linux', architecture: 'arm64' });
 });

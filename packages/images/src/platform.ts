@@ -1,20 +1,20 @@
 import type { Descriptor, Platform } from './manifest.js';
 
-/** What programs of this machine are made for, in the names of the OCI format. */
+/** This machine's OCI platform. */
 export function hostPlatform(arch: string = process.arch): Platform {
   const architecture = { x64: 'amd64', ia32: '386', ppc64: 'ppc64le', mips64el: 'mips64le' }[arch] ?? arch;
   return { os: 'linux', architecture, ...(architecture === 'arm' && { variant: armVariant() }) };
 }
 
-/** The least that Node.js was built for: older ARM processors run nothing newer. */
+/** The ARM version that Node.js was built for, which the CPU is known to support. */
 function armVariant(): string {
   const { arm_version: version } = process.config.variables as { arm_version?: string };
   return `v${version ?? '7'}`;
 }
 
 /**
- * The image of an index that suits the platform best, by containerd's order: on ARM also those for older processors, newest first, and
- * 32-bit ones for want of 64-bit ones.
+ * Selects the best manifest for a platform, in containerd's order. On ARM it falls back to older
+ * variants, newest first, and from 64-bit to 32-bit.
  */
 export function choosePlatform(manifests: readonly Descriptor[], wanted: Platform): Descriptor | undefined {
   const wishes = acceptable(wanted);
@@ -24,9 +24,9 @@ export function choosePlatform(manifests: readonly Descriptor[], wanted: Platfor
     .sort((a, b) => a.rank - b.rank)[0]?.manifest;
 }
 
-/** @returns less for better, -1 for no match */
+/** @returns a lower rank for a better match, or -1 for no match */
 function rank(platform: Platform | undefined, wishes: readonly Platform[]): number {
-  if (platform === undefined) return wishes.length; // it may be for any; what says so is better
+  if (platform === undefined) return wishes.length; // ranks below every explicit match
   const { os, architecture, variant } = normal(platform);
   return wishes.findIndex((wish) => wish.os === os && wish.architecture === architecture && wish.variant === variant);
 }
@@ -40,7 +40,7 @@ function acceptable(wanted: Platform): Platform[] {
   return [{ os, architecture }];
 }
 
-/** Variants that say nothing are left out of some indexes and written into others. */
+/** Normalizes default variants, which some indexes omit and others spell out. */
 function normal({ os, architecture, variant }: Platform): Platform {
   if (architecture === 'arm64')
     return variant === undefined || variant === '8' || variant === 'v8' ? { os, architecture } : { os, architecture, variant };

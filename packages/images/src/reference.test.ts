@@ -22,7 +22,7 @@ const names = {
 };
 
 for (const [text, name] of Object.entries(names)) {
-  test(`${text} is ${name}`, () => assert.equal(parseReference(text).name, name));
+  test(`normalizes ${text} to ${name}`, () => assert.equal(parseReference(text).name, name));
 }
 
 const wrong = {
@@ -39,7 +39,7 @@ const wrong = {
 };
 
 for (const [text, why] of Object.entries(wrong)) {
-  test(`"${text}" is no name: ${why}`, () => {
+  test(`rejects "${text}": ${why}`, () => {
     assert.throws(() => parseReference(text), new ImageError('InvalidArgument', `couldn't parse image name "${text}": ${why}`));
   });
 }

@@ -1,6 +1,6 @@
 import { ImageError } from './image-error.js';
 
-/** Which image of which registry: what people write as `nginx`, in full. */
+/** A parsed, fully qualified image reference. */
 export interface Reference {
   /** `docker.io`, `localhost:5000`. */
   readonly domain: string;
@@ -25,9 +25,9 @@ const digestPattern = /^[A-Za-z][A-Za-z0-9]*(?:[-_+.][A-Za-z][A-Za-z0-9]*)*:[0-9
 const sha256Pattern = /^sha256:[0-9a-f]{64}$/;
 
 /**
- * Completes a name as Docker, containerd and the kubelet do: registry `docker.io`, there folder `library/`, tag `latest`. Where a tag and a
- * digest are given, the digest alone counts.
- * @throws ImageError `InvalidArgument`, in the words of the kubelet's `InvalidImageName`
+ * Normalizes an image reference as Docker, containerd and the kubelet do. The defaults are the
+ * registry `docker.io`, its namespace `library/` and the tag `latest`. A digest overrides a tag.
+ * @throws ImageError `InvalidArgument`, with the message of the kubelet's `InvalidImageName`
  */
 export function parseReference(text: string): Reference {
   const fail = (why: string): never => {

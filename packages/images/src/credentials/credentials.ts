@@ -1,9 +1,9 @@
-/** What logs in at a registry: a name with its password, or one of the tokens that `docker login` leaves instead. */
+/** Registry credentials: a username and password, or a token stored by `docker login`. */
 export interface Credentials {
   readonly username?: string;
   readonly password?: string;
-  /** Exchanged for a token of the registry's at each pull. */
+  /** An OAuth2 refresh token, exchanged for a bearer token on each pull. */
   readonly identityToken?: string;
-  /** Sent to the registry as it is. */
+  /** A bearer token, sent to the registry unchanged. */
   readonly registryToken?: string;
 }

@@ -5,7 +5,7 @@ import { credentialsFor } from './keyring.js';
 const auth = (text: string) => Buffer.from(text).toString('base64');
 const config = (...places: string[]) =>
   JSON.stringify({ auths: Object.fromEntries(places.map((place) => [place, { auth: auth(`user:${place}`) }])) });
-/** The places whose credentials are given, in order. */
+/** Returns the keys of the credentials that match an image, in order. */
 const placesFor = (image: string, ...configs: string[]) => credentialsFor(image, configs).map(({ password }) => password);
 
 // As in Kubernetes' pkg/credentialprovider/keyring_test.go.
@@ -32,17 +32,17 @@ const matches = [
 ] as const;
 
 for (const [place, image, matched] of matches) {
-  test(`credentials for ${place} are ${matched ? '' : 'not '}for ${image}`, () => {
+  test(`credentials for ${place} are ${matched ? '' : 'not '}used for ${image}`, () => {
     assert.deepEqual(placesFor(image, config(place)), matched ? [place] : []);
   });
 }
 
-test('the most exact ones come first, of all secrets', () => {
+test('the most specific credentials come first, across all secrets', () => {
   const secrets = [config('quay.io', 'quay.io/coreos/etcd'), config('quay.io/coreos', 'other.io')];
   assert.deepEqual(placesFor('quay.io/coreos/etcd:v3', ...secrets), ['quay.io/coreos/etcd', 'quay.io/coreos', 'quay.io']);
 });
 
-test('both kinds of secrets are read; what cannot be read counts as empty', () => {
+test('reads .dockerconfigjson and .dockercfg, and ignores invalid secrets', () => {
   const old = JSON.stringify({ 'a.io': { username: 'me', password: 'pw' } });
   assert.deepEqual(credentialsFor('a.io/x', [old, 'no JSON', 'null', '{"auths":{"a.io":{"auth":"bm9jb2xvbg=="}}}']), [
     { username: 'me', password: 'pw' },

@@ -11,7 +11,7 @@ interface Entry {
   readonly registrytoken?: string;
 }
 
-/** Where credentials are for: `*.example.com:5000/team`. */
+/** A parsed credential key or image name, such as `*.example.com:5000/team`. */
 interface Place {
   readonly hostParts: readonly string[];
   readonly port: string;
@@ -21,9 +21,11 @@ interface Place {
 const dockerHub = 'index.docker.io';
 
 /**
- * The credentials that a pod's image pull secrets have for an image, the most exact first, as in Kubernetes' `pkg/credentialprovider/keyring.go`.
- * @param image its name as people write it
- * @param configs the secrets' data, decoded: `.dockerconfigjson` (`{"auths": {…}}`) or `.dockercfg` (`{…}`). One that cannot be read counts as empty
+ * Returns the credentials in a pod's image pull secrets that match an image, most specific first,
+ * as in Kubernetes' `pkg/credentialprovider/keyring.go`.
+ * @param image the image reference, short or fully qualified
+ * @param configs the secrets' decoded data: `.dockerconfigjson` (`{"auths": {…}}`) or `.dockercfg`
+ *   (`{…}`). Invalid ones are ignored.
  */
 export function credentialsFor(image: string, configs: readonly string[]): Credentials[] {
   const entries = configs.flatMap(readConfig).map(([location, credentials]) => ({ key: keyOf(location), credentials }));
@@ -48,7 +50,8 @@ function readConfig(text: string): [string, Credentials][] {
   } catch {
     return [];
   }
-  const entries = (value?.auths ?? value ?? {}) as Record<string, Entry>; // a `.dockercfg` is the inner part alone
+  // `.dockercfg` has no `auths` wrapper
+  const entries = (value?.auths ?? value ?? {}) as Record<string, Entry>;
   return Object.entries(entries).flatMap(([location, entry]) => {
     const credentials = credentialsOf(entry ?? {});
     return credentials === undefined ? [] : [[location, credentials]];
@@ -66,7 +69,7 @@ function credentialsOf({ username = '', password = '', auth, identitytoken, regi
     : { username: decoded.slice(0, colon), password: decoded.slice(colon + 1).replace(/[\n\r]+$/, '') };
 }
 
-/** `https://index.docker.io/v1/` → `index.docker.io/`, as `docker login` and `docker` itself mean the same by both. */
+/** Normalizes a credential key: `https://index.docker.io/v1/` becomes `index.docker.io`. */
 function keyOf(location: string): string {
   const [, host = '', path = ''] = /^([^/]*)(.*)$/.exec(location.replace(/^https?:\/\//, '')) ?? [];
   const rest = /^\/v[12]\//.test(path) ? path.slice(3) : path;
@@ -79,7 +82,7 @@ function placeOf(name: string): Place {
   return { hostParts: hostname.split('.'), port, path };
 }
 
-/** Ports must be the same, a path must be the beginning; each part of a host may have wildcards. */
+/** The ports must be equal and the path a prefix. Each host label may contain wildcards. */
 function covers(place: Place, image: Place): boolean {
   return (
     place.port === image.port &&
@@ -98,6 +101,6 @@ function globPattern(glob: string): RegExp {
   try {
     return new RegExp(`^${pattern}$`);
   } catch {
-    return /(?!)/; // a bracket without its end matches nothing
+    return /(?!)/; // an unclosed bracket matches nothing
   }
 }

@@ -34,13 +34,14 @@ after(async () => {
   await rm(dir, { recursive: true, force: true });
 });
 
-/** Has skopeo write the image the way that `to` says: `oci-archive:FILE:NAME`. */
+/** Copies the test image with skopeo to a destination such as `oci-archive:FILE:NAME`. */
 const copy = (to: string) =>
   run(
     'skopeo',
     ['--insecure-policy', `--tmpdir=${dir}`, 'copy', '--src-tls-verify=false', `docker://${registry.host}/app:1`, to],
     {
-      env: { ...process.env, _CONTAINERS_ROOTLESS_UID: '1000', XDG_DATA_HOME: dir }, // where it keeps its cache
+      // skopeo's cache
+      env: { ...process.env, _CONTAINERS_ROOTLESS_UID: '1000', XDG_DATA_HOME: dir },
     },
   );
 
@@ -58,7 +59,7 @@ async function assertLoaded(path: string, names: readonly string[], options = {}
   return image!;
 }
 
-test('a file of "docker save" or "podman save", also compressed', async () => {
+test('loads a "docker save" archive, compressed or not', async () => {
   const file = join(dir, 'saved.tar');
   await copy(`docker-archive:${file}:team/app:1`);
   await assertLoaded(file, ['docker.io/team/app:1']);
@@ -66,7 +67,7 @@ test('a file of "docker save" or "podman save", also compressed', async () => {
   await assertLoaded(`${file}.gz`, ['docker.io/team/app:1']);
 });
 
-test('an OCI file and folder; the digest is a name of the image too', async () => {
+test('loads an OCI archive or layout directory, and records the repo digest', async () => {
   const file = join(dir, 'oci.tar');
   await copy(`oci-archive:${file}:localhost/app:2`);
   const image = await assertLoaded(file, ['localhost/app:2']);
@@ -76,7 +77,7 @@ test('an OCI file and folder; the digest is a name of the image too', async () =
   await assertLoaded(join(dir, 'layout'), ['docker.io/library/given:latest'], { name: 'given' });
 });
 
-test('a file of newer Docker versions: an OCI layout with a manifest.json', async () => {
+test('loads an OCI layout with a manifest.json, as newer Docker versions write', async () => {
   const layout = join(dir, 'newer');
   await copy(`oci:${layout}:1`);
   const blob = (name: string) => `blobs/${name.replace(':', '/')}`;
@@ -88,7 +89,7 @@ test('a file of newer Docker versions: an OCI layout with a manifest.json', asyn
   await assertLoaded(file, ['docker.io/library/app:new']);
 });
 
-test('what is damaged, foreign or leads outside is refused', async () => {
+test('rejects missing, corrupt and non-image archives, and symlinks that escape', async () => {
   const store = await openStore();
   const layout = join(dir, 'broken');
   await copy(`oci:${layout}:1`);

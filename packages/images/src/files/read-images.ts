@@ -11,24 +11,28 @@ import type { NewImage } from '../new-image.js';
 import { readBounded } from '../read-bounded.js';
 import { parseReference } from '../reference.js';
 
-/** One image in `manifest.json`, which `docker save` writes; paths are from the folder. */
+/** An entry of the `manifest.json` that `docker save` writes. Paths are relative to the archive. */
 interface SavedImage {
   readonly Config: string;
   readonly RepoTags?: readonly string[] | null;
   readonly Layers: readonly string[];
 }
 
-/** What an index says of an image's name: Docker and containerd write the first, in full; others the second, or only a tag there. */
+/**
+ * The index annotations that name an image. Docker and containerd write the full name to the first;
+ * other tools use the second, sometimes with only a tag.
+ */
 const nameAnnotations = ['io.containerd.image.name', 'org.opencontainers.image.ref.name'];
 
 /**
- * Finds the images of a folder: an unpacked `docker save` archive, or an OCI layout.
- * @throws ImageError when it is neither, or its files are not what it says
+ * Reads the images in a directory: an unpacked `docker save` archive or an OCI layout.
+ * @throws ImageError if it is neither, or a file is missing or fails its digest check
  */
 export async function readImages(folder: string, unpacker: BlobUnpacker): Promise<NewImage[]> {
   const readDocument = documentReader(folder);
   if (existsSync(join(folder, 'manifest.json'))) {
-    const images = JSON.parse(String(await readDocument('manifest.json'))) as SavedImage[]; // members are checked as they are read
+    // fields are checked on use
+    const images = JSON.parse(String(await readDocument('manifest.json'))) as SavedImage[];
     return inOrder(images, (image) => readSaved(folder, image, readDocument, unpacker));
   }
   if (!existsSync(join(folder, 'index.json')))
@@ -111,7 +115,7 @@ function namesOf({ digest, annotations = {} }: Descriptor): string[] {
   return [reference.name, `${reference.repository}@${digest}`];
 }
 
-/** Archives have links between their files; none may lead out. */
+/** Resolves a path to a regular file in the archive. Symlinks must not escape the archive. */
 async function inside(folder: string, path: string): Promise<string> {
   const root = await realpath(folder);
   const found = await realpath(resolve(root, path)).catch(() => undefined);

@@ -6,7 +6,7 @@ import { decompress } from './decompress.js';
 import { unpackLayer } from './unpack.js';
 import { fileRights } from './user-namespace.js';
 
-/** Makes layers of what registries and image files have: archives, compressed or not. */
+/** Unpacks layer blobs, compressed or not, from registries and image archives. */
 export class BlobUnpacker {
   readonly #log: Logger;
   readonly #rights = fileRights();

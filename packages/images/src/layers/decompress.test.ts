@@ -6,7 +6,7 @@ import { ImageError } from '../image-error.js';
 import { decompress } from './decompress.js';
 
 const text = Array.from({ length: 200 }, (_, i) => `line ${i * i}\n`).join('');
-/** The text, by `zstd -19`. */
+/** `text`, compressed with `zstd -19`. */
 const zstd = Buffer.from(
   [
     'KLUv/QRo7QwANitPErClkAOO4JJASUtkywqsiEMGAUoARwBIAH47Y5C8aR0vHRMqvF9ThcmSTK3iojeh6Pg7ddhY8iht7/AppGUfldosfZ3OGR',
@@ -18,7 +18,7 @@ const zstd = Buffer.from(
   ].join(''),
   'base64',
 );
-/** What zstd:chunked layers have between their parts: readers pass over it. */
+/** A skippable frame, as zstd:chunked layers have between their data frames. */
 const skipped = Buffer.from('502a4d180500000068656c6c6f', 'hex');
 
 async function read(data: Buffer, pieceBytes = 3) {
@@ -89,7 +89,7 @@ test('a zstd frame that needs too much memory is rejected', async () => {
   await assert.rejects(read(zeroFrame('0058', 1, 2 ** 20)), /invalid block size/);
 });
 
-test('zstd that is cut off anywhere fails', async () => {
+test('truncated zstd input fails at any offset', async () => {
   for (let bytes = 4; bytes < zstd.length; bytes += bytes < 20 || bytes > zstd.length - 20 ? 1 : 17)
     await assert.rejects(read(zstd.subarray(0, bytes), 64), /zstd: unexpected EOF/);
 });

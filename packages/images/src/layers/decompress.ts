@@ -3,7 +3,7 @@ import { createGunzip } from 'node:zlib';
 import { ImageError } from '../image-error.js';
 import { decompressZstd, isZstd } from './zstd.js';
 
-/** Layers are what their first bytes say; registries and archives name the compression wrongly, or not at all. */
+/** Detects compression by magic bytes, since media types are often wrong or missing. */
 export async function* decompress(source: AsyncIterable<Buffer>): AsyncIterable<Buffer> {
   const chunks = source[Symbol.asyncIterator]();
   let head: Buffer = Buffer.alloc(0);
@@ -21,14 +21,14 @@ export async function* decompress(source: AsyncIterable<Buffer>): AsyncIterable<
 async function* gunzip(source: AsyncIterable<Buffer>): AsyncIterable<Buffer> {
   const codec = createGunzip();
   const fed = pipeline(source, codec);
-  fed.catch(() => {}); // the reader of `codec` hears of it too
+  fed.catch(() => {}); // reading `codec` throws the same error
   try {
     for await (const chunk of codec) yield chunk as Buffer; // zlib yields nothing else
     await fed;
   } catch (error) {
     const { code = '', message } = error as NodeJS.ErrnoException;
     if (String(code).startsWith('Z_')) throw new ImageError('DataLoss', `gzip: ${message}`);
-    // The end came before that of the source, whose digest would then go unchecked.
+    // Trailing data: the gzip stream ended before the source, whose digest would go unchecked.
     throw ['ABORT_ERR', 'ERR_STREAM_PREMATURE_CLOSE'].includes(code) ? new ImageError('DataLoss', 'gzip: invalid header') : error;
   }
 }

@@ -54,8 +54,8 @@ export class LayerTree {
   }
 
   /**
-   * What is written after all files: the metadata of directories, symlinks, and deletions in the form that overlayfs reads.
-   * @param opaqueXattrs mark a directory that hides those of lower layers
+   * The entries to write after all files: directory metadata, symlinks and overlayfs whiteouts.
+   * @param opaqueXattrs the extended attributes that mark a directory as opaque
    */
   *finish(opaqueXattrs: Readonly<Record<string, string>>): Iterable<TarEntry> {
     for (const dir of directories(this.#root)) {
@@ -63,7 +63,7 @@ export class LayerTree {
       yield { ...dir.entry, name: dir.path || '.', type: '5', xattrs, encoding: 'latin1' };
       for (const child of dir.children.values()) if (child.kind === 'symlink') yield child.entry;
       for (const name of dir.whiteouts) {
-        // What the layer itself contains stays, in whatever order it is listed.
+        // A whiteout applies only to lower layers, regardless of the order of entries.
         const own = dir.children.get(name);
         if (own === undefined) yield { name: pathOf(dir, name), type: '3', mode: 0, encoding: 'latin1' };
         else if (own.kind === 'directory') own.isOpaque = true;

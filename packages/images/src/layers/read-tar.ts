@@ -91,7 +91,7 @@ function describe(header: Header, content: AsyncIterable<Buffer>): ReadEntry {
   return { entry, sizeBytes: integer(sparseSize), content: expandSparse(pax, integer(sparseSize), content) };
 }
 
-/** Without those that control overlayfs or belong to the host's security policy. */
+/** The extended attributes, except those that control overlayfs or the host's security policy. */
 function xattrsOf(pax: Pax): Pax {
   return Object.fromEntries(
     Object.entries(pax).flatMap(([key, value]) => {

@@ -7,8 +7,9 @@ import type { FileRights } from './user-namespace.js';
 const unreadCodes = new Set(['EPIPE', 'ECONNRESET', 'ERR_STREAM_PREMATURE_CLOSE']);
 
 /**
- * Unpacks a trusted archive with the machine's GNU tar: Node.js cannot create device nodes, FIFOs or extended attributes.
- * @throws ImageError with what `tar` says; or what the source throws
+ * Unpacks a trusted archive with the host's GNU tar, because Node.js cannot create device nodes,
+ * FIFOs or extended attributes.
+ * @throws ImageError with tar's error message, or the source's error
  */
 export async function runTar(
   archive: AsyncIterable<Buffer> | Iterable<Buffer>,
@@ -28,7 +29,7 @@ export async function runTar(
     '--warning=no-unknown-keyword',
     '--warning=no-timestamp',
   ];
-  // Folders that an archive does not name are made by the umask.
+  // The umask sets the mode of directories that the archive does not list.
   const child = spawn('/bin/sh', ['-c', 'umask 022 && exec tar "$@"', 'tar', ...args], {
     stdio: ['pipe', 'ignore', 'pipe'],
     env: { ...process.env, LC_ALL: 'C', TAR_OPTIONS: '' },
@@ -44,12 +45,12 @@ export async function runTar(
   const fed = pipeline(archive, child.stdin, signal === undefined ? {} : { signal }).then(
     () => undefined,
     (error: unknown) => {
-      child.kill(); // it must not take what it has for the whole
+      child.kill(); // or tar could treat the truncated input as complete
       return { error };
     },
   );
   const [failure, exitCode] = await Promise.all([fed, ended]);
-  // When `tar` gives up it says why, and no longer reads.
+  // When tar fails, it stops reading. Report its message instead of the resulting pipe error.
   const isUnread = unreadCodes.has((failure?.error as NodeJS.ErrnoException | undefined)?.code ?? '');
   if (failure !== undefined && !(isUnread && said !== '')) throw failure.error;
   if (exitCode !== 0) throw explain(said.trim(), exitCode);

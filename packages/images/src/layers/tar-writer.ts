@@ -10,7 +10,7 @@ export interface TarEntry {
   readonly mtimeSeconds?: number;
   readonly linkName?: string;
   readonly device?: readonly [major: number, minor: number];
-  /** Of the names and attributes. `latin1` holds one byte per character, so that names which are not UTF-8 survive. */
+  /** The encoding of names and attributes. `latin1` preserves names that are not valid UTF-8. */
   readonly encoding?: 'utf8' | 'latin1';
   readonly data?: string | Buffer;
   readonly xattrs?: Readonly<Record<string, string | Buffer>>;
@@ -18,10 +18,10 @@ export interface TarEntry {
 
 const octalSizeMax = 8 ** 11 - 1;
 
-/** Two blocks of nothing. */
+/** The end-of-archive marker: two zero blocks. */
 export const tarEnd: Buffer = Buffer.alloc(2 * blockBytes);
 
-/** An archive, also of what Node.js cannot make itself: device nodes and extended attributes. */
+/** Builds a PAX tar archive, which may include device nodes and extended attributes. */
 export function writeTar(entries: readonly TarEntry[]): Buffer {
   return Buffer.concat([...entries.flatMap(blocksOf), tarEnd]);
 }
@@ -32,10 +32,11 @@ function blocksOf(entry: TarEntry): Buffer[] {
   return [tarHeaders(entry, content.length), content, tarPadding(content.length)];
 }
 
-/** What stands before the data of an entry. */
+/** The PAX and ustar headers that precede an entry's data. */
 export function tarHeaders(entry: Omit<TarEntry, 'data'>, sizeBytes: number): Buffer {
   const { name, type, mode = 0o755, uid = 0, gid = 0, mtimeSeconds = 0, linkName = '', xattrs = {}, encoding = 'utf8' } = entry;
-  // Attributes hold whatever the old header has no room for: long names, ids beyond seven octal digits.
+  // PAX records hold what does not fit in a ustar header: long names, and IDs above seven octal
+  // digits.
   const records = Object.entries({ path: name, uid, gid, mtime: mtimeSeconds, ...(linkName !== '' && { linkpath: linkName }) });
   const attributes = Buffer.concat([
     ...records.map(([key, value]) => paxRecord(key, String(value), encoding)),
@@ -51,12 +52,12 @@ export function tarHeaders(entry: Omit<TarEntry, 'data'>, sizeBytes: number): Bu
   return Buffer.concat(head);
 }
 
-/** What stands after them: they take up whole blocks. */
+/** The zeros that pad an entry's data to a full block. */
 export function tarPadding(sizeBytes: number): Buffer {
   return Buffer.alloc((blockBytes - (sizeBytes % blockBytes)) % blockBytes);
 }
 
-/** `27 path=some/long/name\n`: the length that begins it counts its own digits. */
+/** A PAX record such as `23 path=some/long/name\n`. The length includes its own digits. */
 function paxRecord(key: string, value: string | Buffer, encoding: BufferEncoding): Buffer {
   const rest = Buffer.concat([
     Buffer.from(` ${key}=`),
@@ -78,7 +79,7 @@ function header(type: string, mode: number, sizeBytes: number, [major, minor]: r
   octal(0, 116, 8);
   octal(sizeBytes, 124, 12);
   octal(0, 136, 12);
-  block.fill(' ', 148, 156); // the sum is made with blanks in its own place
+  block.fill(' ', 148, 156); // the checksum is computed with its own field set to spaces
   block.write(type, 156);
   block.write('ustar\x0000', 257, 'latin1');
   octal(major, 329, 8);

@@ -67,7 +67,7 @@ const upper = [
   folder('b/', 0o750),
   file('b/.wh..wh..opq', ''),
   file('b/new'),
-  // deleted and made anew: what is in the layer itself counts, in whatever order
+  // Deleted and recreated: the layer's own entries win, regardless of order.
   folder('c/'),
   file('c/new'),
   file('.wh.c', ''),
@@ -75,7 +75,7 @@ const upper = [
   file('added'),
 ];
 
-/** Unpacks both layers and shows what an overlay of them has. */
+/** Unpacks both layers, mounts them with overlayfs and lists the merged files. */
 const overlayProgram = `
   import { execFileSync } from 'node:child_process';
   import { mkdirSync, readFileSync } from 'node:fs';
@@ -115,17 +115,17 @@ function assertMerged(listing: string) {
 
 const mappedIds = await subordinateIds();
 
-test('overlayfs sees what a layer deletes: as root', requires(privileged), () => {
+test('overlayfs honors unpacked whiteouts as root', requires(privileged), () => {
   const program = ['--input-type=module', '-e', overlayProgram, overlayFolder(), ''];
   assertMerged(execFileSync('unshare', ['--mount', process.execPath, ...program], { encoding: 'utf8' }));
 });
 
-test('overlayfs sees what a layer deletes: in a user namespace', requires(mappedIds), async () => {
+test('overlayfs honors unpacked whiteouts in a user namespace', requires(mappedIds), async () => {
   const program = ['--input-type=module', '-e', overlayProgram, overlayFolder(), ',userxattr'];
   assertMerged(await runInUserNamespace([process.execPath, ...program]));
 });
 
-test('owners, modes, hard links, links and long names stay', requires(rootUser), async () => {
+test('preserves owners, modes, hard links, symlinks, xattrs and long names', requires(rootUser), async () => {
   const long = `${'long-folder-name/'.repeat(20)}file`;
   const capability = Buffer.from('0100000280040000000000000000000000000000', 'hex'); // cap_setuid,cap_net_bind_service=ep: not valid UTF-8
   const { folder, result } = await unpack([
@@ -173,13 +173,13 @@ test('sparse files are expanded, or rejected if their format is obsolete', async
   }
 });
 
-test('device nodes are left out where nobody may make them', async () => {
+test('skips device nodes without permission to create them', async () => {
   const { folder, result } = await unpack([{ name: 'dev/zero', type: '3' }, file('dev/x')], { owners: false, privileged: false });
   assert.deepEqual(readdirSync(join(folder, 'dev')), ['x']);
   assert.equal(result.deviceNodesLeftOut, 1);
 });
 
-test('no image gives orders to overlayfs', async () => {
+test('strips overlayfs xattrs from a layer', async () => {
   const order = { 'user.overlay.redirect': '/b', 'user.overlay.opaque': 'y' };
   const { folder: unpacked } = await unpack([{ ...folder('a/'), xattrs: order }]);
   const again = execFileSync('tar', ['--create', '--format=pax', '--xattrs', '--xattrs-include=*', '-C', unpacked, 'a']);
@@ -225,7 +225,7 @@ const outside = [
 ] satisfies { name: string; entries: TarEntry[]; message: RegExp }[];
 
 for (const { name, entries, message } of outside) {
-  test(`nothing is written outside of the folder: ${name}`, async () => {
+  test(`nothing is written outside the layer directory: ${name}`, async () => {
     const parent = newFolder();
     const inner = join(parent, 'layer');
     mkdirSync(inner);
@@ -240,14 +240,14 @@ for (const { name, entries, message } of outside) {
   });
 }
 
-test('an absolute name is one inside the layer', async () => {
+test('an absolute path is unpacked relative to the layer root', async () => {
   const name = join(dir, 'absolute');
   const { folder } = await unpack([file(name)]);
   assert.equal(existsSync(name), false);
   assert.equal(readFileSync(join(folder, name), 'utf8'), name);
 });
 
-test('a damaged or cut archive fails', async () => {
+test('a corrupt or truncated archive fails', async () => {
   const whole = writeTar([file('a', 'x'.repeat(5000))]);
   await assert.rejects(unpackLayer(inPieces(whole.subarray(0, 4000)), newFolder(), fileRights()), /unexpected EOF/);
   await assert.rejects(unpackLayer(inPieces(Buffer.alloc(2048, 'no tar file')), newFolder(), fileRights()), /invalid tar header/);

@@ -2,13 +2,13 @@ import { readFileSync } from 'node:fs';
 
 /** What this process may do with the files of an image. */
 export interface FileRights {
-  /** Files may belong to other users than this one. */
+  /** Files can be chowned to other users. */
   readonly owners: boolean;
-  /** Device nodes may be made, and attributes named `trusted.…` written. */
+  /** Device nodes can be created, and `trusted.*` extended attributes set. */
   readonly privileged: boolean;
 }
 
-/** Root of the machine may do everything, root of a user namespace may give files to the users that the namespace knows. */
+/** Host root has both rights. Root of a user namespace can only chown, to its mapped IDs. */
 export function fileRights(uidMap = readFileSync('/proc/self/uid_map', 'utf8'), uid = process.getuid?.() ?? 0): FileRights {
   const idCount = uidMap
     .trim()

@@ -15,8 +15,8 @@ const mediaTypes = {
 } as const;
 
 /**
- * An image of one layer as a tar file in the layout of the OCI, which container runtimes import. It is read twice, first for its digest, and
- * never as a whole: programs are large.
+ * Streams a single-layer image as an OCI layout tar archive, for import into a container runtime.
+ * The files are read twice, first for the digest, because they are too large to buffer.
  */
 export async function* imageArchive({ name, files, config }: LocalImage): AsyncGenerator<Buffer, void, undefined> {
   const layer = await measure(layerOf(files));

@@ -21,7 +21,7 @@ before(async () => {
 });
 after(() => rm(dir, { recursive: true, force: true }));
 
-test('Flotilla makes its own images, which no pull asks a registry for', async () => {
+test('built-in images are built locally, match any tag and are never pulled', async () => {
   const [hello] = await ensureOwnImages(store);
   assert.deepEqual(hello!.repoTags, ['docker.io/flotilla/hello:latest']);
   for (const name of ['flotilla/hello', 'flotilla/hello:v2', 'docker.io/flotilla/hello:latest']) {
@@ -35,10 +35,10 @@ test('Flotilla makes its own images, which no pull asks a registry for', async (
 const mappedIds = await subordinateIds();
 const inside = requires(privileged);
 
-test('their programs run with nothing but the image', inside, async () => {
+test('the programs in built-in images run in a chroot of the image', inside, async () => {
   const images = await ensureOwnImages(store);
   const [hello, pause] = images.map((image) => join(store.layersDir, image.layers[0]!));
-  // Some programs look for their libraries from where they lie, as /proc has it.
+  // Some programs use /proc to locate their libraries relative to the executable.
   const script = 'mkdir -p "$0/proc" && mount --rbind /proc "$0/proc" && exec chroot "$0" "$@"';
   const run = (root: string, ...command: string[]) =>
     spawnSync('unshare', ['--mount', 'sh', '-c', script, root, ...command], {
@@ -52,7 +52,7 @@ test('their programs run with nothing but the image', inside, async () => {
   assert.equal(run(pause!, 'sh', '-c', 'sleep 0 && echo done').stdout, 'done\n');
 });
 
-test('flotilla/pause ends at once when it is told to, as the first process of a container', {
+test('flotilla/pause exits with 0 on SIGTERM when it is PID 1', {
   ...requires(mappedIds),
 }, async () => {
   const pause = (await ensureOwnImages(store))[1]!;
@@ -72,7 +72,7 @@ test('flotilla/pause ends at once when it is told to, as the first process of a 
   assert.equal(output, 'exit code 0\n');
 });
 
-test('an image is made anew when one of its files has changed', async () => {
+test('a local image is rebuilt when one of its files changes', async () => {
   const pack = (text: string) =>
     packLocalImage(store, { name: 'local/page', files: [{ path: '/index.html', text }], config: {} });
   const first = await pack('one');

@@ -9,7 +9,7 @@ import type { ImageStore } from '../store/image-store.js';
 import { type LocalFile, type LocalImage, packLocalImage } from './pack-local-image.js';
 import { sharedLibraries } from './shared-libraries.js';
 
-/** A program that comes with Flotilla: how it is started, with paths from the file that says so. */
+/** The JSON description of a built-in image's program. Paths are relative to the JSON file. */
 interface OwnProgram {
   readonly name: string;
   readonly command: readonly string[];
@@ -19,7 +19,7 @@ interface OwnProgram {
 const programsDir = fileURLToPath(new URL('../../../kubelet/images', import.meta.url));
 const searchPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
-/** For `kubectl exec` and probes; what the machine lacks is left out. */
+/** Tools for `kubectl exec` and probes. Those that the host lacks are omitted. */
 const shellTools = ['cat', 'date', 'env', 'find', 'hostname', 'id', 'ls', 'sleep', 'touch'];
 
 const surroundings: readonly LocalFile[] = [
@@ -30,20 +30,22 @@ const surroundings: readonly LocalFile[] = [
 ];
 
 /**
- * Makes sure that the images `flotilla/hello` and `flotilla/pause` are there and of this machine's present Node.js, shell and libraries.
- * No registry is asked.
+ * Builds the images `flotilla/hello` and `flotilla/pause` from this machine's current Node.js,
+ * shell and libraries, unless they are up to date. No registry is contacted.
  */
 export async function ensureOwnImages(store: ImageStore): Promise<readonly StoredImage[]> {
   return Promise.all(Object.keys(ownPrograms).map(async (program) => packLocalImage(store, await ownImage(program))));
 }
 
-/** Of these images the one that a reference means, whatever its tag, for a store that is not ours. */
+/**
+ * Returns the built-in image that a reference names, with any tag, for import into a CRI runtime.
+ */
 export async function findOwnImage(reference: string): Promise<LocalImage | undefined> {
   const program = Object.keys(ownPrograms).find((one) => parseReference(reference).repository === `docker.io/flotilla/${one}`);
   return program === undefined ? undefined : { ...(await ownImage(program)), name: reference };
 }
 
-/** With the tools that each one has beside its program. */
+/** The built-in images, each with the additional tools that it contains. */
 const ownPrograms: Readonly<Record<string, readonly string[]>> = { hello: ['sh', ...shellTools], pause: ['sh', 'env', 'sleep'] };
 
 async function ownImage(program: string): Promise<LocalImage> {
@@ -54,7 +56,7 @@ async function ownImage(program: string): Promise<LocalImage> {
   const files = new Map<string, LocalFile>(surroundings.map((file) => [file.path, file]));
   const add = (file: LocalFile) => files.set(file.path, file);
   for (const tool of programs) {
-    // Where it lies on the machine: some programs look for their libraries from there.
+    // Keep the host's path: some programs locate their libraries relative to the executable.
     const source = await realpath(tool);
     add({ path: source, source });
     const called = join('/bin', basename(tool));

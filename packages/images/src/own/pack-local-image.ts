@@ -7,7 +7,7 @@ import { hostPlatform } from '../platform.js';
 import { parseReference } from '../reference.js';
 import type { ImageStore } from '../store/image-store.js';
 
-/** A file of an image, by its absolute path there. */
+/** A file of a local image. `path` is its absolute path in the image. */
 export type LocalFile = { readonly path: string } & (
   | { /** A file of this machine. */ readonly source: string }
   | { readonly text: string }
@@ -17,16 +17,16 @@ export type LocalFile = { readonly path: string } & (
 );
 
 export interface LocalImage {
-  /** `flotilla/hello`; stands for every tag. */
+  /** Such as `flotilla/hello`. It matches every tag. */
   readonly name: string;
   readonly files: readonly LocalFile[];
   readonly config: ImageConfig;
 }
 
-/** Makes an image of one layer of this machine's own files, without a registry; anew when one of the files has changed. */
+/** Builds a single-layer image from local files, and rebuilds it when one of them has changed. */
 export async function packLocalImage(store: ImageStore, { name, files, config }: LocalImage): Promise<StoredImage> {
   const facts = await Promise.all(files.map(factsOf));
-  // Hashing whole programs would take longer than making the image.
+  // Hash file metadata only: hashing the contents would take longer than building the image.
   const diffId = digestOf(JSON.stringify(facts));
   const configuration = Buffer.from(
     JSON.stringify({ ...hostPlatform(), config, rootfs: { type: 'layers', diff_ids: [diffId] } }),
@@ -40,7 +40,7 @@ export async function packLocalImage(store: ImageStore, { name, files, config }:
     return { sizeBytes };
   };
   const image = await store.add({ names: [fullName], configuration, layers: [{ diffId, fill }], isOwn: true });
-  // Its successor has the only name that it had.
+  // Remove the previous version if the new image took its only name.
   if (known !== undefined && known.id !== image.id && known.repoTags.length + known.repoDigests.length === 1)
     await store.remove(known.id);
   return image;
@@ -59,7 +59,10 @@ async function createDirectories(path: string): Promise<void> {
   for (let dir = resolve(path); dir.startsWith(resolve(first)); dir = dirname(dir)) await chmod(dir, 0o755);
 }
 
-/** @returns the size of what was made */
+/**
+ * Creates one file of the layer.
+ * @returns its size in bytes
+ */
 async function place(file: LocalFile, path: string): Promise<number> {
   await createDirectories(dirname(path));
   if ('folderMode' in file) {
@@ -83,7 +86,7 @@ async function place(file: LocalFile, path: string): Promise<number> {
   }
   const source = await realpath(file.source);
   const { size, mode } = await stat(source);
-  // No hard links: whoever gives the store's folder to another user would give them this machine's programs.
+  // Copy instead of hard-linking: a chown of the store would also chown the host's programs.
   await copyFile(source, path, constants.COPYFILE_FICLONE);
   await chmod(path, (mode & 0o111) === 0 ? 0o644 : 0o755);
   return size;

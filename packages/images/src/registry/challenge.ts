@@ -1,4 +1,4 @@
-/** How a registry wants to be asked: one entry of a `www-authenticate` header. */
+/** One authentication challenge of a `WWW-Authenticate` header. */
 export interface Challenge {
   /** In lower case: `basic`, `bearer`. */
   readonly scheme: string;

@@ -4,8 +4,8 @@ import type { buildConnector } from 'undici';
 const answerCharsMax = 8_192;
 
 /**
- * Opens a connection to `host:port` through a proxy that listens on a Unix socket, by HTTP's CONNECT.
- * @throws when there is no proxy, or when it cannot reach the other side: then with its words
+ * Opens a tunnel to `host:port` with HTTP CONNECT, through a proxy on a Unix socket.
+ * @throws if the proxy is unreachable, or with the proxy's message if it cannot reach the target
  */
 function connectTunnel(socketPath: string, host: string, port: number, timeoutMs: number): Promise<Socket> {
   return new Promise((resolve, reject) => {
@@ -40,7 +40,7 @@ function connectTunnel(socketPath: string, host: string, port: number, timeoutMs
   });
 }
 
-/** undici's way to open connections, all through such a proxy; TLS is spoken with the other side, not with the proxy. */
+/** An undici connector that tunnels through the proxy. TLS is end-to-end with the target. */
 export function tunnelConnector(
   socketPath: string,
   secure: buildConnector.connector,

@@ -18,8 +18,8 @@ export function downloadDocument(what: string, accept: string | undefined, conte
 }
 
 /**
- * Reads as long as the registry gives anything: a broken download goes on where it ended.
- * @throws ImageError after `attemptsMax` attempts in a row without a single byte
+ * Streams a download, and resumes it from the last offset if the connection breaks.
+ * @throws ImageError after `attemptsMax` consecutive attempts that receive no data
  */
 export async function* download(what: string, context: DownloadContext, accept?: string): AsyncIterable<Buffer> {
   const { client, clock, random, signal } = context;
@@ -30,7 +30,7 @@ export async function* download(what: string, context: DownloadContext, accept?:
       const { statusCode, headers, body } = await client.get(what, { offset, signal, ...(accept !== undefined && { accept }) });
       const start = statusCode === 206 ? offset : 0;
       const end = start + Number(headers['content-length'] ?? 0);
-      // A registry that ignores the range sends what is here already once more.
+      // A registry that ignores the Range header resends the bytes already received.
       let skip = offset - start;
       for await (const received of body as AsyncIterable<Buffer>) {
         const chunk = received.subarray(skip);

@@ -1,6 +1,6 @@
 import type { RegistrySettings } from './settings.js';
 
-/** One address that has images of a registry. */
+/** An API endpoint of a registry or of one of its mirrors. */
 export interface Endpoint {
   /** `https://registry-1.docker.io/v2`. */
   readonly url: string;
@@ -9,7 +9,7 @@ export interface Endpoint {
   readonly isMirror: boolean;
 }
 
-/** Where to ask for images of a registry, in this order. */
+/** The endpoints to try for a registry, in order: its mirrors, then the registry itself. */
 export function endpointsOf(domain: string, settings: RegistrySettings): Endpoint[] {
   const { mirrors = [], insecure = false } = settings.hosts?.[domain] ?? {};
   const host = domain === 'docker.io' ? 'registry-1.docker.io' : domain;
@@ -24,7 +24,7 @@ export function endpointsOf(domain: string, settings: RegistrySettings): Endpoin
   ];
 }
 
-/** Registries that Docker and containerd speak plain HTTP with. */
+/** As in Docker and containerd, loopback registries use plain HTTP. */
 function isLoopback(host: string): boolean {
   return /^(localhost|127(\.\d+){3}|\[::1\])(:\d+)?$/.test(host);
 }

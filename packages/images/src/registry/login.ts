@@ -10,10 +10,10 @@ const tokenFailure = 'failed to authorize: failed to fetch token';
 const clientId = 'flotilla';
 
 /**
- * Answers a registry's challenge, by Docker's token protocol or with name and password.
- * @param scope what the token is for where the challenge does not say: `repository:library/nginx:pull`
- * @returns the `authorization` header for further requests
- * @throws ImageError `PermissionDenied` when there is no answer
+ * Authenticates to a registry with Docker's token protocol or basic auth, per its challenge.
+ * @param scope the token scope if the challenge has none: `repository:library/nginx:pull`
+ * @returns the `Authorization` header for subsequent requests
+ * @throws ImageError `PermissionDenied` if the challenge cannot be satisfied
  */
 export async function logIn(
   header: string,

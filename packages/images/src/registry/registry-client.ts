@@ -12,18 +12,18 @@ export interface GetOptions {
   /** `HEAD` for the headers alone. */
   readonly method?: 'GET' | 'HEAD';
   readonly accept?: string;
-  /** Bytes to leave out at the beginning, where the registry can: then it answers with status 206. */
+  /** The start of a Range request. A registry that supports ranges responds with 206. */
   readonly offset?: number;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Reads one repository at one address of a registry: logs in when told to, follows redirects. */
+/** A client for one repository at one endpoint. It authenticates on 401 and follows redirects. */
 export class RegistryClient {
   readonly endpoint: Endpoint;
   readonly #path: string;
   readonly #credentials: Credentials;
   readonly #transport: Dispatcher;
-  /** What the registry accepted last; the parts of one pull share it. */
+  /** The current `Authorization` header, shared by all requests of one pull. */
   #authorization: string | undefined;
 
   constructor(endpoint: Endpoint, path: string, credentials: Credentials, transport: Dispatcher) {
@@ -36,8 +36,8 @@ export class RegistryClient {
 
   /**
    * @param what `manifests/latest`, `blobs/sha256:…`
-   * @returns an answer with status 200 or 206, its body unread
-   * @throws ImageError in containerd's words
+   * @returns a response with status 200 or 206, its body unread
+   * @throws ImageError with containerd's error message
    */
   async get(what: string, options: GetOptions): Promise<Dispatcher.ResponseData> {
     const url = new URL(`${this.endpoint.url}/${this.#path}/${what}${this.endpoint.query}`);
@@ -45,7 +45,7 @@ export class RegistryClient {
     let answer = await this.#follow(url, options);
     if (answer.statusCode === 401) {
       await answer.body.dump();
-      // Another part of the same pull may have logged in meanwhile.
+      // A concurrent request of the same pull may already have authenticated.
       if (this.#authorization === sent) {
         const challenge = [answer.headers['www-authenticate'] ?? ''].flat().join(', ');
         this.#authorization = await logIn(

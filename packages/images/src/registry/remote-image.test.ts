@@ -24,7 +24,7 @@ before(async () => {
 });
 after(() => rm(dir, { recursive: true, force: true }));
 
-/** Pauses between attempts take no time. */
+/** A clock that skips retry delays. */
 const hastyClock: Clock = { ...realClock, after: (_, fn) => realClock.after(0, fn) };
 
 async function start(t: TestContext, ...args: Parameters<typeof startFakeRegistry>) {
@@ -68,7 +68,7 @@ const unauthorized = (response: ServerResponse, challenge: string) => {
   return true;
 };
 
-test("Docker's token login: as a stranger, with a password, with an identity token", async (t) => {
+test('bearer token auth works anonymously, with a password and with an identity token', async (t) => {
   const registry = await start(t);
   const asked: unknown[] = [];
   registry.intercept = (request, response) => {
@@ -112,7 +112,7 @@ test("Docker's token login: as a stranger, with a password, with an identity tok
   ]);
 });
 
-test('basic login; several credentials are tried in turn; a registry token is sent as it is', async (t) => {
+test('basic auth tries each credential in order, and a registry token is sent unchanged', async (t) => {
   const registry = await start(t);
   const good = [`Basic ${Buffer.from('me:new').toString('base64')}`, 'Bearer ready'];
   registry.intercept = (request, response) =>
@@ -134,7 +134,7 @@ test('basic login; several credentials are tried in turn; a registry token is se
   );
 });
 
-test('downloads that are handed to another host do not take the login along', async (t) => {
+test('a redirect to another host does not forward the Authorization header', async (t) => {
   const [registry, other] = [await start(t), await start(t)];
   const authorization: (string | undefined)[] = [];
   registry.intercept = (request, response) => {
@@ -154,7 +154,7 @@ test('downloads that are handed to another host do not take the login along', as
 const noise = gzipSync(writeTar([{ name: 'text', type: '0', data: `hello ${randomBytes(300_000).toString('hex')}` }]));
 
 for (const ranges of [true, false]) {
-  test(`a download that breaks goes on where it ended, ${ranges ? 'by a range' : 'or from the beginning where there are no ranges'}`, async (t) => {
+  test(`a broken download resumes ${ranges ? 'by a range' : 'or from the beginning where there are no ranges'}`, async (t) => {
     const registry = await start(t, noise);
     const asked: (string | undefined)[] = [];
     registry.intercept = (request, response) => {
@@ -174,7 +174,7 @@ for (const ranges of [true, false]) {
   });
 }
 
-test('a registry that answers nothing but errors is given up', async (t) => {
+test('a pull fails after five 503 responses, and immediately on a long Retry-After', async (t) => {
   const registry = await start(t);
   const name = `${registry.host}/app:1`;
   registry.intercept = (_, response) => {
@@ -194,7 +194,7 @@ test('a registry that answers nothing but errors is given up', async (t) => {
   assert.equal(registry.requests.length, 6);
 });
 
-test('nothing listens', async (t) => {
+test('a pull reports a refused connection', async (t) => {
   const registry = await start(t);
   await registry.stop();
   const name = `${registry.host}/app:1`;
@@ -202,7 +202,7 @@ test('nothing listens', async (t) => {
   await assertRefused(name, 'Unavailable', `failed to resolve reference "${name}": failed to do request: ${refused}`);
 });
 
-test('what is not what its digest says is refused', async (t) => {
+test('rejects a blob, config or manifest with the wrong digest', async (t) => {
   const registry = await start(t);
   const name = `${registry.host}/app:1`;
   const damaged = gzipSync('something else');
@@ -223,7 +223,7 @@ test('what is not what its digest says is refused', async (t) => {
   );
 });
 
-test('a layer that is not what the configuration says is refused', async (t) => {
+test('rejects a layer that does not match its diff ID', async (t) => {
   const registry = await start(t, noise, digestOf('another'));
   await assertRefused(
     `${registry.host}/app:1`,
@@ -232,7 +232,7 @@ test('a layer that is not what the configuration says is refused', async (t) => 
   );
 });
 
-test('of an index the image for this machine is taken', async (t) => {
+test('selects the manifest for this platform from an index', async (t) => {
   const registry = await start(t);
   const digest = digestOf(registry.manifest);
   const index = (platform: object) =>
@@ -245,7 +245,7 @@ test('of an index the image for this machine is taken', async (t) => {
   await assertRefused(`${registry.host}/app:foreign`, 'NotFound', /: no match for platform in manifest: not found$/);
 });
 
-test('an image that is here is asked for by one question, which registries do not count', async (t) => {
+test('pulling an up-to-date image sends only a HEAD request', async (t) => {
   const registry = await start(t);
   registry.intercept = (request, response) => {
     if (request.method === 'HEAD') response.setHeader('docker-content-digest', digestOf(registry.documents.get('manifests/1')!));
@@ -265,13 +265,13 @@ test('an image that is here is asked for by one question, which registries do no
   assert.deepEqual((await store.pull(name)).repoDigests.length, 2);
 });
 
-test('members of a configuration that say nothing are left out', async (t) => {
+test('null fields of the image config are omitted', async (t) => {
   const registry = await start(t);
   const store = await openStore();
   assert.deepEqual((await store.pull(`${registry.host}/app:1`)).config, { Cmd: ['run'] });
 });
 
-test('mirrors are asked first, without the login; then the registry itself', async (t) => {
+test("tries mirrors first, without the registry's credentials, and then the registry", async (t) => {
   const [registry, empty, mirror] = [await start(t), await start(t), await start(t)];
   const headers: (string | undefined)[] = [];
   mirror.intercept = (request) => {
@@ -289,7 +289,7 @@ test('mirrors are asked first, without the login; then the registry itself', asy
   await assertPulled(registry, credentials, `${registry.host}/app:1`, { hosts });
 });
 
-test('HTTP_PROXY and NO_PROXY count, but never for this machine itself', async (t) => {
+test('honors HTTP_PROXY and HTTPS_PROXY, except for loopback registries', async (t) => {
   const registry = await start(t);
   const targets: string[] = [];
   const proxy = createServer();
@@ -316,7 +316,7 @@ test('HTTP_PROXY and NO_PROXY count, but never for this machine itself', async (
   assert.deepEqual(targets, []);
 });
 
-test('a pull that is called off ends at once and leaves nothing', async (t) => {
+test('an aborted pull fails immediately and leaves no temporary files', async (t) => {
   const registry = await start(t, noise);
   const stop = new AbortController();
   registry.intercept = (request, response) => {

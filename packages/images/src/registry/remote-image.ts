@@ -15,14 +15,14 @@ import { RegistryClient } from './registry-client.js';
 import type { RegistrySettings } from './settings.js';
 import { openTransport } from './transport.js';
 
-/** An image that a registry has: its layers are downloaded as they are wanted, until it is closed. */
+/** An image resolved in a registry. Its layers are downloaded on demand until it is closed. */
 export interface RemoteImage extends NewImage {
   close(): Promise<void>;
 }
 
 export interface ResolveOptions {
   readonly settings: RegistrySettings;
-  /** What the name stands for here so far. */
+  /** The stored image that currently has this name, if any. */
   readonly present: StoredImage | undefined;
   readonly log: Logger;
   readonly unpacker: BlobUnpacker;
@@ -34,9 +34,9 @@ export interface ResolveOptions {
 }
 
 /**
- * Asks the mirrors and then the registry itself for an image.
- * @returns the one that is present, when the name still stands for it: registries count, and limit, what is more than this question
- * @throws ImageError of the registry itself, when none has it
+ * Resolves an image at the mirrors and then at the registry itself.
+ * @returns `present` if a HEAD request shows that it is up to date; registries rate-limit only GET
+ * @throws ImageError from the registry itself if no endpoint has the image
  */
 export async function resolveImage(reference: Reference, options: ResolveOptions): Promise<RemoteImage | StoredImage> {
   const { settings, signal, present, log } = options;
@@ -80,7 +80,7 @@ async function* attemptsAt(
   }
 }
 
-/** A registry that does not answer this is asked for the image itself. */
+/** Compares digests with a HEAD request. If that fails, the caller fetches the manifest. */
 async function isUnchanged(
   { repository, tag, digest }: Reference,
   present: StoredImage,
@@ -121,7 +121,7 @@ async function openImage(
   };
 }
 
-/** Registries answer alike for images that are not there and those that one may not see. */
+/** Adds containerd's wording. Registries respond alike for missing and for private images. */
 function explain({ name }: Reference, error: unknown): unknown {
   if (error instanceof ImageError && error.message === 'not found') return withContext(name, error);
   if (error instanceof ImageError && error.code === 'PermissionDenied')

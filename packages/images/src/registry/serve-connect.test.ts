@@ -27,7 +27,7 @@ async function listen(t: TestContext, server: Server, where: number | string = 0
   return (server.address() as AddressInfo).port;
 }
 
-/** Sends `text` and FIN, and reads until the other side has ended too. */
+/** Sends `text` and FIN, and reads until EOF. */
 function talk(path: string, text: string): Promise<string> {
   return new Promise((resolve, reject) => {
     let answer = '';
@@ -40,10 +40,10 @@ function talk(path: string, text: string): Promise<string> {
   });
 }
 
-test('a connection through the socket ends on each side by itself', async (t) => {
+test('a CONNECT tunnel supports half-close', async (t) => {
   const path = join(makeFolder(t), 'out.sock');
   t.after(await serveConnect(path));
-  // Answers only once it has heard everything.
+  // Responds only after EOF.
   const port = await listen(
     t,
     createServer({ allowHalfOpen: true }, (socket) => {
@@ -60,7 +60,7 @@ test('a connection through the socket ends on each side by itself', async (t) =>
   );
 });
 
-test('what cannot be reached is told; anything but CONNECT is refused', async (t) => {
+test('responds with 502 to an unreachable target, 400 to an invalid one and 405 to other methods', async (t) => {
   const path = join(makeFolder(t), 'out.sock');
   t.after(await serveConnect(path));
   const server = createServer();
@@ -73,7 +73,7 @@ test('what cannot be reached is told; anything but CONNECT is refused', async (t
   assert.match(await talk(path, 'GET / HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n'), /^HTTP\/1\.1 405 /);
 });
 
-test('ending the server ends its connections; its socket file is replaced by the next', async (t) => {
+test('stopping the server closes its tunnels, and a new server replaces a stale socket file', async (t) => {
   const path = join(makeFolder(t), 'out.sock');
   const held: Socket[] = [];
   const port = await listen(
@@ -92,7 +92,7 @@ test('ending the server ends its connections; its socket file is replaced by the
   assert.match(await talk(path, 'CONNECT nowhere HTTP/1.1\r\n\r\n'), /^HTTP\/1\.1 400 /);
 });
 
-test('images come through the socket, those of a registry on localhost too', async (t) => {
+test('pulls go through the socket proxy, even from a localhost registry', async (t) => {
   const dir = makeFolder(t);
   const path = join(dir, 'out.sock');
   const registry = await startFakeRegistry();
@@ -107,7 +107,7 @@ test('images come through the socket, those of a registry on localhost too', asy
   await stop();
 });
 
-test('a plain name means docker.io, over TLS with the registry itself', requires(program('openssl')), async (t) => {
+test('a short name is pulled from docker.io with end-to-end TLS', requires(program('openssl')), async (t) => {
   const dir = makeFolder(t);
   const [key, cert] = [join(dir, 'key.pem'), join(dir, 'cert.pem')];
   const subject = ['-subj', '/CN=test', '-addext', 'subjectAltName=DNS:registry-1.docker.io'];
@@ -125,7 +125,7 @@ test('a plain name means docker.io, over TLS with the registry itself', requires
   });
   const port = await listen(t, front);
   t.after(() => front.closeAllConnections());
-  // A way out that leads to the server above alone, whatever host it is asked for.
+  // A proxy that connects every request to the server above, regardless of the requested host.
   const path = join(dir, 'out.sock');
   const targets = new Set<string>();
   const proxy = createServer((client) =>

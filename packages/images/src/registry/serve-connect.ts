@@ -6,9 +6,10 @@ import { networkErrorText } from '@flotilla/base';
 import { connectTimeoutMs } from '../limits.js';
 
 /**
- * Answers `CONNECT host:port` on a Unix socket: the way out for processes in a network namespace that has none. Whoever can open the socket
- * file reaches what this process reaches, so the folder around it must be the user's own. A file that an earlier process left is replaced.
- * @returns ends it, with every connection through it
+ * Serves an HTTP CONNECT proxy on a Unix socket, as egress for processes in an isolated network
+ * namespace. Any process that can open the socket gets this process's network access, so its
+ * directory must be private. A stale socket file is replaced.
+ * @returns a function that stops the server and closes all tunnels
  */
 export async function serveConnect(socketPath: string): Promise<() => Promise<void>> {
   const open = new Set<Duplex>();
@@ -52,7 +53,7 @@ export async function serveConnect(socketPath: string): Promise<() => Promise<vo
     });
 }
 
-/** Each side may end what it sends while the other goes on; a side that breaks takes the other along. */
+/** Pipes both directions with half-close. If one side fails, the other is destroyed. */
 function relay(client: Duplex, remote: Socket): void {
   for (const [side, other] of [
     [client, remote],

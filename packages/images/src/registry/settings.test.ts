@@ -16,7 +16,7 @@ function write(text: string) {
   return path;
 }
 
-test('settings of registries are YAML or JSON', async () => {
+test('reads registry settings from YAML or JSON', async () => {
   const expected = { 'docker.io': { mirrors: ['http://localhost:5000'] } };
   assert.deepEqual(await readRegistryHosts(write('{"docker.io": {"mirrors": ["http://localhost:5000"]}}')), expected);
   assert.deepEqual(await readRegistryHosts(write('docker.io:\n  mirrors:\n    - http://localhost:5000\n')), expected);
@@ -40,7 +40,7 @@ for (const [text, problem] of Object.entries(wrong)) {
 
 const urls = (domain: string, hosts = {}) => endpointsOf(domain, { hosts }).map(({ url, query }) => url + query);
 
-test('which addresses are asked for images of a registry', () => {
+test("lists a registry's endpoints: mirrors first, and HTTP only if loopback or insecure", () => {
   assert.deepEqual(urls('docker.io'), ['https://registry-1.docker.io/v2']);
   assert.deepEqual(urls('quay.io'), ['https://quay.io/v2']);
   assert.deepEqual(urls('localhost:5000'), ['http://localhost:5000/v2']);

@@ -5,18 +5,21 @@ import type { Credentials } from '../credentials/credentials.js';
 
 /** How one registry is reached. */
 export interface RegistryHostSettings {
-  /** Asked first, in this order; the registry itself comes last. `http://localhost:5000` */
+  /** Mirror URLs such as `http://localhost:5000`, tried in order before the registry itself. */
   readonly mirrors?: readonly string[];
-  /** Speaks plain HTTP, or HTTPS with a certificate that nobody vouches for. Registries on this machine's loopback always may. */
+  /** Allows plain HTTP and unverified TLS. Loopback registries always use plain HTTP. */
   readonly insecure?: boolean;
-  /** A file with the certificates that vouch for it, beside the usual ones. */
+  /** A file of CA certificates to trust in addition to the system's. */
   readonly ca?: string;
 }
 
 export interface RegistrySettings {
-  /** By the names that images begin with: `docker.io`, `registry.example.com:5000`. */
+  /** Keyed by registry host: `docker.io`, `registry.example.com:5000`. */
   readonly hosts?: Readonly<Record<string, RegistryHostSettings>>;
-  /** `unix:///path/to.sock` of a `serveConnect`, through which then every connection goes. Without it the variables `HTTP_PROXY`, `HTTPS_PROXY` and `NO_PROXY` count. */
+  /**
+   * The `unix:///path/to.sock` of a `serveConnect` proxy for all connections, including those to a
+   * proxy set by `HTTP_PROXY`, `HTTPS_PROXY` and `NO_PROXY`.
+   */
   readonly proxy?: string;
   /** Looks up the credentials for an image at a mirror: `mirror.example.com/library/nginx`. */
   readonly mirrorCredentials?: (image: string) => Promise<readonly Credentials[]>;

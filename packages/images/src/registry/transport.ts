@@ -15,7 +15,7 @@ export function openTransport(domain: string, settings: RegistrySettings): Dispa
   };
   const timeouts = { headersTimeout: headersTimeoutMs, bodyTimeout: bodyTimeoutMs };
   const direct = process.env['no_proxy'] ?? process.env['NO_PROXY'] ?? '';
-  // Like Go's programs, never through a proxy to this machine itself.
+  // As in Go, loopback addresses bypass the proxy.
   const noProxy = direct === '*' ? direct : [direct, 'localhost', '127.0.0.1', '[::1]'].join(',');
   const connect = connectorFor(settings, tls);
   const clientFactory = (httpProxy: URL) => new Pool(httpProxy, { connect: connectorFor(settings, { ca: trustedCas() }) });

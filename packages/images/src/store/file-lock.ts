@@ -3,15 +3,15 @@ import { ImageError } from '../image-error.js';
 
 const busyExitCode = 75;
 
-/** Gives a lock back; done when others can have it. */
+/** Releases a lock. Resolves once it is free. */
 export type Unlock = () => Promise<void>;
 
 /**
- * Locks a file for this caller alone, among all processes and within this one. The kernel frees it when its holder ends, however that happens:
- * `flock` of util-linux holds it as long as a pipe to this process is open.
- * @param path a file that is made when it is missing, and stays
- * @returns undefined when `wait` is false and somebody else has it
- * @throws the signal's reason, when it aborts first
+ * Takes an exclusive lock, across processes and within this one. A flock(1) child holds it while
+ * its pipe to this process is open, so the lock is released even if this process crashes.
+ * @param path the lock file, which is created if missing and not deleted
+ * @returns undefined if `wait` is false and the lock is held
+ * @throws the signal's reason if it aborts first
  */
 export async function lockFile(path: string, options: { wait: false }): Promise<Unlock | undefined>;
 export async function lockFile(path: string, options?: { signal?: AbortSignal | undefined }): Promise<Unlock>;
@@ -35,7 +35,7 @@ export async function lockFile(
   holder.stderr.setEncoding('utf8').on('data', (text: string) => {
     said += text;
   });
-  holder.stdin.on('error', () => {}); // it ended before us: `close` tells
+  holder.stdin.on('error', () => {}); // an early exit is reported by `close`
   const closed = new Promise<number | null>((resolve, reject) => {
     holder.once('error', (error) => reject(failed(error.message)));
     holder.once('close', resolve);

@@ -16,15 +16,15 @@ import { LayerDirectories, layerName } from './layer-directories.js';
 import { type CollectionPlan, type CollectionPolicy, planCollection } from './plan-collection.js';
 
 export interface RemovedImage {
-  /** The names that are gone. */
+  /** The names that were removed. */
   readonly untagged: readonly string[];
-  /** The image's id, when it had no other. */
+  /** The image ID, if the image itself was deleted. */
   readonly deleted?: string;
 }
 
 /**
- * What the store's folder holds, and every change of it. Images name layers, which must be there: whoever adds or removes an image holds one
- * lock meanwhile. Layers are unpacked before, and their files deleted after.
+ * Makes all changes to the store's directory. An image's layers must exist, so adding and removing
+ * images holds one lock. Layers are unpacked before taking it, and their files deleted after.
  */
 export class ImageIndex {
   readonly layers: LayerDirectories;
@@ -32,7 +32,9 @@ export class ImageIndex {
   readonly #inUse: InUse;
   readonly #dir: string;
   readonly #clock: Clock;
-  /** Each call tells everything: what was said last must count last. */
+  /**
+   * Serializes `markInUse` calls: each replaces the whole set, so the latest must be written last.
+   */
   #lastMark: Promise<void> = Promise.resolve();
 
   constructor(dir: string, clock: Clock) {
@@ -51,7 +53,8 @@ export class ImageIndex {
   async add(image: NewImage, signal?: AbortSignal): Promise<StoredImage> {
     const { config } = parseConfiguration(image.configuration);
     const all = image.layers.map(({ diffId }) => layerName(diffId));
-    // overlayfs takes no folder twice. Of two equal layers the upper one decides alone: it has, and deletes, all that the lower one does.
+    // overlayfs rejects a duplicate lower directory. Keep the upper of two equal layers: it adds
+    // and deletes everything that the lower one does.
     const own = all.filter((name, i) => all.lastIndexOf(name) === i);
     for (;;) {
       await this.#unpack(image.layers, signal);
@@ -60,7 +63,8 @@ export class ImageIndex {
       const layers = top === undefined ? own : [...own, layerName(top.diffId)];
       const added = await this.#locked(signal, async () => {
         const sizes = await Promise.all(layers.map((name) => this.layers.sizeBytes(name)));
-        if (!sizes.every((size) => size !== undefined)) return undefined; // somebody deleted an image that shared one: once more
+        // a shared layer was deleted concurrently: retry
+        if (!sizes.every((size) => size !== undefined)) return undefined;
         const record = {
           id: digestOf(image.configuration),
           config,
@@ -101,7 +105,7 @@ export class ImageIndex {
   /** See `ImageStore.markInUse`. */
   markInUse(node: string, imageIds: ReadonlySet<string>): Promise<void> {
     const marked = this.#lastMark.then(() => this.#markInUse(node, imageIds));
-    this.#lastMark = marked.catch(() => {}); // its caller hears of it
+    this.#lastMark = marked.catch(() => {}); // the caller gets the error
     return marked;
   }
 
@@ -142,7 +146,10 @@ export class ImageIndex {
     return plan;
   }
 
-  /** A process that was killed in the middle of a pull leaves whole layers without an image. They help when the pull is tried again soon. */
+  /**
+   * Deletes old layers that no image references, left by a process killed during a pull. Recent
+   * ones are kept for a retry.
+   */
   async #deleteOrphans(): Promise<void> {
     const deleteFiles = await this.#locked(undefined, async () => {
       const needed = await this.#neededLayers();
@@ -152,7 +159,7 @@ export class ImageIndex {
     await deleteFiles();
   }
 
-  /** Changes what is known, then deletes the layers that were needed before and are no more. */
+  /** Runs a change under the lock, then deletes the layers that it left unreferenced. */
   async #change<T>(work: () => Promise<T>): Promise<T> {
     const { result, deleteFiles } = await this.#locked(undefined, async () => {
       const needless = await this.#neededLayers();

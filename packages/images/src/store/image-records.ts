@@ -10,9 +10,9 @@ export interface ImageRecord {
   readonly config: ImageConfig;
   readonly layers: readonly string[];
   readonly sizeBytes: number;
-  /** When it came into the store, by the wall clock. */
+  /** When the image was added, in wall-clock time. */
   readonly addedMs: number;
-  /** Made of this machine's own files: no registry has it, and it stands for every tag of its name. */
+  /** Built from this machine's files. It is never pulled, and matches every tag of its name. */
   readonly isOwn?: boolean;
 }
 
@@ -22,7 +22,7 @@ interface NameRecord {
   readonly id: string;
 }
 
-/** Which images there are, and what they are called: one file for each image and for each name. */
+/** Image metadata on disk: one file per image and one per name. */
 export class ImageRecords {
   readonly #images: string;
   readonly #names: string;
@@ -51,8 +51,9 @@ export class ImageRecords {
   }
 
   /**
-   * @param text an id; or else a name, and then the one that led to the image is given back; or else what only one image's id begins with
-   * @throws ImageError `InvalidArgument` when it can be neither
+   * @param text tried in order as a full ID, a name and a unique ID prefix
+   * @returns the image and, for a lookup by name, the name that matched
+   * @throws ImageError `InvalidArgument` if `text` is neither an ID nor a valid reference
    */
   async find(text: string): Promise<{ readonly image: StoredImage; readonly name?: string } | undefined> {
     const digits = /^(?:sha256:)?([0-9a-f]{6,64})$/.exec(text)?.[1];
@@ -67,7 +68,7 @@ export class ImageRecords {
     return found[0] !== undefined && found.length === 1 ? { image: await this.#stored(found[0]) } : undefined;
   }
 
-  /** The image of this name, whatever the tag, if it was made on this machine. */
+  /** Finds the locally built image of a repository, regardless of the tag. */
   async ownOf({ repository, digest }: Reference): Promise<StoredImage | undefined> {
     const found = digest === undefined ? await this.#named(`${repository}:latest`) : undefined;
     return found?.isOwn === true ? this.#stored(found) : undefined;
@@ -100,7 +101,7 @@ export class ImageRecords {
     return join(this.#images, `${id.replace('sha256:', '')}.json`);
   }
 
-  /** Names may be longer than file names, and have slashes. */
+  /** Image names are hashed, because they contain slashes and may be too long for a file name. */
   #nameFile(name: string): string {
     return join(this.#names, `${createHash('sha256').update(name).digest('hex').slice(0, 32)}.json`);
   }

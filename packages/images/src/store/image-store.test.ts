@@ -64,7 +64,7 @@ test('an image is pulled, unpacked, and found by every name that it has', async 
   assert.deepEqual(await store.list(), [image]);
 });
 
-test('a name that looks like the beginning of an id is a name first', async () => {
+test('a name takes precedence over an ID prefix', async () => {
   const store = await openStore('hex');
   const pack = (name: string, text: string) => packLocalImage(store, { name, files: [{ path: '/a', text }], config: {} });
   const { id } = await pack('first', '1');
@@ -85,7 +85,7 @@ test('the programs of an image run', requires(rootUser, program('busybox')), asy
   assert.equal(execFileSync('chroot', [root, '/bin/sh', '-c', 'echo $((6 * 7))'], { encoding: 'utf8' }), '42\n');
 });
 
-test('a tag that moved takes its name along; the older image keeps its digest', async () => {
+test('pulling a moved tag untags the old image, which keeps its repo digest', async () => {
   const store = await openStore('moved');
   const name = `${registry.host}/moving:latest`;
   await pushImage(registry.url, 'moving', { layers: [await makeLayer('v1', { v: '1' })] });
@@ -97,7 +97,7 @@ test('a tag that moved takes its name along; the older image keeps its digest', 
   assert.deepEqual(await store.find(first.id), { ...first, repoTags: [] });
 });
 
-test('two stores in one folder pull one image at the same time and unpack it once', async () => {
+test('concurrent pulls by stores that share a directory yield one copy of each layer', async () => {
   await pushImage(registry.url, 'shared', { layers: [await makeLayer('s1', { a: '1' }), await makeLayer('s2', { b: '2' })] });
   const stores = await Promise.all([openStore('shared'), openStore('shared'), openStore('shared')]);
   const images = await Promise.all(stores.map((store) => store.pull(`${registry.host}/shared`)));
@@ -106,7 +106,7 @@ test('two stores in one folder pull one image at the same time and unpack it onc
   assert.deepEqual(await readdir(join(dir, 'shared/work')), []);
 });
 
-test('removing a name leaves the others; the last tag takes the image and what only it needs along', async () => {
+test('removing a tag keeps the others, and removing the last deletes the image and its unshared layers', async () => {
   const [shared, one, two] = [
     await makeLayer('r0', { a: '0' }),
     await makeLayer('r1', { a: '1' }),
@@ -132,7 +132,7 @@ test('removing a name leaves the others; the last tag takes the image and what o
   assert.deepEqual(await store.list(), []);
 });
 
-test('layers that a node uses outlive their image, until the node is done with them', async () => {
+test('the layers of a removed image are kept until no node uses them', async () => {
   await pushImage(registry.url, 'used', { layers: [await makeLayer('u', { a: 'u' })] });
   const store = await openStore('used');
   const image = await store.pull(`${registry.host}/used`);
@@ -153,7 +153,7 @@ test('layers that a node uses outlive their image, until the node is done with t
   assert.deepEqual(await readdir(store.layersDir), []);
 });
 
-test('on a full disk images go that no node uses, but never our own', async () => {
+test('image GC deletes unused images past the minimum age, but never locally built ones', async () => {
   await pushImage(registry.url, 'idle', { layers: [await makeLayer('idle', { a: 'idle' })] });
   const store = await openStore('collect');
   const image = await store.pull(`${registry.host}/idle`);
@@ -172,7 +172,7 @@ test('on a full disk images go that no node uses, but never our own', async () =
   );
 });
 
-test('an image with the same layer twice has it once, where it counts', async () => {
+test('a duplicate layer is kept once, at its upper position', async () => {
   const [twice, between] = [await makeLayer('t', { a: 'twice' }), await makeLayer('tb', { a: 'between' })];
   await pushImage(registry.url, 'twice', { layers: [twice, between, twice] });
   const store = await openStore('twice');
@@ -181,7 +181,7 @@ test('an image with the same layer twice has it once, where it counts', async ()
   assert.equal(await readFile(join(store.layersDir, layers.at(-1)!, 'a'), 'utf8'), 'twice');
 });
 
-test('what a process that was killed has left is deleted by the next pull', async () => {
+test('a pull deletes the temporary directories left by a killed process', async () => {
   await pushImage(registry.url, 'left', { layers: [await makeLayer('left', { a: 'left' })] });
   const store = await openStore('left');
   for (const name of ['half-a-layer', 'scratch-1', 'layer.deleted-1']) await makeLayer(`left/work/${name}`, { some: 'file' });
@@ -189,7 +189,7 @@ test('what a process that was killed has left is deleted by the next pull', asyn
   assert.deepEqual(await readdir(join(dir, 'left/work')), []);
 });
 
-test('records that a power cut has emptied count as missing', async () => {
+test('records truncated by a power failure are treated as missing', async () => {
   await pushImage(registry.url, 'cut', { layers: [await makeLayer('cut', { a: 'cut' })] });
   const store = await openStore('cut-store');
   const image = await store.pull(`${registry.host}/cut`);
@@ -202,7 +202,7 @@ test('records that a power cut has emptied count as missing', async () => {
   assert.equal(await readFile(join(store.layersDir, image.layers[0]!, 'a'), 'utf8'), 'cut');
 });
 
-test('an image that is not there is told in the words of containerd', async () => {
+test("a missing image fails with NotFound and containerd's message", async () => {
   const store = await openStore('missing');
   const name = `${registry.host}/nope:latest`;
   await assert.rejects(store.pull(`${registry.host}/nope`), (error) => {

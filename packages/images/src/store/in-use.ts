@@ -3,16 +3,16 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { readAll, readJson, writeJson } from './json-files.js';
 
-/** What one node says of the images that its containers run on. */
+/** The images that one node's containers use. */
 interface NodeRecord {
   readonly node: string;
-  /** Layers by the image's id. They stay even if the image itself is removed: containers have them mounted. */
+  /** Layers by image ID. Containers have them mounted, so they are kept if the image is removed. */
   readonly inUse: Readonly<Record<string, readonly string[]>>;
-  /** When the last container of an image ended, by the image's id. */
+  /** When each image was last in use, by image ID. */
   readonly lastUsedMs: Readonly<Record<string, number>>;
 }
 
-/** Who uses which images, told by the nodes themselves: one file for each. */
+/** Records which images each node uses, in one file per node. */
 export class InUse {
   readonly #dir: string;
 

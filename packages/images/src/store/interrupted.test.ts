@@ -14,7 +14,7 @@ import { realClock } from '../testing/real-clock.js';
 import { runInUserNamespace, subordinateIds } from '../testing/user-namespace.js';
 import { ImageStore } from './image-store.js';
 
-/** Two files: the second is on its way when the first is there. */
+/** A layer of two large files, so that a download can stall between them. */
 const layer = gzipSync(
   writeTar(['first', 'second'].map((name) => ({ name, type: '0', data: randomBytes(500_000).toString('hex') }))),
 );
@@ -29,7 +29,7 @@ async function start(t: TestContext) {
   return { dir, registry, name: `${registry.host}/app:1` };
 }
 
-/** A process of its own that pulls an image into a folder and prints its id, or what went wrong. */
+/** A program that pulls an image into a directory and prints its ID or the error. */
 const pullProgram = `
   import { ImageStore } from ${JSON.stringify(new URL('./image-store.js', import.meta.url).href)};
   import { realClock as clock } from ${JSON.stringify(new URL('../testing/real-clock.js', import.meta.url).href)};
@@ -39,7 +39,7 @@ const pullProgram = `
   console.log(await store.pull(name).then(({ id }) => id, ({ code, message }) => code + ': ' + message));
 `;
 
-test('a pull that was killed in the middle is finished by the next process', async (t) => {
+test('a new process completes a pull that was killed midway', async (t) => {
   const { dir, registry, name } = await start(t);
   let stall = () => {};
   const stalled = new Promise<void>((resolve) => {
@@ -66,7 +66,7 @@ test('a pull that was killed in the middle is finished by the next process', asy
   assert.deepEqual(readdirSync(join(dir, 'work')), []);
 });
 
-test('a full disk is told, freed again, and room is all that a second try needs', {
+test('a pull on a full disk fails with ResourceExhausted, cleans up, and succeeds once there is space', {
   ...requires(await subordinateIds()),
 }, async (t) => {
   const { dir, registry, name } = await start(t);

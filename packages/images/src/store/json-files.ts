@@ -16,7 +16,7 @@ export async function writeJson(path: string, value: unknown): Promise<void> {
   }
 }
 
-/** @returns undefined when there is none, or when a power cut has left an empty one */
+/** @returns undefined if the file is missing or was truncated by a power failure */
 export async function readJson<T>(path: string): Promise<T | undefined> {
   try {
     return JSON.parse(await readFile(path, 'utf8')) as T; // written by `writeJson` alone
@@ -26,7 +26,7 @@ export async function readJson<T>(path: string): Promise<T | undefined> {
   }
 }
 
-/** All of a folder. Files that go meanwhile are left out. */
+/** Reads all JSON files in a directory, skipping those that are deleted concurrently. */
 export async function readAll<T>(folder: string): Promise<T[]> {
   const names = (await readdir(folder)).filter((name) => name.endsWith('.json')).sort();
   const values = await Promise.all(names.map((name) => readJson<T>(join(folder, name))));

@@ -5,7 +5,7 @@ import { lockFile, withLock } from './file-lock.js';
 import { readJson, writeJson } from './json-files.js';
 import { syncTree } from './sync-tree.js';
 
-/** What is known of an unpacked layer beside its files. */
+/** The metadata of an unpacked layer. */
 interface LayerRecord {
   readonly sizeBytes: number;
   readonly implicitDirectories?: readonly string[];
@@ -15,11 +15,11 @@ const deletedPart = '.deleted-';
 const scratchPart = 'scratch-';
 
 /**
- * The unpacked layers. Each lies in a folder named by its content, which is there as a whole or not at all: it is filled elsewhere and moved
- * into its place. Processes that want the same layer at once wait for the one that came first.
+ * The unpacked layers, each in a content-addressed directory. A layer is unpacked elsewhere and
+ * renamed into place, so it appears atomically. A lock serializes processes that need the same one.
  */
 export class LayerDirectories {
-  /** The layers' folders lie directly in here. */
+  /** The parent of the layer directories. */
   readonly dir: string;
   readonly #records: string;
   readonly #work: string;
@@ -37,7 +37,9 @@ export class LayerDirectories {
       await mkdir(folder, { recursive: true, mode: 0o755 });
   }
 
-  /** @returns undefined when the layer is not there, or its record is not: a power cut may have taken files of both */
+  /**
+   * @returns undefined if the layer or its record is missing, as is possible after a power failure
+   */
   async sizeBytes(name: string): Promise<number | undefined> {
     const folder = await stat(join(this.dir, name)).catch(() => undefined);
     return folder && (await readJson<LayerRecord>(this.#record(name)))?.sizeBytes;
@@ -48,8 +50,8 @@ export class LayerDirectories {
   }
 
   /**
-   * Makes sure that a layer is there.
-   * @param fill puts its files into an empty folder; not called when somebody has done so already
+   * Ensures that a layer is unpacked.
+   * @param fill unpacks it into an empty directory; not called if the layer exists
    */
   async ensure(name: string, fill: (folder: string) => Promise<LayerRecord>, signal?: AbortSignal): Promise<void> {
     const isThere = async () => (await this.sizeBytes(name)) !== undefined;
@@ -67,7 +69,7 @@ export class LayerDirectories {
     });
   }
 
-  /** Gives `work` an empty folder, which goes when it has ended. */
+  /** Runs `work` with an empty temporary directory, which is deleted afterwards. */
   async withScratch<T>(signal: AbortSignal | undefined, work: (folder: string) => Promise<T>): Promise<T> {
     const name = `${scratchPart}${randomBytes(8).toString('hex')}`;
     try {
@@ -77,14 +79,17 @@ export class LayerDirectories {
     }
   }
 
-  /** Takes layers out of their places, at once; their files are gone when the returned function has ended. */
+  /**
+   * Renames layers out of the store.
+   * @returns a function that deletes their files
+   */
   async takeAway(names: Iterable<string>): Promise<() => Promise<void>> {
     const taken: string[] = [];
     for (const name of names) {
       const folder = join(this.#work, `${name}${deletedPart}${randomBytes(4).toString('hex')}`);
       await rm(this.#record(name), { force: true });
       await rename(join(this.dir, name), folder).catch((error: NodeJS.ErrnoException) => {
-        if (error.code !== 'ENOENT') throw error; // somebody deleted it by hand
+        if (error.code !== 'ENOENT') throw error; // deleted manually
       });
       taken.push(folder);
     }
@@ -93,14 +98,14 @@ export class LayerDirectories {
     };
   }
 
-  /** @param timeMs by the wall clock */
+  /** Lists the layers unpacked before a wall-clock time, and those without a record. */
   async olderThan(timeMs: number): Promise<string[]> {
     const names = await readdir(this.dir);
     const facts = await Promise.all(names.map((name) => stat(this.#record(name)).catch(() => undefined)));
     return names.filter((_, i) => (facts[i]?.mtimeMs ?? 0) < timeMs);
   }
 
-  /** Deletes what processes that were killed have left half done. */
+  /** Deletes the temporary directories that killed processes left. */
   async sweep(): Promise<void> {
     for (const entry of await readdir(this.#work)) {
       const folder = join(this.#work, entry);
@@ -109,7 +114,7 @@ export class LayerDirectories {
         continue;
       }
       const release = await lockFile(join(this.#locks, entry), { wait: false });
-      if (release === undefined) continue; // somebody is at it
+      if (release === undefined) continue; // in use
       try {
         await rm(folder, { recursive: true, force: true });
         if (entry.startsWith(scratchPart)) await rm(join(this.#locks, entry), { force: true });
@@ -119,7 +124,7 @@ export class LayerDirectories {
     }
   }
 
-  /** The folder is the lock's holder's alone: what was in it, a process has left that was killed. */
+  /** Locks and creates an empty work directory, deleting what a killed process left there. */
   #withFolder<T>(name: string, signal: AbortSignal | undefined, work: (folder: string) => Promise<T>): Promise<T> {
     return withLock(join(this.#locks, name), signal, async () => {
       const folder = join(this.#work, name);
@@ -140,9 +145,9 @@ export class LayerDirectories {
 }
 
 /**
- * The folder's name for a layer: 72 bits of its digest, too many for anyone to make another layer with the same. It is short, because
- * overlayfs takes the names of up to 127 layers in one page of 4,096 bytes.
- * @param diffId `sha256:…` of the layer's tar file, decompressed
+ * A layer's directory name: 72 bits of a hash of its diff ID, too many to forge a match. It is
+ * short because the names of up to 127 layers must fit into 4,096 bytes of overlayfs options.
+ * @param diffId `sha256:…` of the uncompressed layer
  */
 export function layerName(diffId: string): string {
   return createHash('sha256').update(diffId).digest('base64').slice(0, 12).replaceAll('/', '_');

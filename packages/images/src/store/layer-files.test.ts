@@ -27,7 +27,7 @@ function add(store: ImageStore, ...contents: readonly (readonly TarEntry[])[]) {
   return store.add({ names: [], configuration, layers });
 }
 
-test('a directory that a layer does not list keeps the mode from below, in each image that shares the layer', async () => {
+test('an unlisted directory inherits its mode from lower layers, in each image that shares the layer', async () => {
   const store = await open('shared');
   for (const mode of [0o1777, 0o700, 0o755]) {
     const { layers } = await add(store, [{ name: 'var/tmp', type: '5', mode }], [{ name: 'var/tmp/file', type: '0' }]);
@@ -36,7 +36,7 @@ test('a directory that a layer does not list keeps the mode from below, in each 
   }
 });
 
-test('files of images have their modes under any umask', async (t) => {
+test('file modes in images do not depend on the umask', async (t) => {
   const before = process.umask(0o077);
   t.after(() => process.umask(before));
   const store = await open('umask');

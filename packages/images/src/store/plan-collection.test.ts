@@ -41,7 +41,7 @@ for (const { name, availableBytes, remove, wantedBytes } of cases) {
   });
 }
 
-test('images that nobody has used for too long go from an empty disk too', () => {
+test('images unused for longer than the maximum age are deleted regardless of disk usage', () => {
   const aged = { ...policy, imageMaximumGCAgeMs: 9_995_000 };
   const plan = planCollection(images, { capacityBytes: 1000, availableBytes: 900 }, aged, nowMs);
   assert.deepEqual(plan.remove, ['oldest']);

@@ -1,16 +1,16 @@
-/** The kubelet's settings of the same names, and their defaults. */
+/** The image garbage collection settings of KubeletConfiguration. */
 export interface CollectionPolicy {
-  /** From this part of the disk in use on, images are deleted: 85. */
+  /** The disk usage at which garbage collection starts. Default: 85. */
   readonly imageGCHighThresholdPercent: number;
-  /** Until no more than this is in use: 80. */
+  /** The disk usage that garbage collection frees down to. Default: 80. */
   readonly imageGCLowThresholdPercent: number;
-  /** Younger images stay: 2 minutes. */
+  /** Images younger than this are kept. Default: 2 minutes. */
   readonly imageMinimumGCAgeMs: number;
-  /** Images that nobody has used for longer go in any case; 0 for never. */
+  /** Images unused for longer are deleted regardless of disk usage. 0 disables this. */
   readonly imageMaximumGCAgeMs: number;
 }
 
-/** For when room is needed now: all that nobody uses goes, but for what has just come. */
+/** The policy for disk pressure: deletes all unused images that have reached the minimum age. */
 export function urgent(policy: CollectionPolicy): CollectionPolicy {
   return { ...policy, imageGCHighThresholdPercent: 0, imageGCLowThresholdPercent: 0 };
 }
@@ -19,7 +19,7 @@ export interface CollectionCandidate {
   readonly id: string;
   readonly sizeBytes: number;
   readonly addedMs: number;
-  /** 0 for one that no container ever ran on. */
+  /** 0 if the image was never used. */
   readonly lastUsedMs: number;
 }
 
@@ -29,16 +29,16 @@ export interface Disk {
 }
 
 export interface CollectionPlan {
-  /** Ids of images, in this order. */
+  /** Image IDs, in deletion order. */
   readonly remove: readonly string[];
   readonly freedBytes: number;
-  /** What it takes to get below the low threshold; 0 while the disk is not full enough. */
+  /** The bytes to free to reach the low threshold; 0 below the high threshold. */
   readonly wantedBytes: number;
 }
 
 /**
- * Which unused images a kubelet deletes: those that nobody has used for longest first, until the disk is empty enough. As in Kubernetes an
- * image counts with its full size, also where it shares layers with others.
+ * Selects the unused images to delete, least recently used first, until disk usage reaches the low
+ * threshold. As in Kubernetes, an image counts with its full size even if it shares layers.
  */
 export function planCollection(
   unused: readonly CollectionCandidate[],

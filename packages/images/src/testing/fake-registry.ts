@@ -5,10 +5,10 @@ import { digestOf } from '../digest.js';
 import { writeTar } from '../layers/tar-writer.js';
 import { hostPlatform } from '../platform.js';
 
-/** Answers a request itself and returns true, or leaves it to the registry. */
+/** Returns true if it handled the request, or false to let the fake registry respond. */
 type Interceptor = (request: IncomingMessage, response: ServerResponse) => boolean;
 
-/** A registry with one image `app:1` of one layer, which has a file `text`; everything else an interceptor decides. */
+/** A registry with one image, `app:1`, whose only layer has a file `text`. */
 export interface FakeRegistry {
   readonly url: string;
   readonly host: string;

@@ -8,19 +8,19 @@ import type { ImageConfig } from '../image.js';
 import { hostPlatform } from '../platform.js';
 
 export interface PushedImage {
-  /** Of the manifest. */
+  /** The manifest's digest. */
   readonly digest: string;
-  /** Of the configuration: what `StoredImage.id` becomes. */
+  /** The config's digest, which becomes `StoredImage.id`. */
   readonly id: string;
 }
 
 const layerBytesMax = 2 ** 31;
 
 /**
- * Pushes an image to a registry that asks for no login: for tests.
+ * Pushes a test image to a registry without authentication.
  * @param registry `http://127.0.0.1:5000`
- * @param name `nginx:1.27`; `latest` without a tag
- * @param image its layers, the lowest first: each a folder, or a tar file, also gzipped
+ * @param name `nginx:1.27`; the tag defaults to `latest`
+ * @param image its layers, lowest first: each a directory or a tar file, optionally gzipped
  */
 export async function pushImage(
   registry: string,
@@ -81,7 +81,7 @@ async function pushBlob(base: string, data: Buffer): Promise<{ digest: string; s
   return { digest, size: data.length };
 }
 
-/** @returns where the answer points to */
+/** @returns the response's `Location` header */
 async function send(
   method: 'POST' | 'PUT',
   url: string,

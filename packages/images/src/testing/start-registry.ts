@@ -8,17 +8,17 @@ import { request } from 'undici';
 export interface TestRegistry {
   /** `http://127.0.0.1:40123`. */
   readonly url: string;
-  /** `127.0.0.1:40123`, as the names of its images begin. */
+  /** The registry host in image references, such as `127.0.0.1:40123`. */
   readonly host: string;
-  /** Ends it and deletes its images. */
+  /** Stops the registry and deletes its images. */
   stop(): Promise<void>;
 }
 
 const startMsMax = 20_000;
 
 /**
- * Starts Debian's `docker-registry` on this machine's loopback, with a folder of its own: for tests.
- * @throws when it is not installed or does not answer in time, with what it said
+ * Starts Debian's `docker-registry` on loopback, with a temporary directory.
+ * @throws with its error output if it is not installed or does not respond in time
  */
 export async function startRegistry(): Promise<TestRegistry> {
   const dir = await mkdtemp(join(tmpdir(), 'flotilla-registry-'));

@@ -3,9 +3,9 @@ import { writeFileSync } from 'node:fs';
 import { feature, type Requirement } from '@flotilla/testing';
 
 /**
- * Runs a program as root of a user namespace with 65,536 user ids and a mount namespace of its own, as the clusters of ordinary users do: for tests.
- * Root needs no `/etc/subuid` for it.
- * @throws with what the program wrote to its standard error, when it fails
+ * Runs a program as root of a user namespace with 65,536 IDs and its own mount namespace, as in a
+ * rootless cluster. Root needs no `/etc/subuid` entry for this.
+ * @throws with the program's stderr if it fails
  */
 export function runInUserNamespace(command: readonly string[]): Promise<string> {
   const isRoot = process.getuid?.() === 0;
