@@ -14,7 +14,7 @@ const dayMs = 86_400_000;
 const ranges = { clusterCidr: '127.10.0.0/16', controlPlaneCidr: '127.11.0.0/16', serviceCidr: '127.96.0.0/16' };
 const cluster = localCluster({ controlPlanes: 1, nodes: 1, apiPort: 6443, ...ranges });
 
-test('a cluster that runs for more than ten years has valid certificates every day', async (t) => {
+test('certificates stay valid throughout twelve years, including a CA renewal', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-years-'));
   t.after(() => rmSync(folder, { recursive: true }));
   const clock = new ManualClock(Date.parse('2030-01-01'));
@@ -56,7 +56,7 @@ test('a cluster that runs for more than ten years has valid certificates every d
   );
 });
 
-test('what cannot be renewed now is tried again', async () => {
+test('a failed renewal is retried', async () => {
   const clock = new ManualClock();
   const outcomes = [() => Promise.reject(new Error('no cluster')), () => Promise.resolve()];
   let due = true;

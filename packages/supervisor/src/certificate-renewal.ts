@@ -4,15 +4,15 @@ import { renewalRetryMs } from './limits.js';
 export interface RenewalDeps {
   readonly clock: Clock;
   readonly log: Logger;
-  /** Between two looks. */
+  /** The interval between checks. */
   readonly everyMs: number;
-  /** Whether anything ends soon. */
+  /** Whether any certificate is due for renewal. */
   isDue(nowMs: number): boolean;
-  /** Makes it anew; may fail, as when the cluster cannot be reached: it is tried again. */
+  /** Renews the certificates. A failure, such as an unreachable cluster, is retried. */
   renew(): Promise<unknown>;
 }
 
-/** Keeps certificates from ending for as long as a cluster runs. Looks at once, and then again and again. */
+/** Renews certificates before they expire. Checks immediately, and then periodically. */
 export function keepCertificatesValid({ clock, log, everyMs, isDue, renew }: RenewalDeps): Cancel {
   let cancel: Cancel = () => {};
   let ended = false;

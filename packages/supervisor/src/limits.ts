@@ -1,14 +1,14 @@
-/** A process that dies is started again after this long, doubling from one failure to the next. */
+/** The exponential backoff for restarting a process that exited. */
 export const restartBackoff = { baseMs: 100, maxMs: 10_000 } as const;
-/** One that ran this long is healthy again: the next failure counts as the first. */
+/** The backoff resets after a process has run this long. */
 export const restartResetMs = 10_000;
 /** SIGKILL follows SIGTERM after this long; longer than a daemon's own shutdown grace. */
 export const stopGraceMs = 16_000;
-/** A later stage starts without the earlier one being healthy after this long: one broken process must not hold all. */
+/** How long to wait for a stage to be healthy, so that one broken process cannot block the rest. */
 export const stageTimeoutMs = 15_000;
-/** Between looks at a stage that is coming up. */
+/** The interval between health probes of a starting stage. */
 export const stageProbeIntervalMs = 100;
-/** A health or role question that takes longer counts as unhealthy. */
+/** The timeout of a health or role probe. */
 export const probeTimeoutMs = 2_000;
 /** A kubelet gets this long, beyond its pods' grace periods, to terminate them. */
 export const terminationSlackMs = 30_000;
@@ -16,13 +16,15 @@ export const logCheckMs = 5_000;
 /** A larger log file is rotated to `.1`. */
 export const logBytesMax = 16 * 1_024 * 1_024;
 
-/** How often a supervisor is asked whose connections break: it was killed just then, as a rule. */
+/**
+ * How many times a control request is sent if its connection is reset, as by a killed supervisor.
+ */
 export const controlAttemptsMax = 5;
 
-/** How often it is looked whether what enters a host has its child. */
+/** The poll interval while waiting for nsenter to fork its child. */
 export const childPollMs = 1;
 
-/** Between two looks at certificates: also those that live for a day are renewed in time. */
+/** The certificate check interval: short enough to renew one-day certificates in time. */
 export const renewalLookMs = 3_600_000;
-/** The same after a failure, such as a cluster that is not there yet. */
+/** The retry delay after a failed renewal, as when the cluster is not up yet. */
 export const renewalRetryMs = 30_000;

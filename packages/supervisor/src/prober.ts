@@ -10,7 +10,10 @@ import { probeTimeoutMs } from './limits.js';
 
 export type Role = 'leader' | 'standby' | 'follower' | '';
 
-/** Asks processes over HTTP(S) how they are; connections are kept and closed by `close`. Certificates are read again when they change. */
+/**
+ * Probes the health and role of processes over HTTP(S), with keep-alive connections. Certificates
+ * are reloaded when they change.
+ */
 export class Prober {
   /** A store host has no cluster CA; its health endpoint is plain HTTP. */
   readonly #tls: ReloadingTls | undefined;
@@ -40,7 +43,7 @@ export class Prober {
     }
   }
 
-  /** Who leads is what the process says of itself in its metrics. */
+  /** Reads a process's leader election role from its metrics. */
   async role(spec: ProcessSpec): Promise<Role> {
     if (!['store', 'scheduler', 'controller-manager', 'cloud-controller-manager'].includes(spec.component)) return '';
     try {
@@ -51,7 +54,7 @@ export class Prober {
     }
   }
 
-  /** @returns nothing for a proxy that does not respond, which `healthy` reports */
+  /** @returns an empty report if the proxy does not respond; `healthy` reports that */
   async proxyReport(spec: ProcessSpec): Promise<ProxyReport> {
     try {
       return (await (await this.#get(spec.health.url, '/degraded')).body.json()) as ProxyReport; // the proxy's own format
@@ -80,7 +83,9 @@ function agentFor(tls: Partial<TlsMaterial>): Agent {
   });
 }
 
-/** The role that a process's Prometheus text tells; empty when it tells none. */
+/**
+ * Parses the role from Prometheus metrics. Without the metric: empty for a store, else `standby`.
+ */
 export function roleIn(component: string, metrics: string): Role {
   const name = component === 'store' ? 'etcd_server_is_leader' : 'leader_election_master_status';
   const value = new RegExp(`^${name}(?:\\{[^}]*\\})? (\\d)`, 'm').exec(metrics)?.[1];

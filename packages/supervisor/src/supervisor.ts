@@ -23,11 +23,11 @@ export interface ProcessStatus {
   readonly restarts: number;
   readonly rssBytes: number;
   readonly address: string;
-  /** Stands still, since somebody wanted it. */
+  /** Suspended by fault injection. */
   readonly paused: boolean;
-  /** Gets little time to run, since somebody wanted it. */
+  /** Throttled by fault injection. */
   readonly slow: boolean;
-  /** False: somebody stopped it. */
+  /** False after a requested stop. */
   readonly wanted: boolean;
 }
 
@@ -43,8 +43,8 @@ export interface SupervisorOptions {
 }
 
 /**
- * Keeps the processes of one cluster running: starts them stage by stage, starts again what dies, stops them in the
- * reverse order. It knows nothing of what they do; each is healthy when its own endpoint says so.
+ * Keeps a cluster's processes running: starts them in stages, restarts those that exit and stops
+ * them in reverse order. It judges each process only by its health endpoint.
  */
 export class Supervisor {
   readonly #options: SupervisorOptions;
@@ -76,7 +76,7 @@ export class Supervisor {
     return this.#processes.get(name);
   }
 
-  /** Starts stage after stage; returns once the last one was started. What an earlier supervisor left running is ended first. */
+  /** Stops a previous supervisor's leftover processes, then starts the stages in order. */
   async start(signal: AbortSignal): Promise<void> {
     await endLeftovers(this.#options.state.pids, this.#options.clock);
     for (const stage of this.#stages()) {
@@ -132,7 +132,7 @@ export class Supervisor {
     const slow = this.lab.isSlow(managed);
     const paused = managed.paused && !slow;
     const [healthy, role] =
-      pid === undefined || paused // it would not answer
+      pid === undefined || paused // a probe would time out
         ? [false, '' as const]
         : await Promise.all([this.#prober.healthy(spec), this.#prober.role(spec)]);
     const rssBytes = pid === undefined ? 0 : residentBytes(pid);

@@ -8,7 +8,7 @@ export interface ProxyReport {
 }
 
 export interface CheckContext {
-  /** How nodes are realised. `machine`: this machine, or container, is the node. */
+  /** How nodes are implemented. `machine`: this machine, or container, is the node. */
   readonly hosts: 'namespaces' | 'loopback' | 'machine';
   readonly runtime: 'builtin' | 'process' | 'cri';
   /** Undefined when `doctor` runs before there is a cluster. */
@@ -21,9 +21,9 @@ export interface CheckContext {
 export interface Check {
   /** Stable: it appears in `-o json`. */
   readonly name: string;
-  /** What holds if the check passes. */
+  /** The message if the check passes. */
   readonly passed: string;
-  /** What the user loses if it fails. */
+  /** The message if the check fails, which describes what the user loses. */
   readonly degraded: string;
   /** The result can change while the cluster runs. Other checks describe the machine as the cluster found it at startup. */
   readonly live?: true;

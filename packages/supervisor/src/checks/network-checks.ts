@@ -59,7 +59,7 @@ export const connectionTracking: Check = {
 
 const masquerade = 'table ip trial { chain trial { type nat hook postrouting priority 100; masquerade fully-random; }; }';
 
-/** Sends no packet: it tries the two mechanisms that carry pods' traffic out. */
+/** Sends no packets: it only tests that slirp4netns or nftables masquerading can be set up. */
 export const egress: Check = {
   name: 'egress',
   passed: 'Pods can reach networks outside the cluster',

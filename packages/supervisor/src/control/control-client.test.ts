@@ -10,7 +10,7 @@ import { setImmediate } from 'node:timers/promises';
 import { controlAttemptsMax } from '../limits.js';
 import { ControlClient } from './control-client.js';
 
-test('a supervisor that is killed while it is asked is no supervisor', async (t) => {
+test('reports no supervisor if it is killed during the request', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-control-'));
   t.after(() => rmSync(folder, { recursive: true }));
   const path = join(folder, 'socket');

@@ -27,14 +27,15 @@ export class ControlClient {
     return processes?.filter((process) => process.component === component);
   }
 
-  /** @returns nothing when no supervisor runs */
+  /** @returns an empty list if no supervisor is running */
   async checks(): Promise<readonly CheckResult[]> {
     return ((await this.#callIfKnown('GET', '/checks')) as { checks: CheckResult[] } | undefined)?.checks ?? [];
   }
 
-  /** @returns the supervisor itself; undefined when none runs */
+  /** @returns the supervisor's process identity; undefined if none is running */
   async supervisor(): Promise<(ProcessIdentity & { readonly stopping?: boolean }) | undefined> {
-    return (await this.#call('GET', '/supervisor')) as ProcessIdentity | undefined; // control-server.ts answers so
+    // the format of control-api.ts
+    return (await this.#call('GET', '/supervisor')) as ProcessIdentity | undefined;
   }
 
   /** @throws ConfigError when no supervisor runs, or it knows no such process */
@@ -57,7 +58,7 @@ export class ControlClient {
     await this.#callIfKnown('POST', '/terminate-pods');
   }
 
-  /** Undoes every fault that was made on purpose. */
+  /** Reverts all injected faults. */
   async undo(): Promise<void> {
     await this.#post('/undo');
   }
@@ -74,7 +75,7 @@ export class ControlClient {
     });
   }
 
-  /** A supervisor that ends while it is asked answers nothing: whether there is another one, only asking again can tell. */
+  /** Retries on a connection reset: the supervisor exited, and a new one may have replaced it. */
   async #call(method: string, path: string): Promise<unknown> {
     for (let attempt = 1; ; attempt++) {
       try {

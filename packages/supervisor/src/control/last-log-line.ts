@@ -2,10 +2,10 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { StateDir } from '@flotilla/cluster';
 
-/** Errors further up in a log are of an earlier run. */
+/** Only this many lines are searched, since earlier errors are likely from a previous run. */
 const lastLines = 10;
 
-/** The last line of a process's log that is worth reading. */
+/** The last `Error:` line near the end of a process's log, or else its last line. */
 export function lastLogLine(state: StateDir, name: string): string {
   const file = join(state.logs, `${name}.log`);
   if (!existsSync(file)) return 'no log';

@@ -6,8 +6,8 @@ import { collectingEarly, thriftyAllocator } from '../processes/memory-settings.
 import { ownCgroup } from '../system/own-cgroup.js';
 
 /**
- * In a session of its own: Ctrl-C at the terminal does not reach the cluster.
- * @param flags further ones of `supervise`
+ * Starts the supervisor in its own session, so that Ctrl-C in the terminal does not reach it.
+ * @param flags additional flags for `supervise`
  */
 export function spawnSupervisor(state: StateDir, ...flags: readonly string[]): void {
   mkdirSync(state.logs, { recursive: true, mode: 0o700 });

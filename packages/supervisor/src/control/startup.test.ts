@@ -8,7 +8,7 @@ import { StateDir } from '@flotilla/cluster';
 import type { ProcessStatus } from '../supervisor.js';
 import { ProgressDeadline, processCause } from './startup.js';
 
-test('progress moves a deadline up to its maximum, and a fixed deadline not at all', () => {
+test('progress extends a deadline up to its maximum, but not a fixed deadline', () => {
   const clock = new ManualClock();
   const deadlines = [new ProgressDeadline(clock, 100, 1_000), new ProgressDeadline(clock, 100, 100)];
   const expiredAfter = (steps: number) => {

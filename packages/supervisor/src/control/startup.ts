@@ -5,7 +5,7 @@ import { cpuSeconds, type StateDir } from '@flotilla/cluster';
 import type { ProcessStatus } from '../supervisor.js';
 import { lastProblem } from './last-log-line.js';
 
-/** More than a process that only retries uses within a timeout. */
+/** The CPU seconds that count as progress: more than a process uses by only retrying. */
 const workingSeconds = 5;
 
 /** A deadline that moves whenever there is progress. */

@@ -8,7 +8,7 @@ import { test } from 'node:test';
 import { systemClock } from '@flotilla/process';
 import { relayToCollector } from './collector-relay.js';
 
-test('a Unix socket leads to the collector, and hangs up while that is away', { timeout: 20_000 }, async (t) => {
+test('relays a Unix socket to the collector, and disconnects clients while it is down', { timeout: 20_000 }, async (t) => {
   const folder = await mkdtemp(join(tmpdir(), 'flotilla-relay-'));
   const collector = createServer((socket) => socket.pipe(socket));
   await new Promise<void>((resolve) => collector.listen(0, '127.0.0.1', resolve));

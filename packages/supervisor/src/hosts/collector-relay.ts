@@ -6,9 +6,10 @@ import { abortSocket, connectTcp, relaySockets } from '@flotilla/process';
 const connectTimeoutMs = 5_000;
 
 /**
- * Leads from a Unix socket to a trace collector that this machine reaches: hosts made of namespaces see the file, not the network.
+ * Relays a Unix socket to a trace collector. Hosts in network namespaces can open the socket file
+ * but cannot reach this machine's network.
  * @param endpoint `host:port`
- * @returns ends it, with every connection through it
+ * @returns a function that stops the relay and closes all connections
  */
 export async function relayToCollector(socketPath: string, endpoint: string, clock: Clock): Promise<() => Promise<void>> {
   const url = new URL(`tcp://${endpoint}`);
@@ -20,10 +21,10 @@ export async function relayToCollector(socketPath: string, endpoint: string, clo
     client.on('error', () => client.destroy());
     connectTcp(target, connectTimeoutMs, clock).then(
       (collector) => relaySockets(client, collector, clock, () => {}),
-      () => client.destroy(), // whoever sends spans tries again by itself
+      () => client.destroy(), // the span exporter retries
     );
   });
-  await rm(socketPath, { force: true }); // a supervisor that was killed left it
+  await rm(socketPath, { force: true }); // left by a killed supervisor
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject);
     server.listen(socketPath, resolve);

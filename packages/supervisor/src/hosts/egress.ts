@@ -9,24 +9,24 @@ import { inOwnNetwork, trialTimeoutMs } from '../system/try-command.js';
 import { isInstalled } from '../system/unshare-flags.js';
 
 /**
- * Carries packets between a network namespace and this machine's network without rights on the latter, and keeps pods from the machine's own
- * loopback.
+ * Connects a network namespace to this machine's network without privileges, and blocks pods from
+ * the machine's loopback.
  */
 const program = 'slirp4netns';
-/** Where it answers questions for names, in its words: by this machine's own settings. */
+/** The DNS forwarder of slirp4netns, which uses this machine's resolver settings. */
 const nameServer = '10.0.2.3';
 
 function argsFor(pid: number): readonly string[] {
   return ['--configure', '--mtu=1500', '--disable-host-loopback', String(pid), 'internet'];
 }
 
-/** The way from pods to the internet, where this machine has a program for it. */
+/** Provides internet egress for pods, if slirp4netns is installed. */
 export class Internet {
   readonly #pidFile: string;
   readonly #log: Logger;
   #child: ChildProcess | undefined;
 
-  /** @param pidFile so that a later supervisor ends what this one left behind */
+  /** @param pidFile lets a later supervisor stop a leftover slirp4netns process */
   constructor(pidFile: string, log: Logger) {
     this.#pidFile = pidFile;
     this.#log = log;
@@ -36,7 +36,7 @@ export class Internet {
     return isInstalled(program);
   }
 
-  /** What `resolv.conf` says on hosts that have this way out, or none. */
+  /** The hosts' `resolv.conf`; empty without slirp4netns. */
   static get resolvConf(): string {
     return Internet.available ? `nameserver ${nameServer}\n` : '';
   }
@@ -68,7 +68,7 @@ export class Internet {
     };
   }
 
-  /** Connects the namespaces that a process holds. */
+  /** Starts slirp4netns for the network namespace of `holder`. */
   connect(holder: ProcessIdentity): void {
     this.end();
     if (!Internet.available) return;

@@ -15,12 +15,12 @@ const server = require('node:net').createServer().listen(Number(process.argv[2])
 interface Target {
   readonly host: string;
   readonly port: number;
-  /** The address that stands for it inside the hosts. */
+  /** The endpoint's address inside the hosts. */
   readonly inside: string;
 }
 
 export interface RelayHosts {
-  /** The words before a command that run it on a host. */
+  /** Returns a command prefix that runs a command on a host. */
   enter(host: string): readonly string[];
   run(host: string, command: readonly string[]): Promise<void>;
 }

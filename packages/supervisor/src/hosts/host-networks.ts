@@ -2,15 +2,15 @@ import type { Cluster, Host } from '@flotilla/cluster';
 
 const prefixLength = 24;
 
-/** Commands for `ip -batch` that join all hosts of a laptop cluster by one bridge. */
+/** Commands for `ip -batch` that connect all hosts of a local cluster with one bridge. */
 export interface HostNetworks {
-  /** In the namespace around the hosts, once these have their ends of the links. */
+  /** Run in the outer network namespace, after the hosts have created their veth pairs. */
   readonly bridge: readonly string[];
-  /** In each host's own namespace, by its name. */
+  /** Run in each host's network namespace, by host name. */
   readonly hosts: ReadonlyMap<string, readonly string[]>;
 }
 
-/** @param gateway the bridge's own address, where hosts send what is for nobody of them */
+/** @param gateway the bridge's address, which is the hosts' default gateway */
 export function hostNetworks(hosts: readonly Host[], gateway: string): HostNetworks {
   return {
     bridge: [
@@ -25,7 +25,7 @@ export function hostNetworks(hosts: readonly Host[], gateway: string): HostNetwo
         name,
         [
           'link set lo up',
-          // Pid 1 is what holds the namespace around the hosts.
+          // PID 1 holds the outer network namespace.
           `link add eth0 type veth peer name ${name} netns 1`,
           `addr add ${address}/${prefixLength} dev eth0`,
           'link set eth0 up',

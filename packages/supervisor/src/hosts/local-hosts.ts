@@ -12,7 +12,10 @@ import { EtcdRelay } from './etcd-relay.js';
 import { type HostNetworks, hostNetworks, hostsOf } from './host-networks.js';
 import { Namespaces } from './namespaces.js';
 
-/** What comes faster waits, and is lost after a second: no heartbeat is late while little is to be sent. */
+/**
+ * A 1 Mbit/s token bucket. Excess packets are queued for up to 1 s and then dropped, so heartbeats
+ * are not delayed while traffic is light.
+ */
 const slowLine = ['tbf', 'rate', '1mbit', 'burst', '16kb', 'latency', '1s'];
 
 interface Parts {
@@ -21,11 +24,11 @@ interface Parts {
   readonly internet: Internet;
   /** Runs after the hosts were created. */
   readonly prepare: () => Promise<void>;
-  /** End what leads out of the hosts. */
+  /** Functions that close the egress proxy and relays. */
   readonly waysOut: readonly (() => Promise<void>)[];
 }
 
-/** The hosts of a cluster made of namespaces, and their way out to registries, for as long as a supervisor runs. */
+/** Manages a cluster's namespace-based hosts and their egress while the supervisor runs. */
 export class LaptopHosts implements HostEntrance {
   readonly #namespaces: Namespaces;
   readonly #networks: HostNetworks;
@@ -46,7 +49,7 @@ export class LaptopHosts implements HostEntrance {
     this.#clock = clock;
   }
 
-  /** What an earlier supervisor left of them ends first. */
+  /** First stops any namespaces that a previous supervisor left. */
   static async open(
     state: StateDir,
     cluster: Cluster,
@@ -55,7 +58,7 @@ export class LaptopHosts implements HostEntrance {
   ): Promise<LaptopHosts> {
     const namespaces = new Namespaces(state.hosts);
     await namespaces.end(clock);
-    rmSync(state.wayOut, { force: true }); // a supervisor that was killed left it
+    rmSync(state.wayOut, { force: true }); // left by a killed supervisor
     const networks = hostNetworks(hostsOf(cluster, loadbalancerHost), bridge.address);
     const internet = new Internet(join(state.pids, 'internet.pid'), log);
     const waysOut = [await serveConnect(state.wayOut)];
@@ -70,17 +73,17 @@ export class LaptopHosts implements HostEntrance {
     return new LaptopHosts({ namespaces, networks, internet, waysOut, prepare }, bridge.name, clock);
   }
 
-  /** All but the load balancer's, behind which nobody would reach anything. */
+  /** The hosts that can be partitioned: all but the load balancer, which every client needs. */
   get separable(): readonly string[] {
     return [...this.#networks.hosts.keys()].filter((name) => name !== loadbalancerHost);
   }
 
-  /** Its link has another end in the bridge, which is named after the host: what is cut there keeps its routes. */
+  /** Sets the bridge end of the host's veth pair up or down, so the host keeps its routes. */
   async connect(host: string, connected: boolean): Promise<void> {
     await this.#run(this.#bridge, ['ip', 'link', 'set', host, connected ? 'up' : 'down']);
   }
 
-  /** Each end of its link sends slowly. */
+  /** Adds or removes rate limiting on both ends of the host's veth pair. */
   async slowDown(host: string, slow: boolean): Promise<void> {
     for (const [where, device] of [
       [this.#bridge, host],
@@ -98,7 +101,8 @@ export class LaptopHosts implements HostEntrance {
   }
 
   async enter(host: string): Promise<readonly string[]> {
-    // Whoever killed their holder killed all processes in them: each of those comes here, and the first makes them anew.
+    // If the namespaces' init was killed, so were all processes in them. Each calls this on
+    // restart, and the first recreates the namespaces.
     this.#making ??= this.#make().finally(() => {
       this.#making = undefined;
     });

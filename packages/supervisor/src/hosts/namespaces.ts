@@ -11,24 +11,27 @@ const pollMs = 5;
 const goneMsMax = 10_000;
 
 /**
- * The hosts of a laptop cluster: one set of namespaces for all (users, mounts, processes), and in it a network for each host. They live as
- * long as the process that made them, whoever else comes and goes.
+ * The namespaces of a local cluster: user, mount, PID and IPC namespaces that all hosts share, and
+ * one network namespace per host. They exist as long as their init process does.
  */
 export class Namespaces {
-  /** Holds nothing that outlives the namespaces. */
+  /** Holds only state that is deleted with the namespaces. */
   readonly #folder: string;
 
   constructor(folder: string) {
     this.#folder = folder;
   }
 
-  /** The process that holds them, as it is seen from outside; undefined when they are gone. */
+  /** The namespaces' init process, with its PID as seen from outside; undefined if not running. */
   get holder(): ProcessIdentity | undefined {
     const identity = parseIdentity(readText(join(this.#folder, 'init')));
     return identity !== undefined && isAlive(identity) ? identity : undefined;
   }
 
-  /** Makes them, unless they are there. @throws ConfigError with what the system refused */
+  /**
+   * Creates the namespaces unless they exist.
+   * @throws ConfigError with the system's error message
+   */
   async make({ bridge, hosts }: HostNetworks, clock: Clock): Promise<void> {
     if (this.holder !== undefined) return;
     rmSync(this.#folder, { recursive: true, force: true });
@@ -57,10 +60,14 @@ export class Namespaces {
     }
     child.stderr.destroy();
     child.unref();
-    child.kill('SIGKILL'); // it only waits for the holder, whom nobody has to wait for
+    child.kill('SIGKILL'); // unshare only waits for the init process, which is not needed
   }
 
-  /** The words before a command that make it run on a host, or between them. @throws ConfigError when there are no hosts */
+  /**
+   * Returns a command prefix that runs a command on a host or, without one, in the outer network
+   * namespace.
+   * @throws ConfigError if the namespaces do not exist
+   */
   enter(host: string | undefined): readonly string[] {
     const { holder } = this;
     if (holder === undefined)
@@ -77,7 +84,7 @@ export class Namespaces {
     ];
   }
 
-  /** Ends everything that runs in them, at once, and resolves when all is gone. */
+  /** Kills all processes in the namespaces, and waits up to `goneMsMax` for them to exit. */
   async end(clock: Clock): Promise<void> {
     const { holder } = this;
     if (holder !== undefined) signalProcess(holder, 'SIGKILL');

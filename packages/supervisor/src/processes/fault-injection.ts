@@ -2,24 +2,24 @@ import type { Clock } from '@flotilla/base';
 import type { HostEntrance, ManagedProcess } from './managed-process.js';
 import { SlowProcess } from './slow-process.js';
 
-/** What can be done to a process, and to a host. */
+/** The fault injection actions for a process and for a host. */
 export const processFaults = ['kill', 'pause', 'slow', 'resume'] as const;
 export const hostFaults = ['cut', 'slow', 'join'] as const;
 export type ProcessFault = (typeof processFaults)[number];
 export type HostFault = (typeof hostFaults)[number];
 
-/** One host as the lab sees it. */
+/** A host and its injected network faults. */
 export interface LabHost {
   readonly name: string;
-  /** Its network is cut off. */
+  /** The host is partitioned from the others. */
   readonly cut: boolean;
-  /** Its network is as slow as an old telephone line. */
+  /** The host's network is rate limited. */
   readonly slow: boolean;
 }
 
 /**
- * Breaks single parts of a running cluster on purpose, and mends them. What was killed starts again by itself, as everything that dies does;
- * the rest lasts until somebody undoes it.
+ * Injects faults into a running cluster and reverts them. A killed process is restarted
+ * automatically; other faults last until they are reverted.
  */
 export class FaultLab {
   readonly #processes: ReadonlyMap<string, ManagedProcess>;
@@ -35,7 +35,7 @@ export class FaultLab {
     this.#hosts = hosts;
   }
 
-  /** Those whose network can be cut; none where hosts are addresses of one machine. */
+  /** The hosts that can be partitioned; none if hosts share one network namespace. */
   get hosts(): readonly LabHost[] {
     const names = this.#hosts?.separable ?? [];
     return names.map((name) => ({ name, cut: this.#cut.has(name), slow: this.#slowHosts.has(name) }));
@@ -75,7 +75,9 @@ export class FaultLab {
     else this.#slowHosts.delete(name);
   }
 
-  /** Everything is as it was: networks joined and quick, paused and slow processes go on, stopped ones run. */
+  /**
+   * Reverts all faults: restores networks, resumes paused and slow processes, starts stopped ones.
+   */
   async undo(): Promise<void> {
     for (const name of new Set([...this.#cut, ...this.#slowHosts])) await this.breakHost(name, 'join');
     for (const managed of this.#processes.values()) {

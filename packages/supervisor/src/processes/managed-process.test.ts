@@ -50,7 +50,7 @@ test('a process that dies is started again, and one that is stopped is not', asy
   assert.equal(managed.restarts, 1, 'an asked-for start is no restart');
 });
 
-test('a process that was paused in its host goes on, and can be stopped', {
+test('a process started through nsenter can be paused, resumed and stopped', {
   ...requires(privileged),
 }, async (t) => {
   const entrance = ['nsenter', `--target=${process.pid}`, '--pid', '--'];
@@ -60,7 +60,7 @@ test('a process that was paused in its host goes on, and can be stopped', {
   await until(() => said() > 0);
   managed.pause(true);
   assert.equal(managed.paused, true);
-  await new Promise((resolve) => setTimeout(resolve, 100)); // what was written before has arrived
+  await new Promise((resolve) => setTimeout(resolve, 100)); // lets earlier output arrive
   const before = said();
   await new Promise((resolve) => setTimeout(resolve, 100));
   assert.equal(said(), before);
@@ -71,7 +71,7 @@ test('a process that was paused in its host goes on, and can be stopped', {
   assert.equal(managed.pid, undefined);
 });
 
-test('what an earlier supervisor left running is ended, and a reused pid is not', async (t) => {
+test('stops the processes that a previous supervisor left, and ignores a reused PID', async (t) => {
   const { managed, folder } = manage(t, 'setInterval(() => {}, 1000)');
   managed.start();
   const identity = identify(managed.pid ?? 0);
@@ -98,7 +98,7 @@ test('roles are read from metrics', () => {
   }
 });
 
-test('a restart that cannot open its files is tried again, and does not end the supervisor', { timeout: 20_000 }, async (t) => {
+test('a restart that cannot open its files is retried without crashing the supervisor', { timeout: 20_000 }, async (t) => {
   const { managed, folder } = manage(t, 'setInterval(() => {}, 1_000)');
   managed.start();
   const { pid } = managed;

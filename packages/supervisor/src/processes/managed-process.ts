@@ -10,36 +10,45 @@ export interface ManagedProcessDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
-  /** What runs: node, the flotilla executable and what comes before the component's name. */
+  /** The command line up to the component's name: node, the flotilla executable and any flags. */
   readonly command: readonly [executable: string, ...args: string[]];
-  /** Makes the command run on its host, where hosts are made of namespaces. */
+  /** Runs the command in its host's namespaces; undefined if hosts are not namespaces. */
   readonly hosts: HostEntrance | undefined;
   /** Where its output goes; undefined: to the supervisor's own output. */
   readonly logFile: string | undefined;
   readonly pidFile: string;
 }
 
-/** How processes get into hosts. */
+/** Runs processes in namespace-based hosts, and injects network faults. */
 export interface HostEntrance {
-  /** Makes the hosts if they are gone. @returns the words before a command; its process is then a child of what is started */
+  /**
+   * Recreates the hosts if necessary.
+   * @returns a command prefix (nsenter), which runs the command as its child
+   */
   enter(host: string): Promise<readonly string[]>;
   /** Hosts that can be cut off from the others. */
   readonly separable?: readonly string[];
-  /** Joins a host to the others, or cuts it off. @throws Error */
+  /**
+   * Connects a host to the others, or partitions it.
+   * @throws Error
+   */
   connect?(host: string, connected: boolean): Promise<void>;
-  /** Makes what a host sends and receives slow, or quick again. @throws Error */
+  /**
+   * Adds or removes rate limiting on a host's network.
+   * @throws Error
+   */
   slowDown?(host: string, slow: boolean): Promise<void>;
 }
 
 /** One process, kept running as systemd's `Restart=always` would. */
 export class ManagedProcess {
   readonly spec: ProcessSpec;
-  /** How often it was started again after it died; asked-for stops and starts do not count. */
+  /** The number of restarts after an unexpected exit. Requested stops and starts do not count. */
   restarts = 0;
   readonly #deps: ManagedProcessDeps;
   #wanted = false;
   #pausedPid: number | undefined;
-  /** The process itself, or what entered its host with it. */
+  /** The process itself, or the nsenter that is its parent. */
   #child: ChildProcess | undefined;
   #identity: ProcessIdentity | undefined;
   #failures = 0;
@@ -58,17 +67,17 @@ export class ManagedProcess {
     return this.#identity?.pid;
   }
 
-  /** False: somebody stopped it, and it stays so. */
+  /** Whether the process should be running. False after a requested stop. */
   get wanted(): boolean {
     return this.#wanted;
   }
 
-  /** Whether it was told to stand still. */
+  /** Whether the process is suspended by `pause`. */
   get paused(): boolean {
     return this.#pausedPid !== undefined && this.#pausedPid === this.pid;
   }
 
-  /** Makes it stand still, or go on. What is not running cannot. */
+  /** Suspends (SIGSTOP) or resumes (SIGCONT) the process. Does nothing if it is not running. */
   pause(still: boolean): void {
     if (still === this.paused || !this.signal(still ? 'SIGSTOP' : 'SIGCONT')) return;
     if (!still) this.#child?.kill('SIGCONT'); // nsenter, which waits for it, has stopped as well
@@ -108,7 +117,10 @@ export class ManagedProcess {
     return true;
   }
 
-  /** At once, or after the hosts were made. @throws when files of this process cannot be opened */
+  /**
+   * Spawns the process immediately, or asynchronously once its host exists.
+   * @throws if its log or PID file cannot be opened
+   */
   #begin(): void {
     const { hosts, clock } = this.#deps;
     if (hosts === undefined) {
@@ -124,7 +136,7 @@ export class ManagedProcess {
       });
   }
 
-  /** What enters a host has the process itself as its child. */
+  /** Spawns the process through nsenter, and polls for nsenter's child to get the real PID. */
   async #enter(hosts: HostEntrance, clock: Clock): Promise<void> {
     const entrance = await hosts.enter(this.spec.host);
     if (!this.#wanted) return;
@@ -187,11 +199,12 @@ export class ManagedProcess {
       try {
         this.#begin();
       } catch (err) {
-        this.#restartLater(0, { err }); // somebody deleted the folders of logs or pids: no reason to leave the others alone
+        // a deleted log or PID directory must not crash the supervisor
+        this.#restartLater(0, { err });
       }
     });
   }
 }
 
-/** What carries the load of a cluster takes the memory that makes it fast. */
+/** These components carry the cluster's load, so they keep V8's faster default young generation. */
 const busyComponents: readonly string[] = ['store', 'apiserver'];

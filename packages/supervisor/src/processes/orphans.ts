@@ -4,7 +4,7 @@ import { type Clock, sleep } from '@flotilla/base';
 import { isAlive, type ProcessIdentity, readIdentity, signalProcess } from '@flotilla/cluster';
 import { stageProbeIntervalMs, stopGraceMs } from '../limits.js';
 
-/** Ends the processes that pid files name and a supervisor that was killed left behind. */
+/** Stops the processes that a killed supervisor left, by their PID files. Returns their number. */
 export async function endLeftovers(pidFolder: string, clock: Clock): Promise<number> {
   const left = readPidFiles(pidFolder).filter(isAlive);
   for (const identity of left) signalProcess(identity, 'SIGTERM');

@@ -36,7 +36,8 @@ test('a slow process runs for a tenth of the time, until it is stopped or dies',
   assert.equal(ranMs(), 1_000);
 
   const third = isSlow();
-  Object.assign(managed, { wanted: false, paused: false }); // as `stop` leaves it, which then waits for its end
+  // the state while `stop` waits for the exit
+  Object.assign(managed, { wanted: false, paused: false });
   assert.equal(ranMs(), 1_000);
   assert.equal(third.lasts, false);
 });

@@ -1,11 +1,13 @@
 import type { Cancel, Clock } from '@flotilla/base';
 import type { ManagedProcess } from './managed-process.js';
 
-/** Of each tenth of a second a slow process runs for a tenth: its connections live on, and everything it does takes ten times as long. */
+/** A slow process runs 10 ms of every 100 ms: ten times slower, but its connections survive. */
 const runMs = 10;
 const restMs = 90;
 
-/** Lets a process run for a part of the time, until `end`, or until it is stopped or another one has taken its place. */
+/**
+ * Throttles a process by pausing it periodically, until `end` or until it is stopped or restarted.
+ */
 export class SlowProcess {
   readonly #managed: ManagedProcess;
   readonly #clock: Clock;

@@ -6,11 +6,11 @@ import { errorMessage } from '@flotilla/base';
 import { type DoorAnswer, type DoorRequest, doorKey, listenError } from '@flotilla/process';
 
 /**
- * Opens listeners in this process's network for a child that lives in another one, and hands them over: what answers outside is there as soon
- * as what is behind it, and nobody has to say beforehand which ports these are.
+ * Opens listening sockets in this process's network namespace on request from a child in another
+ * one, and passes them to it. Ports can thus be published on demand, without prior configuration.
  */
 export function openDoorsFor(child: ChildProcess): void {
-  // The child is ours and sends nothing else.
+  // The child is a Flotilla component and sends no other messages.
   child.on('message', (request: DoorRequest) => {
     open(request).then(
       (socket) => handOver(child, request, socket),
@@ -37,7 +37,9 @@ function reset(connection: Connection): void {
   connection.resetAndDestroy();
 }
 
-/** This process's own copy is closed once the child has its: two would share the connections. */
+/**
+ * Passes the socket to the child and closes the local copy, which would compete for connections.
+ */
 function handOver(child: ChildProcess, request: DoorRequest, socket: Server | Socket): void {
   if (!child.connected) {
     socket.close();
@@ -47,5 +49,6 @@ function handOver(child: ChildProcess, request: DoorRequest, socket: Server | So
 }
 
 function answer(child: ChildProcess, message: DoorAnswer): void {
-  if (child.connected) child.send(message, () => {}); // it ended meanwhile: whoever comes next asks again
+  // if the child has exited, its successor asks again
+  if (child.connected) child.send(message, () => {});
 }

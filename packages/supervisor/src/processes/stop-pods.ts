@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 
 /**
- * Ends the containers that a kubelet leaves running when it stops; resolves once they are gone.
- * @param flags `--remove` for a kubelet that never comes back
+ * Stops the containers that a stopped kubelet left running, and resolves once they have exited.
+ * @param flags `--remove` if the kubelet will not be started again
  */
 export function stopPods(
   [executable = '', ...leading]: readonly string[],

@@ -15,7 +15,7 @@ export function terminatingPods(specs: readonly ProcessSpec[]): readonly Termina
     try {
       return JSON.parse(readFileSync(join(podsRootDir, 'terminating.json'), 'utf8')) as TerminatingPod[]; // the kubelet's format
     } catch {
-      return []; // the file exists only while there are some
+      return []; // the file exists only while pods are terminating
     }
   });
 }

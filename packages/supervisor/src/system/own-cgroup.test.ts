@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { endsAtLogout } from './own-cgroup.js';
 
-test('who is likely to log out hears what becomes of the cluster, and what to do', (t) => {
+test('warns an SSH user without lingering that the cluster stops at logout', (t) => {
   const lingering = mkdtempSync(join(tmpdir(), 'flotilla-linger-'));
   t.after(() => rmSync(lingering, { recursive: true }));
   const remote = { SSH_CONNECTION: '10.0.0.2 50316 10.0.0.3 22' };

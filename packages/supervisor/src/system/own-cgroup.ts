@@ -8,8 +8,9 @@ const scope = ['systemd-run', '--user', '--scope', '--quiet', '--property=Delega
 const timeoutMs = 2_000;
 
 /**
- * The words before a command that give it a control group in which an ordinary user may set limits: his session's systemd lends him one.
- * @returns none where that is not to be had, or where nobody has to be asked
+ * Returns a command prefix that runs a command in a cgroup delegated by the user's systemd session,
+ * so that a non-root user can set limits.
+ * @returns an empty prefix for root, or if delegation is unavailable
  */
 export function ownCgroup(): readonly string[] {
   const session = process.env['XDG_RUNTIME_DIR'];
@@ -24,10 +25,10 @@ export function ownCgroup(): readonly string[] {
 }
 
 /**
- * What the session's systemd has lent goes when its user has logged out, unless he lingers.
- * @param env of a shell: only somebody who came over the network is likely to log out
- * @param isLent whether the cluster has a control group of the session's
- * @returns the advice; undefined where nothing ends
+ * Warns that systemd stops the delegated cgroup at logout unless lingering is enabled.
+ * @param env the shell's environment; only SSH users are warned, as they are likely to log out
+ * @param isLent whether the cluster runs in a cgroup delegated by the session
+ * @returns the warning, or undefined if it does not apply
  */
 export function endsAtLogout(
   env: NodeJS.ProcessEnv = process.env,

@@ -4,7 +4,7 @@ import { foreignMountBelow } from './remove-tree.js';
 
 const line = (path: string, type: string) => `36 35 98:0 / ${path} rw,noatime master:1 - ${type} /dev/x rw`;
 
-test('what is mounted below a folder is found, unless it is memory', () => {
+test('finds mounts below a directory, ignoring tmpfs mounts other than subPaths', () => {
   const mounts = [line('/', 'ext4'), line('/c/pods/a/tmp', 'tmpfs'), line('/c2/data', 'nfs')];
   assert.equal(foreignMountBelow('/c', mounts.join('\n')), undefined);
   assert.equal(foreignMountBelow('/c', [...mounts, line('/c/pods/a/mount', 'nfs')].join('\n')), '/c/pods/a/mount');

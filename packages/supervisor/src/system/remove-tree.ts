@@ -3,8 +3,8 @@ import { ConfigError } from '@flotilla/process';
 import { asOwnRoot, needsOwnRoot } from './run-in-user-namespace.js';
 
 /**
- * Deletes a folder in which containers may have left files of other users.
- * @throws ConfigError when something is mounted there: that would delete data that lives elsewhere
+ * Deletes a directory in which containers may have left files owned by other users.
+ * @throws ConfigError if it contains a mount, whose data would be deleted too
  */
 export async function removeTree(folder: string): Promise<void> {
   const mounted = foreignMountBelow(folder, readFileSync('/proc/self/mountinfo', 'utf8'));
@@ -13,7 +13,10 @@ export async function removeTree(folder: string): Promise<void> {
   rmSync(folder, { recursive: true, force: true });
 }
 
-/** @param mountInfo as in /proc/self/mountinfo @returns a mount below the folder that is more than memory */
+/**
+ * @param mountInfo the contents of /proc/self/mountinfo
+ * @returns a mount below the directory that is a subPath or is not a tmpfs
+ */
 export function foreignMountBelow(folder: string, mountInfo: string): string | undefined {
   const mounts = mountInfo.split('\n').map((line) => line.split(' '));
   // A subPath is a bind mount, possibly of the host's own tmpfs.

@@ -3,12 +3,17 @@ import { constants } from 'node:os';
 import { flotillaCommand } from '@flotilla/cluster';
 import { hasSubordinateIds, isRoot } from './unshare-flags.js';
 
-/** Whether files of containers can only be made and deleted by the root of a user namespace of this user's own. */
+/**
+ * Whether container files may belong to subordinate IDs, so managing them needs a user namespace.
+ */
 export function needsOwnRoot(): boolean {
   return !isRoot() && hasSubordinateIds();
 }
 
-/** Runs a command as root of a user namespace with all the users that this one may give out. @returns its exit code */
+/**
+ * Runs a command as root of a user namespace with this user's subordinate IDs mapped.
+ * @returns its exit code
+ */
 export function asOwnRoot([file = '', ...args]: readonly string[]): Promise<number> {
   return new Promise((resolve, reject) => {
     const flags = ['--user', '--map-root-user', '--map-auto', '--'];
@@ -18,7 +23,7 @@ export function asOwnRoot([file = '', ...args]: readonly string[]): Promise<numb
   });
 }
 
-/** This very command line again, as that root. */
+/** Re-runs the current command line as root of such a user namespace. */
 export function rerunAsOwnRoot(): Promise<number> {
   return asOwnRoot([...flotillaCommand, ...process.argv.slice(2)]);
 }

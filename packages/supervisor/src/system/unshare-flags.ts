@@ -1,7 +1,10 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 
-/** An ordinary user becomes root of namespaces of his own, with the other users that /etc/subuid gives him. */
+/**
+ * The unshare(1) flags for the cluster's namespaces. A non-root user also gets a user namespace,
+ * with the subordinate IDs from /etc/subuid.
+ */
 export function unshareFlags(): readonly string[] {
   const own = ['--mount', '--net', '--pid', '--ipc', '--fork'];
   return isRoot() ? own : ['--user', '--map-root-user', ...(hasSubordinateIds() ? ['--map-auto'] : []), ...own];
@@ -15,7 +18,7 @@ export function isInstalled(program: string): boolean {
   return (process.env['PATH'] ?? '').split(':').some((folder) => existsSync(`${folder}/${program}`));
 }
 
-/** Whether this user has further user and group ids to give out, and the program that does it. */
+/** Whether this user has subordinate UID and GID ranges, and newuidmap is installed. */
 export function hasSubordinateIds(): boolean {
   const { uid, username } = userInfo();
   const hasRange = (file: string) =>
