@@ -25,7 +25,8 @@ x-flotilla: &flotilla
   stop_grace_period: 1m
   # Checks the health endpoint of every process on the host.
   healthcheck:
-    test: [CMD, flotilla, status]
+    # Unlike the text output, JSON does not diagnose the whole cluster.
+    test: [CMD, flotilla, status, -o, json]
     interval: 10s
     timeout: 30s
     retries: 3
