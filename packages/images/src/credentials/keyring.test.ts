@@ -8,27 +8,30 @@ const config = (...places: string[]) =>
 /** Returns the keys of the credentials that match an image, in order. */
 const placesFor = (image: string, ...configs: string[]) => credentialsFor(image, configs).map(({ password }) => password);
 
-// As in Kubernetes' pkg/credentialprovider/keyring_test.go.
 const matches = [
-  ['https://hello.kubernetes.io', 'hello.kubernetes.io/foo/bar', true],
-  ['*.kubernetes.io', 'prefix.kubernetes.io/foo', true],
-  ['prefix.*.io/path', 'prefix.docker.io/path/subpath', true],
-  ['*-good.kubernetes.io', 'prefix-good.kubernetes.io/foo', true],
-  ['[a-h]ello.kubernetes.io', 'hello.kubernetes.io/foo', true],
-  ['[^h]ello.kubernetes.io', 'hello.kubernetes.io/foo', false],
-  ['https://*.docker.io/v1/', 'prefix.docker.io/foo', true],
-  ['https://*.docker.io/v2/', 'prefix.docker.io/foo', true],
-  ['*.kubernetes.io:1111/blah', 'prefix.kubernetes.io:1111/blah', true],
-  ['*.kubernetes.io', 'kubernetes.io/foo', false],
-  ['*.*.kubernetes.io', 'prefix.kubernetes.io/foo', false],
-  ['k*.io', 'quay.io/foo', false],
-  ['*.kubernetes.io:1234/blah', 'prefix.kubernetes.io:1111/blah', false],
-  ['prefix.*.io/foo', 'prefix.kubernetes.io:1111/foo/bar', false],
+  // A scheme and an API version in the key are ignored.
+  ['https://images.example.net', 'images.example.net/shop/web', true],
+  ['https://*.example.net/v1/', 'eu.example.net/web', true],
+  ['https://*.example.net/v2/', 'eu.example.net/web', true],
+  // A glob applies to one label of the host.
+  ['*.example.net', 'eu.example.net/web', true],
+  ['*.example.net', 'example.net/web', false],
+  ['*.*.example.net', 'eu.example.net/web', false],
+  ['eu.*.net/shop', 'eu.example.net/shop/web', true],
+  ['*-mirror.example.net', 'eu-mirror.example.net/web', true],
+  ['ex*.net', 'other.net/web', false],
+  ['zone[1-3].example.net', 'zone2.example.net/web', true],
+  ['zone[^2].example.net', 'zone2.example.net/web', false],
+  // Ports must be equal, and the key's path must be a prefix.
+  ['*.example.net:5000/shop', 'eu.example.net:5000/shop', true],
+  ['*.example.net:5001/shop', 'eu.example.net:5000/shop', false],
+  ['eu.*.net/shop', 'eu.example.net:5000/shop/web', false],
   ['registry.io/team-a', 'registry.io/team-b/app', false],
-  ['https://index.docker.io/v1/', 'world.mesos.org/foo/bar', false],
-  ['https://index.docker.io/v1/', 'google/docker-registry', true],
-  ['https://index.docker.io/v1/', 'jenkins', true],
-  ['https://index.docker.io/v1/', 'docker.io/library/jenkins:2', true],
+  // Docker Hub's key applies to images without a registry.
+  ['https://index.docker.io/v1/', 'redis', true],
+  ['https://index.docker.io/v1/', 'shop/web', true],
+  ['https://index.docker.io/v1/', 'docker.io/library/redis:7', true],
+  ['https://index.docker.io/v1/', 'images.example.net/shop/web', false],
 ] as const;
 
 for (const [place, image, matched] of matches) {
