@@ -54,7 +54,8 @@ export class KmsPlugin implements ProviderKey {
    */
   async ready(): Promise<void> {
     const nowMs = this.#clock.monotonicMs();
-    if (nowMs < this.#nextCheckMs && this.#current !== undefined) return;
+    const isUsable = () => this.#current !== undefined && nowMs - this.#confirmedMs <= kmsKeyUsableMs;
+    if (nowMs < this.#nextCheckMs && isUsable()) return;
     this.#check ??= this.#renew(nowMs).finally(() => {
       this.#check = undefined;
     });
@@ -62,7 +63,7 @@ export class KmsPlugin implements ProviderKey {
       await this.#check;
     } catch (error) {
       this.#nextCheckMs = nowMs + kmsRetryMs;
-      if (this.#current === undefined || nowMs - this.#confirmedMs > kmsKeyUsableMs) throw error;
+      if (!isUsable()) throw error;
     }
   }
 

@@ -91,7 +91,7 @@ test('while the plugin is unhealthy, cached seeds still decrypt, and encrypt unt
   clock.advance(kmsStatusPeriodMs);
   await store.put({ key, value });
   clock.advance(kmsKeyUsableMs);
-  await assert.rejects(store.put({ key, value }), /unexpected healthz status: sealed/);
+  for (let i = 0; i < 2; i++) await assert.rejects(store.put({ key, value }), /unexpected healthz status: sealed/);
   assert.equal(await read(store), value.toString());
   await kms.close();
   await assert.rejects(read(open().store), /unable to transform key .* failed to decrypt DEK, error: kms provider "vault": /);
