@@ -22,6 +22,13 @@ const needsOwnProcess = [
 const longest =
   /\/(simulation|systemd|soak|compose|up|containers|machine-faults|images|faults|machines|high-availability|why|dashboard)\.test\.ts$/;
 
+/** Whether an end-to-end file runs several control planes or machines. */
+export function hasLargeCluster(path: string): boolean {
+  return /\/(systemd|soak|compose|up|machine-faults|faults|machines|high-availability|dashboard|create-cluster)\.test\.ts$/.test(
+    path,
+  );
+}
+
 export function isEndToEnd(path: string): boolean {
   return /^packages\/(e2e|bench\/src\/benchmarks)\//.test(path);
 }

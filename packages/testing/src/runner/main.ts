@@ -3,7 +3,7 @@ import { availableParallelism, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findProgram } from '../find-program.js';
-import { type Batch, isEndToEnd } from './batches.js';
+import { type Batch, hasLargeCluster, isEndToEnd } from './batches.js';
 import { installCondaPackages, linkCondaTools } from './conda-tools.js';
 import { installSystemTools, linkUnpackedTools, unpackTools } from './debian-tools.js';
 import { searchPath, testEnvironment } from './environment.js';
@@ -110,13 +110,15 @@ async function runPlan(plan: Plan, scratch: string, verbose: boolean, signal: Ab
     async () => ({ results: [await lint(checkout, signal)], output: '', cpuSeconds: undefined }),
     verbose,
   );
-  const heavy = [...plan.e2e.map(task), ...onNewerNode(true)];
+  const isLarge = (batch: Batch): boolean => batch.some(hasLargeCluster);
+  const large = plan.e2e.filter(isLarge).map(task);
+  const heavy = [...plan.e2e.filter((batch) => !isLarge(batch)).map(task), ...onNewerNode(true)];
   const light = [...(plan.lint ? [lintTask] : []), ...plan.unit.map(task), ...onNewerNode(false)];
   const cores = Math.min(availableParallelism(), clustersMax);
   heading('Tests');
   const finished = isolated
-    ? await runTasks({ heavy, light }, cores, signal)
-    : [...(await runTasks({ light }, cores, signal)), ...(await runTasks({ heavy }, 1, signal))];
+    ? await runTasks({ large, heavy, light }, cores, signal)
+    : [...(await runTasks({ light }, cores, signal)), ...(await runTasks({ large, heavy }, 1, signal))];
   const results = finished.flat().sort((a, b) => a.label.localeCompare(b.label));
   return isComplete(plan.mode) ? results.map((result) => failUnexpectedSkips(result, expectedSkips)) : results;
 }

@@ -24,3 +24,19 @@ test('no task starts after an interruption', async () => {
   const interrupt = async () => interruption.abort();
   assert.equal((await runTasks({ heavy: [interrupt, interrupt], light: [interrupt] }, 1, interruption.signal)).length, 1);
 });
+
+test('a second large task starts only when no other task is waiting', async () => {
+  const started: string[] = [];
+  let release = () => {};
+  const released = new Promise<void>((resolve) => {
+    release = resolve;
+  });
+  const task = (name: string) => async () => {
+    started.push(name);
+    if (name === 'large 1') await released;
+    if (name === 'large 2') release();
+  };
+  const tasks = { large: ['large 1', 'large 2'].map(task), heavy: ['heavy 1', 'heavy 2'].map(task), light: ['light'].map(task) };
+  await runTasks(tasks, 2, new AbortController().signal);
+  assert.deepEqual(started, ['large 1', 'heavy 1', 'light', 'heavy 2', 'large 2']);
+});

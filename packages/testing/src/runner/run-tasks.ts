@@ -1,15 +1,24 @@
 export type Task<T> = () => Promise<T>;
 
+export interface Tasks<T> {
+  /** Each runs a cluster with several control planes, which keeps more than one core busy. */
+  readonly large?: readonly Task<T>[];
+  /** Each runs a small cluster. */
+  readonly heavy?: readonly Task<T>[];
+  readonly light?: readonly Task<T>[];
+}
+
 /**
- * Runs tasks on `workers` workers, heavy ones first. One more worker takes only light tasks, and so uses the CPU time that heavy
- * ones leave while they wait. No task starts after the signal aborts.
+ * Runs tasks on `workers` workers. Half of them start with the large tasks; the others take those only when nothing else
+ * is left. One more worker takes only light tasks, and so uses the CPU time that clusters leave while they wait. No task
+ * starts after the signal aborts.
  */
 export async function runTasks<T>(
-  { heavy = [], light = [] }: { readonly heavy?: readonly Task<T>[]; readonly light?: readonly Task<T>[] },
+  { large = [], heavy = [], light = [] }: Tasks<T>,
   workers: number,
   signal: AbortSignal,
 ): Promise<T[]> {
-  const [heavyQueue, lightQueue] = [heavy.values(), light.values()];
+  const [largeQueue, heavyQueue, lightQueue] = [large.values(), heavy.values(), light.values()];
   const results: T[] = [];
   const work = async (...queues: readonly Iterable<Task<T>>[]): Promise<void> => {
     for (const queue of queues)
@@ -18,6 +27,8 @@ export async function runTasks<T>(
         results.push(await task());
       }
   };
-  await Promise.all([...Array.from({ length: workers }, () => work(heavyQueue, lightQueue)), work(lightQueue)]);
+  const worker = (index: number): Promise<void> =>
+    index % 2 === 0 ? work(largeQueue, heavyQueue, lightQueue) : work(heavyQueue, lightQueue, largeQueue);
+  await Promise.all([...Array.from({ length: workers }, (_, index) => worker(index)), work(lightQueue)]);
   return results;
 }
