@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { joinSafe, type SafeText, safe, type TrustedList } from '@flotilla/base';
 import { commandTimeoutMs } from './limits.js';
 
-/** A program of the host refused or is missing; the message is its own. */
+/** A host program failed or is not installed. The message includes its standard error. */
 export class CommandError extends Error {
   override readonly name = 'CommandError';
   /** The program is not installed. */
@@ -25,7 +25,7 @@ export type RunCommand = <const Args extends readonly string[]>(
   input?: SafeText,
 ) => Promise<string>;
 
-/** Accepts any text. Everything but tests gets it as a `RunCommand`. */
+/** Accepts unvalidated text. Only tests use this type; other code gets a `RunCommand`. */
 export type RunUnchecked = (program: string, args: readonly string[], input?: string) => Promise<string>;
 
 export const runUnchecked: RunUnchecked = (program, args, input = '') =>
@@ -37,7 +37,7 @@ export const runUnchecked: RunUnchecked = (program, args, input = '') =>
     child.stderr.setEncoding('utf8').on('data', (text: string) => {
       problem = (problem + text).slice(0, messageCharactersMax);
     });
-    child.stdin.on('error', () => {}); // a program that refuses early reads no further
+    child.stdin.on('error', () => {}); // EPIPE if the program exits before reading all input
     child.once('error', (error) => {
       const missing = 'code' in error && error.code === 'ENOENT';
       reject(new CommandError(missing ? `${program} is not installed` : `${program}: ${error.message}`, missing));
@@ -49,7 +49,7 @@ export const runUnchecked: RunUnchecked = (program, args, input = '') =>
     child.stdin.end(input);
   });
 
-/** nft repeats the line it refuses, and a line may hold thousands of elements. */
+/** Truncates errors: nft echoes a rejected line, which may hold thousands of elements. */
 const messageCharactersMax = 2_000;
 
 export const runCommand: RunCommand = (program, args, input) => runUnchecked(program, args, input);

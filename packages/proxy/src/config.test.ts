@@ -27,7 +27,7 @@ for (const [title, change, expected] of [
   });
 }
 
-test('pods may have a range of each family, or of one', () => {
+test('accepts a dual-stack or IPv6-only --cluster-cidr', () => {
   const rangesOf = (clusterCidr: string) => {
     const { podRange, podRange6, podRoutes } = readConfig({ ...options, clusterCidr });
     return [podRange?.text, podRange6, podRoutes];

@@ -3,7 +3,7 @@ import { cidrText, type Ipv4Range, networkOf, parseCidr, parseIpv4Range } from '
 import { ConfigError, type IgnoredSetting } from '@flotilla/process';
 import { firstAddress, ipFamily, isLoopback } from './plan/ip-address.js';
 
-/** The flags as commander hands them over. */
+/** The flags as parsed by commander. */
 export interface Options {
   readonly kubeconfig?: string;
   readonly master?: string;
@@ -24,16 +24,16 @@ const proxyModes = ['auto', 'nftables', 'userspace'] as const;
 
 export interface Config {
   readonly nodeName: string;
-  /** `auto`: nftables where the host can do it. */
+  /** `auto` uses nftables if the host supports it. */
   readonly proxyMode: (typeof proxyModes)[number];
   readonly serviceRange: Ipv4Range;
-  /** Service addresses are loopback addresses: local already, and shared by every node of this machine. */
+  /** The Service CIDR is in 127.0.0.0/8: already local, and shared by all nodes on this machine. */
   readonly loopbackServices: boolean;
-  /** Undefined when it was not told. */
+  /** The IPv4 cluster CIDR; undefined if `--cluster-cidr` has none. */
   readonly podRange: Ipv4Range | undefined;
-  /** The same for the pods' IPv6 addresses. */
+  /** The IPv6 cluster CIDR; undefined if `--cluster-cidr` has none. */
   readonly podRange6: string | undefined;
-  /** Pods of other nodes are reached over routes that this process keeps. */
+  /** Whether the proxy maintains routes to the pod CIDRs of other nodes. */
   readonly podRoutes: boolean;
   readonly ignored: readonly IgnoredSetting[];
 }
@@ -64,7 +64,7 @@ export function readConfig(options: Options): Config {
   };
 }
 
-/** One range, or one of each family. */
+/** Parses `--cluster-cidr`: at most one CIDR per IP family. */
 function parsePodRanges(text: string | undefined): Pick<Config, 'podRange' | 'podRange6'> {
   const texts = text ? text.split(',').map((range) => range.trim()) : [];
   const ipv6 = texts.flatMap((range) => parseCidr(range) ?? []).filter(({ family }) => family === 6);

@@ -30,7 +30,7 @@ function hostWithout(unsupported: RegExp) {
   return { run, applied };
 }
 
-test('Services of a protocol or family that the kernel lacks fail alone', async () => {
+test('a protocol or IP family that the kernel lacks fails only the Services that use it', async () => {
   const { run, applied } = hostWithout(/pick-sctp|table ip6/);
   const loopback = new UserspaceDataPlane({ ...deps, claim: { held: true, close: () => {} } });
   const plane = new NftablesDataPlane(

@@ -12,7 +12,7 @@ import { pod, policy } from './testing/policy-objects.js';
 import { addresses, makeTestHosts, namespacesMissing } from './testing/test-hosts.js';
 
 const service = '10.96.0.10';
-/** A process may take so long to start on a busy machine. */
+/** Allows for slow process startup on a loaded machine. */
 const startMs = 60_000;
 
 function node(name: string, address: string, podCIDR: string): Made {
@@ -28,7 +28,7 @@ function optionsFor(kubeconfig: string): Options {
   };
 }
 
-/** As Docker, firewalld and ufw have theirs, and an administrator. */
+/** Rules like those of Docker, firewalld, ufw and an administrator. */
 const foreignRules = `
   table ip filter { chain FORWARD { type filter hook forward priority filter; jump DOCKER-USER; }; chain DOCKER-USER { return; }; chain ufw-user-input { tcp dport 22 accept; }; }
   table ip filter { chain INPUT { type filter hook input priority filter; }; }
@@ -38,7 +38,7 @@ const foreignRules = `
   table ip6 flotilla { set mine { type ipv6_addr; elements = { fd00::1 }; }; }
 `;
 
-test('connections outlive the proxy, and --cleanup takes away all that is ours and nothing else', {
+test("connections survive proxy restarts, and --cleanup removes only the proxy's rules, routes and links", {
   skip: namespacesMissing,
 }, async (t) => {
   const { hostPid, podA, podB, run } = await makeTestHosts(t);
@@ -125,7 +125,7 @@ test('connections outlive the proxy, and --cleanup takes away all that is ours a
 });
 
 for (const proxyMode of ['nftables', 'userspace'])
-  test(`a Service is no way around a NetworkPolicy: ${proxyMode}`, { skip: namespacesMissing }, async (t) => {
+  test(`enforces NetworkPolicies on traffic through a Service: ${proxyMode}`, { skip: namespacesMissing }, async (t) => {
     const { hostPid, host, podA, podB } = await makeTestHosts(t);
     const directory = mkdtempSync(join(tmpdir(), 'flotilla-proxy-'));
     t.after(() => rmSync(directory, { recursive: true }));
@@ -174,7 +174,7 @@ for (const proxyMode of ['nftables', 'userspace'])
 const bridgeSetting = '/proc/sys/net/bridge/bridge-nf-call-iptables';
 const skip = namespacesMissing || requires(feature('br_netfilter', existsSync(bridgeSetting))).skip;
 
-test('policies hold between pods that a network plugin has put on one bridge, too', { skip }, async (t) => {
+test('enforces NetworkPolicies between pods on the same CNI bridge', { skip }, async (t) => {
   const { hostPid, podA, podB, run, runInPods } = await makeTestHosts(t);
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-proxy-'));
   t.after(() => rmSync(folder, { recursive: true }));

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { createMetrics, metricsText } from '@flotilla/process';
 import { syncMetrics } from './metrics.js';
 
-test('passes are timed under the name that dashboards look for', async () => {
+test("exports sync metrics under kube-proxy's names", async () => {
   const metrics = createMetrics();
   const passes = syncMetrics(metrics, { wallMs: () => 7_000 });
   passes.queued();

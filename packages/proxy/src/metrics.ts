@@ -7,7 +7,7 @@ const secondsBuckets = exponentialBuckets(0.001, 2, 15);
 
 export interface SyncMetrics {
   queued(): void;
-  /** Records a pass that did not throw. */
+  /** Records a sync that did not throw. */
   succeeded(seconds: number): void;
   failed(): void;
 }

@@ -20,7 +20,7 @@ import { Sockets } from './testing/sockets.js';
 import { addresses, addresses6, makeTestHosts, namespacesMissing } from './testing/test-hosts.js';
 import { WarningReporter } from './warnings.js';
 
-// Whatever the API accepts must not affect other objects. `SEED=n` tries other objects.
+// No object that the API accepts may affect other objects. `SEED=n` generates different ones.
 
 const seed = Number(process.env['SEED'] ?? 1);
 const rounds = 12;

@@ -5,7 +5,7 @@ import { silentLogger } from '@flotilla/base';
 import type { RuleFailure } from './dataplane/data-plane.js';
 import { Proxier } from './proxier.js';
 
-test('what cannot be served is said once, and again when it fails for another reason', async () => {
+test('reports a failed rule once, and again when the error changes', async () => {
   const warnings: unknown[] = [];
   const metadata = {
     namespace: 'default',

@@ -37,12 +37,12 @@ const failureReasons: Readonly<Record<RuleKind, string>> = {
   nodePort: 'NodePortUnavailable',
 };
 
-/** One pass: what is wanted now, made true now. */
+/** Plans and applies the Service rules and health check node ports. */
 export class Proxier {
   readonly #deps: ProxierDeps;
   readonly #planner = new RulePlanner();
   readonly #warnings: WarningReporter;
-  /** Rules of the last pass, and how many of them could not be applied. */
+  /** The number of rules in the last sync, and how many of them failed. */
   readonly stats = { rules: 0, failed: 0 };
 
   constructor(deps: ProxierDeps) {
@@ -50,7 +50,7 @@ export class Proxier {
     this.#warnings = new WarningReporter(deps.warn, deps.log);
   }
 
-  /** @returns false when some rule could not be made true, so that it should be tried again */
+  /** @returns false if a rule or health check port failed, so that the sync should be retried */
   async sync(): Promise<boolean> {
     const { nodes, nodeName, nodePortRanges, hostAddresses, dataPlane, healthPorts } = this.#deps;
     const node = nodes.get(nodeName);

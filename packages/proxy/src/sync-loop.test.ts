@@ -27,7 +27,7 @@ function setUp(answers: (boolean | Error)[] = []) {
   return { clock, loop, runs, advance };
 }
 
-test('the first change is applied at once, a burst after it together', async () => {
+test('syncs the first change immediately and batches the following burst', async () => {
   const { loop, runs, advance, clock } = setUp();
   loop.changed();
   loop.changed();
@@ -40,7 +40,7 @@ test('the first change is applied at once, a burst after it together', async () 
   assert.equal(clock.pending, 0);
 });
 
-test('failures are tried again with backoff, until one succeeds', async () => {
+test('retries a failed sync with backoff until it succeeds', async () => {
   const { loop, runs, advance, clock } = setUp([new Error('boom'), false, false]);
   loop.changed();
   await advance(50);
@@ -52,7 +52,7 @@ test('failures are tried again with backoff, until one succeeds', async () => {
   assert.equal(clock.pending, 0);
 });
 
-test('a closed loop runs no more', async () => {
+test('does not sync after close', async () => {
   const { loop, runs, advance, clock } = setUp();
   loop.changed();
   await loop.close();

@@ -8,8 +8,8 @@ export interface SyncLoopDeps {
 }
 
 /**
- * Runs one function whenever something changed: at once when it has been quiet, never twice at a time, and bursts together.
- * A run that fails, or that answers false, is tried again with backoff.
+ * Runs a sync function after changes: immediately if idle, never concurrently, and once per burst.
+ * A sync that throws or returns false is retried with backoff.
  */
 export class SyncLoop {
   readonly #name: string;
@@ -42,7 +42,7 @@ export class SyncLoop {
     this.#mark();
   }
 
-  /** Resolves when a run under way has ended; none starts afterwards. */
+  /** Waits for the running sync, and starts no more. */
   async close(): Promise<void> {
     this.#closed = true;
     this.#cancel?.();

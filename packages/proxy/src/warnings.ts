@@ -22,7 +22,7 @@ export class WarningReporter {
     this.#log = log;
   }
 
-  /** @param warnings all that hold now */
+  /** @param warnings all current warnings */
   report(warnings: readonly Warning[]): void {
     const next = new Set<string>();
     for (const { object, reason, message } of warnings) {

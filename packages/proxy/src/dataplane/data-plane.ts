@@ -6,21 +6,25 @@ export interface RuleFailure {
 }
 
 /**
- * Makes rules true on this host. Every implementation passes `data-plane-contract.ts`:
- * - after `apply`, new connections to a rule's address reach its targets, each of them a share, and nothing else is answered;
- * - a rule without targets refuses connections, and so does one whose source ranges leave the client out;
- * - established connections stay while their endpoint is `known`;
- * - with affinity a client stays with its target;
- * - applying the same rules again changes nothing.
+ * Applies Service rules on this host. Every implementation passes `data-plane-contract.ts`:
+ * - after `apply`, new connections to a rule's address are balanced across its endpoints, and no
+ *   other address is served;
+ * - a rule refuses connections if it has no endpoints or its source ranges exclude the client;
+ * - established connections survive while their endpoint is in `known`;
+ * - with session affinity, a client keeps its endpoint;
+ * - `apply` is idempotent.
  */
 export interface DataPlane {
   readonly name: 'nftables' | 'userspace';
   /** Why this data plane is used instead of nftables. */
   readonly reason?: string | undefined;
-  /** False while another process of this host answers on the addresses that all nodes of the host share. */
+  /** False while another proxy on this host serves the addresses that its nodes share. */
   readonly servesServiceRange: boolean;
-  /** Never called again before it has settled. @returns the rules that could not be made true; the others are. */
+  /**
+   * Calls never overlap.
+   * @returns the rules that failed; all others are in effect
+   */
   apply(rules: readonly Rule[]): Promise<readonly RuleFailure[]>;
-  /** What is in the kernel stays, so that traffic goes on while this process is being replaced. */
+  /** Leaves kernel rules in place, so that traffic continues while the proxy restarts. */
   close(): Promise<void>;
 }

@@ -21,7 +21,7 @@ function open(proxyMode: string, serviceClusterIpRange: string, run: RunCommand)
   const flags = { bindAddress: '127.0.0.1', healthzPort: 0, nodeportAddresses: [], cleanup: false };
   const routes = {
     makeLocal: async (range: string) => {
-      throw new Error(`${range} made local`); // nobody can listen there in a test
+      throw new Error(`${range} made local`); // stops before the claim, which a test cannot bind
     },
     makeTranslatable: async () => {},
   };
@@ -31,20 +31,20 @@ function open(proxyMode: string, serviceClusterIpRange: string, run: RunCommand)
   });
 }
 
-test('auto takes nftables where it works, and userspace on loopback addresses', async () => {
+test('auto mode uses nftables if it works, and userspace for a loopback Service CIDR', async () => {
   assert.equal((await open('auto', '10.96.0.0/16', working)).name, 'nftables');
   const userspace = await open('auto', '127.72.9.0/24', working);
   assert.equal(userspace.name, 'userspace');
   await userspace.close();
 });
 
-test('auto makes the Services local and relays where there is no nft; who asks for nftables is told', async () => {
+test('without nft, auto mode falls back to userspace and nftables mode fails', async () => {
   await assert.rejects(open('auto', '10.96.0.0/16', missing), { message: '10.96.0.0/16 made local' });
   const message = '--proxy-mode=nftables: nft is not installed';
   await assert.rejects(open('nftables', '10.96.0.0/16', missing), { name: 'ConfigError', message });
 });
 
-test('who asks for nftables with an nft that is too old is told so', async () => {
+test('with an outdated nft, nftables mode fails naming the version and auto mode falls back', async () => {
   const message =
     /^--proxy-mode=nftables: nftables v0\.9\.3 \(Topsy\) does not understand the rules for Services; install nftables 1\.0\.6 or newer: .*unexpected numgen/;
   await assert.rejects(open('nftables', '10.96.0.0/16', old), { name: 'ConfigError', message });

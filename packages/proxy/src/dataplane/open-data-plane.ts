@@ -18,8 +18,9 @@ export interface DataPlaneDeps extends UserspaceDeps, KernelTableDeps {
 }
 
 /**
- * Opens the data plane of `--proxy-mode`, and says in the log which one it is.
- * @throws ConfigError when this host cannot do what was asked for. @throws CommandError without the right to set routes
+ * Opens the data plane selected by `--proxy-mode`, and logs the choice.
+ * @throws ConfigError if this host does not support the requested mode
+ * @throws CommandError without permission to set routes
  */
 export async function openDataPlane(config: Config, deps: DataPlaneDeps): Promise<DataPlane> {
   const problem = config.proxyMode === 'userspace' ? '--proxy-mode=userspace is set' : await problemOf(config, deps.run);

@@ -6,7 +6,7 @@ const hooks = ['INPUT', 'FORWARD'] as const;
 type Hook = (typeof hooks)[number];
 type Rules = Readonly<Record<Hook, readonly SafeText[]>>;
 
-/** A rule that rejects whatever is left, or ufw's chain that logs it as blocked. */
+/** Matches an unconditional DROP or REJECT, or ufw's chain that logs blocked packets. */
 const catchAll = /^-A \w+ (?:-m comment --comment (?:"[^"]*"|\S+) )?-j (?:DROP|REJECT|ufw6?-after-logging-\w+)(?: |$)/;
 
 const chainOf = (hook: Hook) => safe`FLOTILLA-${hook}`;
@@ -59,7 +59,7 @@ export class AcceptRules {
 /** @throws CommandError */
 export async function removeAcceptRules(run: RunCommand): Promise<void> {
   for (const program of ['iptables', 'ip6tables']) {
-    const present = await list(program, run).catch((): readonly string[] => []); // where listing fails, none were added
+    const present = await list(program, run).catch((): readonly string[] => []); // if listing fails, no rules were added
     const commands = hooks
       .filter((hook) => present.includes(`-N ${chainOf(hook)}`))
       .flatMap((hook) => [...deleteJumps(hook, present), safe`-F ${chainOf(hook)}`, safe`-X ${chainOf(hook)}`]);

@@ -4,7 +4,10 @@ import { renderShieldTable, shieldTable } from '../dataplane/userspace/range-shi
 import { KernelTable, type KernelTableDeps } from '../kernel-table/kernel-table.js';
 import { AcceptRules } from './accept-rules.js';
 
-/** The rules that depend on the flags alone. @returns a function for a `SyncLoop` */
+/**
+ * The host rules that depend only on flags.
+ * @returns a sync function for a `SyncLoop`
+ */
 export function hostRules(config: Config, isUserspace: boolean, deps: KernelTableDeps): () => Promise<boolean> {
   const accept = new AcceptRules(config, deps.run, deps.log);
   const shield = new KernelTable({

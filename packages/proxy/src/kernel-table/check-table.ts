@@ -30,9 +30,10 @@ export async function checkTable({ subject, ...table }: SampleTable, run: RunCom
 }
 
 /**
- * Finds, by bisection with aborted transactions, the contents that make the kernel reject a table. Only those with a fallback are candidates.
- * @returns the error of each; none if the table is rejected without them too
- * @throws CommandError if nft fails for another reason than a rule
+ * Finds the contents that make the kernel reject a table, by bisecting with `nft --check`. Only
+ * contents with a fallback are candidates.
+ * @returns the error of each; empty if the table is also rejected without them
+ * @throws CommandError if nft fails for a reason other than a rule
  */
 export async function findRejected(table: Omit<SampleTable, 'subject'>, run: RunCommand): Promise<ReadonlyMap<Contents, Error>> {
   const errorWith = async (tested: ReadonlySet<Contents>): Promise<Error | undefined> => {

@@ -1,6 +1,6 @@
 import { joinSafe, type SafeText, safe } from '@flotilla/base';
 
-/** An entry of a set, or with a value, of a map. Both as nft writes them. */
+/** An element of a set or, with a value, of a map, in nft syntax. */
 export interface Element {
   readonly set: SafeText;
   readonly key: SafeText;
@@ -10,17 +10,17 @@ export interface Element {
 export interface Chain {
   readonly name: SafeText;
   readonly rules: readonly SafeText[];
-  /** Others may want the very same chain, so it stays once it is there. */
+  /** Several owners may use the chain, so it is never deleted. */
   readonly shared?: true;
 }
 
-/** A set that only its owner uses; it keeps its elements while the owner changes. */
+/** A set with a single owner. It keeps its elements when the owner is updated. */
 export interface OwnSet {
   readonly name: SafeText;
   readonly declaration: SafeText;
 }
 
-/** What one owner, a Service's port or a policy, has in a table. */
+/** The table objects that belong to one owner, such as a Service port or a policy. */
 export interface Contents {
   readonly elements: readonly Element[];
   readonly chains: readonly Chain[];
@@ -36,12 +36,12 @@ export interface Change {
   readonly after: Contents;
 }
 
-/** nft takes a third longer for 50,000 elements in one command than in many. */
+/** Batch size. nft takes a third longer for 50,000 elements in one command than in many. */
 const elementsPerCommand = 500;
 
 /**
- * The nft commands that turn what was into what is wanted, and nothing else. In one transaction: whatever the order, no packet sees
- * something half done.
+ * Renders the minimal nft commands for the changes. They run in one transaction, so no packet sees
+ * a partial update.
  * @param table with its family: `ip flotilla-services`
  */
 export function renderChanges(table: SafeText, changes: readonly Change[]): readonly SafeText[] {
@@ -79,7 +79,7 @@ export function renderReset(table: SafeText, empty: SafeText): readonly SafeText
   return [safe`add table ${table}`, safe`delete table ${table}`, empty];
 }
 
-/** Chains that nobody needs any more; still there, and empty. */
+/** The unshared chains that a change removes. They are flushed first and deleted later. */
 export function goneChains(before: Contents, after: Contents): readonly Chain[] {
   return without(before.chains, after.chains).filter(({ shared }) => shared !== true);
 }

@@ -1,7 +1,7 @@
 import { joinSafe, parseIp, type SafeText, safe, safeInteger, safeName } from '@flotilla/base';
 import type { RunCommand } from '../command.js';
 
-/** `nft -j list sets`: elements that the kernel added by itself have a time. */
+/** A set in `nft -j list sets`. Elements added by the kernel have an expiry. */
 interface ListedSet {
   readonly family: string;
   readonly table: string;
@@ -10,8 +10,9 @@ interface ListedSet {
 }
 
 /**
- * What the kernel itself put into sets of a table, such as who uses which endpoint, as commands that put it there again.
- * @param sets the names of those that will be there
+ * Returns commands that restore the elements that the kernel added to a table's dynamic sets, such
+ * as session affinity entries.
+ * @param sets names of the sets that will exist in the new table
  */
 export async function rememberedElements(
   table: SafeText,

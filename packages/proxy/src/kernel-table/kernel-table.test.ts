@@ -22,7 +22,7 @@ function setUp() {
       return '';
     },
   });
-  /** What was run since the last time. */
+  /** The commands run since the previous call. */
   const commands = () =>
     ran
       .splice(0)
@@ -40,7 +40,7 @@ const contents = (key: string, chain?: string): Contents => ({
   sets: [],
 });
 
-test('the table is written as a whole once, and then only what changes', async () => {
+test('writes the full table once, then only the changes', async () => {
   const { table, commands } = setUp();
   const a = contents('1.1.1.1');
   await table.apply(new Map([['a', a]]));
@@ -51,7 +51,7 @@ test('the table is written as a whole once, and then only what changes', async (
   assert.deepEqual(commands(), ['delete element ip t m { 1.1.1.1 }', 'add element ip t m { 2.2.2.2 : drop }']);
 });
 
-test('after a refusal, or when somebody removed it, the table is written as a whole again', async () => {
+test('rewrites the full table after a failed transaction or after the table was deleted', async () => {
   const { table, kernel, commands, clock } = setUp();
   const wanted = new Map([['a', contents('1.1.1.1')]]);
   await table.apply(wanted);
@@ -69,7 +69,7 @@ test('after a refusal, or when somebody removed it, the table is written as a wh
   assert.equal(commands().length, whole.length + 1);
 });
 
-test('a chain is removed some time after it was emptied, unless it is wanted again', async () => {
+test('deletes a flushed chain after a delay, unless it is in use again', async () => {
   const { table, clock, commands } = setUp();
   await table.apply(
     new Map([

@@ -10,26 +10,26 @@ export interface KernelTableDeps {
   readonly run: RunCommand;
   readonly clock: Clock;
   readonly log: Logger;
-  /** Counts the signs that rules were flushed. After each one, the next `apply` checks the table's `canaryChain`. */
+  /** Counts suspected ruleset flushes. After each, the next `apply` checks the `canaryChain`. */
   readonly flushes?: () => number;
 }
 
 export interface KernelTableOptions extends KernelTableDeps {
   /** With its family: `ip flotilla-services`. */
   readonly name: SafeText;
-  /** The table as it is when nobody wants anything. */
+  /** The table's definition without any owner's contents. */
   readonly empty: SafeText;
 }
 
 /**
- * One nftables table that belongs to this program alone. It is written as a whole once, and afterwards only where something changed;
- * it stays when this process ends.
+ * An nftables table owned by the proxy. It is written in full once and incrementally afterwards,
+ * and remains when the process exits.
  */
 export class KernelTable {
   readonly #options: KernelTableOptions;
-  /** What is in the kernel, by owner; undefined before the first time and after a failure. */
+  /** The kernel's contents, by owner; undefined before the first write and after a failure. */
   #present: ReadonlyMap<string, Contents> | undefined;
-  /** Empty chains, since when. A kernel before 6.2 takes a moment to notice that a chain is not used any more. */
+  /** Flushed chains, and when. Kernels before 6.2 briefly report an unused chain as in use. */
   readonly #unused = new Map<SafeText, number>();
   /** Contents that the kernel rejected, and when. */
   readonly #rejected = new Map<Contents, { readonly error: Error; readonly atMs: number }>();
@@ -41,9 +41,10 @@ export class KernelTable {
   }
 
   /**
-   * Makes the table hold exactly this. Contents that are the same object as last time cost nothing.
-   * @returns the errors, by owner, of contents that the kernel rejected; the table has their fallbacks instead
-   * @throws CommandError when nothing was changed
+   * Reconciles the table to `wanted`. Contents identical to the previous call's are skipped.
+   * @returns the errors, by owner, of contents that the kernel rejected; the table has their
+   *   fallbacks instead
+   * @throws CommandError if the transaction failed, leaving the table unchanged
    */
   async apply(wanted: ReadonlyMap<string, Contents>): Promise<ReadonlyMap<string, Error>> {
     const { name, empty, run, clock } = this.#options;
@@ -86,7 +87,7 @@ export class KernelTable {
         whole.length === 0 ? [] : [...wanted.values()].flatMap((contents) => contents.sets.map((set) => set.name)),
       );
       const remembered = await rememberedElements(name, sets, this.#options.run);
-      this.#present = undefined; // until it has worked
+      this.#present = undefined; // forces a full rewrite if the transaction fails
       await this.#nft([...whole, ...commands, ...remembered]);
     }
     this.#present = wanted;
@@ -97,13 +98,13 @@ export class KernelTable {
     await this.#release(nowMs);
   }
 
-  /** Whether the kernel has the table, maybe from an earlier process. */
+  /** Whether the table exists in the kernel, possibly from an earlier process. */
   async isThere(): Promise<boolean> {
     const { name, run } = this.#options;
     return (await run('nft', ['list', 'tables'])).split('\n').includes(`table ${name}`);
   }
 
-  /** Somebody may have removed all rules of the host, as `nft flush ruleset` does. */
+  /** Schedules a full rewrite if the table was removed, for example by `nft flush ruleset`. */
   async #check(): Promise<void> {
     const { name, log, clock, run, flushes = () => 0 } = this.#options;
     const nowMs = clock.monotonicMs();

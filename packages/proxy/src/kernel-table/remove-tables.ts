@@ -1,7 +1,10 @@
 import { safe, safeName } from '@flotilla/base';
 import { CommandError, type RunCommand, script } from '../command.js';
 
-/** Removes the tables of these names, in both families; others are never touched. Where there is no nft, there are none. @throws CommandError */
+/**
+ * Deletes the named tables in both IP families. Does nothing if nft is not installed.
+ * @throws CommandError
+ */
 export async function removeTables(names: readonly string[], run: RunCommand): Promise<void> {
   let listed: string;
   try {

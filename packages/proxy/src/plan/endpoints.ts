@@ -4,7 +4,7 @@ import type { Warning } from '../warnings.js';
 import { familyOf, type IpFamily } from './ip-address.js';
 import { type Protocol, type Target, targetKey } from './rule.js';
 
-/** One address behind one port of a Service, as the endpoint slices tell. */
+/** An endpoint of one Service port, from the Service's EndpointSlices. */
 export interface PortEndpoint extends Target {
   /** See `targetKey`. */
   readonly key: string;
@@ -12,15 +12,15 @@ export interface PortEndpoint extends Target {
   readonly ready: boolean;
   readonly serving: boolean;
   readonly terminating: boolean;
-  /** For whom the EndpointSlice controller means it, after the Service's `trafficDistribution`. */
+  /** Topology hints, which the EndpointSlice controller sets from `trafficDistribution`. */
   readonly forNodes: readonly string[];
   readonly forZones: readonly string[];
 }
 
-/** On a node: its zone. */
+/** The node label that holds its zone. */
 export const zoneLabel = 'topology.kubernetes.io/zone';
 
-/** Where this proxy runs. */
+/** The node and zone of this proxy. */
 export interface Place {
   readonly nodeName: string;
   readonly zone: string | undefined;
@@ -41,7 +41,7 @@ export function groupSlices(slices: readonly EndpointSlice[]): ReadonlyMap<strin
   return groups;
 }
 
-/** `<namespace>/<service>`; undefined for a slice that belongs to none. */
+/** The slice's Service as `<namespace>/<service>`; undefined without the service name label. */
 export function sliceService({ metadata }: EndpointSlice): string | undefined {
   const service = metadata.labels?.[serviceNameLabel];
   return service === undefined ? undefined : `${metadata.namespace ?? ''}/${service}`;
@@ -61,7 +61,7 @@ export function portEndpoints(
     );
     if (number === undefined) continue;
     for (const { addresses, conditions = {}, nodeName, hints = {} } of slice.endpoints ?? []) {
-      const ip = parseIp(addresses[0] ?? ''); // the API allows one address per endpoint to be used
+      const ip = parseIp(addresses[0] ?? ''); // only an endpoint's first address is used
       if (ip === undefined || familyOf(ip) !== family) continue;
       const ready = conditions.ready ?? true;
       const terminating = conditions.terminating ?? false;
@@ -102,19 +102,19 @@ export function sliceWarnings(slice: EndpointSlice): readonly Warning[] {
   ];
 }
 
-/** Who gets new connections, wherever the endpoints are. */
+/** The endpoints for new connections under traffic policy Cluster, honoring topology hints. */
 export function clusterTargets(endpoints: readonly PortEndpoint[], place: Place): readonly Target[] {
   return usable(endpoints, isMeantFor(endpoints, place));
 }
 
-/** Who gets new connections when they must stay on this node. */
+/** The endpoints for new connections under traffic policy Local. */
 export function localTargets(endpoints: readonly PortEndpoint[], { nodeName }: Place): readonly Target[] {
   return usable(endpoints.filter((endpoint) => endpoint.nodeName === nodeName));
 }
 
 /**
- * The ready ones; when there are none, those that terminate but still serve (KEP-1669), so that a rolling update of a one-replica
- * Deployment loses nothing.
+ * Returns the ready endpoints or, if there are none, the serving terminating ones (KEP-1669), so
+ * that a rolling update of a one-replica Deployment drops no traffic.
  */
 function usable(endpoints: readonly PortEndpoint[], isNear: (endpoint: PortEndpoint) => boolean = () => true): readonly Target[] {
   const ready = endpoints.filter((endpoint) => endpoint.ready && isNear(endpoint));
@@ -122,7 +122,10 @@ function usable(endpoints: readonly PortEndpoint[], isNear: (endpoint: PortEndpo
   return chosen.map(({ ip, port }) => ({ ip, port }));
 }
 
-/** Hints count only when every ready endpoint has one and some are for this place (KEP-4444, KEP-3015). */
+/**
+ * Returns a filter for topology hints. They apply only if every ready endpoint has one and at least
+ * one names this node or zone (KEP-4444, KEP-3015).
+ */
 function isMeantFor(endpoints: readonly PortEndpoint[], { nodeName, zone = '' }: Place): (endpoint: PortEndpoint) => boolean {
   const ready = endpoints.filter((endpoint) => endpoint.ready);
   const decides = (hints: (endpoint: PortEndpoint) => readonly string[], here: string) =>

@@ -16,7 +16,7 @@ import {
 
 export type IpFamily = 'IPv4' | 'IPv6';
 
-/** What nft calls things in each family. */
+/** nft keywords and the multicast CIDR of each IP family. */
 export const familyWords = {
   IPv4: { table: 'ip', address: 'ipv4_addr', multicast: '224.0.0.0/4' },
   IPv6: { table: 'ip6', address: 'ipv6_addr', multicast: 'ff00::/8' },
@@ -32,7 +32,9 @@ export function ipFamily(address: string): IpFamily | undefined {
   return version === 0 ? undefined : version === 4 ? 'IPv4' : 'IPv6';
 }
 
-/** Those of one family, as nft takes them: two CIDRs either have nothing in common, or one lies within the other and is left out. */
+/**
+ * Returns the CIDRs of one family without those contained in another, since nft rejects overlaps.
+ */
 export function widestRanges(texts: readonly string[], family: IpFamily): readonly Subnet[] {
   const version = family === 'IPv4' ? 4 : 6;
   const ranges = texts.flatMap((text) => parseCidr(text) ?? []).filter((range) => range.family === version);
@@ -45,7 +47,7 @@ export function widestRanges(texts: readonly string[], family: IpFamily): readon
   return widest.map((range) => subnetOf(cidrText(range)));
 }
 
-/** The range's network address, which the API server never gives to a Service. */
+/** The CIDR's network address, which the API server never allocates to a Service. */
 export function firstAddress(range: Ipv4Range): Ip {
   return ipOf(addressAt(range, 0));
 }

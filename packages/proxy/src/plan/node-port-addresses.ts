@@ -4,11 +4,11 @@ import { isInCidr, isLoopback, isUnspecified } from './ip-address.js';
 import { nodeIps } from './plan-routes.js';
 
 /**
- * The addresses on which this node answers to node ports.
- * Without ranges: its internal addresses, and 127.0.0.1 unless they are themselves loopback addresses (several nodes on one
- * host share 127.0.0.1, so that it belongs to none of them).
- * @param ranges `--nodeport-addresses`: CIDRs, or single addresses, that choose among the host's addresses
- * @param hostAddresses those of the host's network interfaces
+ * Returns the addresses on which this node serves node ports. The default is the node's IPs plus
+ * 127.0.0.1. A node with a loopback IP does not get 127.0.0.1, which it shares with the other nodes
+ * on its host.
+ * @param ranges `--nodeport-addresses`: CIDRs or single addresses that select among the host's
+ * @param hostAddresses the addresses of the host's network interfaces
  */
 export function nodePortAddresses(
   node: Node | undefined,

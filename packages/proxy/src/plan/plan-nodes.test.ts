@@ -18,7 +18,7 @@ function node(name: string, podCIDR: string | undefined, ...ips: string[]): Node
   };
 }
 
-test('there is a route to the pods of every other node whose network is known', () => {
+test('plans a route to every other node that has a pod CIDR and an internal IP and is not being deleted', () => {
   const nodes = [
     node('node-3', '10.244.3.0/24', '192.0.2.3'),
     node('node-1', '10.244.1.0/24', '192.0.2.1'),
@@ -53,7 +53,7 @@ for (const [title, given, ranges, expected] of [
   });
 }
 
-test('ranges are understood', () => {
+test('parses IPv4 CIDRs, tests membership and rejects malformed ones', () => {
   const range = parseIpv4Range('10.96.3.4/16')!;
   assert.equal(firstAddress(range), '10.96.0.0');
   assert.deepEqual(

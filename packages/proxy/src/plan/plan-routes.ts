@@ -12,11 +12,11 @@ import {
 import type { Warning } from '../warnings.js';
 import { familyOf, isInCidr } from './ip-address.js';
 
-/** Packets for `destination`, another node's pods, go to `via`, that node. */
+/** A route to another node's pod CIDR, `destination`, through that node's IP, `via`. */
 export interface PodRoute {
   readonly destination: Subnet;
   readonly via: Ip;
-  /** Through the tunnel to nodes on other subnets. */
+  /** Whether the route uses the VXLAN tunnel, because the node is on another subnet. */
   readonly tunnel?: boolean;
 }
 

@@ -188,7 +188,7 @@ for (const [title, { services, slices = [], rules }] of Object.entries(cases)) {
   test(title, () => assert.deepEqual(plan({ services, slices }), rules));
 }
 
-test('a rule knows every endpoint, ready or not, and the affinity of its Service', () => {
+test('a rule lists ready and unready endpoints as known, and has the default affinity timeout', () => {
   const unready = slice('web', [
     ['10.244.1.2', 'node-1', { ready: false }],
     ['10.244.1.3', 'node-1'],
@@ -202,7 +202,7 @@ test('a rule knows every endpoint, ready or not, and the affinity of its Service
   assert.equal(rule!.service, 'default/web');
 });
 
-test('traffic stays with the endpoints that are hinted for this node or its zone, if every ready one has a hint', () => {
+test('uses node and zone topology hints only if every ready endpoint has one and some match', () => {
   const hinted = (...hints: { forNodes?: { name: string }[]; forZones?: { name: string }[] }[]) => {
     const all = slice(
       'web',
@@ -219,7 +219,7 @@ test('traffic stays with the endpoints that are hinted for this node or its zone
   assert.equal(hinted(node2!, node1!), 'tcp/10.96.0.10:80 -> 10.244.1.3:8080');
 });
 
-test('whom a pod sees, who is refused and how', () => {
+test('derives masquerading, source ranges and drop or reject from the traffic policies', () => {
   const far = [slice('web', [['10.244.2.2', 'node-2']])];
   const about = (spec: Partial<ServiceSpec>, slices: EndpointSlice[]) => {
     const balancer = { ...service('web', spec), status: { loadBalancer: { ingress: [{ ip: '203.0.113.1' }] } } };
@@ -245,7 +245,7 @@ test('whom a pod sees, who is refused and how', () => {
   assert.deepEqual(about({ ...spec, externalTrafficPolicy: 'Local' }, [])[2], 'nodePort host reject everybody 0 0');
 });
 
-test('what did not change is the same object in the next plan', () => {
+test('reuses the rule objects of unchanged Services', () => {
   const planner = new RulePlanner();
   const place = { nodeName: 'node-1', zone: undefined, nodePortAddresses: [] };
   const services = [service('web', {}), service('api', { clusterIP: '10.96.0.11' })];
@@ -256,7 +256,7 @@ test('what did not change is the same object in the next plan', () => {
   assert.notEqual(planner.plan({ ...place, zone: 'a', services, slices: [two] })[1], before[1]);
 });
 
-test('whatever changes, a plan that knows the last one says the same as one that does not', () => {
+test('an incremental plan equals a full plan after every kind of change', () => {
   const planner = new RulePlanner();
   const place = { nodeName: 'node-1', zone: undefined, nodePortAddresses: [] };
   const services = [service('web', { externalIPs: ['198.51.100.7'] }), service('api', { clusterIP: '10.96.0.11' })];
@@ -279,7 +279,7 @@ test('whatever changes, a plan that knows the last one says the same as one that
   }
 });
 
-test('what cannot be proxied is skipped with a warning on its own object', () => {
+test('skips conflicting, invalid and oversized input with a warning on the offending object', () => {
   const planner = new RulePlanner();
   const many = Array.from({ length: 1_000 }, (_, i) => [`10.244.${i >> 8}.${i & 255}`, 'node-2'] as const);
   const externalIPs = Array.from({ length: 250 }, (_, i) => `198.51.100.${i}`);

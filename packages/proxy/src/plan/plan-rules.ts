@@ -33,8 +33,8 @@ interface Claim {
 const precedence: Readonly<Record<RuleKind, number>> = { clusterIP: 0, nodePort: 1, loadBalancerIP: 2, externalIP: 3 };
 
 /**
- * The rules that make Services work on this node. What did not change since the last plan is the very same object as then, so that
- * one endpoint among 50,000 costs little here and little in a data plane.
+ * Plans the Service rules of this node. Unchanged rules keep their object identity, so that a
+ * change to one endpoint among 50,000 is cheap both here and in the data plane.
  */
 export class RulePlanner {
   #last: Plan | undefined;
@@ -46,7 +46,7 @@ export class RulePlanner {
     return warnings;
   }
 
-  /** In the order of the Services. If two claim the same address and port, `precedence` decides, and then their age. */
+  /** Returns rules in Service order. Address conflicts are decided by `precedence`, then by age. */
   plan(inputs: RuleInputs): readonly Rule[] {
     const { services, slices, ...place } = inputs;
     const surroundings = JSON.stringify(place);
@@ -90,9 +90,9 @@ function planAll(
 }
 
 /**
- * The usual news: Services are the same, and so are their slices but for what a few of them hold. Then addresses and ports are the same
- * too, and only those few Services are looked at.
- * @returns undefined when there is more to it
+ * Fast path for the common case in which only the contents of some EndpointSlices changed. The
+ * frontends are then unchanged, so only the affected Services are replanned.
+ * @returns undefined if a full plan is needed
  */
 function withOtherEndpoints(last: Plan, { services, slices, ...surroundings }: RuleInputs): readonly Rule[] | undefined {
   const isSame = services.length === last.services.length && services.every((service, i) => service === last.services[i]);
@@ -113,7 +113,7 @@ function withOtherEndpoints(last: Plan, { services, slices, ...surroundings }: R
       plan.slices.map((slice) => current.get(slice) ?? slice),
       surroundings,
     );
-    if (next.rules.size !== plan.rules.size) return undefined; // it has crossed the size limit
+    if (next.rules.size !== plan.rules.size) return undefined; // the Service crossed the size limit
     last.plans.set(name, next);
     for (const [key, rule] of plan.rules) replaced.set(rule, next.rules.get(key) ?? rule);
   }
@@ -131,7 +131,7 @@ function planOne(service: Service, slices: readonly EndpointSlice[], surrounding
   return { service, slices, rules, warnings: planned.warnings };
 }
 
-/** Informers hand out the same object until it changes. */
+/** Compares by identity: informers return the same object until it changes. */
 function reuse(plan: ServicePlan | undefined, service: Service, slices: readonly EndpointSlice[]): ServicePlan | undefined {
   if (plan?.service !== service || plan.slices.length !== slices.length) return undefined;
   return plan.slices.every((slice, i) => slice === slices[i]) ? plan : undefined;

@@ -7,7 +7,7 @@ import { type Frontend, frontendsOf, type ServiceAddresses, serviceAddresses } f
 import { familyOf } from './ip-address.js';
 import { type Protocol, parseProtocol, type Rule, type Target } from './rule.js';
 
-/** What rules depend on besides the Service and its endpoints. */
+/** The node properties that rules depend on. */
 export interface Surroundings extends Place {
   /** The addresses on which this node serves node ports. */
   readonly nodePortAddresses: readonly Ip[];
@@ -33,7 +33,7 @@ interface PlannedPort {
 export const otherProxyLabel = 'service.kubernetes.io/service-proxy-name';
 const affinitySecondsDefault = 10_800;
 
-/** The rules of one Service on this node. This is where its fields are validated: what is invalid is skipped, with a warning. */
+/** Plans one Service's rules on this node. Invalid fields are skipped with a warning. */
 export function planService(service: Service, slices: readonly EndpointSlice[], surroundings: Surroundings): PlannedService {
   if (!isProxied(service)) return { rules: [], warnings: [] };
   const addresses = serviceAddresses(service, surroundings.nodeIps ?? []);

@@ -10,7 +10,7 @@ export function parseProtocol(text = 'TCP'): Protocol | undefined {
   return text === 'TCP' || text === 'UDP' || text === 'SCTP' ? text : undefined;
 }
 
-/** Where a pod listens. */
+/** The IP and port of an endpoint. */
 export interface Target {
   readonly ip: Ip;
   readonly port: Port;
@@ -26,7 +26,7 @@ export interface Flow {
 export type RuleKind = 'clusterIP' | 'externalIP' | 'loadBalancerIP' | 'nodePort';
 
 /**
- * One address and port that this node must answer on, and who answers.
+ * One Service frontend (address, protocol and port) on this node, with its endpoints.
  *
  *     { kind: 'clusterIP', protocol: 'TCP', address: '10.96.0.17', port: 80, service: 'default/hello:http',
  *       targets: [{ ip: '10.244.1.3', port: 8080 }], … }
@@ -40,30 +40,30 @@ export interface Rule {
   readonly clusterAddress: Target;
   /** `<namespace>/<name>` and, when the port has a name, `:<port name>`. */
   readonly service: string;
-  /** New connections go here. Sorted. */
+  /** The endpoints for new connections, sorted. */
   readonly targets: readonly Target[];
-  /** The same for clients inside the cluster, pods and the host itself: externalTrafficPolicy is for those outside. */
+  /** The endpoints for pods and the host itself, to which externalTrafficPolicy does not apply. */
   readonly insideTargets: readonly Target[];
-  /** What happens to new connections when there is no target. */
+  /** The verdict for new connections when there is no endpoint. */
   readonly refusal: 'reject' | 'drop';
-  /** Every endpoint that exists, ready or not: established connections to these stay. */
+  /** The keys of all endpoints, ready or not. Established connections to these are kept. */
   readonly known: ReadonlySet<string>;
   /** The keys of the endpoints that serve, terminating or not. UDP flows to others are deleted. */
   readonly serving: ReadonlySet<string>;
-  /** Addresses of targets on this node: one of them may be its own client. */
+  /** The IPs of local endpoints, which need hairpin masquerading to reach their own Service. */
   readonly ownPods: readonly Ip[];
   /**
-   * Whose address is replaced by this node's, so that answers come back through it: everybody's; all but those of pods; or only
-   * the host's own, so that pods see who calls.
+   * Which clients are masqueraded, so that replies return through this node: all of them, all
+   * except pods, or only the host itself, which preserves other client IPs.
    */
   readonly masquerade: 'everybody' | 'non-pods' | 'host';
   /** CIDRs that clients must come from; undefined if all clients are allowed. */
   readonly sourceRanges: readonly Subnet[] | undefined;
-  /** With ClientIP affinity: how long a client stays with its endpoint after it was last seen. */
+  /** The ClientIP session affinity timeout; undefined without affinity. */
   readonly affinityMs: number | undefined;
 }
 
-/** `tcp/10.96.0.17:80`: no two rules of a plan have the same. */
+/** A key that is unique within a plan, such as `tcp/10.96.0.17:80`. */
 export function ruleKey(rule: Pick<Rule, 'protocol' | 'address' | 'port'>): string {
   return `${rule.protocol.toLowerCase()}/${hostPort(rule.address, rule.port)}`;
 }

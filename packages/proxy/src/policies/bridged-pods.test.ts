@@ -10,7 +10,7 @@ const at = (cidr: string): NetworkInterfaceInfo[] => [
 ];
 const bridges = async () => '3: cni0: <UP>\n4: docker0: <UP>\n';
 
-test('the kernel is told to show what bridged pods say, and who cannot tell it says why', async (t) => {
+test('enables bridge-nf-call-iptables for a pod bridge, and reports a missing br_netfilter', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-bridge-'));
   t.after(() => rmSync(folder, { recursive: true }));
   const problem = (interfaces: NodeJS.Dict<NetworkInterfaceInfo[]>) =>

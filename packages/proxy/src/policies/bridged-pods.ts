@@ -8,8 +8,8 @@ import type { RunCommand } from '../command.js';
 const settings = { IPv4: 'bridge-nf-call-iptables', IPv6: 'bridge-nf-call-ip6tables' } as const;
 
 /**
- * Some network plugins put a node's pods on one bridge. What they say to each other is not forwarded by IP then, and no policy sees it unless the
- * kernel is told to show it all the same (br_netfilter), which this does.
+ * Enables the br_netfilter sysctls when a CNI plugin puts pods on a bridge. Traffic between such
+ * pods is bridged, not routed, and would otherwise bypass NetworkPolicies.
  */
 export class BridgedPods {
   readonly #podRanges: readonly Cidr[];
@@ -46,7 +46,7 @@ export class BridgedPods {
     return undefined;
   }
 
-  /** A plugin that gives each pod a link of its own has single addresses there. */
+  /** Whether the interface has a subnet in the pod CIDR. Per-pod veths have only a /32 or /128. */
   #isForPods({ cidr, address }: NetworkInterfaceInfo): boolean {
     const [network, own] = [parseCidr(cidr ?? ''), parseCidr(`${address}/${address.includes(':') ? 128 : 32}`)];
     if (network === undefined || own === undefined || network.prefix === own.prefix) return false;

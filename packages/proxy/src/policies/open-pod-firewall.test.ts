@@ -27,7 +27,7 @@ const options: Options = {
   cleanup: false,
 };
 
-/** A node whose kernel only writes down what it is told. */
+/** Sets up a node with a fake nft that records its input. */
 async function setUp(
   t: TestContext,
   { clock = testClock, clusterCidr = options.clusterCidr ?? '', nft = true, rootless = false } = {},
@@ -56,7 +56,7 @@ async function setUp(
   return { cluster, begin, written, client: deps.client };
 }
 
-test('pods and namespaces are watched from the first policy on, and what it says is written', async (t) => {
+test('watches pods only once a NetworkPolicy exists, and writes its rules', async (t) => {
   const { cluster, client, begin, written } = await setUp(t);
   begin();
   await eventually('the table is there', () => written.length > 0);
@@ -72,14 +72,14 @@ test('pods and namespaces are watched from the first policy on, and what it says
   await eventually('the pod is guarded', () => /ingress { 10.244.1.2 : goto ingress\/10.244.1.2 }/.test(written.join('')));
 });
 
-test('where no rule may set the TTL, policies are enforced and the default TTL marks the node', async (t) => {
+test('enforces policies and raises the default TTL if nftables may not set the TTL', async (t) => {
   const { begin, written } = await setUp(t, { rootless: true });
   begin();
   await eventually('the table is there', () => written.join('').includes('table ip flotilla-pods'));
   assert.match(written[0]!, /255 >.*ip_default_ttl/);
 });
 
-test('a pod with two addresses is guarded at both', async (t) => {
+test('isolates a dual-stack pod in both IP families', async (t) => {
   const { client, begin, written } = await setUp(t, { clusterCidr: '10.244.0.0/16,fd00:244::/32' });
   begin();
   const made = await client.resource(kinds.pods).create(pod('shop/web', undefined, { app: 'web' }));
@@ -95,7 +95,7 @@ test('a pod with two addresses is guarded at both', async (t) => {
   });
 });
 
-test('on a host that has just started, pods wait for their policies, unless the proxy is forbidden to list them', async (t) => {
+test('blocks pod traffic on a fresh host until policies sync, unless listing them is forbidden', async (t) => {
   const clock = new ManualClock();
   const { cluster, begin, written } = await setUp(t, { clock });
   cluster.fault = () => ({ code: 500, reason: 'InternalError' });
@@ -118,7 +118,7 @@ for (const [title, setting, problem] of [
   ['pods share the network of their host', { clusterCidr: '127.10.0.0/16' }, 'its pods have no network namespace of their own'],
   ['nftables does not work', { nft: false }, 'nft is not installed'],
 ] as const) {
-  test(`an event on each policy, and on each pod that it is for, says that ${title}`, async (t) => {
+  test(`emits NotEnforced events on policies and their pods when ${title}`, async (t) => {
     const { client, begin } = await setUp(t, setting);
     begin();
     const pods = client.resource(kinds.pods);

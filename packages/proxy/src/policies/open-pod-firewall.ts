@@ -5,15 +5,15 @@ import { PodFirewall, type PodFirewallDeps } from './pod-firewall.js';
 import { warnOfPolicies } from './policy-warnings.js';
 import { policiesProblem, ttlProblem } from './support.js';
 
-/** What guards the pods of this node, or complains that nobody does. */
+/** Enforces NetworkPolicies on this node, or warns that they are not enforced. */
 export interface PodGuard {
   /** Why NetworkPolicies are not enforced; undefined while they are. */
   readonly problem: string | undefined;
   /** Whether the userspace data plane may relay a connection. */
   allows(flow: Flow): boolean;
-  /** The node or the host may have changed. */
+  /** Requests a sync, because the Node or the host's rules may have changed. */
   changed(): void;
-  /** Until the signal aborts. */
+  /** Runs until the signal aborts. */
   run(signal: AbortSignal): Promise<void>;
 }
 

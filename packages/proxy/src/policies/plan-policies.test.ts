@@ -15,7 +15,7 @@ const others = [
   { ...pod('shop/done', '10.244.2.9', { app: 'db' }), status: { phase: 'Succeeded', podIP: '10.244.2.9' } },
 ];
 
-/** The rules of all chains and the elements of all sets, without what declares them. */
+/** Returns the planned rules and set elements, without chain and set declarations. */
 function plan(policies: readonly NetworkPolicy[], pods: readonly Pod[] = [web, db, scraper, ...others]): string[] {
   const namespaces = [namespace('shop'), namespace('ops', { team: 'ops' })];
   const contents = new PolicyPlanner('IPv4').plan({
@@ -86,7 +86,7 @@ for (const [title, { spec, rules }] of Object.entries(golden)) {
   });
 }
 
-test('peers are pods with a network of their own that have not ended, in this or in selected namespaces', () => {
+test('peer selectors match pods in the selected namespaces, except hostNetwork and finished pods', () => {
   const peers = (peer: object) =>
     plan([policy('shop/p', { podSelector: all, policyTypes: ['Egress'], egress: [{ to: [peer] }] })]).filter((line) =>
       line.startsWith('pods/'),
@@ -99,13 +99,13 @@ test('peers are pods with a network of their own that have not ended, in this or
   );
 });
 
-test('policies for pods of other nodes, or for the other direction, leave a pod alone', () => {
+test('a policy does not isolate unselected pods or the other direction', () => {
   assert.deepEqual(plan([policy('shop/p', { podSelector: { matchLabels: { app: 'db' } } })]), ['known { 10.244.1.2 }']);
   const lines = plan([policy('shop/p', { podSelector: all, policyTypes: ['Egress'] })]);
   assert.ok(lines.includes('egress/10.244.1.2 drop') && !lines.some((line) => line.startsWith('ingress')));
 });
 
-test('an address that nobody knows yet may do what all pods of the node may', () => {
+test("an unknown pod IP gets only the policies common to the node's isolated pods", () => {
   const unknown = (policies: readonly NetworkPolicy[], pods: readonly Pod[]) => {
     const contents = new PolicyPlanner('IPv4').plan({
       policies,
@@ -132,7 +132,7 @@ test('an address that nobody knows yet may do what all pods of the node may', ()
   assert.deepEqual(unknown(policies, [c!, restarted]), ['jump egress/shop/dns; drop', ''], 'its status may show its previous IP');
 });
 
-test('what did not change is the same object in the next plan', () => {
+test('reuses the contents of unchanged pods', () => {
   const planner = new PolicyPlanner('IPv4');
   const inputs = { policies: [policy('shop/p', { podSelector: all })], namespaces: [], nodeName: 'node-1', nodeRanges: [] };
   const before = planner.plan({ ...inputs, pods: [web] });

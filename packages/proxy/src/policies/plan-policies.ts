@@ -13,7 +13,7 @@ export interface PolicyInputs {
   readonly namespaces: readonly Namespace[];
   readonly system?: readonly SystemPeer[];
   readonly nodeName: string;
-  /** Where the addresses of this node's pods come from, those of this family. */
+  /** This node's pod CIDRs in the table's IP family. */
   readonly nodeRanges: readonly string[];
 }
 
@@ -28,12 +28,11 @@ export function closedPolicy(object: NetworkPolicy, direction: Direction, error:
 }
 
 /**
- * What the table of pods holds for one family of addresses, by owner, so that the policies are in force for the pods of this node. Pods of
- * other nodes matter as peers.
- * Contents that did not change are the same object as in the last plan.
+ * Plans the contents, by owner, that enforce NetworkPolicies for this node's pods in one IP family.
+ * Pods on other nodes matter only as peers. Unchanged contents keep their object identity.
  */
 export class PolicyPlanner {
-  /** Those of the last plan. */
+  /** The warnings of the last plan. */
   warnings: readonly Warning[] = [];
   readonly #family: IpFamily;
   #last: ReadonlyMap<string, { readonly contents: Contents; readonly text: string }> = new Map();
@@ -110,7 +109,7 @@ function planPolicies(
 
 export const everythingOpen: ReadonlyMap<string, Contents> = new Map([['unknown', unknownContents('IPv4', [], () => [])]]);
 
-/** No pod with such an address may send or receive anything, for as long as nobody has told us the policies. */
+/** Drops all traffic to and from the pod CIDR. Used until the policies have synced. */
 export function everythingClosed(family: IpFamily, podRange: string): ReadonlyMap<string, Contents> {
   return new Map([['unknown', unknownContents(family, [podRange], () => [])]]);
 }
@@ -135,7 +134,7 @@ function podContents(ip: Ip, family: IpFamily, policiesOf: (direction: Direction
     const allowing = policiesOf(direction);
     if (allowing === undefined) continue;
     const name = safeName(`${direction}/${ip}`);
-    // A pod cannot be kept from itself, which it may call through a Service.
+    // A pod may always reach itself, which it can do through a Service.
     const itself = safe`${familyWords[family].table} ${direction === 'egress' ? 'daddr' : 'saddr'} ${ip} accept`;
     elements.push({ set: safe`${direction}`, key: ip, value: safe`goto ${name}` });
     chains.push({ name, rules: [itself, ...allowing.map((chain) => safe`jump ${chain}`), safe`drop`] });

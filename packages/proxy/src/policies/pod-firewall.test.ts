@@ -14,7 +14,7 @@ for (const [family, addresses, everywhere] of [
   ['IPv4', addresses4, '0.0.0.0/0'],
   ['IPv6', addresses6, '::/0'],
 ] as const)
-  test(`policies decide who hears whom, between pods of one host too: ${family}`, { skip: namespacesMissing }, async (t) => {
+  test(`enforces policies on local, remote and external traffic: ${family}`, { skip: namespacesMissing }, async (t) => {
     const { host, podA, podB, neighbour, run } = await makeTestHosts(t);
     const [near, far, all] = addresses.ranges;
     const table = new PolicyTable(family, all, { run, clock: systemClock, log: silentLogger });
@@ -37,7 +37,7 @@ for (const [family, addresses, everywhere] of [
     await podB.serve(addresses.podB, 'b', 8080);
     await neighbour.serve(addresses.outside, 'world sees CLIENT', 8080);
     await neighbour.serve(addresses.farPod, 'far sees CLIENT', 8080);
-    /** Who gets through: `b→a` and so on. */
+    /** Returns the connections that succeed, such as `b→a`. */
     const through = async () => {
       const ways = {
         'b→a': () => podB.ask(addresses.podA, 8080),

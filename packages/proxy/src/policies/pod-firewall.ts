@@ -18,15 +18,18 @@ import { watchPods } from './watch-pods.js';
 
 export interface PodFirewallDeps extends PolicyWarningsDeps, KernelTableDeps {
   readonly nodes: Pick<ObjectReader<Node>, 'get'>;
-  /** The addresses of all pods. */
+  /** The cluster CIDR of each IP family. */
   readonly podRanges: Readonly<Partial<Record<IpFamily, string>>>;
   /** False where the kernel forbids setting the TTL. */
   readonly setsTtl?: boolean;
-  /** Returns undefined until they are known. */
+  /** Returns undefined until the informers have synced. */
   readonly systemPeers?: () => readonly SystemPeer[] | undefined;
 }
 
-/** Whom policies are about. Watched only while there are policies: most clusters have none, and every node would hear of every pod. */
+/**
+ * Informers for the objects that policies select. Started with the first policy: most clusters have
+ * none, and otherwise every node would watch every pod.
+ */
 interface Peers {
   readonly pods: Informer<Pod>;
   readonly namespaces: Informer<Namespace>;
@@ -34,7 +37,7 @@ interface Peers {
 
 const families = ['IPv4', 'IPv6'] as const;
 
-/** Keeps the tables of pods: NetworkPolicies of this node's pods, and the address with which pods leave the cluster. */
+/** Maintains the tables that enforce NetworkPolicies and masquerade pod egress. */
 export class PodFirewall {
   readonly #deps: PodFirewallDeps;
   readonly #factory: InformerFactory;
@@ -43,13 +46,13 @@ export class PodFirewall {
   readonly #bridged: BridgedPods;
   readonly #loop: SyncLoop;
   readonly #reporter: WarningReporter;
-  /** Tells why some policies are not enforced, until they are. */
+  /** The reason why policies are not enforced, and the controller that stops its events. */
   #warning: { readonly problem: string; readonly stop: AbortController } | undefined;
   #signal = new AbortController().signal;
   #peers: Peers | undefined;
   /** For relayed connections; built on demand, dropped at every change. */
   readonly #groups = new Map<IpFamily, PodGroups>();
-  /** Whether pods are kept from all traffic until their policies are known. */
+  /** `on` while pod traffic is blocked until policies sync; `over` if listing is forbidden. */
   #wait: 'off' | 'on' | 'over' = 'off';
 
   constructor(deps: PodFirewallDeps) {
@@ -66,7 +69,7 @@ export class PodFirewall {
     listen(this.#policies, this.changed, ({ spec }) => spec);
   }
 
-  /** To be called when this node got another pod range, and now and then. */
+  /** Requests a sync. Call it periodically and when this node's pod CIDR changes. */
   readonly changed = (): void => {
     this.#groups.clear();
     this.#loop.changed();
@@ -87,7 +90,7 @@ export class PodFirewall {
     return allowsFlow(flow, this.#policies.list(), groups, podCidrs(nodes.get(nodeName)));
   }
 
-  /** Until the signal aborts. What is in the kernel stays. */
+  /** Runs until the signal aborts, and leaves the kernel rules in place. */
   async run(signal: AbortSignal): Promise<void> {
     this.#signal = signal;
     this.#openIfForbidden(signal).catch(() => {}); // rejects only when the signal aborts
@@ -103,7 +106,8 @@ export class PodFirewall {
     const policies = this.#policies.list();
     if (policies.length > 0 && this.#peers === undefined) this.#watchPeers();
     if (!this.#isTold()) {
-      // What an earlier process left goes on; on a host that has just started, pods wait for their policies.
+      // Keep the rules of an earlier process. If there are none, block pod traffic until the
+      // policies have synced.
       for (const table of this.#tables.values()) {
         if (this.#wait === 'over') await table.open();
         else if (await table.close()) this.#wait = 'on';
@@ -143,7 +147,7 @@ export class PodFirewall {
     void warnOfPolicies(problem, this.#deps, stop.signal);
   }
 
-  /** Whether the policies are known, and all that they are about. */
+  /** Whether the policies, and the objects that they select, have synced. */
   #isTold(): boolean {
     const { hasSynced } = this.#policies;
     const peers = this.#peers;
@@ -188,13 +192,13 @@ export class PodFirewall {
     watchPods({ client: this.#deps.client, factory: this.#factory, signal: this.#signal, use });
   }
 
-  /** An empty list is news too, and no handler hears of it. */
+  /** Requests a sync after the initial list, since an empty list calls no handler. */
   #changedWhenSynced(informer: { synced(signal: AbortSignal): Promise<void> }): void {
-    informer.synced(this.#signal).then(this.changed, () => {}); // rejects only when the process is told to stop
+    informer.synced(this.#signal).then(this.changed, () => {}); // rejects only on shutdown
   }
 }
 
-/** @param relevant what matters besides labels; most updates change neither */
+/** @param relevant extracts the fields that trigger a sync, in addition to the labels */
 function listen<T extends NetworkPolicy | Namespace | Pod>(
   informer: Informer<T>,
   changed: () => void,

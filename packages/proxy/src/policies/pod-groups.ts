@@ -11,17 +11,17 @@ import { type Ip, parseIp } from '@flotilla/base';
 import { familyOf, type IpFamily } from '../plan/ip-address.js';
 import { type SystemPeer, systemNamespace } from './system-peers.js';
 
-/** A pod with a network of its own. */
+/** A pod that is not finished and does not use the host network. */
 export interface NetworkPod {
   readonly pod: Pod;
-  /** The one of the groups' family, if the API server knows one. */
+  /** The pod's IP in the groups' family, if its status has one. */
   readonly ip: Ip | undefined;
-  /** The API server knows no address of it yet. */
+  /** The pod's status has no IP yet. */
   readonly isStarting: boolean;
   readonly isLocal: boolean;
 }
 
-/** Pods of one namespace with the same labels: a selector is asked once for all of them. */
+/** Pods with the same namespace and labels, so that a selector is evaluated once per group. */
 interface PodGroup {
   readonly namespace: string;
   readonly labels: Readonly<Record<string, string>>;
@@ -33,7 +33,7 @@ const finished: ReadonlySet<string> = new Set(['Succeeded', 'Failed']);
 /** Finds pods by selectors. */
 export class PodGroups {
   readonly all: readonly NetworkPod[];
-  /** Of the addresses. */
+  /** The IP family of the pod addresses. */
   readonly family: IpFamily;
   readonly #system: readonly SystemPeer[];
   readonly #groups = new Map<string, PodGroup>();
@@ -63,7 +63,10 @@ export class PodGroups {
     this.all = [...this.#groups.values()].flatMap((group) => group.pods);
   }
 
-  /** @param within a namespace, or a selector of namespaces. @param selector none selects all */
+  /**
+   * @param within a namespace name or a namespace selector
+   * @param selector undefined selects all pods
+   */
   select(within: string | LabelSelector, selector: LabelSelector | undefined): readonly NetworkPod[] {
     const isWithin = typeof within === 'string' ? (namespace: string) => namespace === within : this.#inNamespaces(within);
     const requirements = labelSelectorRequirements(selector ?? {});
@@ -83,7 +86,10 @@ export class PodGroups {
     }
   }
 
-  /** The host processes that the peers of a rule select. @param namespace the policy's */
+  /**
+   * The host processes that the peers of a rule select.
+   * @param namespace the policy's namespace
+   */
   selectSystem(peers: readonly NetworkPolicyPeer[], namespace: string | undefined): readonly SystemPeer[] {
     const inSystem = peers.filter(({ ipBlock, namespaceSelector }) => {
       if (ipBlock !== undefined) return false;

@@ -15,10 +15,10 @@ export function openedByNode(family: IpFamily): SafeText {
 }
 
 /**
- * What is the same whatever pods and policies there are. All that pods say to one another or to the world is forwarded by their host, and
- * both ends have a say: the policies of the pod that calls, then those of the pod that is called. What the host itself says to its pods
- * (probes) is not forwarded, and so is always allowed.
- * @param podRange the addresses of all pods; without it, pods leave the cluster under their own
+ * Renders the static part of the pods table. All pod traffic passes the forward hook, where the
+ * source's egress policies apply, then the destination's ingress policies. Traffic from the host to
+ * its pods, such as probes, is not forwarded and so is always allowed.
+ * @param podRange the cluster CIDR; without it, traffic leaving the cluster is not masqueraded
  * @param setsTtl whether this node marks its own connections for `openedByNode`
  */
 export function renderPodsTable(family: IpFamily, podRange: Subnet | undefined, setsTtl: boolean): SafeText {

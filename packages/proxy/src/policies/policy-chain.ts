@@ -20,7 +20,7 @@ import { allowedListeners, type SystemPeer } from './system-peers.js';
 
 export type Direction = 'ingress' | 'egress';
 
-/** Names in nft have 255 characters at most, those of a namespace and a policy together more. */
+/** nft limits names to 255 characters, which a namespace plus a policy name can exceed. */
 const nameLengthMax = 200;
 const commentLengthMax = 100;
 
@@ -30,16 +30,19 @@ export function policyChainName({ metadata: { namespace, name } }: NetworkPolicy
   return safeName(full.length <= nameLengthMax ? full : `${full.slice(0, nameLengthMax)}-${shortHash(full)}`);
 }
 
-/** Whether a policy decides about this direction. @see https://kubernetes.io/docs/concepts/services-networking/network-policies/ */
+/**
+ * Whether a policy's `policyTypes`, after defaulting, include this direction.
+ * @see https://kubernetes.io/docs/concepts/services-networking/network-policies/
+ */
 export function decides({ spec }: NetworkPolicy, direction: Direction): boolean {
   const types = spec.policyTypes ?? ['Ingress', ...((spec.egress ?? []).length > 0 ? ['Egress'] : [])];
   return types.includes(direction === 'ingress' ? 'Ingress' : 'Egress');
 }
 
 /**
- * The rules of a policy's chain, for the family of the groups' addresses.
- * @param selected pods of this host that the policy is for
- * @param addSet tells which sets of pods the rules name
+ * Renders the rules of a policy's chain, in the IP family of `groups`.
+ * @param selected the local pods that the policy selects
+ * @param addSet called for each set of peer pods that the rules reference
  * @throws Error if the policy has an invalid value, or needs too many rules
  */
 export function policyRules(
@@ -103,7 +106,11 @@ function toSystem(peers: readonly SystemPeer[], ports: readonly NetworkPolicyPor
     : [safe`${familyWords[family].table} daddr . meta l4proto . th dport { ${joinSafe(keys, ', ')} } accept`];
 }
 
-/** Blocks without exceptions share one match. Blocks of the other family have none. @throws RangeError if a CIDR is invalid */
+/**
+ * Renders ipBlock peers. Those without `except` share one match; those of the other family are
+ * skipped.
+ * @throws RangeError if a CIDR is invalid
+ */
 function blockMatches(far: SafeText, blocks: readonly IPBlock[], family: IpFamily): readonly SafeText[] {
   const plain: Subnet[] = [];
   const matches: SafeText[] = [];
@@ -117,7 +124,7 @@ function blockMatches(far: SafeText, blocks: readonly IPBlock[], family: IpFamil
   return plain.length === 0 ? matches : [safe`${far} { ${joinSafe(widestRanges(plain, family), ', ')} }`, ...matches];
 }
 
-/** @param called the pods that may be called: each has its own numbers for the names of ports */
+/** @param called the possible destination pods, against which named ports are resolved */
 function portTexts(
   ports: readonly NetworkPolicyPort[],
   ip: 'ip' | 'ip6',
@@ -139,11 +146,11 @@ function namedPorts({ pod, ip }: NetworkPod, wanted: PortMatches['names'][number
 
 interface PeerSetName {
   readonly set: SafeText;
-  /** For people who read the rules. */
+  /** The selectors in readable form, shown by `nft list`. */
   readonly comment: string;
 }
 
-/** The same for all policies that name the same pods. */
+/** Derives the name from the selectors, so that policies with the same peer share a set. */
 function peerSetName(within: string | NonNullable<NetworkPolicyPeer['namespaceSelector']>, peer: NetworkPolicyPeer): PeerSetName {
   const namespaces = typeof within === 'string' ? within : `namespaces ${labelSelectorText(within) || 'all'}`;
   const text = `${namespaces}: pods ${labelSelectorText(peer.podSelector ?? {}) || 'all'}`;

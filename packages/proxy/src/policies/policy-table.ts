@@ -8,15 +8,15 @@ import { podsTable, renderPodsTable } from './pods-table.js';
 import { policyChainName } from './policy-chain.js';
 
 /**
- * The policies of one family of addresses in the kernel. A cluster need not have both: where no pod range of the family is known, its table is
- * made when the first pod with such an address has a policy.
+ * The NetworkPolicy table of one IP family. If the family has no cluster CIDR, the table is created
+ * only once a policy selects a pod with an IP of that family.
  */
 export class PolicyTable {
   readonly #family: IpFamily;
   readonly #podRange: string | undefined;
   readonly #planner: PolicyPlanner;
   readonly #table: KernelTable;
-  /** Whether the kernel has the table, or is to have it; undefined until that was looked up. */
+  /** Whether the table exists or is needed; undefined until the first write. */
   #isUsed: boolean | undefined;
 
   constructor(family: IpFamily, podRange: string | undefined, deps: KernelTableDeps, setsTtl = true) {
@@ -28,8 +28,8 @@ export class PolicyTable {
   }
 
   /**
-   * @returns why some policies and pods get less traffic than was asked for
-   * @throws CommandError when nothing was changed
+   * @returns warnings for policies and pods whose traffic is restricted more than specified
+   * @throws CommandError if the table could not be updated
    */
   async apply(inputs: PolicyInputs): Promise<readonly Warning[]> {
     const errors = await this.#write(this.#planner.plan(inputs));
@@ -42,12 +42,19 @@ export class PolicyTable {
     return [...this.#planner.warnings, ...rejected];
   }
 
-  /** Lets everything through. @throws CommandError */
+  /**
+   * Allows all pod traffic.
+   * @throws CommandError
+   */
   async open(): Promise<void> {
     await this.#write(everythingOpen);
   }
 
-  /** Lets nothing of pods through, unless an earlier process has left its rules: then they go on. @returns whether it did @throws CommandError */
+  /**
+   * Blocks all pod traffic, unless the table already exists or the cluster CIDR is unknown.
+   * @returns whether it wrote the blocking rules
+   * @throws CommandError
+   */
   async close(): Promise<boolean> {
     if (this.#podRange === undefined || (await this.#table.isThere())) return false;
     await this.#write(everythingClosed(this.#family, this.#podRange));

@@ -17,13 +17,16 @@ export function policyRecorder(deps: PolicyWarningsDeps): EventRecorder {
   return new EventRecorder({ ...deps, events, component: 'kube-proxy', host: deps.nodeName });
 }
 
-/** On a node that cannot enforce policies: tells so whoever makes one, and whoever runs a pod here that one is for, until the signal aborts. */
+/**
+ * Emits NotEnforced events on every policy, and on the local pods that it selects, until the signal
+ * aborts. Used on a node that cannot enforce policies.
+ */
 export function warnOfPolicies(problem: string, deps: PolicyWarningsDeps, signal: AbortSignal): Promise<void> {
   const { client, nodeName, log } = deps;
   const recorder = policyRecorder(deps);
   const factory = new InformerFactory(client);
   const policies = factory.informer(resourceTypes.networkPolicies);
-  /** This node's; watched from the first policy on. */
+  /** This node's pods, watched once the first policy exists. */
   let pods: Informer<Pod> | undefined;
   const warnPod = (pod: Persisted<Pod>, policy: Persisted<NetworkPolicy>) => {
     const isMeant = pod.metadata.namespace === policy.metadata.namespace && pod.spec?.hostNetwork !== true;

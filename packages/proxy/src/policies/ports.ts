@@ -9,13 +9,16 @@ export interface PortMatches {
    * protocol in its key.
    */
   readonly numbers: readonly SafeText[];
-  /** Each pod decides for itself which number these are. */
+  /** Named ports, which are resolved per pod. */
   readonly names: readonly { readonly protocol: Protocol; readonly name: string }[];
 }
 
 const portMax = 65_535;
 
-/** nft refuses ranges that overlap, so they are joined. @throws RangeError if a port or protocol is invalid */
+/**
+ * Merges overlapping port ranges, which nft rejects.
+ * @throws RangeError if a port or protocol is invalid
+ */
 export function portMatches(ports: readonly NetworkPolicyPort[]): PortMatches {
   const ranges: { readonly protocol: Protocol; readonly first: number; last: number }[] = [];
   const numbered = ports.flatMap(({ protocol, port, endPort }) => {

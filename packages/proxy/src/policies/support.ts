@@ -39,7 +39,11 @@ export function policiesProblem(run: RunCommand): Promise<string | undefined> {
   );
 }
 
-/** Current kernels reject rules that modify packet headers in a user namespace. @returns why this host cannot set the TTL; undefined if it can */
+/**
+ * Checks that rules may set the TTL. In a user namespace, current kernels reject rules that modify
+ * packet headers.
+ * @returns why this host cannot set the TTL; undefined if it can
+ */
 export function ttlProblem(run: RunCommand): Promise<string | undefined> {
   const empty = renderPodsTable('IPv4', podCidr, true);
   return checkTable({ subject: 'NetworkPolicies', name: safe`ip ${podsTable}`, empty, contents: [] }, run);

@@ -49,7 +49,7 @@ export function systemPeers(sliceOf: (key: string) => EndpointSlice | undefined,
   });
 }
 
-/** The listeners that the ports of a rule cover; no ports cover all. */
+/** The listeners that a rule's ports match. An empty port list matches all. */
 export function allowedListeners(peers: readonly SystemPeer[], ports: readonly NetworkPolicyPort[]): readonly Listener[] {
   const covers = ({ protocol = 'TCP', port, endPort }: NetworkPolicyPort, listener: Listener) => {
     if (protocol !== listener.protocol) return false;

@@ -3,7 +3,7 @@ import { sleep } from '@flotilla/base';
 import type { ApiClient, Informer, InformerFactory } from '@flotilla/client';
 
 const retryMs = 1_000;
-/** How often a proxy that watches whole pods looks for the view, which an upgrade may add. */
+/** How often a proxy that watches full pods checks for `networkpods`, which an upgrade may add. */
 const recheckMs = 10_000;
 
 interface PodWatch {
@@ -11,7 +11,7 @@ interface PodWatch {
   readonly factory: InformerFactory;
   readonly fieldSelector?: string;
   readonly signal: AbortSignal;
-  /** Receives the informer at once, and each one that replaces it. */
+  /** Called with the initial informer, and again with each replacement. */
   use(pods: Informer<Pod>): void;
 }
 

@@ -18,7 +18,7 @@ for (const [title, route, clashes] of [
   ['the default route', { dst: 'default', ...behind }, false],
   ['a neighbour', { dst: '10.97.0.0/16', dev: 'eth0', ...kernel }, false],
 ] as const) {
-  test(`Services and ${title}: ${clashes ? 'clash' : 'fine'}`, () => {
+  test(`Service CIDR overlap check, ${title}: ${clashes ? 'clash' : 'fine'}`, () => {
     assert.equal(serviceClash([route], services), clashes ? route : undefined);
   });
 }
@@ -30,12 +30,12 @@ for (const [title, route, clashes] of [
   ['pods of another node', { dst: '10.244.2.0/24', gateway: '192.0.2.2', protocol: '70' }, false],
   ['the same by a network plugin', { dst: '10.244.2.0/24', ...behind }, false],
 ] as const) {
-  test(`pods and ${title}: ${clashes ? 'clash' : 'fine'}`, () => {
+  test(`pod CIDR overlap check, ${title}: ${clashes ? 'clash' : 'fine'}`, () => {
     assert.equal(podClash([route], pods, ownPods), clashes ? route : undefined);
   });
 }
 
-test('the clashing route is named', async () => {
+test('the overlap error names the conflicting route', async () => {
   const run = async () =>
     '[{"dst":"default","dev":"eth0"},{"dst":"10.96.3.0/24","dev":"eth1","protocol":"kernel","scope":"link"}]';
   await assert.rejects(refuseServiceClash(services, run), {

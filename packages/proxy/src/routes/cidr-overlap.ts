@@ -10,7 +10,7 @@ export interface ListedRoute {
   readonly protocol?: string;
 }
 
-/** Finds a network of the host whose addresses Services would take away. */
+/** Finds a host route that the Service CIDR would shadow. */
 export function serviceClash(routes: readonly ListedRoute[], range: Ipv4Range): ListedRoute | undefined {
   return routes.find((route) => {
     const network = overlapping(route, range);
@@ -20,8 +20,9 @@ export function serviceClash(routes: readonly ListedRoute[], range: Ipv4Range): 
 }
 
 /**
- * The same for pods. Only networks of the host's interfaces: a network plugin may have set other routes for the pods themselves.
- * @param own the addresses of this node's pods, which may have a bridge
+ * Finds a connected subnet that overlaps the cluster CIDR. Other routes are ignored, because a CNI
+ * plugin may have added them for the pods.
+ * @param own this node's pod CIDRs, which may be on a bridge
  */
 export function podClash(routes: readonly ListedRoute[], range: Ipv4Range, own: readonly Ipv4Range[]): ListedRoute | undefined {
   return routes.find((route) => {
@@ -32,12 +33,18 @@ export function podClash(routes: readonly ListedRoute[], range: Ipv4Range, own: 
   });
 }
 
-/** @throws ConfigError that names the route. @throws CommandError */
+/**
+ * @throws ConfigError naming the overlapping route
+ * @throws CommandError
+ */
 export async function refuseServiceClash(range: Ipv4Range, run: RunCommand): Promise<void> {
   refuse('--service-cluster-ip-range', range, serviceClash(await listRoutes(run), range));
 }
 
-/** As `refuseServiceClash`. @param own see `podClash` */
+/**
+ * Like `refuseServiceClash`, for the cluster CIDR.
+ * @param own see `podClash`
+ */
 export async function refusePodClash(range: Ipv4Range, own: readonly Ipv4Range[], run: RunCommand): Promise<void> {
   const routes = await listRoutes(run);
   // A node without a pod CIDR gets its pod addresses from a network plugin, whose bridge holds a part of the range.
@@ -66,13 +73,16 @@ async function listRoutes(run: RunCommand): Promise<readonly ListedRoute[]> {
   return JSON.parse((await run('ip', ['-j', '-4', 'route', 'show'])) || '[]') as readonly ListedRoute[]; // iproute2's own format
 }
 
-/** The route's network, if it is not ours and has addresses of the range. Single addresses are pods. */
+/**
+ * The route's subnet, if it overlaps the range and is not the proxy's. Host routes, which lead to
+ * pods, are ignored.
+ */
 function overlapping({ dst, protocol }: ListedRoute, range: Ipv4Range): Ipv4Range | undefined {
   const network = parseIpv4Range(dst);
   return network !== undefined && protocol !== String(routeProtocol) && overlap(network, range) ? network : undefined;
 }
 
-/** The kernel sets a route for the network of each address that an interface gets. */
+/** Whether this is a connected route, which the kernel adds for each interface address. */
 function isInterfaces({ protocol }: ListedRoute): boolean {
   return protocol === 'kernel';
 }

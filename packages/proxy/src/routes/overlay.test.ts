@@ -9,12 +9,12 @@ import { namespacesMissing } from '../testing/test-hosts.js';
 import { Overlay, tunnelMac } from './overlay.js';
 import { RouteTable } from './route-table.js';
 
-test('every node can tell where another one’s end of the tunnel is', () => {
+test("derives a node's VXLAN MAC address from its IP", () => {
   assert.equal(tunnelMac('10.0.0.2'), '02:46:0a:00:00:02');
   assert.equal(tunnelMac('203.0.113.255'), '02:46:cb:00:71:ff');
 });
 
-test('neighbours need no tunnel', async () => {
+test('creates no tunnel for nodes on the same subnet', async () => {
   const ran: string[] = [];
   const overlay = new Overlay(async (program, args) => {
     ran.push([program, ...args].join(' '));
@@ -25,7 +25,7 @@ test('neighbours need no tunnel', async () => {
   assert.deepEqual(ran, ['ip -j -4 route show proto kernel']);
 });
 
-/** A network namespace that ends with the test. */
+/** Creates a network namespace that is removed after the test. */
 async function makeHost(context: TestContext): Promise<{ readonly pid: number; readonly run: RunUnchecked }> {
   const holder: ChildProcess = spawn('unshare', ['--net', 'sh', '-c', 'ip link set lo up; echo; exec cat'], { stdio: 'pipe' });
   context.after(() => holder.stdin?.end());
@@ -37,7 +37,7 @@ async function makeHost(context: TestContext): Promise<{ readonly pid: number; r
   };
 }
 
-test('pods of nodes with a router between them reach each other, as does the node itself', {
+test('pods and nodes reach pods on another subnet through VXLAN', {
   skip: namespacesMissing,
 }, async (context) => {
   const [router, ...nodes] = await Promise.all([makeHost(context), makeHost(context), makeHost(context)]);
@@ -62,7 +62,7 @@ test('pods of nodes with a router between them reach each other, as does the nod
   };
   const { overlay, table } = await sync(0);
   await sync(1);
-  await sync(1); // as a proxy does that starts again
+  await sync(1); // simulates a proxy restart
   const [first, second] = nodes;
   const [client, server] = await Promise.all([remoteSockets(first!.pid), remoteSockets(second!.pid)]);
   context.after(() => Promise.all([client.close(), server.close()]));

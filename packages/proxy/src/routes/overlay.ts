@@ -27,12 +27,12 @@ interface Way {
 }
 
 /**
- * The way to pods of nodes that are no neighbours. Routers between the nodes know nothing of pods: their packets travel inside others from node to node
- * (VXLAN). Nobody has to tell anybody anything for that, since a node's end of the tunnel is named after its address.
+ * A VXLAN overlay to nodes on other subnets, whose routers do not know the pod CIDRs. It needs no
+ * coordination, because each node's tunnel MAC address is derived from its IP.
  */
 export class Overlay {
   readonly #run: RunCommand;
-  /** What the kernel has been told. */
+  /** The peers whose neighbor and FDB entries are installed. */
   readonly #peers = new Set<Ip>();
 
   constructor(run: RunCommand) {
@@ -40,9 +40,9 @@ export class Overlay {
   }
 
   /**
-   * Says which routes go through the tunnel, and makes that where one does.
-   * @param own the addresses of this node's pods: the first, which no pod gets, is the node's own in the tunnel
-   * @param onFailure called if the tunnel cannot be set up; routes to other subnets then fail, and the others do not
+   * Marks the routes that need the tunnel, and creates the tunnel if there are any.
+   * @param own this node's pod CIDRs; the network address of the first is the node's tunnel IP
+   * @param onFailure called if the tunnel cannot be set up; only routes to other subnets then fail
    * @throws CommandError
    */
   async route(
@@ -60,7 +60,7 @@ export class Overlay {
     return routes.map((route) => (far.has(route.via) ? { ...route, tunnel: true } : route));
   }
 
-  /** The networks that the host's interfaces are in. */
+  /** The host's directly connected subnets. */
   async #neighbourhood(): Promise<readonly Ipv4Range[]> {
     const ways = parseWays(await this.#run('ip', ['-j', '-4', 'route', 'show', 'proto', 'kernel']));
     return ways.flatMap(({ dst = '', gateway }) => (gateway === undefined ? (parseIpv4Range(dst) ?? []) : []));
@@ -69,7 +69,7 @@ export class Overlay {
   async #open(peers: readonly Ip[], range: Ipv4Range): Promise<void> {
     if (!(await this.#exists())) {
       this.#peers.clear();
-      // The interface that packets leave by: the tunnel has room for what fits through it, less its own headers.
+      // The tunnel's MTU is that of the uplink interface minus the VXLAN headers.
       const { dev, prefsrc } = await this.#uplink(peers);
       await this.#ip([
         safe`link add ${overlayTunnel} address ${tunnelMac(prefsrc)} type vxlan id ${safeInteger(tunnelId)} local ${prefsrc} dev ${dev} dstport ${portOf(overlayPort)} nolearning`,
@@ -85,7 +85,7 @@ export class Overlay {
     for (const peer of added) this.#peers.add(peer);
   }
 
-  /** Ends the tunnel: `--cleanup`. */
+  /** Deletes the tunnel, for `--cleanup`. */
   async remove(): Promise<void> {
     if (await this.#exists()) await this.#ip([safe`link del ${overlayTunnel}`]);
   }
@@ -97,7 +97,10 @@ export class Overlay {
     );
   }
 
-  /** The interface and source address towards the first peer that this host has a route to. @throws CommandError */
+  /**
+   * The interface and source address towards the first peer that this host has a route to.
+   * @throws CommandError
+   */
   async #uplink(peers: readonly Ip[]): Promise<{ readonly dev: SafeText; readonly prefsrc: Ip }> {
     for (const peer of peers) {
       // `ip` fails if there is no route.
@@ -117,10 +120,10 @@ function parseWays(text: string): readonly Way[] {
   return JSON.parse(text || '[]') as readonly Way[]; // iproute2's own format
 }
 
-/** Tells this network from others that may use the same port. */
+/** The VXLAN network identifier (VNI), which separates this overlay from others on the port. */
 const tunnelId = 70;
 
-/** `10.0.0.2` is at `02:46:0a:00:00:02`: locally administered, and the same for everybody. */
+/** Derives a locally administered MAC address from a node IP: `10.0.0.2` is `02:46:0a:00:00:02`. */
 export function tunnelMac(address: string): SafeText {
   const bytes = ipv4Number(address).toString(16).padStart(8, '0').match(/../g) ?? [];
   return bytes.reduce((mac: SafeText, byte) => safe`${mac}:${safeName(byte)}`, safe`02:46`);

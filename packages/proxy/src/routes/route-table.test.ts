@@ -17,7 +17,7 @@ function setUp(present: readonly object[], failing = '') {
   return { table, ran };
 }
 
-test('only differences are applied, stale routes first, all under our tag', async () => {
+test('applies only route differences, deleting stale routes first, all with proto 70', async () => {
   const { table, ran } = setUp([
     { dst: '10.244.2.0/24', gateway: '192.0.2.2' },
     { dst: '10.244.3.0/24', gateway: '192.0.2.3' },
@@ -48,7 +48,7 @@ test('a route that fails does not keep the others from being set', async () => {
   assert.equal(ran.length, 2);
 });
 
-test('a route of somebody else is left alone, and is no failure', async () => {
+test("leaves another program's route to the same destination alone, without an error", async () => {
   const table = new RouteTable(async (_program, args) => {
     if (args.includes('add')) throw new CommandError('ip -4 route add …: RTNETLINK answers: File exists');
     return '';
@@ -56,13 +56,13 @@ test('a route of somebody else is left alone, and is no failure', async () => {
   assert.deepEqual(await table.sync([{ destination: subnetOf('10.244.2.0/24'), via: ipOf('192.0.2.2') }]), []);
 });
 
-test("iproute2's listing is understood, single hosts too", () => {
+test('parses the JSON output of ip route, including host routes', () => {
   const text = '[{"dst":"10.244.2.5","gateway":"192.0.2.2","dev":"eth0","flags":[]},{"dst":"default","dev":"eth0"}]';
   assert.deepEqual(parseRoutes(text), [{ destination: subnetOf('10.244.2.5/32'), via: ipOf('192.0.2.2') }]);
   assert.deepEqual(parseRoutes(''), []);
 });
 
-test("a range that is translated is none of the host's own, and has a way to go", async () => {
+test('makeTranslatable removes the local route for the Service CIDR, and adds a route if it is unreachable', async () => {
   const changes = async (local: string, hasRoute: boolean) => {
     const ran: string[] = [];
     const table = new RouteTable(async (_program, args) => {

@@ -21,7 +21,7 @@ export interface RouteFailure {
   readonly error: unknown;
 }
 
-/** The kernel's routes that carry our tag; all others are out of reach. */
+/** Manages the kernel routes marked with `routeProtocol`, and no others. */
 export class RouteTable {
   readonly #run: RunCommand;
   readonly #log: Logger;
@@ -32,7 +32,7 @@ export class RouteTable {
   }
 
   /**
-   * Makes exactly these pod routes exist. Those already there are not touched.
+   * Reconciles the pod routes to `wanted`, leaving correct ones untouched.
    * @returns the routes that could not be set or removed
    * @throws CommandError if the routes cannot be listed
    */
@@ -68,8 +68,8 @@ export class RouteTable {
   }
 
   /**
-   * Lets the kernel translate the addresses of a range: none of them may be the host's own, as `makeLocal` makes them, and what the host itself
-   * sends there needs a route, if only a default one, to get as far as translation. Idempotent.
+   * Prepares a CIDR for DNAT. Undoes `makeLocal`, and adds a route if none matches: the host's own
+   * packets need a route, even a default one, to reach the NAT hook. Idempotent.
    */
   async makeTranslatable(range: Ipv4Range): Promise<void> {
     const subnet = subnetOf(range.text);
@@ -83,7 +83,7 @@ export class RouteTable {
     }
   }
 
-  /** Removes all that carries our tag: `--cleanup`. */
+  /** Removes all the proxy's routes, for `--cleanup`. */
   async removeAll(): Promise<void> {
     for (const version of ['-4', '-6'] as const) {
       for (const table of ['main', 'local'] as const) {
@@ -101,7 +101,7 @@ export class RouteTable {
   }
 }
 
-/** Who is behind the tunnel cannot be seen from here: the kernel has to take our word. */
+/** The next-hop arguments. A tunnel peer is on no connected subnet, so it needs `onlink`. */
 function wayOf({ via, tunnel }: PodRoute): readonly SafeText[] {
   return [safe`via`, via, ...(tunnel === true ? [safe`dev`, safe`${overlayTunnel}`, safe`onlink`] : [])];
 }

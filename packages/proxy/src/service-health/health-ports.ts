@@ -23,7 +23,10 @@ export class HealthPorts {
     this.#isProxyHealthy = isProxyHealthy;
   }
 
-  /** Listens for exactly these. @returns those whose port cannot be bound */
+  /**
+   * Reconciles the listeners to `wanted`.
+   * @returns the health checks whose port cannot be bound
+   */
   async sync(wanted: readonly ServiceHealth[], addresses: readonly string[]): Promise<readonly HealthPortFailure[]> {
     const places = new Map<string, { readonly address: string; readonly health: ServiceHealth }>(
       wanted.flatMap((health) => addresses.map((address) => [`${address}:${health.port}`, { address, health }] as const)),
@@ -66,7 +69,7 @@ function end(server: Server): void {
   server.closeAllConnections();
 }
 
-/** The same words as kube-proxy's. */
+/** Responds with the same body and headers as kube-proxy. */
 function answer(
   { namespace, name, localEndpoints }: ServiceHealth,
   serviceProxyHealthy: boolean,

@@ -4,7 +4,7 @@ import { ipFamily } from '../plan/ip-address.js';
 import { serviceName } from '../plan/plan-service.js';
 import { parseProtocol } from '../plan/rule.js';
 
-/** What a load balancer asks this node: whether it has pods of a Service that keeps outside traffic on the node. */
+/** The health check of a Service with externalTrafficPolicy Local, which load balancers probe. */
 export interface ServiceHealth {
   readonly namespace: string;
   readonly name: string;

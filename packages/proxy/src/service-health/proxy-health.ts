@@ -9,7 +9,7 @@ export interface ProxyState {
   readonly node: () => Node | undefined;
 }
 
-/** The cluster autoscaler sets it before it removes a node. */
+/** The taint that the cluster autoscaler sets before it removes a node. */
 const toBeDeletedTaint = 'ToBeDeletedByClusterAutoscaler';
 
 export function isStuck({ lagMs }: ProxyState): boolean {

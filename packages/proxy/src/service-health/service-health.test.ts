@@ -27,7 +27,7 @@ const slice: EndpointSlice = {
   ],
 };
 
-test('only Services that keep traffic on the node are asked for, and only ready endpoints there count', () => {
+test('plans health checks only for externalTrafficPolicy Local, counting ready local endpoints', () => {
   const others = [{ ...balancer, spec: { ...balancer.spec, externalTrafficPolicy: 'Cluster' } }];
   const unusable = { ...slice, ports: [{ port: 0 }], endpoints: [{ addresses: ['10.244.3.2'], nodeName: 'node-3' }] };
   const counts = (node: string) =>
@@ -35,7 +35,7 @@ test('only Services that keep traffic on the node are asked for, and only ready 
   assert.deepEqual([counts('node-1'), counts('node-3')], [[1], [0]]);
 });
 
-test('a load balancer hears whether there are endpoints on this node', async (t) => {
+test('healthCheckNodePort returns 200 only with local endpoints and a healthy proxy', async (t) => {
   let isHealthy = true;
   const ports = new HealthPorts(() => isHealthy);
   t.after(() => ports.close());

@@ -5,7 +5,7 @@ import type { DataPlane } from '../dataplane/data-plane.js';
 import { type Rule, type Target, targetKey } from '../plan/rule.js';
 import type { Sockets } from './sockets.js';
 
-/** Where the suite puts a Service, who answers and who calls. */
+/** The data plane under test, its Service and backend IPs, and the servers and clients. */
 export interface ContractNetwork {
   readonly plane: DataPlane;
   readonly service: string;
@@ -14,7 +14,7 @@ export interface ContractNetwork {
   readonly clients: Sockets;
 }
 
-/** A rule as the planner makes it, unless something else is said. */
+/** Builds a rule with the planner's defaults, overridden by `more`. */
 export function testRule(address: string, port: number, targets: readonly Target[], more: Partial<Rule> = {}): Rule {
   return {
     kind: 'clusterIP',
@@ -36,7 +36,7 @@ export function testRule(address: string, port: number, targets: readonly Target
   };
 }
 
-/** The promises of `DataPlane`, tried on real sockets. */
+/** Tests the `DataPlane` contract on real sockets. */
 export function testDataPlane(
   name: string,
   start: (t: TestContext) => Promise<ContractNetwork>,

@@ -8,19 +8,22 @@ import { createMetrics, systemClock, systemRandom } from '@flotilla/process';
 import type { Options } from '../config.js';
 import { daemon } from '../main.js';
 
-/** An object and where it belongs: `['services', 'default', { … }]`. */
+/** An object with its resource and namespace: `['services', 'default', { … }]`. */
 export type Made = readonly ['services' | 'endpointSlices' | 'nodes' | 'pods' | 'networkPolicies', string, object];
 
 type Task = { readonly api: readonly Made[]; readonly folder: string } | { readonly proxy: Options };
 
-/** An API server on a test host. @returns the process and a kubeconfig for others there */
+/**
+ * Starts a fake API server on a test host.
+ * @returns the process, and a kubeconfig for clients on that host
+ */
 export async function startApi(hostPid: number, folder: string, objects: readonly Made[]) {
   const process = start(hostPid, { api: objects, folder });
   const [kubeconfig] = (await once(process, 'message')) as [string];
   return { process, kubeconfig };
 }
 
-/** The proxy as a process of its own on a test host. */
+/** Starts the proxy as a separate process on a test host. */
 export function startProxy(hostPid: number, proxy: Options): ChildProcess {
   return start(hostPid, { proxy });
 }
@@ -55,4 +58,4 @@ async function runTask(task: Task): Promise<void> {
 
 // No top-level await: the test runner loads the files that import this one with `require`.
 const given = process.env[variable];
-if (given !== undefined && process.argv[1] === fileURLToPath(import.meta.url)) void runTask(JSON.parse(given) as Task); // ours
+if (given !== undefined && process.argv[1] === fileURLToPath(import.meta.url)) void runTask(JSON.parse(given) as Task);

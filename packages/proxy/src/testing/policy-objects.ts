@@ -1,6 +1,9 @@
 import type { Namespace, NetworkPolicy, NetworkPolicySpec, Pod } from '@flotilla/api';
 
-/** @param name with its namespace: `shop/web`. @param ip none before the API server knows it */
+/**
+ * @param name with its namespace: `shop/web`
+ * @param ip undefined for a pending pod without an IP
+ */
 export function pod(name: string, ip: string | undefined, labels: Record<string, string>, more: Partial<Pod['spec']> = {}): Pod {
   const [namespace = '', short = ''] = name.split('/');
   const container = { name: 'main', image: 'x', ports: [{ name: 'http', containerPort: 8080 }] };

@@ -25,7 +25,7 @@ export async function remoteSockets(namespaceOf: number): Promise<Sockets> {
   await once(child, 'message');
   return new Proxy(new Sockets(), {
     get: (_target, method) => {
-      if (method === 'then') return undefined; // it is no promise
+      if (method === 'then') return undefined; // keeps `await` from treating the proxy as a promise
       if (method === 'close') return () => end(child);
       return (...args: readonly unknown[]) => ask(child, String(method), args);
     },
@@ -33,7 +33,7 @@ export async function remoteSockets(namespaceOf: number): Promise<Sockets> {
 }
 
 async function end(child: ChildProcess): Promise<void> {
-  child.disconnect(); // it ends with the channel
+  child.disconnect(); // the child exits when the IPC channel closes
   if (child.exitCode === null) await once(child, 'exit');
 }
 

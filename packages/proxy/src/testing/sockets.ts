@@ -10,13 +10,16 @@ function giveUp(socket: Socket): void {
   socket.destroy(Object.assign(new Error('silence'), { code: 'silence' }));
 }
 
-/** Servers and clients of a test; their arguments and results are plain values, so that they may live in another process. */
+/** Test servers and clients. Arguments and results are serializable, for `remoteSockets`. */
 export class Sockets {
   readonly #servers = new Set<Server | UdpSocket>();
   readonly #sockets = new Map<number, Socket>();
   #lastId = 0;
 
-  /** Answers every connection with a text, in which `CLIENT` is the client's address, and FIN; or echoes when there is none. */
+  /**
+   * Starts a TCP server that sends `answer`, with `CLIENT` replaced by the client IP, and closes.
+   * Without `answer`, it echoes.
+   */
   async serve(host: string, answer?: string, port = 0): Promise<Target> {
     const server = createServer((socket) => {
       this.#keep(socket);
@@ -39,7 +42,11 @@ export class Sockets {
     return target(host, socket.address().port);
   }
 
-  /** What the server says until it ends. Rejects with the code of the system, or `silence`. @param from one of the client's addresses */
+  /**
+   * Reads the server's response until EOF. Rejects with the system error code, or with `silence` on
+   * a timeout.
+   * @param from the source IP
+   */
   async ask(host: string, port: number, from?: string): Promise<string> {
     const socket = this.#sockets.get(await this.open(host, port, from));
     socket?.setTimeout(3 * answerMsMax, () => giveUp(socket)); // a rule may arrive between the handshake and the response
@@ -48,7 +55,7 @@ export class Sockets {
     return Buffer.concat(chunks).toString();
   }
 
-  /** @param from the client's own port; any, without it */
+  /** @param from the source port; ephemeral by default */
   async askUdp(host: string, port: number, text: string, from = 0): Promise<string> {
     const socket = createSocket('udp4');
     socket.bind(from);
@@ -64,7 +71,7 @@ export class Sockets {
     }
   }
 
-  /** @returns a connection, for `say` and `ended` */
+  /** @returns a connection ID, for `say` and `ended` */
   async open(host: string, port: number, from?: string): Promise<number> {
     const socket = connect({ host, port, ...(from !== undefined && { localAddress: from }) });
     const id = this.#keep(socket);
@@ -77,7 +84,7 @@ export class Sockets {
     return id;
   }
 
-  /** @returns what came back */
+  /** Sends text and returns the next chunk received. */
   async say(id: number, text: string): Promise<string> {
     const socket = this.#sockets.get(id);
     if (socket === undefined) throw new Error('no such connection');
@@ -85,7 +92,10 @@ export class Sockets {
     return String((await once(socket, 'data'))[0]);
   }
 
-  /** @returns how a connection ended, which it does by itself */
+  /**
+   * Waits for a connection to close.
+   * @returns its error message, or '' after a clean close
+   */
   async ended(id: number): Promise<string> {
     const socket = this.#sockets.get(id);
     if (socket === undefined || socket.destroyed) return socket?.errored?.message ?? '';

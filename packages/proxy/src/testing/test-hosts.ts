@@ -9,13 +9,16 @@ import type { Sockets } from './sockets.js';
 /** Why tests with network namespaces cannot run here; false when they can. */
 export const namespacesMissing = requires(privileged, program('ip', 'nft', 'conntrack')).skip;
 
-/** A host with two pods, as the kubelet connects them, and a neighbour, which is another node with a pod and also the world outside. */
+/**
+ * A host with two pods, connected as the kubelet does it, and a neighbour that acts as both another
+ * node with a pod and the outside network.
+ */
 export interface TestHosts {
   readonly host: Sockets;
   readonly podA: Sockets;
   readonly podB: Sockets;
   readonly neighbour: Sockets;
-  /** A process in the host's network. */
+  /** A process in the host's network namespace. */
   readonly hostPid: number;
   /** Runs a program on the host. */
   readonly run: RunUnchecked;
@@ -27,12 +30,12 @@ interface TestAddresses {
   readonly host: string;
   readonly podA: string;
   readonly podB: string;
-  /** The neighbour's own, outside the cluster. */
+  /** The neighbour's IP, outside the cluster CIDR. */
   readonly outside: string;
   /** A pod on the neighbour. */
   readonly farPod: string;
   readonly gateway: string;
-  /** The pods of the host, of the neighbour, and all of them. */
+  /** The host's pod CIDR, the neighbour's pod CIDR and the cluster CIDR. */
   readonly ranges: readonly [string, string, string];
 }
 
@@ -46,7 +49,7 @@ export const addresses: TestAddresses = {
   ranges: ['10.244.1.0/24', '10.244.2.0/24', '10.244.0.0/16'],
 };
 
-/** All of them have IPv6 addresses, too. */
+/** The IPv6 addresses of the same hosts and pods. */
 export const addresses6: TestAddresses = {
   host: '2001:db8::1',
   podA: 'fd00:244:1::2',
@@ -57,7 +60,7 @@ export const addresses6: TestAddresses = {
   ranges: ['fd00:244:1::/64', 'fd00:244:2::/64', 'fd00:244::/32'],
 };
 
-/** Makes them of network namespaces, which end with this process or with the test. */
+/** Creates the hosts as network namespaces, which are removed after the test or on exit. */
 export async function makeTestHosts(t: Pick<TestContext, 'after'>): Promise<TestHosts> {
   const namespaces: ChildProcess[] = [];
   const sockets: Sockets[] = [];
@@ -67,7 +70,7 @@ export async function makeTestHosts(t: Pick<TestContext, 'after'>): Promise<Test
   });
   const [host = 0, podA = 0, podB = 0, neighbour = 0] = await Promise.all(
     Array.from({ length: 4 }, async () => {
-      // `cat` ends when this process does. It greets when its namespace is there.
+      // `cat` exits with this process. The `echo` signals that the namespace is ready.
       const holder = spawn('unshare', ['--net', 'sh', '-c', 'ip link set lo up; echo; exec cat'], { stdio: 'pipe' });
       namespaces.push(holder);
       if (holder.stdout === null) throw new Error('no output');

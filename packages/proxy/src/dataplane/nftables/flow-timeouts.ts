@@ -3,8 +3,9 @@ import type { RunCommand } from '../../command.js';
 import { flowTimeoutsSeconds } from '../../limits.js';
 
 /**
- * Tells this host's kernel how long it remembers connections on which nothing is said. On its own it forgets one that a side has closed after a
- * minute, and what the other side still sends leads nowhere. The settings are there once a table looks at connections.
+ * Sets the conntrack timeouts for idle TCP connections. By default, the kernel drops a half-closed
+ * connection's entry after a minute, and later packets from the open side are lost. The sysctls
+ * exist only once a table uses conntrack.
  */
 export async function setFlowTimeouts(run: RunCommand, log: Logger): Promise<void> {
   const settings = Object.entries(flowTimeoutsSeconds).map(

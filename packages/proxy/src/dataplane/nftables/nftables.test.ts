@@ -37,13 +37,13 @@ testDataPlane(
   skip,
 );
 
-test('the host remembers half-closed connections for an hour', { skip }, async (t) => {
+test('sets the conntrack CLOSE_WAIT timeout to one hour', { skip }, async (t) => {
   const { plane, run } = await start(t);
   await plane.apply([]);
   assert.equal((await run('cat', ['/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_close_wait'])).trim(), '3600');
 });
 
-test('pods, the host and other nodes reach a pod; who it sees depends on who must get the answer', { skip }, async (t) => {
+test('routes and masquerades traffic from pods, the host and other nodes by traffic policy', { skip }, async (t) => {
   const { plane, host, podA, podB, neighbour } = await start(t);
   const near = await podA.serve(addresses.podA, 'near sees CLIENT');
   const far = await neighbour.serve(addresses.farPod, 'far sees CLIENT');
@@ -97,7 +97,7 @@ test('pods, the host and other nodes reach a pod; who it sees depends on who mus
   );
 });
 
-test('a new process takes over without a connection or an affinity being lost, also when all rules were removed', {
+test('a restarted proxy keeps connections and session affinity, and rebuilds its table after a ruleset flush', {
   skip,
 }, async (t) => {
   const { plane, openPlane, podA, podB, run } = await start(t);
@@ -115,7 +115,7 @@ test('a new process takes over without a connection or an affinity being lost, a
   assert.equal(await podB.ask(service, 1), await podB.ask(service, 1));
 });
 
-test('only our own table is removed', { skip }, async (t) => {
+test("cleanup removes the proxy's tables and leaves other tables alone", { skip }, async (t) => {
   const { plane, run } = await start(t);
   await run('nft', ['-f', '-'], 'table ip docker { chain mine { accept; }; }\ntable ip6 nat { }\n');
   const before = await run('nft', ['list', 'ruleset']);

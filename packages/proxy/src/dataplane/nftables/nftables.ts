@@ -10,7 +10,7 @@ import { renderServicesTable, type ServicesTableOptions, servicesTable } from '.
 import { StaleFlows } from './stale-flows.js';
 
 export interface NftablesDeps extends KernelTableDeps {
-  /** Serves 127.0.0.1, from where the kernel does not route to a pod. */
+  /** Serves loopback addresses, which the kernel cannot DNAT to a pod. */
   readonly loopback: DataPlane;
 }
 
@@ -18,23 +18,23 @@ export interface NftablesOptions extends ServicesTableOptions {
   readonly podRange6?: Subnet | undefined;
 }
 
-/** Where a rule belongs, and as what. */
+/** A rule's IP family, key and rendered nftables contents. */
 interface Place {
   readonly family: IpFamily;
   readonly key: string;
-  /** Undefined: the kernel cannot do it. */
+  /** Undefined for a loopback address, which is served in userspace. */
   readonly contents: Contents | undefined;
   readonly shared: ReturnType<typeof sharedContents>;
 }
 
-/** The kernel translates addresses: nothing of the traffic passes through this process, and none of it ends with this process. */
+/** Proxies Services with kernel DNAT. Traffic bypasses this process and survives its exit. */
 export class NftablesDataPlane implements DataPlane {
   readonly name = 'nftables';
   readonly servesServiceRange = true;
   readonly #deps: NftablesDeps;
   readonly #options: NftablesOptions;
   readonly #tables = new Map<IpFamily, KernelTable>();
-  /** The planner hands out the same rule until it changes. */
+  /** Cached by identity: the planner returns the same object until a rule changes. */
   readonly #places = new WeakMap<Rule, Place>();
   readonly #staleFlows: StaleFlows;
   #timeoutsSet: Promise<void> | undefined;

@@ -86,7 +86,7 @@ for (const [title, { rule: given, commands }] of Object.entries(golden)) {
   });
 }
 
-test('one changed endpoint is one changed element', () => {
+test('changing one endpoint replaces one map element', () => {
   const change = { before: contents(rule([a, b])), after: contents(rule([a, target('10.244.2.3', 8080)])) };
   assert.deepEqual(renderChanges(safe`T`, [change]), [
     'delete element T endpoints-tcp { 10.96.0.10 . 80 . 1 }',
@@ -94,7 +94,7 @@ test('one changed endpoint is one changed element', () => {
   ]);
 });
 
-test('what goes is taken back, but for the chains that others share', () => {
+test('removing a rule deletes its elements and sets and flushes its chains, except shared chains', () => {
   const plain = { before: contents(rule([a])), after: nothing };
   assert.deepEqual(renderChanges(safe`T`, [plain]), [
     'delete element T services { 10.96.0.10 . tcp . 80 }',

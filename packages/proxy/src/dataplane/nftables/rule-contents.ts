@@ -5,7 +5,7 @@ import { protocolWords, type Rule, type Target } from '../../plan/rule.js';
 import { insideSlot } from './services-table.js';
 import { affinitySets, stickyContents } from './session-affinity.js';
 
-/** What a rule is in the table of Services. Golden examples are in the test. */
+/** Renders a rule as elements and chains of the Services table. The test has examples. */
 export function ruleContents(rule: Rule): Contents {
   const key = frontendKey(rule);
   const inside = rule.insideTargets === rule.targets || sameTargets(rule.insideTargets, rule.targets) ? [] : rule.insideTargets;
@@ -30,8 +30,9 @@ export function ruleContents(rule: Rule): Contents {
 }
 
 /**
- * What a rule needs in the table that other rules of its Service need too, by owner.
- * @param serviceRange the table treats its addresses as cluster IPs; those of additional ServiceCIDRs are listed one by one
+ * Returns the contents that a rule shares with other rules of its Service, keyed by owner.
+ * @param serviceRange the table treats its addresses as cluster IPs; those of additional
+ *   ServiceCIDRs are listed individually
  */
 export function sharedContents(rule: Rule, serviceRange: Subnet | undefined): readonly (readonly [string, Contents])[] {
   const sets = affinitySets(rule).map((set) => [set.name, { ...nothing, sets: [set] }] as const);
@@ -49,7 +50,10 @@ function refusal({ refusal: verdict }: Rule, inside: readonly Target[]): SafeTex
   return inside.length > 0 ? safe`goto drop-outsiders` : safe`drop`;
 }
 
-/** Numbers the targets; the chain that all rules with as many targets share draws a number. */
+/**
+ * Assigns each endpoint a numbered slot. Rules with the same protocol and endpoint count share a
+ * chain that picks a slot at random.
+ */
 function pick(rule: Rule, map: 'services' | 'services-inside', targets: readonly Target[]): Contents {
   if (targets.length === 0) return nothing;
   const ip = familyWords[familyOf(rule.address)].table;

@@ -2,25 +2,25 @@ import { joinSafe, type SafeText, type Subnet, safe } from '@flotilla/base';
 import { canaryChain } from '@flotilla/process';
 import { familyWords, type IpFamily } from '../../plan/ip-address.js';
 
-/** How the kubelet names the links of its pods. */
+/** Matches the host-side veth interfaces that the kubelet creates for pods. */
 const podLinks = 'pod*';
 
 const protocols = ['tcp', 'udp', 'sctp'] as const;
 
 export const servicesTable = 'flotilla-services';
 
-/** Slots of targets for clients inside the cluster begin here, where those for all others cannot reach. */
+/** First slot of the endpoints for in-cluster clients, above all slots for external clients. */
 export const insideSlot = 65_536;
 
 export interface ServicesTableOptions {
-  /** Without it, nobody but the host itself counts as inside the cluster. */
+  /** If undefined, only the host itself counts as an in-cluster client. */
   readonly podRange: Subnet | undefined;
   readonly serviceRange: Subnet | undefined;
 }
 
 /**
- * What is the same whatever Services there are. A packet's destination is looked up in maps, so that the first packet to a Service among
- * 5,000 takes as long as to one among 10:
+ * Renders the static part of the Services table. Destinations are looked up in maps, so the latency
+ * of a connection's first packet is the same with 5,000 Services as with 10:
  *
  *     services       10.96.0.17 . tcp . 80   → goto pick-tcp-3     (has three targets)
  *     endpoints-tcp  10.96.0.17 . 80 . 1     → 10.244.1.3 . 8080
@@ -29,7 +29,7 @@ export function renderServicesTable(family: IpFamily, { podRange, serviceRange }
   const { table: ip, address } = familyWords[family];
   const frontend = safe`${address} . inet_proto . inet_service`;
   const destination = safe`${ip} daddr . meta l4proto . th dport`;
-  // nft knows what a port is only after the protocol.
+  // nft can type the port only after a protocol match.
   const original = safe`meta l4proto { tcp, udp, sctp } ct original ${ip} daddr . meta l4proto . ct original proto-dst`;
   const ifRange = (range: Subnet | undefined, line: (range: Subnet) => SafeText) => (range === undefined ? [] : [line(range)]);
   const lines = [
@@ -38,7 +38,7 @@ export function renderServicesTable(family: IpFamily, { podRange, serviceRange }
     safe`${canaryChain}`,
     safe`map services { type ${frontend} : verdict; }`,
     safe`map services-inside { type ${frontend} : verdict; }`,
-    // One a protocol: nft understands no maps to a port of any.
+    // One map per protocol: nft rejects a map to a protocol-independent port.
     ...protocols.map((protocol) => {
       const target = safe`${ip} daddr . ${protocol} dport`;
       return safe`map endpoints-${protocol} { typeof ${target} . numgen random mod 65536 : ${target}; }`;
@@ -54,7 +54,7 @@ export function renderServicesTable(family: IpFamily, { podRange, serviceRange }
     safe`set cluster-ips { type ${address}; }`,
     safe`set hairpins { type ${frontend} . ${address} . ${address}; }`,
 
-    // Who is not answered. Before translation, while the destination is still the Service's.
+    // Rejects and drops run before DNAT, while the destination is still the Service address.
     safe`chain refuse { reject; }`,
     safe`chain drop-outsiders {`,
     safe`fib saddr type local return`,
@@ -72,7 +72,7 @@ export function renderServicesTable(family: IpFamily, { podRange, serviceRange }
     safe`chain admission-prerouting { type filter hook prerouting priority -110; ct state new jump admission; }`,
     safe`chain admission-output { type filter hook output priority -110; ct state new jump admission; }`,
 
-    // Who answers.
+    // DNAT to an endpoint.
     safe`chain prerouting {`,
     safe`type nat hook prerouting priority -100;`,
     ...ifRange(podRange, (pods) => safe`${ip} saddr ${pods} ${destination} vmap @services-inside`),
@@ -84,7 +84,7 @@ export function renderServicesTable(family: IpFamily, { podRange, serviceRange }
     safe`${destination} vmap @services`,
     safe`}`,
 
-    // Cluster IPs that were not translated have no such port, or belong to no Service.
+    // Traffic to a cluster IP that was not translated is for an unknown port or Service.
     safe`chain unknown {`,
     safe`${ip} daddr @cluster-ips reject`,
     ...ifRange(serviceRange, (services) => safe`${ip} daddr ${services} reject`),
@@ -92,7 +92,8 @@ export function renderServicesTable(family: IpFamily, { podRange, serviceRange }
     safe`chain unknown-forward { type filter hook forward priority 0; jump unknown; }`,
     safe`chain unknown-output { type filter hook output priority 0; jump unknown; }`,
 
-    // Whom the target sees. Answers have to come back through this host wherever the target could also reach the client directly.
+    // Masquerading forces replies back through this host when the endpoint could otherwise reach
+    // the client directly.
     safe`chain masquerade-all { masquerade fully-random; }`,
     safe`chain masquerade-host { fib saddr type local masquerade fully-random; }`,
     // Without the pod CIDR, any client but the host may be a pod, whose address a network plugin needs for its policies.
@@ -103,7 +104,8 @@ export function renderServicesTable(family: IpFamily, { podRange, serviceRange }
     safe`type nat hook postrouting priority 100;`,
     safe`ct status & dnat == 0 return`,
     safe`${original} . ${ip} saddr . ${ip} daddr @hairpins goto masquerade-all`,
-    // The kubelet's own runtime gives each pod a link that leads to this host alone: such pods may see everybody.
+    // The built-in runtime routes each pod's veth only through this host, so replies always return
+    // here and the client IP can be preserved.
     safe`oifname "${podLinks}" return`,
     safe`${original} vmap @masqueraded`,
     safe`ct original ${ip} daddr @cluster-ips goto masquerade-non-pods`,

@@ -4,8 +4,8 @@ import { familyOf, familyWords } from '../../plan/ip-address.js';
 import { protocolWords, type Rule, type Target, targetKey } from '../../plan/rule.js';
 
 /**
- * Each target has a set of the clients that it served, which the kernel fills and expires. All addresses of a Service port share it, and it
- * lives as long as its target.
+ * Returns one set of client IPs per endpoint, which the kernel fills and expires. All addresses of
+ * a Service port share the set, and it lives as long as its endpoint.
  */
 export function affinitySets(rule: Rule): readonly OwnSet[] {
   if (rule.affinityMs === undefined) return [];

@@ -13,7 +13,7 @@ udp      17 9 src=192.0.2.7 dst=192.0.2.1 sport=4002 dport=30053 [UNREPLIED] src
 udp      17 9 src=192.0.2.7 dst=192.0.2.1 sport=4002 dport=123 src=192.0.2.1 dst=192.0.2.7 sport=123 dport=4002 mark=0 use=1
 `;
 
-test('flows to endpoints that are gone are stale, each once, and so are those from before there was a Service', () => {
+test('reports flows to removed endpoints and untranslated flows as stale, without duplicates', () => {
   const targets = [target('10.244.1.2', 5353)];
   const rules = [
     testRule('10.96.0.10', 53, targets, { protocol: 'UDP' }),
@@ -26,7 +26,7 @@ test('flows to endpoints that are gone are stale, each once, and so are those fr
   ]);
 });
 
-test('a flow that expires by itself does not stop the clean-up, and a failed clean-up is repeated', async () => {
+test('ignores a flow that has already expired, and retries a failed conntrack cleanup', async () => {
   const ran: string[] = [];
   const failures = ['conntrack: Operation failed', 'conntrack: 0 flow entries have been deleted.'];
   const flows = new StaleFlows({

@@ -3,7 +3,7 @@ import { CommandError, type RunCommand } from '../../command.js';
 import { familyOf } from '../../plan/ip-address.js';
 import { type Rule, ruleKey, type Target, targetKey } from '../../plan/rule.js';
 
-/** A UDP flow as the kernel remembers it: sent to `address:port`, answered by `target`. */
+/** A UDP conntrack entry: original destination `address:port`, reply source `target`. */
 export interface Flow {
   readonly address: Ip;
   readonly port: Port;
@@ -11,8 +11,8 @@ export interface Flow {
 }
 
 /**
- * UDP knows no end of a connection: whoever goes on sending from the same port keeps its translation, also to a pod that is gone. So the
- * kernel is told to forget such flows.
+ * Deletes stale UDP conntrack entries. UDP has no teardown, so a client that keeps its source port
+ * would otherwise stay translated to a deleted pod.
  */
 export class StaleFlows {
   readonly #run: RunCommand;
@@ -26,7 +26,10 @@ export class StaleFlows {
     this.#log = log;
   }
 
-  /** Ends the flows to endpoints that no longer serve. @param flushes see `KernelTableDeps`: a flush leaves untranslated flows */
+  /**
+   * Deletes the flows to endpoints that no longer serve.
+   * @param flushes see `KernelTableDeps`; a flush leaves untranslated flows
+   */
   async end(rules: readonly Rule[], flushes = 0): Promise<void> {
     const udp = rules.filter(({ protocol }) => protocol === 'UDP');
     const unchanged =
@@ -61,7 +64,7 @@ export class StaleFlows {
   }
 }
 
-/** Reads `conntrack -L`: the first addresses and ports are those of the question, the second those of the answer. */
+/** Parses `conntrack -L`. Each line has the original tuple, then the reply tuple. */
 export function parseFlows(text: string): readonly Flow[] {
   return text.split('\n').flatMap((line) => {
     const values = (name: string) => [...line.matchAll(new RegExp(` ${name}=(\\S+)`, 'g'))].map((match) => match[1] ?? '');
@@ -74,7 +77,10 @@ export function parseFlows(text: string): readonly Flow[] {
   });
 }
 
-/** Each kind of flow once. One that was never translated is stale as soon as there is somebody who answers. */
+/**
+ * Returns the stale flows, one per frontend and endpoint. An untranslated flow is stale as soon as
+ * its Service has a serving endpoint.
+ */
 export function staleFlows(flows: readonly Flow[], rules: readonly Rule[]): readonly Flow[] {
   const serving = new Map(rules.filter((rule) => rule.serving.size > 0).map((rule) => [ruleKey(rule), rule.serving]));
   const stale = new Map<string, Flow>();

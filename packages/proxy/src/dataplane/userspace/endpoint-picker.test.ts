@@ -14,7 +14,7 @@ function picker(affinityMs?: number) {
   return { picker: made, clock };
 }
 
-test('everybody gets a turn, also across an update that changes nothing', () => {
+test('round-robin keeps its position across an update with the same endpoints', () => {
   const { picker: turns } = picker();
   const first = [1, 2].map(() => turns.pick('c', none)?.ip);
   turns.update([...targets], undefined);
@@ -23,13 +23,13 @@ test('everybody gets a turn, also across an update that changes nothing', () => 
   assert.equal(turns.pick('c', none)?.ip, all[0]);
 });
 
-test('those that refused are passed over, until none is left', () => {
+test('skips endpoints that were already tried, and returns undefined when none is left', () => {
   const { picker: turns } = picker();
   assert.equal(turns.pick('c', new Set(['10.244.1.1:80', '10.244.1.3:80']))?.ip, '10.244.1.2');
   assert.equal(turns.pick('c', new Set(['10.244.1.1:80', '10.244.1.2:80', '10.244.1.3:80'])), undefined);
 });
 
-test('with affinity a client stays, until it is quiet too long or its target goes', () => {
+test('session affinity holds until it times out or the endpoint fails or is removed', () => {
   const { picker: sticky, clock } = picker(10_000);
   const first = sticky.pick('a', none)!;
   for (let i = 0; i < 5; i++) {

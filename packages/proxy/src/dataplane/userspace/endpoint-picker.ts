@@ -7,14 +7,14 @@ interface Affinity {
   readonly seenMs: number;
 }
 
-/** Chooses targets in turn, starting anywhere, so that many proxies together spread their load. */
+/** Picks endpoints round-robin from a random start, so that many proxies spread their load. */
 export class TargetPicker {
   readonly #clock: Clock;
   readonly #random: Random;
   #targets: readonly Target[] = [];
   #next = 0;
   #affinityMs: number | undefined;
-  /** By client address, longest unseen first. */
+  /** By client IP, least recently used first. */
   readonly #affinities = new Map<string, Affinity>();
 
   constructor(clock: Clock, random: Random) {
@@ -26,7 +26,7 @@ export class TargetPicker {
     return this.#targets.length;
   }
 
-  /** The turn survives updates that leave the targets as they are. */
+  /** Keeps the round-robin position if the endpoints are unchanged. */
   update(targets: readonly Target[], affinityMs: number | undefined): void {
     const same =
       targets.length === this.#targets.length &&
@@ -40,7 +40,10 @@ export class TargetPicker {
     }
   }
 
-  /** @param tried targets that refused already. @returns undefined when none is left */
+  /**
+   * @param tried keys of the endpoints that already failed
+   * @returns undefined when no endpoint is left
+   */
   pick(client: string, tried: ReadonlySet<string>): Target | undefined {
     const target = this.#remembered(client, tried) ?? this.#inTurn(tried);
     if (target !== undefined) this.#remember(client, target);

@@ -9,13 +9,14 @@ import { UserspaceDataPlane } from './userspace.js';
 
 export interface UserspaceDeps extends ClaimDeps, Pick<PortDeps, 'allows'> {
   readonly routes: Pick<RouteTable, 'makeLocal'>;
-  /** Rules have to be applied again: this process may now listen on the Services' addresses. */
+  /** Called when this process acquires the Service CIDR, so that the rules are applied again. */
   readonly onChanged: () => void;
 }
 
 /**
- * Makes the Services' addresses local to this host, where they are not, and claims them.
- * @throws CommandError without the right to set routes. @throws ConfigError when the addresses cannot be listened on
+ * Adds a local route for the Service CIDR, unless it is loopback, and claims the CIDR.
+ * @throws CommandError without permission to set routes
+ * @throws ConfigError if the addresses cannot be bound
  */
 export async function openUserspace(serviceRange: Ipv4Range, deps: UserspaceDeps, reason?: string): Promise<DataPlane> {
   const host = firstAddress(serviceRange);

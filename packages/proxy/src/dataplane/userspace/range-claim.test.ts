@@ -7,7 +7,7 @@ import { RangeClaim } from './range-claim.js';
 const deps = { clock: systemClock, random: seededRandom(1), log: silentLogger };
 const address = { host: '127.72.1.0', port: 10_249 };
 
-test('one of several holds the range; when it goes, another one takes over', async (t) => {
+test('one proxy holds the Service CIDR at a time, and another takes over when it closes', async (t) => {
   const held: number[] = [];
   let wake = () => {};
   const claims = [0, 1, 2].map(
@@ -36,7 +36,7 @@ test('one of several holds the range; when it goes, another one takes over', asy
   );
 });
 
-test('a range that is not local is a clear error', async () => {
+test('fails with a bind error if the Service CIDR is not local', async () => {
   const claim = new RangeClaim({ host: '203.0.113.0', port: 10_249 }, deps, () => {});
   await assert.rejects(claim.start(), { message: 'listen tcp 203.0.113.0:10249: bind: cannot assign requested address' });
   claim.close();

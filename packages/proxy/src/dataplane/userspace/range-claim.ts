@@ -11,9 +11,9 @@ export interface ClaimDeps {
 const retry = { baseMs: 10, maxMs: 1_000 };
 
 /**
- * Only one process can listen on a service address of a host, but on one machine the proxies of several nodes run side by side.
- * The one that listens at the range's network address serves the whole range; each of the others holds an open connection to it,
- * and its end, however it comes, is the signal to take over. Nobody polls.
+ * A lock on the Service CIDR. The proxies of several nodes may share a machine, but only one can
+ * listen on a Service address. The proxy that binds the CIDR's network address serves the whole
+ * CIDR. The others keep a connection to it and try to take over when that closes, without polling.
  */
 export class RangeClaim {
   readonly #address: { readonly host: string; readonly port: number };
@@ -37,8 +37,8 @@ export class RangeClaim {
   }
 
   /**
-   * Claims the range, or starts to wait for its end; resolves in both cases.
-   * @throws ConfigError when the address is not local to this host
+   * Claims the CIDR, or starts waiting for its release; resolves in both cases.
+   * @throws ConfigError if the address is not local to this host
    */
   async start(): Promise<void> {
     const server = createServer((waiter) => {
@@ -69,7 +69,7 @@ export class RangeClaim {
     this.#onHeld();
   }
 
-  /** To be called after the range's own listeners were closed, so that the next holder finds them free. */
+  /** Call after closing the Service listeners, so that the next holder can bind them. */
   close(): void {
     this.#closed = true;
     this.#cancelRetry();

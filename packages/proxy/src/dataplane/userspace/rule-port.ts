@@ -4,13 +4,13 @@ import type { Flow, Rule } from '../../plan/rule.js';
 /** The sockets that serve one rule. */
 export interface RulePort {
   /**
-   * Makes the port serve this version of its rule; the key stays the same.
-   * @throws the socket's error when the address cannot be bound
+   * Updates the sockets to a new version of the rule, which has the same key.
+   * @throws the socket's error if the address cannot be bound
    */
   update(rule: Rule): Promise<void>;
-  /** Established connections are left to end by themselves. */
+  /** Stops listening, and leaves established connections open. */
   close(): Promise<void>;
-  /** Ends established connections too. */
+  /** Stops listening, and resets established connections. */
   destroy(): Promise<void>;
 }
 

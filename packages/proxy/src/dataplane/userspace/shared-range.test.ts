@@ -13,7 +13,7 @@ import { openUserspace } from './open-userspace.js';
 const deps = { clock: systemClock, random: seededRandom(1), log: silentLogger };
 const range = parseIpv4Range('127.72.2.0/24')!;
 
-/** What `main` does, for one of several nodes on this machine. */
+/** Starts a proxy as `main` does, for one of several nodes on this machine. */
 async function startProxy(t: TestContext, rules: readonly Rule[]) {
   const loop = new SyncLoop('applying rules', async () => (await plane.apply(rules)).length === 0, deps);
   const routes = { makeLocal: () => assert.fail('loopback addresses are local') };
@@ -34,7 +34,7 @@ async function ask(host: string, port: number): Promise<string> {
   return String(data);
 }
 
-/** The deadline is the test runner's. */
+/** Retries until the test runner's timeout. */
 async function askUntilAnswered(host: string, port: number): Promise<string> {
   for (;;) {
     try {
@@ -45,7 +45,7 @@ async function askUntilAnswered(host: string, port: number): Promise<string> {
   }
 }
 
-test('of two proxies on one machine one serves the Services, each its own node ports, and the survivor takes over', async (t) => {
+test('two proxies on one machine each serve their node ports, and cluster IPs fail over between them', async (t) => {
   const backend = createServer((socket) => socket.end('hello'));
   backend.listen(0, '127.72.2.9');
   await once(backend, 'listening');

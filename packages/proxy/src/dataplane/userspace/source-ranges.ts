@@ -1,7 +1,7 @@
 import { isInCidr } from '../../plan/ip-address.js';
 import type { Rule } from '../../plan/rule.js';
 
-/** Whether a client may use a rule. */
+/** Whether the rule's `loadBalancerSourceRanges` allow the client IP. */
 export function isAdmitted({ sourceRanges }: Rule, client: string): boolean {
   return sourceRanges === undefined || sourceRanges.some((range) => isInCidr(client, range));
 }

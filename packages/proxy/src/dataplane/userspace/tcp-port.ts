@@ -7,7 +7,7 @@ import { TargetPicker } from './endpoint-picker.js';
 import type { PortDeps, RulePort } from './rule-port.js';
 import { isAdmitted } from './source-ranges.js';
 
-/** Listens on one service address and relays each connection to a target. */
+/** Listens on one Service address and relays each connection to an endpoint. */
 export class TcpPort implements RulePort {
   readonly #deps: PortDeps;
   readonly #picker: TargetPicker;
@@ -26,7 +26,7 @@ export class TcpPort implements RulePort {
     this.#rule = rule;
     this.#picker.update(rule.targets, rule.affinityMs);
     for (const [connection, target] of this.#connections) if (!rule.known.has(target)) connection.reset();
-    // Without a listener the kernel itself refuses: the address is local.
+    // The address is local, so without a listener the kernel refuses connections.
     if (rule.targets.length === 0) await this.close();
     else if (this.#server === undefined) this.#server = await this.#listen(rule);
   }
@@ -34,7 +34,7 @@ export class TcpPort implements RulePort {
   close(): Promise<void> {
     const server = this.#server;
     this.#server = undefined;
-    // Not waited for: Node.js calls back only after the last connection has ended, but stops listening at once.
+    // Not awaited: listening stops immediately, but the callback waits for the last connection.
     server?.close();
     return Promise.resolve();
   }
@@ -64,7 +64,7 @@ export class TcpPort implements RulePort {
       return;
     }
     client.setKeepAlive(true, keepAliveDelayMs);
-    client.on('error', () => {}); // a client that left while we connect: `close` follows and ends the matter
+    client.on('error', () => {}); // the client may disconnect while we dial; `#serve` checks `destroyed`
     this.#connecting.add(client);
     this.#serve(client)
       .catch((error) => {
@@ -74,7 +74,7 @@ export class TcpPort implements RulePort {
       .finally(() => this.#connecting.delete(client));
   }
 
-  /** Tries targets until one accepts; nothing of the client was read yet, so trying the next one is safe. */
+  /** Tries endpoints until one accepts. Retrying is safe: no client data has been read yet. */
   async #serve(client: Socket): Promise<void> {
     const tried = new Set<string>();
     const from = client.remoteAddress ?? '';

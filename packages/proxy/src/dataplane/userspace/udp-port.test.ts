@@ -16,7 +16,7 @@ async function socketAt(t: TestContext, address: string) {
   return socket;
 }
 
-test('a client that asked once and then only listens is not forgotten while answers come', async (t) => {
+test('datagrams from the endpoint keep the session of an idle UDP client alive', async (t) => {
   const [client, server] = await Promise.all(['127.72.3.1', '127.72.3.2'].map((address) => socketAt(t, address)));
   const clock = new ManualClock();
   const rule = testRule('127.72.3.3', 18_050, [target('127.72.3.2', server!.address().port)], { protocol: 'UDP' });

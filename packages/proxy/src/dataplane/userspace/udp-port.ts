@@ -10,16 +10,19 @@ import { isAdmitted } from './source-ranges.js';
 interface Session {
   readonly target: string;
   readonly upstream: Socket;
-  /** What came before the socket was connected; undefined afterwards. */
+  /** Datagrams queued until the upstream socket connects; undefined afterwards. */
   early: Buffer[] | undefined;
   seenMs: number;
 }
 
-/** Receives datagrams on one service address; each client gets a socket of its own towards its target, so that answers find back. */
+/**
+ * Relays datagrams for one Service address. Each client gets its own upstream socket, so that
+ * replies can be routed back to it.
+ */
 export class UdpPort implements RulePort {
   readonly #deps: PortDeps;
   readonly #picker: TargetPicker;
-  /** By `address port` of the client, longest unseen first. */
+  /** By `address port` of the client, least recently used first. */
   readonly #sessions = new Map<string, Session>();
   #socket: Socket | undefined;
   #cancelSweep: Cancel | undefined;
@@ -34,7 +37,7 @@ export class UdpPort implements RulePort {
   async update(rule: Rule): Promise<void> {
     this.#rule = rule;
     this.#picker.update(rule.targets, rule.affinityMs);
-    // A datagram has no connection to keep: clients of an endpoint that is not ready any more move on at once.
+    // UDP has no connection to drain, so sessions to an unready endpoint end immediately.
     const usable = new Set(rule.targets.map(targetKey));
     for (const [client, session] of this.#sessions) if (!usable.has(session.target)) this.#end(client, session);
     if (rule.targets.length === 0) await this.close();
@@ -91,7 +94,7 @@ export class UdpPort implements RulePort {
     const client = `${from.address} ${from.port}`;
     const upstream = createSocket(isIPv6(target.ip) ? 'udp6' : 'udp4');
     const session: Session = { target: targetKey(target), upstream, early: [], seenMs: 0 };
-    upstream.on('error', () => this.#end(client, session)); // refused by ICMP: the client's next datagram gets another target
+    upstream.on('error', () => this.#end(client, session)); // ICMP unreachable: the next datagram picks an endpoint again
     upstream.on('message', (answer) => {
       this.#use(client, session);
       this.#socket?.send(answer, from.port, from.address);

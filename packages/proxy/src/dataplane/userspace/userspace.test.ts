@@ -23,7 +23,7 @@ async function start(t: TestContext): Promise<ContractNetwork> {
 
 testDataPlane('userspace', start);
 
-test('targets take turns', async (t) => {
+test('picks endpoints round-robin', async (t) => {
   const { plane, servers, clients } = await start(t);
   const backends = await Promise.all(['a', 'b', 'c'].map((answer) => servers.serve(backend, answer)));
   await plane.apply([testRule(service, 18_021, backends)]);
@@ -32,7 +32,7 @@ test('targets take turns', async (t) => {
   assert.deepEqual(answers.sort(), ['a', 'a', 'b', 'b', 'c', 'c']);
 });
 
-test('a target that refuses is passed over', async (t) => {
+test('skips an endpoint that refuses the connection', async (t) => {
   const { plane, servers, clients } = await start(t);
   const alive = await servers.serve(backend, 'alive');
   await plane.apply([testRule(service, 18_022, [target(backend, 1), alive])]);
@@ -51,7 +51,7 @@ test('connections to an endpoint that is gone are reset', async (t) => {
   assert.match(await ended, /ECONNRESET/);
 });
 
-test('what cannot be served is reported, and the others work', async (t) => {
+test('reports rules that cannot be served, and serves the others', async (t) => {
   const { plane, servers, clients } = await start(t);
   const fine = await servers.serve(backend, 'fine');
   const failures = await plane.apply([

@@ -9,15 +9,19 @@ import { TcpPort } from './tcp-port.js';
 import { UdpPort } from './udp-port.js';
 
 export interface UserspaceOptions extends PortDeps {
-  /** Whether this process may listen on addresses that the proxies of all nodes of a host share: all but node ports. */
+  /**
+   * Whether this process may bind the addresses that all nodes on a host share, which is all of
+   * them except node ports.
+   */
   readonly claim: Pick<RangeClaim, 'held' | 'close'>;
   readonly reason?: string | undefined;
 }
 
 /**
- * Listens on the service addresses itself and relays in this process: needs no rights, works everywhere, costs CPU per byte. Beyond what
- * every data plane promises, targets take turns, one that refuses is passed over while another is left, and connections to an endpoint
- * that is not `known` any more are reset. Pods see this host's address in place of the client's.
+ * Listens on the Service addresses and relays in this process: portable and unprivileged, but costs
+ * CPU per byte. In addition to the `DataPlane` contract, endpoints are picked round-robin, a failed
+ * connect tries the next endpoint, and connections to an endpoint that is no longer `known` are
+ * reset. Pods see this host's IP instead of the client's.
  */
 export class UserspaceDataPlane implements DataPlane {
   readonly name = 'userspace';
