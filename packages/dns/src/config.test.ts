@@ -16,7 +16,7 @@ const options: Options = {
   healthzPort: 9_153,
 };
 
-test('flags are read', () => {
+test('parses the domain, pod mode and upstream flags', () => {
   assert.deepEqual(readConfig(options), { domain: nameOf('cluster.local'), podMode: 'insecure', upstreams: undefined });
   assert.deepEqual(readConfig({ ...options, upstream: ['10.0.0.1'] }).upstreams, [{ host: '10.0.0.1', port: 53 }]);
 });

@@ -4,7 +4,7 @@ import { type PodMode, podModes } from './cluster/watch-cluster.js';
 import { parseServerAddress, type ServerAddress } from './forward/server-address.js';
 import { labelBytesMax, lowerCase, type Name, nameBytesMax, parseName } from './wire/name.js';
 
-/** The flags as commander hands them over. */
+/** The flags as parsed by commander. */
 export interface Options {
   readonly kubeconfig?: string;
   readonly bindAddress: readonly string[];
@@ -22,11 +22,11 @@ export interface Options {
 export interface Config {
   readonly domain: Name;
   readonly podMode: PodMode;
-  /** undefined: those of the host's resolv.conf. */
+  /** Undefined to use the name servers in `--resolv-conf`. */
   readonly upstreams: readonly ServerAddress[] | undefined;
 }
 
-/** An endpoint, a Service, a Namespace, and `svc` must have room before it. */
+/** Leaves room for the endpoint, Service, namespace and `svc` labels before the domain. */
 const domainBytesMax = nameBytesMax - 3 * (1 + labelBytesMax) - '.svc'.length;
 
 /** @throws ConfigError naming the flag */

@@ -1,30 +1,33 @@
 import { assert } from '@flotilla/base';
 
-/** What a datagram may hold for a client that says nothing of it (RFC 1035 §2.3.4). */
+/** The maximum UDP message size for clients without EDNS (RFC 1035 §2.3.4). */
 export const plainDatagramBytes = 512;
-/** The most that one datagram of IPv4 carries. */
+/** The maximum UDP payload over IPv4. */
 export const datagramBytesMax = 65_507;
-/** TCP connections of clients at a time, on each address; a further one takes the place of the one that has been silent for longest. */
+/** Concurrent TCP connections per listen address. Above it, the longest idle one is closed. */
 export const connectionsMax = 1_000;
-/** A connection without a question for this long is closed, as by CoreDNS. */
+/** Idle timeout of a TCP connection, as in CoreDNS. */
 export const connectionIdleMs = 8_000;
-/** Questions of one connection that are being answered; until one is, no more is read. */
+/** Queries in flight per TCP connection. Reading pauses at this limit. */
 export const connectionQueriesMax = 100;
-/** Questions that wait for upstream servers; more are refused, as kubeadm's `max_concurrent` has it. */
+/** Concurrent upstream queries; more get REFUSED. Matches kubeadm's `max_concurrent`. */
 export const upstreamQueriesMax = 1_000;
-/** How long one upstream server may take, and all of them together: resolvers of C libraries wait 5 s. */
+/** Timeouts for one upstream attempt and for all attempts. libc resolvers wait 5 s. */
 export const upstreamAnswerMs = 2_000;
 export const upstreamTotalMs = 5_000;
-/** An upstream server that failed this often in a row is asked last, for so long. */
+/** A server with this many consecutive failures is tried last for `upstreamRestMs`. */
 export const upstreamFailuresMax = 2;
 export const upstreamRestMs = 10_000;
-/** Answers remembered, and denials; the oldest goes first. */
+/** Cache entries per kind (success and denial). The oldest is evicted first. */
 export const cachedAnswersMax = 10_000;
-/** No answer of an upstream server is forgotten sooner, as in CoreDNS; a failure is remembered as long. */
+/** The minimum cache TTL, as in CoreDNS. Server failures are cached for this long. */
 export const cacheTtlMinSeconds = 5;
-/** Aliases that lead to aliases. */
+/** The maximum length of a CNAME chain. */
 export const aliasesMax = 8;
-/** Of a snippet in `coredns-custom`: nested blocks, directives, and the servers of one `forward` (as in CoreDNS). */
+/**
+ * Limits per `coredns-custom` snippet: block depth, directives, and servers per `forward` (as in
+ * CoreDNS).
+ */
 export const blockDepthMax = 4;
 export const snippetDirectivesMax = 1_000;
 export const forwardServersMax = 15;

@@ -26,7 +26,7 @@ async function startCluster(context: TestContext): Promise<FakeCluster> {
   return cluster;
 }
 
-/** The daemon as it is, with an API server and the world outside of the test's own. */
+/** Runs the real daemon against a fake API server and a fake upstream server. */
 async function setUp(context: TestContext) {
   const cluster = await startCluster(context);
   const upstream = await FakeUpstream.start(({ name }) => [{ answers: [{ name, type: 'A', ttl: 60, data: '192.0.2.1' }] }]);
@@ -55,7 +55,7 @@ async function setUp(context: TestContext) {
   return { address, create, page, storage: cluster.storage, stop, running };
 }
 
-test('a new Service is found', async (context) => {
+test('resolves a new Service, forwards other names and exports CoreDNS metrics', async (context) => {
   const { address, create, page } = await setUp(context);
   const resolver = new Resolver();
   resolver.setServers([`${address}:${port}`]);
@@ -66,7 +66,7 @@ test('a new Service is found', async (context) => {
   await eventually('the Service has an address', found);
   assert.deepEqual(await resolver.reverse('10.96.0.7'), ['web.default.svc.cluster.local']);
   const [service, ...others] = await resolver.resolveSrv('_http._tcp.web.default.svc.cluster.local');
-  const { name, port: target, priority, weight } = service!; // newer versions of Node.js say more
+  const { name, port: target, priority, weight } = service!; // newer Node.js versions add fields
   assert.deepEqual([name, target, priority, weight], ['web.default.svc.cluster.local', 80, 0, 100]);
   assert.deepEqual(others, []);
   assert.deepEqual(await lookUp('www.example.com'), ['192.0.2.1']);
@@ -84,7 +84,7 @@ test('a new Service is found', async (context) => {
   assert.equal(await page('/health'), 'OK');
 });
 
-test('a pod has a name for as long as it exists', async (context) => {
+test('with --pods=verified, a pod record resolves only while the pod exists', async (context) => {
   const { address, create, storage } = await setUp(context);
   const resolver = new Resolver();
   resolver.setServers([`${address}:${port}`]);
@@ -134,7 +134,7 @@ test('coredns-custom applies without a restart, and a bad key gets an event', as
   await eventually('the default server is back', async () => (await lookUp('db.corp.example')) === '192.0.2.1');
 });
 
-test('an API server takes the manifest', async (context) => {
+test('the API server accepts the kube-dns manifest', async (context) => {
   const { storage } = await startCluster(context);
   const text = readFileSync(new URL('../manifests/kube-dns.yaml', import.meta.url), 'utf8');
   const filled = text.replace('"{{clusterIP}}"', '10.96.0.10').replace('"{{address}}"', '10.0.0.53');
@@ -155,7 +155,7 @@ test('an API server takes the manifest', async (context) => {
   );
 });
 
-test('dig over UDP and TCP', requires(program('dig')), async (context) => {
+test('dig gets well-formed CNAME and NXDOMAIN responses over UDP and TCP', requires(program('dig')), async (context) => {
   const { address, create } = await setUp(context);
   create('namespaces', 'default', {});
   create('services', 'out', { type: 'ExternalName', externalName: 'www.example.com' });

@@ -1,6 +1,6 @@
 import { rcode } from './wire/message.js';
 
-/** CoreDNS': a quarter of a millisecond, and its doubles. */
+/** CoreDNS's latency buckets, in seconds: 0.25 ms, doubling. */
 export const durationBuckets: readonly number[] = Array.from({ length: 16 }, (_, index) => 0.000_25 * 2 ** index);
 
 const rcodeNames: ReadonlyMap<number, string> = new Map([

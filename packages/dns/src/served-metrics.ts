@@ -5,14 +5,14 @@ import type { Served } from './server/responder.js';
 import { recordType } from './wire/message.js';
 import type { Transport } from './wire/query.js';
 
-/** How a question came. Family 1 is IPv4, 2 is IPv6. */
+/** The transport and IP family of a query. Family 1 is IPv4, 2 is IPv6. */
 export interface Listener {
   readonly proto: Transport;
   readonly family: 1 | 2;
 }
 
 const sizeBuckets = [0, 100, 200, 300, 400, 511, 1_023, 2_047, 4_095, 8_291, 16_000, 32_000, 48_000, 64_000];
-/** All others are "other". */
+/** Values of the `type` label. Unlisted record types are reported as "other". */
 const typeNames: ReadonlyMap<number, string> = new Map([
   ...Object.entries(recordType).map(([name, type]) => [type, name.toUpperCase()] as const),
   ...([
@@ -24,7 +24,7 @@ const typeNames: ReadonlyMap<number, string> = new Map([
   ] as const),
 ]);
 
-/** Counts by number: labels are made of them when somebody asks, not at every question. */
+/** Counters of one zone. Keys are packed integers, so that labels are built only at scrape time. */
 class Zone {
   readonly requests = new Map<number, number>();
   readonly responses = new Map<number, number>();
@@ -58,11 +58,11 @@ function count(counts: Map<number, number>, key: number): void {
 }
 
 /**
- * Registers what there is to know of questions and responses, under CoreDNS' names.
- * @param server how it is named in labels, such as `dns://:53`
+ * Registers the request and response metrics under CoreDNS's names.
+ * @param server the value of the `server` label, such as `dns://:53`
  */
 export function servedMetrics({ registry }: Metrics, server: string): (listener: Listener, served: Served) => void {
-  // CoreDNS counts apart what it did not understand.
+  // As in CoreDNS, malformed queries are counted under the zone "dropped".
   const zones = { '.': new Zone(), dropped: new Zone() };
   const labelled = Object.entries(zones).map(([zone, counts]) => [{ server, zone, view: '' }, counts] as const);
   const counter = (name: string, help: string, labelNames: string[], read: (zone: Zone) => Iterable<readonly [Labels, number]>) =>

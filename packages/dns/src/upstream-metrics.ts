@@ -5,9 +5,9 @@ import type { ForwarderOptions } from './forward/forwarder.js';
 import { durationBuckets, rcodeText } from './metric-labels.js';
 
 /**
- * Registers what there is to know of upstream servers and of the cache, under CoreDNS' names.
- * @param server how this one is named in labels, such as `dns://:53`
- * @returns to be told of the answers of upstream servers
+ * Registers the forwarding and cache metrics under CoreDNS's names.
+ * @param server the value of the `server` label, such as `dns://:53`
+ * @returns the forwarder's `onAnswer` callback
  */
 export function upstreamMetrics(
   { registry }: Metrics,

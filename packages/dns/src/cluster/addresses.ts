@@ -2,10 +2,10 @@ import { isIPv4, isIPv6 } from 'node:net';
 import { parseIp } from '@flotilla/base';
 import { labelsOf, type Name } from '../wire/name.js';
 
-/** An address as it travels, one character a byte: 4 of them, or 16. However it was written, it is the same string. */
+/** An IP address in wire format: 4 or 16 bytes, one character each. Equal IPs are equal strings. */
 export type Address = string;
 
-/** @returns undefined when the text is no address */
+/** @returns undefined if the text is not an IP address */
 export function addressOf(text: string): Address | undefined {
   if (isIPv4(text)) return String.fromCharCode(...text.split('.').map(Number));
   if (!isIPv6(text) || text.includes('%')) return undefined;
@@ -21,12 +21,12 @@ export function objectAddress(text: string): Address | undefined {
   return addressOf(parseIp(text) ?? '');
 }
 
-/** Whether it stands for all addresses of a host. */
+/** Whether the address is `0.0.0.0` or `::`. */
 export function isUnspecified(address: Address): boolean {
   return /^\0+$/.test(address);
 }
 
-/** The bytes of `2001:db8` or of `ffff:1.2.3.4`. */
+/** Converts IPv6 groups, such as `2001:db8` or `ffff:1.2.3.4`, to bytes. */
 function groupsOf(text: string): number[] {
   if (text === '') return [];
   return text.split(':').flatMap((group) => {
@@ -36,7 +36,11 @@ function groupsOf(text: string): number[] {
   });
 }
 
-/** The address that a name in the reverse zones asks about. @param name in lower case @returns undefined when it names none, or a range */
+/**
+ * Parses an `in-addr.arpa` or `ip6.arpa` name.
+ * @param name in lower case
+ * @returns undefined unless the name encodes a complete address
+ */
 export function reversedAddress(name: Name): Address | undefined {
   const labels = labelsOf(name).reverse();
   if (labels[0] !== 'arpa') return undefined;

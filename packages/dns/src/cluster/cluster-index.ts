@@ -15,7 +15,7 @@ import {
   sliceService,
 } from './service-records.js';
 
-/** A Service, its slices, and the records of both, made when somebody first asks after a change. */
+/** A Service, its slices and their records, which are built on the first query after a change. */
 interface Entry {
   service: Service | undefined;
   readonly slices: Map<string, EndpointSlice>;
@@ -23,13 +23,13 @@ interface Entry {
   endpoints: ServiceRecords | undefined;
 }
 
-/** Finds the records of a name in the cluster, and the names of an address, without looking through anything. Informers tell it of every change. */
+/** Indexes the cluster's records by name and its names by IP. Informers keep it up to date. */
 export class ClusterIndex {
   readonly #naming: Naming;
   readonly #namespaces = new Set<string>();
   /** By `<namespace>/<name>`. */
   readonly #services = new Map<string, Entry>();
-  /** Names by address, and by whom they come from: a slice may be replaced without a look at the others. */
+  /** Names by IP, then by source object, so that one slice can be replaced independently. */
   readonly #serviceNames = new Map<Address, Map<string, Set<Name>>>();
   readonly #endpointNames = new Map<Address, Map<string, Set<Name>>>();
   readonly #clock: Clock;
@@ -41,7 +41,7 @@ export class ClusterIndex {
     this.#changedAtMs = clock.wallMs();
   }
 
-  /** Since the Unix epoch. */
+  /** The Unix time of the last change. */
   get changedAtSeconds(): number {
     return Math.floor(this.#changedAtMs / 1_000);
   }
@@ -51,8 +51,8 @@ export class ClusterIndex {
   }
 
   /**
-   * @param prefix what stands left of the Service's name, in lower case, as in `ServiceRecords`
-   * @returns undefined when there is no such name
+   * @param prefix the labels before the Service name, in lower case, as in `ServiceRecords`
+   * @returns undefined if the name does not exist
    */
   find(namespace: string, service: string, prefix: string): RecordSet | undefined {
     const entry = this.#services.get(`${namespace}/${service}`);
@@ -64,7 +64,7 @@ export class ClusterIndex {
     return entry.endpoints.get(prefix);
   }
 
-  /** The Service whose cluster IP this is, else every endpoint that has the address. */
+  /** The name of the Service with this cluster IP, or else the names of all endpoints with it. */
   namesOf(address: Address): readonly Name[] {
     const names = this.#serviceNames.get(address) ?? this.#endpointNames.get(address);
     return names === undefined ? [] : [...new Set([...names.values()].flatMap((some) => [...some]))];
@@ -98,7 +98,7 @@ export class ClusterIndex {
     this.#dropEmpty(key, entry);
   }
 
-  /** @param before what it replaces */
+  /** @param before the previous version of the slice */
   setSlice(slice: Persisted<EndpointSlice>, before?: Persisted<EndpointSlice>): void {
     if (before !== undefined) this.deleteSlice(before);
     const service = sliceService(slice);
@@ -122,7 +122,7 @@ export class ClusterIndex {
     for (const { address } of this.#endpoints(slice, service)) deleteNames(this.#endpointNames, address, sliceKey);
   }
 
-  /** To be changed. Either may be seen first, the Service or its slices. */
+  /** Gets or creates an entry and records a change. Slices may arrive before their Service. */
   #entry(key: string): Entry {
     this.#changedAtMs = this.#clock.wallMs();
     const known = this.#services.get(key);

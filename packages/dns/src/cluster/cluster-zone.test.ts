@@ -173,14 +173,14 @@ for (const [name, type, lines] of questions) {
   });
 }
 
-test('a headless Service has the addresses of its ready endpoints, in any order', () => {
+test('a headless Service resolves to its ready endpoints, in random order', () => {
   const { ask } = setUp();
   const orders = new Set(Array.from({ length: 20 }, () => ask('db.default.svc.cluster.local')?.join()));
   const [first, second] = ['10.244.2.1', '10.244.2.2'].map((ip) => `db.default.svc.cluster.local 30 A ${ip}`);
   assert.deepEqual([...orders].sort(), [`NOERROR,${first},${second}`, `NOERROR,${second},${first}`]);
 });
 
-test('an endpoint may be called as its pod', () => {
+test('with --endpoint-pod-names, an endpoint without a hostname is named after its pod', () => {
   const { ask } = setUp({ podNames: true });
   assert.deepEqual(ask('db-x.db.default.svc.cluster.local'), ['NOERROR', 'db-x.db.default.svc.cluster.local 30 A 10.244.2.2']);
   assert.deepEqual(
@@ -189,17 +189,17 @@ test('an endpoint may be called as its pod', () => {
   );
 });
 
-test('a pod that does not exist has no name, if that is looked up', () => {
+test('a pod record is NXDOMAIN if pods are verified and none has the IP', () => {
   assert.deepEqual(setUp({ podsExist: false }).ask('10-244-9-9.default.pod.cluster.local'), none);
 });
 
-test('what is not known yet is a failure, not a denial', () => {
+test('an unknown name is SERVFAIL instead of NXDOMAIN until the informers have synced', () => {
   const { ask } = setUp({ synced: false });
   assert.deepEqual(ask('nope.default.svc.cluster.local'), ['SERVFAIL']);
   assert.equal(ask('plain.default.svc.cluster.local')?.[0], 'NOERROR');
 });
 
-test('the zone names the Service that leads here', () => {
+test('the NS record names the Service that has this server as an endpoint', () => {
   const { ask, index } = setUp();
   assert.deepEqual(ask('cluster.local', 'ns'), [
     'NOERROR',
@@ -216,7 +216,7 @@ test('the zone names the Service that leads here', () => {
   assert.deepEqual(ask('ns.dns.cluster.local'), ['NOERROR', 'ns.dns.cluster.local 30 A 10.96.0.10']);
 });
 
-test('changes are seen by the next question', () => {
+test('the next query reflects Service and EndpointSlice changes', () => {
   const { ask, index } = setUp();
   const address = () => ask('web.default.svc.cluster.local')?.[1]?.split(' ').at(-1);
   assert.equal(address(), '10.96.0.7');

@@ -7,12 +7,12 @@ import { type Address, addressOf, reversedAddress } from './addresses.js';
 import { addressData, addressType, type Host, noRecords, type RecordSet, singleRecord } from './record-set.js';
 import type { Cluster } from './watch-cluster.js';
 
-/** Of Kubernetes' DNS specification, and for how long that may be remembered. */
+/** The `dns-version` TXT record: the version of the Kubernetes DNS specification, and its TTL. */
 const schemaVersion = { text: '1.1.0', ttlSeconds: 28_800 };
-/** Put before the domain. */
+/** Labels that are prepended to the cluster domain. */
 const nameServer = labelOf('ns') + labelOf('dns');
 const hostmaster = labelOf('hostmaster');
-/** For secondary servers, of which there are none; what CoreDNS says. */
+/** SOA timers in seconds, as in CoreDNS. Only secondary servers use them, and there are none. */
 const transferTimes = { refresh: 7_200, retry: 1_800, expire: 86_400 };
 
 export interface ClusterZoneOptions {
@@ -20,12 +20,12 @@ export interface ClusterZoneOptions {
   /** The cluster's domain, in lower case. */
   readonly domain: Name;
   readonly ttlSeconds: number;
-  /** Where this server listens: what the zone's NS record leads to. */
+  /** This server's listen addresses, which determine the zone's NS record. */
   readonly ownAddresses: readonly Address[];
   readonly random: Random;
 }
 
-/** Answers for the cluster's domain, and for the cluster's addresses in the reverse zones. */
+/** Authoritative for the cluster domain, and for PTR records of cluster addresses. */
 export class ClusterZone {
   readonly #options: ClusterZoneOptions;
   #lastSoa = { serial: -1, data: '' };
@@ -34,14 +34,17 @@ export class ClusterZone {
     this.#options = options;
   }
 
-  /** @returns undefined when the question is for upstream servers; an alias alone, without what it leads to */
+  /**
+   * Does not follow CNAMEs.
+   * @returns undefined if the query must be forwarded
+   */
   answer(question: Question): Answer | undefined {
     const { domain, cluster } = this.#options;
     const name = lowerCase(question.name);
     if (!isWithin(name, domain)) return this.#reverse(question, name);
     if (question.type === recordType.axfr || question.type === recordType.ixfr) return failure(rcode.refused);
     const records = this.#find(labelsOf(name, name.length - domain.length), name);
-    // What is not found before all is known may exist all the same.
+    // Before the informers have synced, a missing name may still exist.
     if (records === undefined && !cluster.synced()) return failure(rcode.serverFailure);
     const found = records === undefined ? [] : this.#select(question, records);
     if (records !== undefined && found.length > 0) return success(found, this.#hosts(question, records));
@@ -50,7 +53,10 @@ export class ClusterZone {
     return { ...failure(code), authorities: [this.#record(zone, recordType.soa, this.#soa())] };
   }
 
-  /** @param labels of the name, without the domain's @returns undefined when there is no such name */
+  /**
+   * @param labels the name's labels without the cluster domain
+   * @returns undefined if the name does not exist
+   */
   #find(labels: readonly string[], name: Name): RecordSet | undefined {
     const { cluster, domain } = this.#options;
     const { index } = cluster;
@@ -89,7 +95,7 @@ export class ClusterZone {
     return { data, hosts };
   }
 
-  /** Under the name of the Service that leads here, if there is one. */
+  /** The name servers: the Services that have this server as an endpoint, or else `ns.dns`. */
   #nameServers(): Host[] {
     const { cluster, ownAddresses, domain } = this.#options;
     const services = new Set(ownAddresses.flatMap((address) => cluster.index.namesOf(address)).map(parentOf));
@@ -102,7 +108,7 @@ export class ClusterZone {
     return hosts.length > 0 ? hosts : ownAddresses.map((address) => ({ name: nameServer + domain, address }));
   }
 
-  /** Every denial holds it: made anew only when the cluster has changed. */
+  /** The SOA data. Every negative response includes it, so it is cached until the next change. */
   #soa(): string {
     const { domain, cluster, ttlSeconds } = this.#options;
     const serial = cluster.index.changedAtSeconds;
@@ -113,14 +119,14 @@ export class ClusterZone {
     return this.#lastSoa.data;
   }
 
-  /** What is not in the cluster may be known upstream. */
+  /** Resolves a PTR query. Returns undefined for addresses outside the cluster, to forward them. */
   #reverse(question: Question, name: Name): Answer | undefined {
     const address = question.type === recordType.ptr ? reversedAddress(name) : undefined;
     const names = address === undefined ? [] : this.#options.cluster.index.namesOf(address);
     return names.length === 0 ? undefined : success(names.map((data) => this.#record(question.name, question.type, data)));
   }
 
-  /** Addresses in a new order each time, so that clients that take the first one spread over all. */
+  /** Shuffles A and AAAA records, so that clients that use the first one spread their load. */
   #select({ name, type }: Question, { data }: RecordSet): ResourceRecord[] {
     const found = data.get(type) ?? [];
     if (found.length === 0) return (data.get(recordType.cname) ?? []).map((alias) => this.#record(name, recordType.cname, alias));
@@ -144,7 +150,7 @@ function shuffled<T>(items: readonly T[], random: Random): readonly T[] {
   const order = [...items];
   for (let left = order.length - 1; left > 0; left--) {
     const other = randomInt(random, 0, left + 1);
-    [order[left], order[other]] = [order[other] as T, order[left] as T]; // both are within the list
+    [order[left], order[other]] = [order[other] as T, order[left] as T]; // both indexes are in range
   }
   return order;
 }

@@ -26,7 +26,7 @@ function setUp(domainText = 'cluster.local') {
 }
 
 for (const domain of ['cluster.local', `${'d'.repeat(60)}.${'d'.repeat(60)}`])
-  test(`whatever the API accepts yields valid records, in a domain of ${domain.length} characters, seed ${seed}`, () => {
+  test(`any accepted Service or slice yields valid records, in a domain of ${domain.length} characters, seed ${seed}`, () => {
     const { index, ask, storage } = setUp(domain);
     const odd = new OddObjects(storage, seed);
     for (let round = 0; round < 300; round++) {

@@ -3,11 +3,11 @@ import type { Name } from '../wire/name.js';
 import { srvData } from '../wire/record-data.js';
 import type { Address } from './addresses.js';
 
-/** What exists under one name. */
+/** The records of one name. */
 export interface RecordSet {
-  /** The data of the records, by their type. */
+  /** RDATA by record type. */
   readonly data: ReadonlyMap<number, readonly string[]>;
-  /** Addresses of the names in them, for those who would ask next. */
+  /** Addresses of the SRV and NS targets, for the additional section. */
   readonly hosts: readonly Host[];
 }
 
@@ -16,22 +16,25 @@ export interface Host {
   readonly address: Address;
 }
 
-/** What an SRV record leads to. */
+/** The target of an SRV record. */
 export interface Target extends Host {
-  /** undefined: no port is declared. */
+  /** Undefined if no port is declared. */
   readonly port: number | undefined;
-  /** `\x05_http\x04_tcp`; undefined: the port has no name. */
+  /** Such as `\x05_http\x04_tcp`; undefined for an unnamed port. */
   readonly portName: string | undefined;
 }
 
-/** Of a name that exists, but only because there are names below it. */
+/** An empty non-terminal: a name that exists only because there are names below it. */
 export const noRecords: RecordSet = { data: new Map(), hosts: [] };
 
 export function singleRecord(type: number, data: string): RecordSet {
   return { data: new Map([[type, [data]]]), hosts: [] };
 }
 
-/** An address that serves several ports is there once. The weights of all ports add up to 100, as in CoreDNS. */
+/**
+ * Builds deduplicated A, AAAA and SRV records. As in CoreDNS, each SRV weight is 100 divided by the
+ * number of targets.
+ */
 export function targetRecords(targets: readonly Target[]): RecordSet {
   const weight = Math.max(1, Math.floor(100 / targets.length));
   const served = targets.filter(({ port }) => port !== undefined);

@@ -7,8 +7,8 @@ import { type Address, addressOf, objectAddress } from './addresses.js';
 import { type Host, type RecordSet, singleRecord, type Target, targetRecords } from './record-set.js';
 
 /**
- * Records by what stands left of the Service's name, in lower case: nothing, `\x05web-0` (an endpoint) or
- * `\x05_http\x04_tcp` (a port).
+ * Records by the lower-case labels before the Service name: empty for the Service itself,
+ * `\x05web-0` for an endpoint, or `\x05_http\x04_tcp` for a port.
  */
 export type ServiceRecords = ReadonlyMap<string, RecordSet>;
 
@@ -17,7 +17,7 @@ export const serviceNameLabel = 'kubernetes.io/service-name';
 export interface Naming {
   /** The cluster's domain, in lower case. */
   readonly domain: Name;
-  /** Whether an endpoint without a hostname is called as its pod, not after its address. */
+  /** Whether an endpoint without a hostname is named after its pod instead of its IP. */
   readonly endpointPodNames: boolean;
 }
 
@@ -27,12 +27,12 @@ interface Port {
   readonly port?: number | undefined;
 }
 
-/** Whether its name stands for its endpoints. */
+/** Whether the Service's name resolves to its endpoints. */
 export function isHeadless({ spec }: Service): boolean {
   return spec?.type !== 'ExternalName' && spec?.clusterIP === 'None';
 }
 
-/** None of a headless Service. */
+/** The cluster IPs; empty for a headless Service. */
 export function clusterAddresses({ spec }: Service): Address[] {
   return (spec?.clusterIPs ?? [spec?.clusterIP ?? '']).map(objectAddress).filter((address) => address !== undefined);
 }
@@ -42,7 +42,10 @@ export function serviceName(namespace: string | undefined, service: string | und
   return labelOf(service ?? '') + labelOf(namespace ?? '') + labelOf('svc') + domain;
 }
 
-/** The records of a Service's own name and of its ports; of one without ports, or without endpoints where these count, none. */
+/**
+ * Builds the records of a Service's name and named ports. A ClusterIP Service without ports, or a
+ * headless one without ready endpoints, has none.
+ */
 export function serviceRecords(service: Service, slices: readonly EndpointSlice[], naming: Naming): ServiceRecords {
   const { spec, metadata } = service;
   if (spec?.type === 'ExternalName') return externalRecords(spec.externalName ?? '');
@@ -62,7 +65,7 @@ export function endpointRecords(service: Service, slices: readonly EndpointSlice
   return groupRecords(targets, (target) => lowerCase(target.name.slice(0, -name.length)));
 }
 
-/** An address in place of a name is no alias, and then there is nothing. */
+/** Builds the CNAME record. An `externalName` that is an IP address or invalid gets none. */
 function externalRecords(externalName: string): ServiceRecords {
   const cname = addressOf(externalName) === undefined ? parseName(externalName) : undefined;
   return new Map(cname === undefined ? [] : [['', singleRecord(recordType.cname, cname)]]);
@@ -84,7 +87,10 @@ function endpointTargets(slice: EndpointSlice, service: Name, naming: Naming): T
   return readyEndpoints(slice, service, naming).flatMap((host) => portTargets(host, ports.length === 0 ? [{}] : ports));
 }
 
-/** Ready is also what is not said to be unready, and what is not ready but published all the same: its condition says so. */
+/**
+ * The endpoints whose `ready` condition is true or unset. `publishNotReadyAddresses` is already
+ * reflected in that condition.
+ */
 export function readyEndpoints({ endpoints }: EndpointSlice, service: Name, { endpointPodNames }: Naming): Host[] {
   const ready = (endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false);
   return ready.flatMap(({ addresses, hostname, targetRef }) => {

@@ -8,17 +8,17 @@ import { serviceProblem, sliceProblem } from './object-problems.js';
 import type { Naming } from './service-records.js';
 
 export const podModes = ['insecure', 'verified', 'disabled'] as const;
-/** Which pods have a name made of their address: any address in a namespace, those that there are, or none. */
+/** Which `<ip>.<namespace>.pod` names resolve: any IP, only those of existing pods, or none. */
 export type PodMode = (typeof podModes)[number];
 
 export interface Cluster {
   readonly index: ClusterIndex;
   readonly hasPod: (namespace: string, address: Address) => boolean;
-  /** Whether the first lists have arrived. */
+  /** Whether the informers have synced. */
   readonly synced: () => boolean;
 }
 
-/** What there is in the cluster, kept up to date once the factory runs. */
+/** Returns a view of the cluster that stays current while the factory runs. */
 export function watchCluster(factory: InformerFactory, naming: Naming, podMode: PodMode, clock: Clock): Cluster {
   const index = new ClusterIndex(naming, clock);
   const namespaces = factory.informer(resourceTypes.namespaces);
@@ -72,7 +72,7 @@ function watchPods(factory: InformerFactory) {
   };
 }
 
-/** None of a pod that ends: its address may soon be another's. */
+/** Index keys of a pod. A terminating pod has none, because its IP may soon be reused. */
 function podAddresses({ metadata, status }: Pod): string[] {
   if (metadata.deletionTimestamp !== undefined) return [];
   return (status?.podIPs ?? []).map(({ ip }) => `${metadata.namespace}/${objectAddress(ip)}`);

@@ -82,7 +82,7 @@ export function optionsOf({ block = [] }: Directive): readonly Directive[] {
   return block;
 }
 
-/** A user's word for a message, shortened. */
+/** Quotes and truncates user input for an error message. */
 export function quoted(word: string): string {
   return JSON.stringify(word.length > 80 ? `${word.slice(0, 80)}…` : word);
 }

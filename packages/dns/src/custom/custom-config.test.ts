@@ -38,7 +38,7 @@ for (const [key, text, error] of rejected) {
   test(`rejects ${key} with ${JSON.stringify(text.slice(0, 50))}`, () => assert.match(reportOf(key, text)?.error ?? '', error));
 }
 
-test('reports what has no effect, and applies the rest', () => {
+test('reports ignored directives and duplicate zones, and applies the rest', () => {
   const stub = 'corp.example:53 {\r\n  log\r\n  forward . 192.0.2.1 { max_fails 3 }\r\n}';
   const forward = 'forward . 192.0.2.2';
   const data = { 'b.server': stub, 'a.server': stub, 'c.override': forward, 'd.override': forward };

@@ -125,7 +125,7 @@ test('a rewrite that loops or produces an invalid name is SERVFAIL', async () =>
   assert.equal(await resolve('y'), 'SERVFAIL');
 });
 
-test('a rejected key harms only its own zones, whose names do not leak upstream', async () => {
+test('a rejected key fails only its own zones, whose queries are not forwarded', async () => {
   const resolve = resolverOf({
     'a.override': 'hosts {\n',
     'b.server': 'corp.example {\n forward . tls://192.0.2.1\n}',

@@ -15,7 +15,7 @@ export interface Forward {
   readonly forceTcp: boolean;
 }
 
-/** Options that only tune what has fixed values here. */
+/** Tuning options that are ignored, because their values are fixed here. */
 const tuning = new Set(['expire', 'health_check', 'max_concurrent', 'max_fails', 'max_idle_conns', 'prefer_udp']);
 
 /** @throws SnippetError */

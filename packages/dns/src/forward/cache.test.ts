@@ -40,7 +40,7 @@ for (const [what, answer, keptSeconds] of [
   ['a refusal', failure(rcode.refused), 0],
   ['half an answer', { ...success([address(20)]), truncated: true }, 0],
 ] as const satisfies readonly (readonly [string, Answer, number])[]) {
-  test(`${what}: kept for ${keptSeconds} s`, () => {
+  test(`${what}: cached for ${keptSeconds} s`, () => {
     const clock = new ManualClock();
     const cache = new AnswerCache(30, clock);
     cache.add(asked, answer);
@@ -53,7 +53,7 @@ for (const [what, answer, keptSeconds] of [
   });
 }
 
-test('records age, and come under the name as it was asked for', () => {
+test('a cache hit has the remaining TTL and the letter case of the query', () => {
   const clock = new ManualClock();
   const cache = new AnswerCache(30, clock);
   const first = cache.add(asked, success([address(300)]));
@@ -64,7 +64,7 @@ test('records age, and come under the name as it was asked for', () => {
   assert.deepEqual(linesOf(hit!, again.question), ['NOERROR', 'WWW.example.com 20 A 1.2.3.4']);
 });
 
-test('who wants signatures has answers of its own', () => {
+test('caches separately by record type and by the DO and CD bits', () => {
   const cache = new AnswerCache(30, new ManualClock());
   cache.add(asked, success([address(20)]));
   assert.equal(cache.get({ ...asked, dnssecOk: true }), undefined);
@@ -72,7 +72,7 @@ test('who wants signatures has answers of its own', () => {
   assert.equal(cache.get({ ...asked, question: question('www.example.com', 'aaaa') }), undefined);
 });
 
-test('a new answer takes the place of a denial', () => {
+test('a successful response replaces a cached failure', () => {
   const cache = new AnswerCache(30, new ManualClock());
   cache.add(asked, failure(rcode.serverFailure));
   cache.add(asked, success([address(20)]));
@@ -80,7 +80,7 @@ test('a new answer takes the place of a denial', () => {
   assert.deepEqual([cache.size('success'), cache.size('denial')], [1, 0]);
 });
 
-test('the oldest answer makes room', () => {
+test('evicts the oldest entry when the cache is full', () => {
   const cache = new AnswerCache(30, new ManualClock());
   for (let i = 0; i <= cachedAnswersMax; i++) cache.add(query(`${i}.example.com`), success([address(20)]));
   assert.equal(cache.size('success'), cachedAnswersMax);
@@ -88,7 +88,7 @@ test('the oldest answer makes room', () => {
   assert.notEqual(cache.get(query('1.example.com')), undefined);
 });
 
-test('without a time nothing is kept, and answers are passed on as they are', () => {
+test('a maximum TTL of 0 disables caching and leaves responses unchanged', () => {
   const cache = new AnswerCache(0, new ManualClock());
   const answer = success([address(300)]);
   assert.equal(cache.add(asked, answer), answer);

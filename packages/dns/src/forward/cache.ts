@@ -12,11 +12,11 @@ interface Entry {
   readonly storedAtMs: number;
 }
 
-/** Denials are answers too: that there is no such name, or that a server failed. */
+/** CoreDNS's cache types. `denial` covers NXDOMAIN, NODATA and server failures. */
 export const cacheKinds = ['denial', 'success'] as const;
 export type CacheKind = (typeof cacheKinds)[number];
 
-/** Answers of upstream servers. What they say is kept for as long as they say, within limits; failures for a moment. */
+/** Caches upstream responses for their clamped TTL, and failures for the minimum TTL. */
 export class AnswerCache {
   readonly #clock: Clock;
   readonly #ttlMaxSeconds: number;
@@ -24,18 +24,18 @@ export class AnswerCache {
   #lookups = 0;
   readonly #hits = { success: 0, denial: 0 };
 
-  /** @param ttlMaxSeconds 0: nothing is kept */
+  /** @param ttlMaxSeconds 0 disables caching */
   constructor(ttlMaxSeconds: number, clock: Clock) {
     this.#ttlMaxSeconds = ttlMaxSeconds;
     this.#clock = clock;
   }
 
-  /** How often an answer was looked for. */
+  /** The number of cache lookups. */
   get lookups(): number {
     return this.#lookups;
   }
 
-  /** How often there was one. */
+  /** The number of cache hits of one kind. */
   hits(kind: CacheKind): number {
     return this.#hits[kind];
   }
@@ -44,7 +44,7 @@ export class AnswerCache {
     return this.#entries[kind].size;
   }
 
-  /** Records come with the time that is left to them, and under the name as it was asked for. */
+  /** Returns a cached response with its remaining TTL and the letter case of this query. */
   get(query: Query, scope = ''): Answer | undefined {
     this.#lookups++;
     const key = keyOf(query, scope);
@@ -61,7 +61,7 @@ export class AnswerCache {
     return undefined;
   }
 
-  /** @returns the answer to pass on, to be kept for as long as it is kept here */
+  /** @returns the response for the client, with its TTLs set to the cache's */
   add(query: Query, answer: Answer, scope = ''): Answer {
     if (this.#ttlMaxSeconds === 0) return answer;
     const kind = kindOf(answer);
@@ -91,7 +91,10 @@ function keyOf({ question, dnssecOk, checkingDisabled }: Query, scope: string): 
   return `${scope} ${question.type} ${dnssecOk ? 1 : 0}${checkingDisabled ? 1 : 0} ${lowerCase(question.name)}`;
 }
 
-/** @returns undefined for what is not to be remembered: half answers, and denials without the record that says for how long */
+/**
+ * @returns undefined if the response is not cacheable, such as a truncated one or a negative one
+ *   without an SOA record
+ */
 function kindOf({ rcode: code, answers, authorities, truncated }: Answer): CacheKind | undefined {
   if (truncated) return undefined;
   const denied = authorities.some(({ type }) => type === recordType.soa);

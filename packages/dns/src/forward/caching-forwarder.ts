@@ -10,7 +10,7 @@ export interface CachingForwarderOptions {
   readonly forwarder: { ask(query: Query): Promise<Answer> };
 }
 
-/** Remembers answers, and asks upstream servers once for all who want to know the same at the same time. */
+/** Caches upstream responses, and coalesces identical concurrent queries. */
 export class CachingForwarder {
   readonly #options: CachingForwarderOptions;
   readonly #asking = new Map<string, Promise<Answer>>();

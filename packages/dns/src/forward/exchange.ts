@@ -14,10 +14,13 @@ export interface Request {
   readonly bytes: Buffer;
 }
 
-/** Sends a question to a server and waits for the answer. @throws whatever the network says, or that time is up */
+/**
+ * Sends a query to a server and waits for the response.
+ * @throws on a network error or timeout
+ */
 export type Exchange = (server: ServerAddress, request: Request, timeoutMs: number, clock: Clock) => Promise<Message>;
 
-/** Every question has a socket, and so a port, of its own: whoever wants to forge an answer has to guess that too (RFC 5452). */
+/** Uses a new socket per query, so that a spoofer must also guess the source port (RFC 5452). */
 export const exchangeUdp: Exchange = (server, request, timeoutMs, clock) => {
   const socket = createSocket(isIPv6(server.host) ? 'udp6' : 'udp4');
   const answered = new Promise<Message>((resolve, reject) => {
@@ -51,7 +54,7 @@ export const exchangeTcp: Exchange = async (server, request, timeoutMs, clock) =
   return within(leftMs, answered, clock).finally(() => socket.destroy());
 };
 
-/** @throws when time is up */
+/** @throws on timeout */
 function within<T>(timeoutMs: number, result: Promise<T>, clock: Clock): Promise<T> {
   return new Promise((resolve, reject) => {
     const cancel = clock.after(timeoutMs, () => reject(new Error('query timed out')));
@@ -59,13 +62,13 @@ function within<T>(timeoutMs: number, result: Promise<T>, clock: Clock): Promise
   });
 }
 
-/** @returns undefined for what is no answer to this question; the right one may still come */
+/** @returns undefined if the bytes are not a response to this query; that may still arrive */
 function answerTo({ id, question }: Request, bytes: Buffer): Message | undefined {
   try {
     const message = decodeMessage(bytes);
     const [asked] = message.questions;
     if (message.id !== id || (message.flags & flag.response) === 0) return undefined;
-    // Who did not understand the question may leave it out.
+    // An error response may omit the question section.
     if (asked === undefined) return (message.flags & rcodeMask) === rcode.noError ? undefined : message;
     return asked.type === question.type && lowerCase(asked.name) === lowerCase(question.name) ? message : undefined;
   } catch (error) {

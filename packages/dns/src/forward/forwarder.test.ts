@@ -22,7 +22,7 @@ function queryOf(name: string, transport: 'udp' | 'tcp' = 'udp'): Query {
 const withAddress: Reply = ({ name }) => [{ answers: [{ name, type: 'A', ttl: 60, data: '192.0.2.1' }] }];
 const silent: Reply = () => [];
 
-/** Lets time pass until there is an answer. */
+/** Advances the clock until the promise settles. */
 async function later<T>(answer: Promise<T>, clock: ManualClock): Promise<T> {
   let answered = false;
   void answer.finally(() => {
@@ -39,7 +39,7 @@ async function setUp(context: TestContext, ...replies: readonly Reply[]) {
   const clock = new ManualClock();
   const upstreams = await Promise.all(replies.map((reply) => FakeUpstream.start(reply)));
   context.after(() => {
-    clock.advance(upstreamTotalMs); // whoever still waits gives up
+    clock.advance(upstreamTotalMs); // time out pending queries
     return Promise.all(upstreams.map((upstream) => upstream.stop()));
   });
   const forwarder = new Forwarder({ clock, random: seededRandom(2), log: silentLogger });
@@ -48,14 +48,14 @@ async function setUp(context: TestContext, ...replies: readonly Reply[]) {
   return { clock, upstreams, forwarder, ask };
 }
 
-test('a question goes on the way it came', async (context) => {
+test("forwards a query over the client's transport", async (context) => {
   const { ask, upstreams } = await setUp(context, withAddress);
   assert.deepEqual(await ask(asked), found);
   assert.deepEqual(await ask(queryOf('www.example.com', 'tcp')), found);
   assert.deepEqual(upstreams[0]?.questions, ['www.example.com A udp', 'www.example.com A tcp']);
 });
 
-test('a server that does not answer is followed by the next, and after two failures asked last', async (context) => {
+test('fails over from an unresponsive server, and tries it last after two failures', async (context) => {
   const { ask, upstreams, clock } = await setUp(context, silent, withAddress);
   for (let name = 0; name < 30; name++) assert.equal((await later(ask(queryOf(`${name}.example.com`)), clock))[0], 'NOERROR');
   assert.equal(upstreams[0]?.questions.length, upstreamFailuresMax);
@@ -64,7 +64,7 @@ test('a server that does not answer is followed by the next, and after two failu
   assert.equal(upstreams[0]?.questions.length, upstreamFailuresMax + 1);
 });
 
-test('a question that is lost is asked again', async (context) => {
+test('retries a query that gets no response', async (context) => {
   const { ask, upstreams, clock } = await setUp(context, silent);
   const answer = ask(asked);
   await eventually('it is asked', () => upstreams[0]!.questions.length === 1);
@@ -72,7 +72,7 @@ test('a question that is lost is asked again', async (context) => {
   assert.deepEqual(await later(answer, clock), found);
 });
 
-test('a port without a server is noticed at once', async (context) => {
+test('returns SERVFAIL without waiting if the upstream port is closed', async (context) => {
   const gone = await FakeUpstream.start();
   const { address } = gone;
   await gone.stop();
@@ -82,12 +82,12 @@ test('a port without a server is noticed at once', async (context) => {
   assert.deepEqual(await ask(queryOf('www.example.com', 'tcp')), ['SERVFAIL']);
 });
 
-test('without servers there is a failure', async (context) => {
+test('returns SERVFAIL without upstream servers', async (context) => {
   const { ask } = await setUp(context);
   assert.deepEqual(await ask(asked), ['SERVFAIL']);
 });
 
-test('what answers another question is not listened to', async (context) => {
+test('ignores messages that are not a response to the query', async (context) => {
   const others: readonly Packet[] = [
     { id: 1 },
     { questions: [{ name: 'other.example.com', type: 'A' }] },
@@ -99,12 +99,12 @@ test('what answers another question is not listened to', async (context) => {
   assert.deepEqual(await ask(queryOf('www.example.com', 'tcp')), found);
 });
 
-test('who refuses a question may leave it out of the answer', async (context) => {
+test('accepts an error response without a question section', async (context) => {
   const { ask } = await setUp(context, () => [{ questions: [] }, { questions: [], flags: rcode.refused }]);
   assert.deepEqual(await ask(asked), ['REFUSED']);
 });
 
-test('more questions than may wait are refused', async (context) => {
+test('returns REFUSED above the limit of concurrent upstream queries', async (context) => {
   const { ask, clock } = await setUp(context, silent);
   const waiting = Array.from({ length: upstreamQueriesMax }, () => ask(asked));
   assert.deepEqual(await ask(asked), ['REFUSED']);
@@ -113,7 +113,7 @@ test('more questions than may wait are refused', async (context) => {
   assert.equal(clock.pending, 0);
 });
 
-test('a server that leads back here is given up', async (context) => {
+test('removes an upstream server that causes a forwarding loop', async (context) => {
   const { forwarder, upstreams } = await setUp(context, withAddress);
   const back = await FakeUpstream.start(({ name, type = 'A' }) => {
     const kind = type === 'HINFO' ? 'hinfo' : 'a';
@@ -126,7 +126,7 @@ test('a server that leads back here is given up', async (context) => {
   assert.deepEqual(forwarder.servers, [upstreams[0]?.address]);
 });
 
-test('the same question is asked once at a time, and then remembered', async (context) => {
+test('coalesces identical concurrent queries and caches the response', async (context) => {
   const { forwarder, upstreams, clock } = await setUp(context, withAddress);
   const cache = new AnswerCache(30, clock);
   const caching = new CachingForwarder({ forwarder, cache });

@@ -18,7 +18,7 @@ export interface ForwarderOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
-  /** Told of every answer, and of every failure without a code. */
+  /** Called after each upstream exchange; `code` is undefined if there was no response. */
   readonly onAnswer?: (server: string, code: number | undefined, seconds: number) => void;
 }
 
@@ -28,7 +28,10 @@ interface Upstream {
   failedAtMs: number;
 }
 
-/** Asks upstream servers: one chosen by the policy, the next when it does not answer. Those that failed lately come last. */
+/**
+ * Forwards queries to upstream servers in policy order, with failover. Servers that failed recently
+ * are tried last.
+ */
 export class Forwarder {
   readonly #options: ForwarderOptions;
   readonly #encoder = new Encoder();
@@ -45,14 +48,14 @@ export class Forwarder {
     return this.#upstreams.map(({ address }) => address);
   }
 
-  /** Each is asked at once for a name that nobody else asks for: one that leads back here, by whatever way, is given up. */
+  /** Probes each server with a unique name. A server whose probe loops back here is removed. */
   set servers(servers: readonly ServerAddress[]) {
     this.#upstreams = servers.map((address) => ({ address, failures: 0, failedAtMs: 0 }));
     this.#probes.clear();
     for (const upstream of this.#upstreams) this.#probe(upstream);
   }
 
-  /** Fails with REFUSED when too many wait already, with SERVFAIL when no server answers or there is none. */
+  /** Returns REFUSED if too many queries are pending, and SERVFAIL if no server responds. */
   async ask(query: Query): Promise<Answer> {
     if (this.#isOwnProbe(query.question)) return failure(rcode.serverFailure);
     if (this.#pending >= upstreamQueriesMax) return failure(rcode.refused);
@@ -70,7 +73,7 @@ export class Forwarder {
     const question = { name: label() + label() + rootName, type: recordType.hinfo, class: classInternet };
     this.#probes.set(question.name, address);
     const query = { question, transport: 'udp', udpSize: undefined, dnssecOk: false, checkingDisabled: false } as const;
-    exchangeUdp(address, this.#request(query), upstreamAnswerMs, clock).catch(() => {}); // it is the question that matters
+    exchangeUdp(address, this.#request(query), upstreamAnswerMs, clock).catch(() => {}); // the response is irrelevant
   }
 
   #isOwnProbe({ name, type }: Question): boolean {
@@ -88,7 +91,7 @@ export class Forwarder {
     const { clock, log } = this.#options;
     const deadlineMs = clock.monotonicMs() + upstreamTotalMs;
     const order = this.#order();
-    // Twice, for a datagram may be lost.
+    // Each server is tried twice, because a datagram may be lost.
     for (const upstream of [...order, ...order]) {
       const leftMs = deadlineMs - clock.monotonicMs();
       if (leftMs <= 0) break;

@@ -9,7 +9,7 @@ for (const [text, host, port] of [
   ['[fd00::1]', 'fd00::1', 53],
   ['[fd00::1]:5353', 'fd00::1', 5_353],
 ] as const) {
-  test(`${text} is a server`, () => {
+  test(`parses the server address ${text}`, () => {
     const server = parseServerAddress(text);
     assert.deepEqual(server, { host, port });
     assert.deepEqual(parseServerAddress(serverAddressText(server!)), server);
@@ -17,12 +17,12 @@ for (const [text, host, port] of [
 }
 
 for (const text of ['', 'dns.example.com', '10.0.0.1:0', '10.0.0.1:65536', '10.0.0', '[10.0.0.1', 'fd00::1:x']) {
-  test(`"${text}" is no server`, () => {
+  test(`rejects the server address "${text}"`, () => {
     assert.equal(parseServerAddress(text), undefined);
   });
 }
 
-test('name servers of a resolv.conf', () => {
+test('reads the valid nameserver lines of a resolv.conf', () => {
   const text =
     '# nameserver 1.1.1.1\nsearch a b\nnameserver 10.0.0.1\n  nameserver\tfd00::1 \nnameserver x\nnameserver\noptions ndots:5\n';
   assert.deepEqual(nameServersOf(text), [

@@ -20,7 +20,7 @@ export function serverAddressText({ host, port }: ServerAddress): string {
   return `${host.includes(':') ? `[${host}]` : host}:${port}`;
 }
 
-/** The name servers of a `resolv.conf`, as resolv.conf(5) has it; what is no address is passed over. */
+/** Parses the `nameserver` lines of a resolv.conf(5), skipping invalid addresses. */
 export function nameServersOf(resolvConf: string): ServerAddress[] {
   return resolvConf.split('\n').flatMap((line) => {
     const [keyword, address = ''] = line.trim().split(/\s+/);

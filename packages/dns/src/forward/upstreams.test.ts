@@ -8,7 +8,7 @@ import { eventually } from '@flotilla/testing';
 import type { ServerAddress } from './server-address.js';
 import { keepUpstreams } from './upstreams.js';
 
-test('a changed resolv.conf is followed, unless servers are given', async (context) => {
+test('reloads upstream servers when resolv.conf changes, unless they are set explicitly', async (context) => {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-dns-'));
   const resolvConf = join(folder, 'resolv.conf');
   writeFileSync(resolvConf, 'nameserver 192.0.2.1\n');

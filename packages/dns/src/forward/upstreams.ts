@@ -3,9 +3,9 @@ import { reloadingFile } from '@flotilla/process';
 import { nameServersOf, type ServerAddress, serverAddressText } from './server-address.js';
 
 /**
- * Tells the forwarder which servers there are: those given, else those that a resolv.conf names now.
- * @returns ends it
- * @throws ConfigError when the file is needed and cannot be read
+ * Sets the forwarder's servers to `given`, or else keeps them in sync with the resolv.conf file.
+ * @returns a function that stops watching the file
+ * @throws ConfigError if the file is needed and cannot be read
  */
 export function keepUpstreams(
   forwarder: { servers: readonly ServerAddress[] },

@@ -10,13 +10,13 @@ export interface ResolverOptions {
   readonly aliases?: ResolverOptions['upstream'];
 }
 
-/** Who answered: the cluster, or servers elsewhere. */
+/** A response, and whether it is local or came from an upstream server. */
 export interface Resolved {
   readonly answer: Answer;
   readonly local: boolean;
 }
 
-/** Answers from the cluster at once, all else through upstream servers; aliases of the cluster are followed. */
+/** Resolves cluster names locally, following their CNAMEs, and forwards all other queries. */
 export class Resolver {
   readonly #options: ResolverOptions;
 
@@ -32,7 +32,7 @@ export class Resolver {
     return this.#follow(query, answer);
   }
 
-  /** The last answer decides: an alias to what does not exist is itself a name that does not. */
+  /** Follows a CNAME chain. The last response sets the rcode, so a dangling CNAME is NXDOMAIN. */
   async #follow(query: Query, first: Answer): Promise<Resolved> {
     const { zone, upstream, aliases = upstream } = this.#options;
     const answers = [...first.answers];
@@ -42,7 +42,7 @@ export class Resolver {
       const inCluster = zone.answer(question);
       const next = inCluster ?? (await aliases.ask({ ...query, question }));
       for (const record of next.answers) answers.push(record); // a headless Service may have too many to spread
-      // Upstream servers follow aliases themselves. Their word for what they say is not one for the cluster's alias.
+      // Upstream servers follow CNAMEs themselves. Their AD bit does not cover the cluster's CNAME.
       if (inCluster === undefined || next.answers.length === 0) {
         return { answer: { ...next, answers, authenticData: false }, local: true };
       }

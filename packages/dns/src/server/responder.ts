@@ -7,12 +7,12 @@ import { classInternet, flag, headerBytes, type Message, opcodeMask, type Questi
 import type { Query, Transport } from '../wire/query.js';
 import type { Resolved, Resolver } from './resolver.js';
 
-/** What there is to count of a response. */
+/** The data that metrics record for a response. */
 export interface Served {
-  /** undefined: the message was not understood. */
+  /** Undefined if the query was malformed or had an unsupported opcode. */
   readonly question: Question | undefined;
   readonly rcode: number;
-  /** Whether the cluster answered, not an upstream server. */
+  /** Whether the response is local, rather than from an upstream server. */
   readonly local: boolean;
   readonly responseBytes: number;
   readonly seconds: number;
@@ -28,7 +28,7 @@ export interface ResponderOptions {
 const badVersion: Resolved = { answer: failure(rcode.badVersion), local: true };
 const refused: Resolved = { answer: failure(rcode.refused), local: true };
 
-/** Turns the bytes of a question into those of a response. */
+/** Decodes a query, resolves it and encodes the response. */
 export class Responder {
   readonly #options: ResponderOptions;
   readonly #encoder = new Encoder();
@@ -37,7 +37,7 @@ export class Responder {
     this.#options = options;
   }
 
-  /** @returns undefined for what gets no response: less than a header, and responses */
+  /** @returns undefined to drop the message: it is shorter than a header, or is a response */
   respond(bytes: Buffer): Buffer | undefined | Promise<Buffer> {
     if (bytes.length < headerBytes || (bytes.readUInt16BE(2) & flag.response) !== 0) return undefined;
     const startMs = this.#options.clock.monotonicMs();
@@ -65,7 +65,7 @@ export class Responder {
     return response;
   }
 
-  /** Of a message that is not understood, nothing but the header comes back. */
+  /** Builds a header-only error response to a malformed or unsupported message. */
   #refuse(bytes: Buffer, code: number, startMs: number): Buffer {
     const flags = flag.response | (bytes.readUInt16BE(2) & (opcodeMask | flag.recursionDesired)) | code;
     const header = { id: bytes.readUInt16BE(0), flags, questions: [], answers: [], authorities: [], additionals: [] };
@@ -108,7 +108,10 @@ function responseTo(request: Message, { udpSize, dnssecOk }: Query, answer: Answ
   };
 }
 
-/** What miekg/dns, and so CoreDNS, refuses by the header alone. Transfers may carry a record in the first two sections. */
+/**
+ * Returns the rcode for a header that CoreDNS (miekg/dns) would reject. Zone transfers may have one
+ * record each in the answer and authority sections.
+ */
 function headerFault(bytes: Buffer): number | undefined {
   if ((bytes.readUInt16BE(2) & opcodeMask) !== 0) return rcode.notImplemented;
   const count = (offset: number) => bytes.readUInt16BE(offset);

@@ -32,7 +32,7 @@ const aliases: Readonly<Record<string, string>> = {
   [nameOf('loop.local')]: 'loop.local',
 };
 
-/** Knows names in `local`; all others are somebody else's. */
+/** A fake zone for `local`. Returns undefined for all other names. */
 function zoneAnswer({ name, type }: Query['question']): Answer | undefined {
   const key = lowerCase(name);
   if (!key.endsWith('\x05local\0')) return undefined;
@@ -65,7 +65,7 @@ async function setUp(context: TestContext) {
   return { address, forwarded, served };
 }
 
-/** @returns the next datagram that comes back */
+/** @returns the first response datagram */
 async function exchange(address: string, ...messages: readonly Uint8Array[]): Promise<Buffer> {
   const socket = createSocket('udp4');
   for (const message of messages) socket.send(message, port, address);
@@ -83,7 +83,7 @@ function edns(udpPayloadSize: number, ednsVersion = 0): Packet {
   return { additionals: [{ type: 'OPT', name: '.', udpPayloadSize, ednsVersion, ...flags, options: [] }] };
 }
 
-type Answered = DecodedPacket & { readonly rcode: string }; // its types leave it out
+type Answered = DecodedPacket & { readonly rcode: string }; // missing from dns-packet's types
 
 async function ask(address: string, name: string, rest?: Packet): Promise<Answered> {
   return dnsPacket.decode(await exchange(address, query(name, rest))) as Answered;
@@ -93,7 +93,7 @@ function dataOf({ answers = [] }: Packet): unknown[] {
   return answers.map((answer) => ('data' in answer ? answer.data : undefined));
 }
 
-test('an answer keeps the number and the letters of its question', async (context) => {
+test('a response preserves the ID and letter case of the query', async (context) => {
   const { address } = await setUp(context);
   const answer = await ask(address, 'OnE.lOcAl');
   assert.deepEqual([answer.id, answer.rcode, answer.questions?.[0]?.name], [7, 'NOERROR', 'OnE.lOcAl']);
@@ -101,7 +101,7 @@ test('an answer keeps the number and the letters of its question', async (contex
   assert.deepEqual([answer.flag_aa, answer.flag_ra, answer.flag_rd, answer.flag_tc], [true, true, true, false]);
 });
 
-test('answers are as long as the client takes them', async (context) => {
+test('truncates UDP responses to 512 bytes or the EDNS size of the client', async (context) => {
   const { address } = await setUp(context);
   for (const [rest, sizeMax] of [
     [{}, 512],
@@ -117,7 +117,7 @@ test('answers are as long as the client takes them', async (context) => {
   assert.deepEqual([whole.flag_tc, whole.answers?.length, whole.additionals?.[0]?.type], [false, 100, 'OPT']);
 });
 
-test('aliases are followed within the cluster and outside', async (context) => {
+test('follows CNAMEs inside and outside the cluster', async (context) => {
   const { address, forwarded } = await setUp(context);
   for (const [name, code, data] of [
     ['in.local', 'NOERROR', ['one.local', '10.0.0.1']],
@@ -158,7 +158,7 @@ for (const [what, message, code] of [
   });
 }
 
-test('an unknown version of EDNS is refused in its own way', async (context) => {
+test('returns BADVERS for an unknown EDNS version', async (context) => {
   const { address, served } = await setUp(context);
   const answer = await ask(address, 'one.local', edns(1_232, 1));
   const [opt] = answer.additionals ?? [];
@@ -168,7 +168,7 @@ test('an unknown version of EDNS is refused in its own way', async (context) => 
   );
 });
 
-test('responses and scraps get no answer', async (context) => {
+test('drops responses and messages shorter than a header', async (context) => {
   const { address, served } = await setUp(context);
   const response = dnsPacket.encode({ type: 'response', id: 1, questions: [{ name: 'one.local', type: 'A' }] });
   const answer = await exchange(address, response, Buffer.from('scrap'), query('one.local'));
@@ -176,7 +176,7 @@ test('responses and scraps get no answer', async (context) => {
   assert.equal(served.length, 1);
 });
 
-test('whatever comes, the answer is a message with the same number, or none', () => {
+test('a corrupted query gets a valid response with the same ID, unless its QR bit is set', () => {
   const upstream = { ask: () => failure(rcode.serverFailure) };
   const resolver = new Resolver({ zone: { answer: zoneAnswer }, upstream });
   const responder = new Responder({ transport: 'udp', resolver, clock: testClock, onServed: () => {} });
@@ -192,7 +192,7 @@ test('whatever comes, the answer is a message with the same number, or none', ()
   return fc.assert(fc.asyncProperty(names, changes, respond), { seed: 1, numRuns: 3_000 });
 });
 
-/** Everything that the server says until it closes the connection. */
+/** Sends chunks over TCP, and returns all responses until the server closes the connection. */
 async function converse(address: string, chunks: readonly Uint8Array[]): Promise<Answered[]> {
   const socket = connect({ host: address, port, allowHalfOpen: true, noDelay: true });
   const deframer = new Deframer();
@@ -206,7 +206,7 @@ async function converse(address: string, chunks: readonly Uint8Array[]): Promise
   return answers;
 }
 
-test('over TCP, questions may come together or in pieces, and answers are whole', async (context) => {
+test('serves pipelined and fragmented TCP queries without truncation', async (context) => {
   const { address } = await setUp(context);
   const names = ['many.local', 'www.example.com', 'one.local'];
   const stream = Buffer.concat(names.map((name, id) => frame(query(name, { id }))));
@@ -222,7 +222,7 @@ test('over TCP, questions may come together or in pieces, and answers are whole'
   }
 });
 
-test('of too many connections the quietest is closed', async (context) => {
+test('closes the longest idle TCP connection at the connection limit', async (context) => {
   const { address } = await setUp(context);
   const open = async () => {
     const socket = connect(port, address).on('error', () => {});

@@ -6,7 +6,10 @@ import { Deframer, frame } from '../wire/frames.js';
 import type { Responder } from './responder.js';
 import type { DnsServer } from './udp-server.js';
 
-/** Answers questions over TCP, several of one connection at once and in whichever order they are ready. @throws ConfigError */
+/**
+ * Serves DNS over TCP. Pipelined queries run concurrently and may complete out of order.
+ * @throws ConfigError
+ */
 export async function serveTcp(address: string, port: number, responder: Responder): Promise<DnsServer> {
   const connections = new Set<Socket>();
   const server = createServer({ noDelay: true, allowHalfOpen: true }, (socket) => {
@@ -15,7 +18,7 @@ export async function serveTcp(address: string, port: number, responder: Respond
     connections.add(socket);
     socket.on('close', () => connections.delete(socket));
     serveConnection(socket, responder, () => {
-      connections.delete(socket); // the order of a set is that of adding
+      connections.delete(socket); // re-insert to keep the set in LRU order
       connections.add(socket);
     });
   });
@@ -48,7 +51,7 @@ function serveConnection(socket: Socket, responder: Responder, onQuestion: () =>
   socket.setTimeout(connectionIdleMs, () => socket.destroy());
   socket.on('error', () => {}); // 'close' follows
   socket.on('drain', flow);
-  socket.on('end', flow); // a client may say that it has no more questions, and wait for answers
+  socket.on('end', flow); // a client may half-close and still wait for responses
   socket.on('data', (chunk: Buffer) => {
     for (const message of deframer.push(chunk)) {
       onQuestion();

@@ -9,16 +9,19 @@ export interface DnsServer {
   close(): Promise<void>;
 }
 
-/** What the kernel holds while this process is busy: some thousand questions. */
+/** Large enough to queue a few thousand queries while the event loop is busy. */
 const receiveBufferBytes = 4 * 1_048_576;
 
-/** Answers datagrams. @throws ConfigError when the port cannot be bound */
+/**
+ * Serves DNS over UDP.
+ * @throws ConfigError if the port cannot be bound
+ */
 export async function serveUdp(address: string, port: number, responder: Responder, log: Logger): Promise<DnsServer> {
   const family = isIPv6(address) ? 6 : 4;
   const socket = createSocket({
     type: `udp${family}`,
     recvBufferSize: receiveBufferBytes,
-    // Answers go to addresses; Node.js would look each of them up all the same.
+    // Destinations are always IPs, so skip the lookup that Node.js does for every send.
     lookup: (host, _options, found) => found(null, host, family),
   });
   socket.on('message', (bytes, client) => {
@@ -28,13 +31,13 @@ export async function serveUdp(address: string, port: number, responder: Respond
   });
   let open = true;
   try {
-    const listening = once(socket, 'listening'); // may happen within `bind`
+    const listening = once(socket, 'listening'); // may be emitted synchronously by `bind`
     socket.bind(port, address);
     await listening;
   } catch (error) {
     throw listenError(error, address, port, 'udp');
   }
-  // Of a response that cannot be sent: its client may be gone.
+  // A send error usually means that the client is gone.
   socket.on('error', (error) => log.debug({ err: error }, 'UDP socket error'));
   return {
     close: () => {

@@ -4,18 +4,18 @@ import { createServer, type Server } from 'node:net';
 import dnsPacket, { type Packet, type Question } from 'dns-packet';
 import type { ServerAddress } from '../forward/server-address.js';
 
-/** An address of loopback that nobody else has: every port is free there, over UDP and TCP. */
+/** A random loopback address, so that fixed UDP and TCP ports do not conflict between tests. */
 export function ownAddress(): string {
   const byte = () => 1 + Math.floor(Math.random() * 250);
   return `127.${byte()}.${byte()}.${byte()}`;
 }
 
-/** What it says to a question, one message after the other. */
+/** Returns the messages to send, in order, in response to a query. */
 export type Reply = (question: Question, transport: 'udp' | 'tcp') => readonly Packet[];
 
-/** A server of the world outside, on a port of its own, over UDP and TCP. */
+/** A fake upstream DNS server on its own loopback address, over UDP and TCP. */
 export class FakeUpstream {
-  /** `www.example.com A udp`, in the order in which they came. */
+  /** The queries received, in order, such as `www.example.com A udp`. */
   readonly questions: string[] = [];
   readonly address: ServerAddress = { host: ownAddress(), port: 5_300 };
   reply: Reply;

@@ -10,11 +10,11 @@ export function question(name: string, type: keyof typeof recordType): Question 
   return { name: nameOf(name), type: recordType[type], class: 1 };
 }
 
-/** What an answer says, as another decoder reads it: `NOERROR`, then a line for each record. */
+/** Encodes a response and formats it with an independent decoder: the rcode, then each record. */
 export function linesOf(answer: Answer, asked: Question): string[] {
   const flags = flag.response | answer.rcode;
   const bytes = encoder.encode({ id: 0, flags, questions: [asked], edns: undefined, ...answer }, messageBytesMax);
-  const message = dnsPacket.decode(bytes) as dnsPacket.DecodedPacket & { readonly rcode: string }; // its types leave it out
+  const message = dnsPacket.decode(bytes) as dnsPacket.DecodedPacket & { readonly rcode: string }; // missing from its types
   return [
     message.rcode,
     ...(message.answers ?? []).map(lineOf),

@@ -1,14 +1,14 @@
 import { type ResourceRecord, rcode } from './message.js';
 
-/** What there is to say to a question, before it is fitted to the one who asked. */
+/** The rcode and records of a response, before client-specific flags and truncation. */
 export interface Answer {
   readonly rcode: number;
   readonly answers: readonly ResourceRecord[];
   readonly authorities: readonly ResourceRecord[];
   readonly additionals: readonly ResourceRecord[];
-  /** Whether it is verified by DNSSEC: an upstream server said so. */
+  /** The upstream server's AD bit: it validated the data with DNSSEC. */
   readonly authenticData?: boolean;
-  /** Whether there is more than the datagram of an upstream server held. */
+  /** The upstream server's TC bit: its response was truncated. */
   readonly truncated?: boolean;
 }
 

@@ -2,16 +2,16 @@ import { type Edns, headerBytes, type Message, type Question, type ResourceRecor
 import { type Name, nameBytesMax } from './name.js';
 import { layouts, type Part } from './record-data.js';
 
-/** More than any name needs, as in miekg/dns: a message made of pointers to pointers costs no more to read than another. */
+/** Limits compression pointers per name, as miekg/dns does, to bound the cost of pointer chains. */
 const pointersMax = 126;
 
-/** The sender's fault: bytes that are no DNS message. */
+/** The bytes are not a valid DNS message. */
 export class MalformedMessage extends Error {
   override readonly name = 'MalformedMessage';
 }
 
 /**
- * Reads a whole message. Bytes after its end are not looked at.
+ * Decodes a message, ignoring trailing bytes.
  * @throws MalformedMessage
  */
 export function decodeMessage(bytes: Buffer): Message {
@@ -100,7 +100,7 @@ class Reader {
     return this.#bytes.toString('latin1', at, this.#offset);
   }
 
-  /** Pointers lead backwards only, so that there is an end to them. */
+  /** Reads a name. Compression pointers must point backwards, which rules out loops. */
   #name(): Name {
     const bytes = this.#bytes;
     let name = '';

@@ -3,23 +3,23 @@ import { type Name, nameBytesMax, rootName } from './name.js';
 import { layouts, type Part } from './record-data.js';
 
 export const messageBytesMax = 65_535;
-/** A root name, type, class, TTL and no data. */
+/** The size of an OPT record without options. */
 const optBytes = 11;
-/** The longest data behind the longest name. */
+/** The size of the largest record: name, fixed fields and RDATA. */
 const recordBytesMax = nameBytesMax + 10 + 65_535;
 const pointerOffsetMax = 0x3fff;
 
-/** Writes messages, one after the other, into the one buffer that it has. */
+/** Encodes messages, reusing one buffer. */
 export class Encoder {
-  // With room for the record that turns out to be too much.
+  // The extra space holds the record that exceeds the size limit, until it is discarded.
   readonly #bytes = Buffer.allocUnsafe(messageBytesMax + recordBytesMax);
   readonly #nameOffsets = new Map<Name, number>();
   #offset = 0;
 
   /**
-   * Records that do not fit are left out, the last first, and the message then says that it is truncated.
-   * @param sizeMax what the receiver takes, at least 512
-   * @returns a copy, the caller's to keep
+   * Encodes a message. Trailing records that do not fit are omitted, and the TC bit is set.
+   * @param sizeMax the receiver's size limit, at least 512
+   * @returns a copy that the caller owns
    */
   encode(message: Message, sizeMax: number): Buffer {
     const bytes = this.#bytes;
@@ -100,7 +100,7 @@ export class Encoder {
     this.#uint16(0);
   }
 
-  /** What a name has in common with one written before is written as a pointer to there. */
+  /** Writes a name, compressing a previously written suffix into a pointer. */
   #name(name: Name): void {
     const offsets = this.#nameOffsets;
     for (let at = 0; name.charCodeAt(at) !== 0; at += 1 + name.charCodeAt(at)) {

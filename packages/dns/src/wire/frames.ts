@@ -1,4 +1,4 @@
-/** Over TCP every message follows its length (RFC 1035 §4.2.2). */
+/** Prefixes a message with its length, for TCP (RFC 1035 §4.2.2). */
 export function frame(message: Buffer): Buffer {
   const framed = Buffer.allocUnsafe(2 + message.length);
   framed.writeUInt16BE(message.length, 0);
@@ -6,7 +6,7 @@ export function frame(message: Buffer): Buffer {
   return framed;
 }
 
-/** Puts together the messages of a TCP stream; holds no more than one that is incomplete. */
+/** Splits a TCP stream into messages, buffering at most one incomplete message. */
 export class Deframer {
   #rest: Buffer = Buffer.alloc(0);
 

@@ -39,7 +39,7 @@ const everyKind = message({
   edns: { udpSize: 1_232, version: 0, dnssecOk: true, extendedRcode: 0 },
 });
 
-test('another decoder reads the same in a compressed message', () => {
+test('dns-packet decodes a compressed message to the same records', () => {
   const bytes = encoder.encode(everyKind, 65_535);
   const { answers, authorities, additionals, questions, id } = dnsPacket.decode(bytes);
   assert.equal(id, 7);
@@ -67,11 +67,11 @@ test('another decoder reads the same in a compressed message', () => {
   );
 });
 
-test('what was encoded is decoded again', () => {
+test('round-trips a message with every kind of record', () => {
   assert.deepEqual(decodeMessage(encoder.encode(everyKind, 65_535)), everyKind);
 });
 
-test('names are compressed, but not those of SRV records', () => {
+test('compresses names, except SRV targets', () => {
   const sizeOf = (...answers: ResourceRecord[]) => encoder.encode(message({ answers }), 65_535).length;
   const question = sizeOf();
   assert.equal(sizeOf(record(recordType.a, '\x01\x02\x03\x04')) - question, 2 + 10 + 4);
@@ -79,7 +79,7 @@ test('names are compressed, but not those of SRV records', () => {
   assert.equal(sizeOf(record(recordType.srv, srvData(0, 1, 2, www))) - question, 2 + 10 + 6 + www.length);
 });
 
-test('records that do not fit are left out, and the message says so', () => {
+test('omits records above the size limit and sets the TC bit', () => {
   const answers = Array.from({ length: 40 }, (_, index) => record(recordType.a, `\x0a\0\0${String.fromCharCode(index)}`));
   const full = message({ answers, additionals: [record(recordType.txt, txtData('x'))], edns: everyKind.edns });
   for (const size of [512, 600, 677, 678]) {
@@ -113,14 +113,14 @@ const messages: fc.Arbitrary<Message> = fc
     ...{ answers, authorities, additionals, edns: undefined },
   }));
 
-test('every message survives the way there and back', () => {
+test('round-trips random messages', () => {
   fc.assert(
     fc.property(messages, (given) => assert.deepEqual(decodeMessage(encoder.encode(given, 65_535)), given)),
     { seed: 1 },
   );
 });
 
-/** Anything else than this error would end the process. */
+/** Asserts that decoding throws only `MalformedMessage`. Any other error would crash the server. */
 function readOrRefuse(input: Uint8Array): void {
   try {
     encoder.encode(decodeMessage(Buffer.from(input)), 65_535);
@@ -129,7 +129,7 @@ function readOrRefuse(input: Uint8Array): void {
   }
 }
 
-test('bytes of any kind are read or refused', () => {
+test('random and corrupted input either decodes or throws MalformedMessage', () => {
   fc.assert(fc.property(fc.uint8Array({ maxLength: 600 }), readOrRefuse), { seed: 1, numRuns: 2_000 });
   const change = fc.tuple(fc.nat(), fc.nat(255));
   const damaged = fc.tuple(messages, fc.array(change, { minLength: 1, maxLength: 4 }), fc.nat()).map(([given, changes, cut]) => {
@@ -153,12 +153,12 @@ for (const [what, hex] of [
   });
 }
 
-test('an alias that leads nowhere is malformed', () => {
+test('rejects a CNAME record with empty RDATA', () => {
   const answer = [0, 0, recordType.cname, 0, 1, 0, 0, 0, 0, 0, 0];
   assert.throws(() => decodeMessage(Buffer.from([0, 7, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, ...answer])), MalformedMessage);
 });
 
-test('pointers to pointers are followed so far and no further', () => {
+test('follows a chain of 100 compression pointers and rejects one of 127', () => {
   const dataAt = 12 + 11;
   const chained = (pointers: number) => {
     const targets = Array.from({ length: pointers }, (_, index) => dataAt + (index === 0 ? 0 : 2 * index - 1));

@@ -54,11 +54,11 @@ export interface Question {
 
 export interface ResourceRecord extends Question {
   readonly ttl: number;
-  /** As it travels, one character a byte, names in it uncompressed. */
+  /** RDATA in wire format, one character per byte, with names uncompressed. */
   readonly data: string;
 }
 
-/** What the OPT pseudo-record says (RFC 6891), options left out. */
+/** The fields of the OPT pseudo-record (RFC 6891), without its options. */
 export interface Edns {
   readonly udpSize: number;
   readonly version: number;
@@ -74,7 +74,7 @@ export interface Message {
   readonly questions: readonly Question[];
   readonly answers: readonly ResourceRecord[];
   readonly authorities: readonly ResourceRecord[];
-  /** Without OPT. */
+  /** Excludes the OPT record, which is in `edns`. */
   readonly additionals: readonly ResourceRecord[];
   readonly edns: Edns | undefined;
 }

@@ -22,20 +22,20 @@ for (const [text, name] of [
   });
 }
 
-test('a name is written with what is not printable escaped', () => {
+test('textOf escapes dots, backslashes and unprintable characters', () => {
   assert.equal(textOf(nameOf('web.default')), 'web.default.');
   assert.equal(textOf(rootName), '.');
   assert.equal(textOf(`${labelOf('a.b\\ c')}${rootName}`), 'a\\.b\\\\\\032c.');
 });
 
-test('labels, with and without the domain', () => {
+test('labelsOf and parentOf split a name at its labels', () => {
   const name = nameOf('web.default.svc.cluster.local');
   assert.deepEqual(labelsOf(name), ['web', 'default', 'svc', 'cluster', 'local']);
   assert.deepEqual(labelsOf(name, name.length - nameOf('cluster.local').length), ['web', 'default', 'svc']);
   assert.equal(parentOf(name), nameOf('default.svc.cluster.local'));
 });
 
-test('only ASCII letters have two cases', () => {
+test('lowerCase changes only ASCII letters', () => {
   assert.equal(lowerCase(nameOf('WeB.Éa')), '\x03web\x03\xc3\x89a\0');
 });
 

@@ -1,15 +1,18 @@
 /**
- * A domain name as it travels: each label after its length, the empty label of the root last, one character a byte. So it
- * needs no escapes, two equal names are equal strings, and `slice` at a label gives the parent.
+ * A domain name in wire format, one character per byte: length-prefixed labels, then the empty root
+ * label. It needs no escapes, equal names are equal strings, and slicing at a label gives a parent.
  */
 export type Name = string;
 
 export const rootName: Name = '\0';
 export const labelBytesMax = 63;
-/** With lengths and the root. */
+/** Includes the length bytes and the root label. */
 export const nameBytesMax = 255;
 
-/** @param text such as `kubernetes.default.svc`, with or without a final dot @returns undefined when it is no name */
+/**
+ * @param text such as `kubernetes.default.svc`, with or without a final dot
+ * @returns undefined if the name is invalid
+ */
 export function parseName(text: string): Name | undefined {
   const trimmed = text.endsWith('.') ? text.slice(0, -1) : text;
   if (trimmed === '') return text === '.' ? rootName : undefined;
@@ -19,7 +22,10 @@ export function parseName(text: string): Name | undefined {
   return name.length > nameBytesMax ? undefined : name;
 }
 
-/** As `parseName`, for a text that is known to be a name. @throws RangeError */
+/**
+ * Like `parseName`, for text that is known to be valid.
+ * @throws RangeError
+ */
 export function nameOf(text: string): Name {
   const name = parseName(text);
   if (name === undefined) throw new RangeError(`"${text}" is not a valid domain name`);
@@ -30,12 +36,15 @@ export function isLabel(text: string): boolean {
   return text !== '' && Buffer.byteLength(text) <= labelBytesMax;
 }
 
-/** One label with its length, to be put before a name. @param text one that `isLabel` */
+/**
+ * Encodes a length-prefixed label, to prepend to a name.
+ * @param text must satisfy `isLabel`
+ */
 export function labelOf(text: string): string {
   return String.fromCharCode(Buffer.byteLength(text)) + Buffer.from(text).toString('latin1');
 }
 
-/** As people write it, with the final dot; what is not printable, and dots within labels, escaped as in zone files. */
+/** Formats a name with its final dot, escaping as zone files do. */
 export function textOf(name: Name): string {
   if (name === rootName) return '.';
   return labelsOf(name)
@@ -48,7 +57,10 @@ function escapeCharacter(character: string): string {
   return `\\${String(character.charCodeAt(0)).padStart(3, '0')}`;
 }
 
-/** Without their lengths, the leftmost first. @param end where to stop, such as where the cluster's domain begins */
+/**
+ * Splits a name into its labels, leftmost first, without length bytes.
+ * @param end the offset at which to stop, such as the start of the cluster domain
+ */
 export function labelsOf(name: Name, end = name.length - 1): string[] {
   const labels: string[] = [];
   for (let at = 0; at < end; ) {
@@ -59,12 +71,12 @@ export function labelsOf(name: Name, end = name.length - 1): string[] {
   return labels;
 }
 
-/** Without its first label. */
+/** Removes the first label. */
 export function parentOf(name: Name): Name {
   return name.slice(1 + name.charCodeAt(0));
 }
 
-/** Names are compared without regard to the case of ASCII letters, and of these alone (RFC 4343). */
+/** Lowercases only ASCII letters, as DNS name comparison requires (RFC 4343). */
 export function lowerCase(name: Name): Name {
   return /[A-Z]/.test(name) ? name.replace(/[A-Z]+/g, (letters) => letters.toLowerCase()) : name;
 }
@@ -75,5 +87,5 @@ export function isWithin(name: Name, zone: Name): boolean {
   if (!name.endsWith(zone)) return false;
   let at = 0;
   while (at < zoneAt) at += 1 + name.charCodeAt(at);
-  return at === zoneAt; // else the bytes of the zone lie within a label
+  return at === zoneAt; // otherwise the suffix starts inside a label
 }

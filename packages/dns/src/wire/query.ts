@@ -2,14 +2,14 @@ import type { Question } from './message.js';
 
 export type Transport = 'udp' | 'tcp';
 
-/** A question, and what matters of the one who asks. */
+/** A question, with the client options that affect the response. */
 export interface Query {
   readonly question: Question;
   readonly transport: Transport;
-  /** The largest datagram that the client takes, when it says so (EDNS). */
+  /** The client's EDNS UDP payload size; undefined without EDNS. */
   readonly udpSize: number | undefined;
   readonly dnssecOk: boolean;
   readonly checkingDisabled: boolean;
-  /** How many aliases were followed to get to this question. */
+  /** The number of CNAMEs followed to reach this question. */
   readonly aliasDepth?: number;
 }

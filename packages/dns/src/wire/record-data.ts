@@ -1,7 +1,7 @@
 import { recordType } from './message.js';
 import type { Name } from './name.js';
 
-/** A part of a record's data: so many bytes, a name, or a string after its length. */
+/** A field of RDATA: a fixed number of bytes, a name, or a length-prefixed string. */
 export type Part = number | 'name' | 'string';
 
 interface Layout {
@@ -13,7 +13,7 @@ interface Layout {
 const rfc1035 = (...parts: Part[]): Layout => ({ parts, compressed: true });
 const later = (...parts: Part[]): Layout => ({ parts, compressed: false });
 
-/** Records that hold names, which others may have sent compressed. */
+/** The RDATA layouts of record types that contain names, which may arrive compressed. */
 export const layouts: ReadonlyMap<number, Layout> = new Map([
   [recordType.ns, rfc1035('name')],
   [recordType.cname, rfc1035('name')],
@@ -54,7 +54,7 @@ export interface Soa {
   readonly refresh: number;
   readonly retry: number;
   readonly expire: number;
-  /** For how many seconds it may be remembered that something does not exist. */
+  /** The negative caching TTL, in seconds. */
   readonly minimum: number;
 }
 
