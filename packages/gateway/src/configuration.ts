@@ -22,11 +22,11 @@ export interface ConfigurationDeps {
   readonly log: Logger;
 }
 
-/** What all Ingresses, Gateways and routes say together, as it is served. */
+/** The routing tables and certificates compiled from all Ingresses, Gateways and HTTPRoutes. */
 export class Configuration {
-  /** Those of our classes. */
+  /** The Ingresses whose class belongs to this controller. */
   ingresses: readonly CompiledIngress[] = [];
-  /** Those whose class does not exist. */
+  /** The Ingresses whose class does not exist. */
   unclaimed: readonly Persisted<Ingress>[] = [];
   readonly #compiled = new WeakMap<Ingress, CompiledIngress>();
   plan: Plan = noPlan;
@@ -39,11 +39,11 @@ export class Configuration {
 
   readonly table = (server: 'http' | 'https'): RoutingTable => this.#tables[server];
 
-  /** Looks at everything anew. Never rejects. */
+  /** Recomputes the configuration. Never rejects. */
   async update(): Promise<void> {
     await this.#compileIngresses();
     try {
-      // While a kind's first list is on its way, what was known goes on to be served.
+      // Keep the previous plan until all Gateway API informers have synced.
       if (this.#deps.gatewayKinds.hasSynced) this.plan = await this.#look();
     } catch (error) {
       this.#deps.log.error({ err: error }, 'failed to process the Gateway API objects; serving the previous configuration');
@@ -72,7 +72,7 @@ export class Configuration {
     const objects = gatewayKinds.objects();
     const compile: CompilePattern = objects.routes.some(hasPatterns)
       ? (await import('./routing/patterns.js')).compilePattern
-      : () => () => false; // nobody asks
+      : () => () => false; // unused: no route has a regular expression
     return planGateways(objects, {
       ...{ compile, labelsOf: gatewayKinds.labelsOf },
       secretProblemOf: (key) => certificates.problemOf(key),

@@ -14,7 +14,10 @@ import type { Owner } from './routing/rule.js';
 
 export interface GatewayDeps extends AccessDeps {
   readonly router: Router;
-  /** Records the status code of each request. @param owner undefined if no rule matched */
+  /**
+   * Records the status code of each request.
+   * @param owner undefined if no rule matched
+   */
   counted(owner: Owner | undefined, code: number): void;
   readonly clock: Clock;
   readonly log: Logger;
@@ -78,7 +81,10 @@ export class Gateway {
     }
   }
 
-  /** Applies the route's timeout. Forwarding stops when the error response is sent. @throws ForwardError */
+  /**
+   * Applies the route's timeout. Forwarding stops when the error response is sent.
+   * @throws ForwardError
+   */
   #inTime(forwarded: Promise<void>, timeoutMs: number): Promise<void> {
     return new Promise((resolve, reject) => {
       const late = () => reject(new ForwardError(504, 'the request exceeded the timeout of the route'));
@@ -94,7 +100,7 @@ export class Gateway {
       cutOff(exchange);
       return;
     }
-    for (const name of response.getHeaderNames()) if (!name.startsWith(':')) response.removeHeader(name); // of a rejected response
+    for (const name of response.getHeaderNames()) if (!name.startsWith(':')) response.removeHeader(name); // set by a failed relay
     const headers = { 'content-type': 'text/plain; charset=utf-8', ...(error instanceof LocalReply && error.headers) };
     response.statusCode = code; // for the metrics: `writeHead` does nothing on a closed HTTP/2 stream
     response.writeHead(code, headers);

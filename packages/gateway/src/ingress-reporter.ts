@@ -18,12 +18,12 @@ export interface IngressReporterDeps {
   authProblemOf(auth: BasicAuth): string | undefined;
   /** See `RoutingTable`. */
   conflictsOf(uid: string): readonly string[];
-  /** Where all of them are served. */
+  /** The published addresses, which all Ingresses share. */
   readonly addresses: readonly string[];
   readonly log: Logger;
 }
 
-/** Writes into each Ingress where it is served, and says by events what is wrong with it. */
+/** Writes each Ingress's load balancer status, and reports its problems as events. */
 export class IngressReporter {
   readonly #deps: IngressReporterDeps;
   /** The current warnings of each Ingress by UID, then by reason. Each is emitted once. */
@@ -93,7 +93,7 @@ export class IngressReporter {
     try {
       await ingresses.updateStatus({ ...ingress, status });
     } catch (error) {
-      // Somebody else has written it, or it is gone: the next change tells.
+      // The Ingress was updated or deleted, and that watch event triggers another report.
       if (!hasReason(error, 'Conflict', 'NotFound'))
         log.warn({ err: error, ingress: ingress.metadata.name }, 'failed to update Ingress status');
     }

@@ -4,25 +4,25 @@ export const connectTimeoutMs = 3_000;
 export const idleTimeoutMs = 60_000;
 /** How long an idle client connection stays open: nginx's default, which outlasts the 60 s of common load balancers. */
 export const keepAliveMs = 75_000;
-/** How often a repeatable request is sent, so that one which crashes pods cannot reach all of them. */
+/** Attempts per idempotent request, so that one that crashes pods cannot reach all of them. */
 export const sendsMax = 3;
-/** A connection to a pod that nobody uses is closed after this long: well before servers close it, which usually do after a minute or more. */
+/** Idle timeout of a pooled pod connection, well below most servers' minute or more. */
 export const idleConnectionMs = 4_000;
-/** Requests that have gone through gateways this often are going in a circle. */
+/** A request that has passed this many gateways is in a routing loop. */
 export const hopsMax = 10;
-/** Requests under way may end for so long after the signal to stop. */
+/** How long requests in flight may take to finish on shutdown. */
 export const drainMs = 10_000;
-/** The parts of a request's head may be this large in all. */
+/** The maximum total size of a message's headers. */
 export const headBytesMax = 64 * 1_024;
-/** Copies of requests that are under way at once; more are left out. */
+/** Concurrent mirrored requests; more are skipped. */
 export const mirrorsMax = 200;
-/** Bodies that are larger are not copied: a copy waits in memory until its body is whole. */
+/** Larger bodies are not mirrored, because a mirrored body is buffered in memory. */
 export const mirrorBytesMax = 1_048_576;
-/** Changes that come within this time make one new configuration. */
+/** Debounce delay for recomputing the configuration. */
 export const settleMs = 20;
-/** Statuses and events tell so long after a change, once for all that change until then. */
+/** Debounce delay for status updates and events. */
 export const reportDelayMs = 500;
-/** How long a start waits for the objects of the Gateway API. */
+/** How long startup waits for the Gateway API informers to sync. */
 export const firstListsMs = 3_000;
 /** Instructions in one compiled regular expression. */
 export const patternStepsMax = 500;

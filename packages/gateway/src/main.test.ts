@@ -39,7 +39,7 @@ before(async () => {
 });
 after(() => gateway.stop());
 
-test('a request reaches its pod by name, with who asked and how, and the answer comes back whole', async () => {
+test('routes by host, adds X-Forwarded headers, drops hop-by-hop headers and publishes the Ingress address', async () => {
   const port = await startPod(async (request, response) => {
     const { 'x-forwarded-for': client, 'x-forwarded-proto': how, host: site, 'x-secret': secret } = request.headers;
     response
@@ -58,7 +58,7 @@ test('a request reaches its pod by name, with who asked and how, and the answer 
   });
 });
 
-test('a pod that does not accept is passed over, and one that breaks off is not taken for complete', async () => {
+test('skips an endpoint that refuses connections, and aborts the response if the pod aborts', async () => {
   const good = await startPod((_request, response) => response.end('good'));
   serve('half', [1, good, 2]);
   letIn('half', 'half.test', 'half');
@@ -89,7 +89,7 @@ test('a pod that does not accept is passed over, and one that breaks off is not 
   session.close();
 });
 
-test('what is missing is said to the client, and to the owner by an event', async () => {
+test('reports a missing Service or Secret by 503 and event, and a routing loop by 508', async () => {
   letIn('lost', 'lost.test', 'no-such-service', { tls: [{ hosts: ['lost.test'], secretName: 'none' }] });
   serve('empty', []);
   letIn('empty', 'empty.test', 'empty');
@@ -104,7 +104,7 @@ test('what is missing is said to the client, and to the owner by an event', asyn
   assert.equal((await get('', '/', { headers: circle })).code, 508);
 });
 
-test('what contradicts itself or others is an event on the Ingress', async () => {
+test('emits Ingress events for a path conflict, an invalid certificate and a self-referencing ExternalName', async () => {
   const port = await startPod((_request, response) => response.end('older'));
   serve('one', [port]);
   serve('two', [port]);
@@ -145,7 +145,7 @@ test('what contradicts itself or others is an event on the Ingress', async () =>
   assert.deepEqual(await get('circle.test'), { code: 503, text: 'service "default/circle" points at itself\n' });
 });
 
-test('a port that is taken is named', async () => {
+test('fails to start with an error that names the port in use', async () => {
   const other = new AbortController();
   gateway.stops.unshift(() => other.abort());
   await assert.rejects(gateway.run(gateway.options, other.signal), {
@@ -155,7 +155,7 @@ test('a port that is taken is named', async () => {
   other.abort();
 });
 
-test('a connection that serves many requests keeps nothing of them', async () => {
+test('a keep-alive connection does not leak event listeners', async () => {
   const warnings: Error[] = [];
   const hear = (warning: Error) => warnings.push(warning);
   process.on('warning', hear);
@@ -166,7 +166,7 @@ test('a connection that serves many requests keeps nothing of them', async () =>
   assert.deepEqual(warnings, [], 'Node.js warns of listeners that add up');
 });
 
-test('WebSockets go through', async () => {
+test('proxies WebSocket connections', async () => {
   serve('chat', [await startPod((_request, response) => response.writeHead(403).end('no socket'))]);
   letIn('chat', 'chat.test', 'chat');
   await eventually('it is let in', async () => (await get('chat.test')).code === 403);
@@ -187,7 +187,7 @@ test('an upgrade behind a pending request closes only its connection', async () 
   assert.equal((await get('nobody.test')).code, 404);
 });
 
-test('each host has its certificate, which may change, and HTTP/2', async () => {
+test('selects the certificate by SNI, reloads it when its Secret changes, and serves HTTP/2', async () => {
   const secretOf = (commonName: string) => gateway.certificate(commonName, 'safe.test');
   const { host, authority } = gateway;
   const made = cluster.storage.create(kinds.secrets, 'default', {
@@ -225,7 +225,7 @@ test('each host has its certificate, which may change, and HTTP/2', async () => 
   session.close();
 });
 
-test('gRPC calls keep their trailers, and one that breaks off is not taken for complete', async () => {
+test('relays gRPC trailers, and resets the stream if the pod disconnects', async () => {
   const server = createHttp2Server((request, response) => {
     if (request.url === '/breaks') {
       response.write('half', () => setTimeout(() => pods[0]?.destroy(), 20));

@@ -8,7 +8,7 @@ import { eventually } from '@flotilla/testing';
 import { define, gatewayDefinitions } from './testing/gateway-definitions.js';
 import { TestGateway } from './testing/test-gateway.js';
 
-// Whatever the API accepts must not affect other objects. `SEED=n` tries other objects.
+// No object that the API accepts may affect other objects. `SEED=n` generates different ones.
 
 const seed = Number(process.env['SEED'] ?? 1);
 const patterns = [

@@ -29,8 +29,9 @@ const http1Limits = {
 type Listening = Pick<Server, 'listen' | 'close' | 'once' | 'on'>;
 
 /**
- * Listens for HTTP/1.1, and with TLS for HTTP/2 as well.
- * @returns how to stop: no new connections, and what is under way may end @throws ConfigError when a port is taken
+ * Starts the HTTP/1.1 server and, with TLS, the HTTPS server, which also supports HTTP/2.
+ * @returns a function that stops accepting connections and drains requests in flight
+ * @throws ConfigError if a port is in use
  */
 export async function startServers(gateway: Gateway, options: ServerOptions): Promise<() => Promise<void>> {
   const { address, httpPort, httpsPort, tls, certificates, clock } = options;
@@ -59,7 +60,7 @@ export async function startServers(gateway: Gateway, options: ServerOptions): Pr
       sessions.add(session);
       session.once('close', () => sessions.delete(session));
     });
-    servers.push([https as unknown as Listening, httpsPort]); // the part that is used is the same
+    servers.push([https as unknown as Listening, httpsPort]); // compatible in the methods used here
   }
   const sockets = new Set<{ destroy(): void }>();
   for (const [server, port] of servers) {

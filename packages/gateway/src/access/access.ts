@@ -31,7 +31,11 @@ export interface AccessDeps {
   httpsPortFor(httpPort: number): number | undefined;
 }
 
-/** @param path normalized @throws LocalReply */
+/**
+ * Enforces a rule's access restrictions.
+ * @param path normalized
+ * @throws LocalReply
+ */
 export async function checkAccess(access: Access, request: IncomingMessage, path: string, deps: AccessDeps): Promise<void> {
   const { isClosed, requiresHttps, allowed, basicAuth, satisfyAny } = access;
   if (isClosed === true) throw new LocalReply(503, 'this route is closed: see the events of its Ingress');

@@ -19,7 +19,7 @@ export class Passwords {
   readonly #clock: Clock;
   readonly #parsed = { map: new WeakMap<Secret, Map<string, User>>(), file: new WeakMap<Secret, Map<string, User>>() };
   #queue: Promise<unknown> = Promise.resolve();
-  /** Queued checks by Secret: guessing at one site does not lock the users of others out. */
+  /** Queued checks by Secret, so that brute-forcing one site does not lock out other sites. */
   readonly #queued = new Map<string, number>();
 
   constructor(secret: (key: string) => Secret | undefined, clock: Clock) {

@@ -7,10 +7,10 @@ export interface HeaderStep {
   readonly value: string;
 }
 
-/** A whole path, or another beginning for it; neither prefix has a slash at its end. */
+/** Replaces the full path or its prefix. Neither prefix has a trailing slash. */
 export type PathChange = { readonly full: string } | { readonly prefix: string; readonly replacement: string };
 
-/** What becomes of a request on its way to a pod, and of the answer on its way back. */
+/** Host, path and header changes for a request, and header changes for its response. */
 export interface Change {
   readonly host?: string;
   readonly path?: PathChange;
@@ -18,7 +18,7 @@ export interface Change {
   readonly response: readonly HeaderStep[];
 }
 
-/** First the one, then the other. */
+/** Combines two changes, applying `one` first. */
 export function joinChanges(one: Change | undefined, other: Change | undefined): Change | undefined {
   if (one === undefined || other === undefined) return one ?? other;
   const steps = { request: [...one.request, ...other.request], response: [...one.response, ...other.response] };
@@ -32,13 +32,13 @@ export function changedPath(change: PathChange, path: string): string {
   return changed.startsWith('/') ? changed : `/${changed}`;
 }
 
-/** With its question mark; '' without one. */
+/** The URL's query including the `?`, or '' if it has none. */
 export function queryOf(url = ''): string {
   const mark = url.indexOf('?');
   return mark < 0 ? '' : url.slice(mark);
 }
 
-/** Writes to the list, which it returns. */
+/** Modifies the list in place and returns it. */
 export function changeHeaders(list: HeaderList, steps: readonly HeaderStep[] = []): HeaderList {
   for (const { verb, name, value } of steps) {
     let at = 0;

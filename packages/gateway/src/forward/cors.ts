@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { HeaderStep } from './change.js';
 
-/** Which pages of other origins may read answers. A list of `*` means all. */
+/** A CORS policy. `*` in a list allows everything. */
 export interface Cors {
   isOrigin(origin: string): boolean;
   readonly credentials: boolean;
@@ -11,12 +11,15 @@ export interface Cors {
   readonly maxAgeSeconds: number;
 }
 
-/** Whether a browser asks before it sends the request itself; that is for the gateway to answer. */
+/** Whether this is a CORS preflight request, which the gateway responds to itself. */
 export function isPreflight({ method, headers }: IncomingMessage): boolean {
   return method === 'OPTIONS' && headers.origin !== undefined && headers['access-control-request-method'] !== undefined;
 }
 
-/** What an answer says of it, in the place of what the pod may say. `*` is never said: browsers that send credentials do not take it. */
+/**
+ * The CORS response headers, which override the pod's. The request's origin, method and headers are
+ * echoed instead of `*`, which browsers reject for requests with credentials.
+ */
 export function corsSteps(cors: Cors, request: IncomingMessage): readonly HeaderStep[] {
   const { origin, 'access-control-request-method': method, 'access-control-request-headers': headers } = request.headers;
   const isAllowed = origin !== undefined && cors.isOrigin(origin);

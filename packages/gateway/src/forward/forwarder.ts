@@ -18,7 +18,10 @@ export class Forwarder {
     this.#clock = clock;
   }
 
-  /** Resolves when the whole response has been written, or a tunnel is open. @throws ForwardError */
+  /**
+   * Resolves when the whole response has been written, or a tunnel is open.
+   * @throws ForwardError
+   */
   async forward(exchange: Exchange, backend: Pick<Backend, 'endpoints' | 'isHttp2'>): Promise<void> {
     const { request, response, isUpgrade, options: { bodyBytesMax, isTls, isHttp2 = backend.isHttp2 } = {} } = exchange;
     if (bodyBytesMax !== undefined && Number(request.headers['content-length']) > bodyBytesMax) throw bodyTooLarge(bodyBytesMax);

@@ -15,7 +15,7 @@ const ownFields: ReadonlySet<string> = new Set([
 const isOwnField = (name: string): boolean => ownFields.has(name);
 const pseudonym = 'flotilla-gateway';
 
-/** A request's headers for a pod, with those that tell it who asked and how. */
+/** The request headers for a pod, with X-Forwarded-*, X-Real-IP and Via added. */
 export function requestHeaders(request: IncomingMessage, change?: Change): HeaderList {
   const { headers, httpVersion } = request;
   const client = clientAddress(request);
@@ -49,15 +49,15 @@ export function clientAddress({ socket }: IncomingMessage): string {
 }
 
 export function schemeOf({ socket }: IncomingMessage): 'http' | 'https' {
-  return (socket as Partial<TLSSocket>).encrypted === true ? 'https' : 'http'; // HTTPS servers' sockets alone have it
+  return (socket as Partial<TLSSocket>).encrypted === true ? 'https' : 'http'; // only TLS sockets have `encrypted`
 }
 
-/** As the client wrote it, with its port if there is one. */
+/** The client's Host or `:authority` header, including any port. */
 export function hostOf({ headers }: IncomingMessage): string {
   return headers.host ?? String(headers[':authority'] ?? '');
 }
 
-/** How many gateways like this one the request has come through. */
+/** The number of Flotilla gateways in the Via header, for loop detection. */
 export function hopsOf({ headers: { via } }: IncomingMessage): number {
   return via === undefined ? 0 : via.split(pseudonym).length - 1;
 }

@@ -28,7 +28,7 @@ async function serve(t: TestContext, listener: RequestListener): Promise<Server>
 
 const portOf = (server: Server) => (server.address() as AddressInfo).port;
 
-/** A gateway before one pod. */
+/** Starts a forwarder in front of one pod. */
 async function setUp(t: TestContext, listener: RequestListener, clock: Clock = testClock) {
   const pod = await serve(t, listener);
   const forwarder = new Forwarder(clock);
@@ -54,7 +54,7 @@ async function read(answer: IncomingMessage): Promise<string> {
   return Buffer.concat(chunks).toString();
 }
 
-test('a pod that has closed its idle connections gets the next request all the same', async (t) => {
+test('a request succeeds after the pod has closed its idle connections', async (t) => {
   const { pod, open } = await setUp(t, (_request, response) => response.end('here'));
   for (let i = 0; i < 30; i++) {
     const [answer] = (await once(open().end(), 'response')) as [IncomingMessage];
@@ -63,7 +63,7 @@ test('a pod that has closed its idle connections gets the next request all the s
   }
 });
 
-test('what a pod says goes on at once, and a client that leaves is told to the pod', async (t) => {
+test('streams the response, and closes the pod connection when the client disconnects', async (t) => {
   let left: Promise<unknown> = Promise.resolve();
   const { open } = await setUp(t, (_request, response) => {
     response.write('first');
@@ -77,17 +77,17 @@ test('what a pod says goes on at once, and a client that leaves is told to the p
   await left;
 });
 
-test('a pod may answer before it has read everything, and the client hears it', async (t) => {
+test('relays a response that the pod sends before reading the whole request body', async (t) => {
   const { open } = await setUp(t, (_request, response) => response.writeHead(413).end('too much'));
   const request = open({ method: 'POST', headers: { 'content-length': 50_000_000 } });
-  request.on('error', () => {}); // the rest has nowhere to go
+  request.on('error', () => {}); // the rest of the upload fails
   request.write(Buffer.alloc(1_000_000));
   const [answer] = (await once(request, 'response')) as [IncomingMessage];
   assert.deepEqual([answer.statusCode, await read(answer)], [413, 'too much']);
   request.destroy();
 });
 
-test('bodies go both ways whole, however they are sent', async (t) => {
+test('relays large bodies in both directions, with Content-Length or chunked', async (t) => {
   const { open } = await setUp(t, (request, response) => void request.pipe(response));
   const body = 'x'.repeat(3_000_000);
   for (const headers of [{ 'content-length': body.length }, { 'transfer-encoding': 'chunked' }]) {
@@ -98,7 +98,7 @@ test('bodies go both ways whole, however they are sent', async (t) => {
   }
 });
 
-test('what no pod could be asked is refused', async (t) => {
+test('rejects OPTIONS * with 400', async (t) => {
   const { open } = await setUp(t, (_request, response) => response.end());
   const [answer] = (await once(open({ method: 'OPTIONS', path: '*' }).end(), 'response')) as [IncomingMessage];
   assert.equal(answer.statusCode, 400);

@@ -13,13 +13,16 @@ export interface Copied {
   readonly change: Change | undefined;
 }
 
-/** Sends copies of requests to pods whose answers nobody reads. Whatever becomes of a copy, the request knows nothing of it. */
+/** Mirrors requests to pods and discards the responses. Failures never affect the original. */
 export class Mirrors {
   readonly #agent = new Agent({ keepAlive: true });
   readonly #roundRobin = new RoundRobin();
   #underWay = 0;
 
-  /** Before anybody reads the request. Its copy goes when its body has come whole; one too many, or too large, is left out. */
+  /**
+   * Call before the request body is read. The copy is sent once the body is complete, and is
+   * skipped above `mirrorsMax` or `mirrorBytesMax`.
+   */
   copy({ request, url, change }: Copied, endpoints: readonly Endpoint[]): void {
     const [endpoint] = this.#roundRobin.order(endpoints);
     if (endpoint === undefined || this.#underWay >= mirrorsMax) return;
@@ -36,7 +39,7 @@ export class Mirrors {
     }
     const chunks: Buffer[] = [];
     let size = 0;
-    request.pause(); // what listens to it would otherwise let the body flow before the pod is there
+    request.pause(); // or the 'data' listener would start the stream before the backend is connected
     request.on('data', (chunk: Buffer) => {
       size += chunk.length;
       if (size <= mirrorBytesMax) chunks.push(chunk);

@@ -5,12 +5,12 @@ import { headBytesMax, idleConnectionMs } from '../limits.js';
 export interface PodConnection {
   readonly origin: string;
   readonly client: Client;
-  /** It has carried a request before, and so may have been closed by the pod at this very moment. */
+  /** The connection has carried a request before, so the pod may be closing it as idle. */
   isReused: boolean;
   isIdle: boolean;
 }
 
-/** Connections to pods, used again while they are open: the last one that was given back goes out first. */
+/** A LIFO pool of keep-alive connections to pods. */
 export class PodConnections {
   readonly #idle = new Map<string, PodConnection[]>();
 
@@ -20,7 +20,7 @@ export class PodConnections {
     return connection;
   }
 
-  /** The answer to its request has come to its end. */
+  /** Returns a connection to the pool after its response has ended. */
   giveBack(connection: PodConnection): void {
     connection.isReused = true;
     connection.isIdle = true;
@@ -43,7 +43,7 @@ export class PodConnections {
     });
     const connection: PodConnection = { origin, client, isReused: false, isIdle: false };
     client.on('disconnect', () => {
-      connection.isReused = false; // a request that waits gets another socket
+      connection.isReused = false; // a pending request gets a new socket
       if (!connection.isIdle) return;
       const left = (this.#idle.get(origin) ?? []).filter((one) => one !== connection);
       if (left.length > 0) this.#idle.set(origin, left);
@@ -54,7 +54,7 @@ export class PodConnections {
   }
 }
 
-/** For one whose request has failed, too. */
+/** Closes a connection, whether or not its request failed. */
 export function end({ client }: PodConnection): void {
-  client.destroy().catch(() => {}); // it has told its request
+  client.destroy().catch(() => {}); // errors are reported through the request
 }

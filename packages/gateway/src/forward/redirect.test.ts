@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { changedPath } from './change.js';
 import { locationOf, type Redirect } from './redirect.js';
 
-// The table of the Gateway API's `replacePrefixMatch`; neither prefix has a slash at its end by then.
+// Cases of the Gateway API's `replacePrefixMatch`, with trailing slashes removed from prefixes.
 const prefixes: readonly (readonly [string, string, string, string])[] = [
   ['/foo/bar', '/foo', '/xyz', '/xyz/bar'],
   ['/foo', '/foo', '/xyz', '/xyz'],
@@ -14,7 +14,7 @@ const prefixes: readonly (readonly [string, string, string, string])[] = [
   ['/foo', '', '/xyz', '/xyz/foo'],
 ];
 for (const [path, prefix, replacement, changed] of prefixes)
-  test(`${path} with ${replacement || 'nothing'} for ${prefix || 'nothing'} is ${changed}`, () =>
+  test(`replacing the prefix ${prefix || 'nothing'} with ${replacement || 'nothing'} turns ${path} into ${changed}`, () =>
     assert.equal(changedPath({ prefix, replacement }, path), changed));
 
 const redirects: readonly (readonly [string, Partial<Redirect>, string])[] = [
@@ -28,5 +28,5 @@ const redirects: readonly (readonly [string, Partial<Redirect>, string])[] = [
   ['https', { scheme: 'https', path: { full: '/r' } }, 'https://a.test:30081/r?q'],
 ];
 for (const [scheme, redirect, location] of redirects)
-  test(`${scheme} with ${JSON.stringify(redirect)} leads to ${location}`, () =>
+  test(`${scheme} with ${JSON.stringify(redirect)} redirects to ${location}`, () =>
     assert.equal(locationOf({ code: 302, ...redirect }, { scheme, host: 'a.test:30081', path: '/p', query: '?q' }), location));

@@ -1,6 +1,6 @@
 import { changedPath, type PathChange } from './change.js';
 
-/** An answer that sends the client elsewhere. What is undefined stays as it is. */
+/** An HTTP redirect. Unset fields keep the request's values. */
 export interface Redirect {
   readonly code: number;
   readonly scheme?: string;
@@ -12,8 +12,9 @@ export interface Redirect {
 const defaultPorts: Readonly<Record<string, number>> = { http: 80, https: 443 };
 
 /**
- * The address to go to.
- * @param host as the client wrote it. Its port, which may be that of a node, is kept if nothing before the path changes.
+ * Builds the Location header.
+ * @param host the client's Host header. Its port, which may be a node port, is kept unless the
+ *   scheme, host or port changes.
  * @param path normalized
  * @param query with its question mark
  */

@@ -54,7 +54,11 @@ export class Relay {
     this.#restartTimer();
   }
 
-  /** @param isLast the headers end the stream, as in gRPC's Trailers-Only responses @throws Error if they are invalid for the client's protocol */
+  /**
+   * Sends the response headers to the client.
+   * @param isLast the headers end the stream, as in gRPC's Trailers-Only responses
+   * @throws Error if they are invalid for the client's protocol
+   */
   headers(code: number, headers: IncomingHttpHeaders, isLast = false): void {
     const { request, response, change } = this.exchange;
     const isHttp2 = request.httpVersionMajor === 2;

@@ -4,7 +4,7 @@ import type { Endpoint } from './backend.js';
 export class RoundRobin {
   readonly #positions = new WeakMap<readonly Endpoint[], number>();
 
-  /** All endpoints, starting with the one whose turn it is. */
+  /** Returns all endpoints, rotated to start at the next round-robin position. */
   order(endpoints: readonly Endpoint[]): readonly Endpoint[] {
     if (endpoints.length < 2) return endpoints;
     const first = this.#positions.get(endpoints) ?? 0;

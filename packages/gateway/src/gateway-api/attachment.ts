@@ -6,17 +6,17 @@ import type { Gateway, HTTPRoute, ParentRef } from './types.js';
 
 export interface Attachment {
   readonly listener: JudgedListener;
-  /** Those that the listener and the route have in common. */
+  /** The intersection of the listener's and the route's hostnames. */
   readonly hosts: readonly string[];
 }
 
-/** Where a route is attached to a Gateway that it names, and whether it is at all. */
+/** A route's `Accepted` condition for one parentRef, and the listeners it attaches to. */
 export interface Attached {
   readonly verdict: Verdict;
   readonly attachments: readonly Attachment[];
 }
 
-/** Labels of a namespace; undefined when there is none of that name. */
+/** Returns a namespace's labels, or undefined if it does not exist. */
 export type LabelsOf = (namespace: string) => Readonly<Record<string, string>> | undefined;
 
 export function attach(
@@ -54,7 +54,7 @@ function allows(
   try {
     return labels !== undefined && matchesLabelSelector(selector, labels);
   } catch {
-    return false; // the listener's own condition tells of its selector
+    return false; // the listener's `Accepted` condition reports the invalid selector
   }
 }
 

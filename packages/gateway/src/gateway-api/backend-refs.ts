@@ -2,7 +2,7 @@ import type { Destination } from '../routing/rule.js';
 import type { Grants } from './grants.js';
 import { apiGroup, type BackendRef } from './types.js';
 
-/** Where a route's reference leads; with the reason for `ResolvedRefs` when it may not lead there. */
+/** Resolves a backendRef. An invalid or forbidden one gets a `refusal` for `ResolvedRefs`. */
 export function destinationOf(ref: BackendRef, routeNamespace: string, grants: Grants): Destination {
   const { group = '', kind = 'Service', name, namespace = routeNamespace, port } = ref;
   const destination = {

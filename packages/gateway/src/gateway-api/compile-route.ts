@@ -8,23 +8,23 @@ import { type MatchPart, readMatch } from './route-matches.js';
 import { RouteProblem } from './route-problem.js';
 import type { BackendRef, HTTPRoute, RouteRule } from './types.js';
 
-/** A rule but for its hosts, which depend on the route's parents as well. */
+/** A rule without its hosts, which also depend on the route's parents. */
 export interface RoutePart extends MatchPart {
   readonly action: Action;
 }
 
 export interface CompiledRoute {
   readonly parts: readonly RoutePart[];
-  /** What cannot be served, by the place of its rule. */
+  /** The errors of invalid rules, by rule index. */
   readonly problems: ReadonlyMap<number, RouteProblem>;
   readonly ruleCount: number;
-  /** What is served, though hardly anybody means it so. */
+  /** Warnings about rules that are served but are probably mistakes. */
   readonly doubts: readonly string[];
-  /** Everything that the route refers to. */
+  /** All backends that the route references, including mirrors. */
   readonly destinations: readonly Destination[];
 }
 
-/** What a route says, whatever its parents say to it. Never throws: definitions may let anything in. */
+/** Compiles a route independently of its parents. Never throws, since the CRD may be lax. */
 export function compileRoute(route: HTTPRoute, grants: Grants, compile: CompilePattern): CompiledRoute {
   const compiler = new RouteCompiler(route.metadata.namespace ?? '', grants, compile);
   const rules = Array.isArray(route.spec?.rules) ? (route.spec.rules as readonly RouteRule[]) : [{}];
@@ -58,7 +58,9 @@ class RouteCompiler {
     }
   }
 
-  /** Requests for a rule whose filters cannot be applied must not pass without them, nor fall to another rule. */
+  /**
+   * A rule with invalid filters returns 500: its requests must not skip them or match another rule.
+   */
   #actionOf(at: number, rule: RouteRule, match: MatchPart, matchCount: number): Action {
     const prefix = match.pathType === 'Prefix' && matchCount <= 1 ? match.path : undefined;
     try {

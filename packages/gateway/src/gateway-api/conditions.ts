@@ -1,9 +1,9 @@
 import type { Condition } from '@flotilla/api';
 
-/** Whoever refers to a hundred lost Services need not read of each. */
+/** Truncates condition messages, which could otherwise list hundreds of missing Services. */
 const messageLengthMax = 2_000;
 
-/** A condition without its times. */
+/** A condition without `lastTransitionTime` and `observedGeneration`. */
 export interface Verdict {
   readonly type: string;
   readonly isTrue: boolean;
@@ -11,7 +11,7 @@ export interface Verdict {
   readonly message: string;
 }
 
-/** Fine: the reason is the type's own name. */
+/** A True condition whose reason equals its type. */
 export function good(type: string, message = ''): Verdict {
   return { type, isTrue: true, reason: type, message };
 }
@@ -21,8 +21,8 @@ export function bad(type: string, reason: string, message: string): Verdict {
 }
 
 /**
- * The conditions with these verdicts among them; others stay as they are, but for `outdated` types.
- * `lastTransitionTime` moves to `now` only when a status changes.
+ * Merges verdicts into conditions. Other conditions are kept, unless their type is in `outdated`.
+ * `lastTransitionTime` becomes `now` only when the status changes.
  */
 export function withVerdicts(
   old: readonly Condition[] | undefined,

@@ -12,18 +12,18 @@ export interface Filters {
   readonly mirrors: readonly MirrorFilter[];
 }
 
-/** What a connection's two ends agree on between themselves: changing it would garble messages. */
+/** Hop-by-hop and framing headers, which filters may not change because that corrupts messages. */
 const framing: ReadonlySet<string> = new Set([
   ...['connection', 'content-length', 'expect', 'keep-alive', 'te', 'trailer', 'transfer-encoding', 'upgrade', 'via'],
 ]);
 const redirectCodes: readonly number[] = [301, 302, 303, 307, 308];
 const headerName = /^[\w!#$%&'*+.^`|~-]+$/;
-/** Line breaks and other control characters would end the header, or the message. */
+/** Excludes line breaks and other control characters, which would allow header injection. */
 const headerValue = /^[\t\x20-\x7e\x80-\xff]*$/;
 
 /**
- * What a list of filters does to requests.
- * @param prefix what the rule's path begins with, if that is all it says of it
+ * Validates and compiles a list of filters.
+ * @param prefix the rule's path prefix, if its only match is a PathPrefix
  * @throws RouteProblem
  */
 export function readFilters(filters: readonly RouteFilter[], prefix: string | undefined): Filters {

@@ -35,7 +35,7 @@ const to = (name: string, more: object = {}) => ({ name, port: 80, ...more });
 const find = <T>(what: keyof typeof definitions, name: string, namespace = 'default') =>
   gateway.cluster.storage.get(definitions[what], namespace, name) as unknown as Persisted & T;
 
-/** `Accepted=True/Accepted`, … */
+/** Formats conditions as `Accepted=True/Accepted`. */
 const texts = (conditions: readonly Condition[] = []) =>
   conditions.map(({ type, status, reason }) => `${type}=${status}/${reason}`);
 const ofRoute = (name: string, namespace?: string) =>
@@ -61,7 +61,7 @@ before(async () => {
 });
 after(() => gateway.stop());
 
-test('it begins when the kinds are there, ends when they go, and begins again', { timeout: 60_000 }, async () => {
+test('serves routes once the CRDs are installed, stops when they are deleted, and resumes', { timeout: 60_000 }, async () => {
   const { cluster } = gateway;
   const begin = async () => {
     define(cluster);
@@ -75,7 +75,7 @@ test('it begins when the kinds are there, ends when they go, and begins again', 
   await begin();
 });
 
-test('Gateways tell what is served of them', async () => {
+test('reports addresses, conditions and attached routes in Gateway and GatewayClass status', async () => {
   const { storage } = gateway.cluster;
   storage.create(kinds.secrets, 'default', {
     ...{ metadata: { name: 'safe' }, type: 'kubernetes.io/tls', data: gateway.certificate('safe', 'safe.test') },
@@ -97,7 +97,7 @@ test('Gateways tell what is served of them', async () => {
   assert.equal(listener('http')?.conditions[0]?.observedGeneration, 1);
 });
 
-test('a route changes requests and answers on their way, and its status is written once', async () => {
+test('applies header, rewrite and redirect filters, and does not rewrite an unchanged route status', async () => {
   const headers = { set: [{ name: 'X-Mark', value: 'set' }], remove: ['X-Old'] };
   route('changing', 'changing.test', [
     {
@@ -154,7 +154,7 @@ test('a route changes requests and answers on their way, and its status is writt
   assert.equal(find<HTTPRoute>('routes', 'changing').metadata.resourceVersion, resourceVersion);
 });
 
-test('what is missing answers 500, what has no pods 503, and other namespaces must agree', async () => {
+test('returns 500 for a missing backend or ReferenceGrant, and 503 for a Service without endpoints', async () => {
   gateway.serve('empty', []);
   gateway.serve('theirs', [await gateway.startPod((_request, response) => response.end('theirs'))], undefined, 'far');
   const rule = (path: string, ref: object) => ({ matches: [{ path: { value: path } }], backendRefs: [to('none', ref)] });
@@ -177,12 +177,12 @@ test('what is missing answers 500, what has no pods 503, and other namespaces mu
   await answers('missing.test', '/theirs', 500);
 });
 
-test('requests are copied whole, spread by weight, and given up in time', async () => {
+test('mirrors requests with their body, splits traffic by weight and enforces the request timeout', async () => {
   const copies: string[] = [];
   gateway.serve('copies', [
     await gateway.startPod(async (request, response) => {
       copies.push(`${request.method} ${request.url} ${await read(request)}`);
-      response.destroy(); // nobody minds
+      response.destroy(); // a failing mirror must not affect the client
     }),
   ]);
   gateway.serve('slow', [await gateway.startPod(() => {})]);
@@ -204,7 +204,7 @@ test('requests are copied whole, spread by weight, and given up in time', async 
   assert.equal((await gateway.get('ways.test', '/slow')).code, 504);
 });
 
-test('pages of other origins are let in as the route says, whatever the pod says', async () => {
+test('the CORS filter allows only the listed origins and overrides the headers of the pod', async () => {
   gateway.serve('open', [
     await gateway.startPod((_request, response) => response.writeHead(200, { 'access-control-allow-origin': '*' }).end()),
   ]);
@@ -228,7 +228,7 @@ test('pages of other origins are let in as the route says, whatever the pod says
   assert.deepEqual(await preflight('https://else.test'), [204, undefined, undefined]);
 });
 
-test('HTTPS has the certificate of its listener, and only the routes that may be there', async () => {
+test('an HTTPS listener serves its certificate and only the routes attached to it', async () => {
   route('safe', 'safe.test', [{ backendRefs: [to('other')] }]);
   const ask = async (servername: string) => {
     const request = askSecurely({
@@ -241,7 +241,7 @@ test('HTTPS has the certificate of its listener, and only the routes that may be
   assert.match(await ask('plain.test'), /^gateway: 404 /);
 });
 
-test('bad input is told, and harms nobody else', async () => {
+test('reports invalid routes in their status without affecting other routes', async () => {
   const pattern = (value: string) => [{ matches: [{ path: { type: 'RegularExpression', value } }], backendRefs: [to('echo')] }];
   route('good-pattern', 'patterns.test', pattern('/user/[0-9]+'));
   route('no-pattern', 'bad.test', pattern('(('));
@@ -264,7 +264,7 @@ test('bad input is told, and harms nobody else', async () => {
   assert.deepEqual(ofRoute('orphan'), []);
 });
 
-test('entries of other controllers stay, and ours go with their parent', async () => {
+test('keeps the route status entries of other controllers, and removes its own when the Gateway is deleted', async () => {
   const others = { parentRef: { name: 'elsewhere' }, controllerName: 'example.com/other', conditions: [] };
   route('shared', 'shared.test', [{ backendRefs: [to('echo')] }]);
   await eventually('it is told', () => ofRoute('shared').length > 0);

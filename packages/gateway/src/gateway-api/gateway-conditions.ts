@@ -4,7 +4,10 @@ import type { JudgedListener } from './listeners.js';
 import { rejectionOf } from './rejections.js';
 import type { Gateway } from './types.js';
 
-/** `Accepted` and `Programmed`. @param addresses where all Gateways are reached */
+/**
+ * Computes a Gateway's `Accepted` and `Programmed` conditions.
+ * @param addresses the published addresses, which all Gateways share
+ */
 export function gatewayConditions(
   gateway: Persisted<Gateway>,
   listeners: readonly JudgedListener[],
@@ -18,7 +21,7 @@ export function gatewayConditions(
   ];
 }
 
-/** Served are the listeners that are good, if there is one. */
+/** A Gateway is accepted if at least one of its listeners is. */
 function acceptedOf(listeners: readonly JudgedListener[]): Verdict {
   const invalid = listeners.filter(({ isAccepted }) => !isAccepted).map(({ listener }) => listener.name);
   if (invalid.length === 0 && listeners.length > 0) return good('Accepted');

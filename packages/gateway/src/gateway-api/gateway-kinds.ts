@@ -6,7 +6,7 @@ import { type Listeners, OptionalKind } from './optional-kind.js';
 import type { GatewayObjects } from './plan.js';
 import { type Gateway, type GatewayClass, gatewayTypes, type HTTPRoute, type ReferenceGrant } from './types.js';
 
-/** The Gateway API's objects, while a cluster has such kinds. */
+/** Watches the Gateway API resources while their CRDs are installed. */
 export class GatewayKinds {
   readonly #factory: InformerFactory;
   readonly #listeners: Listeners;
@@ -14,10 +14,12 @@ export class GatewayKinds {
   readonly gateways: OptionalKind<Gateway>;
   readonly routes: OptionalKind<HTTPRoute>;
   readonly grants: OptionalKind<ReferenceGrant>;
-  /** Labels of namespaces matter to Gateways alone. */
+  /** Started once the Gateway CRD exists, since only `allowedRoutes` needs namespace labels. */
   #namespaces: Informer<Namespace> | undefined;
 
-  /** @param factory of their own: whoever waits for its others does not wait for these */
+  /**
+   * @param factory a dedicated one, so that waiting for the core informers does not include these
+   */
   constructor(factory: InformerFactory, listeners: Listeners) {
     this.#factory = factory;
     this.#listeners = listeners;
@@ -34,10 +36,10 @@ export class GatewayKinds {
     );
   }
 
-  /** Until all there is now is known, but not for ever: Ingresses do not wait for a server that refuses to tell. */
+  /** Waits up to `firstListsMs` for the informers, so that failing lists do not block Ingresses. */
   async synced(signal: AbortSignal): Promise<void> {
     const limit = AbortSignal.any([signal, AbortSignal.timeout(firstListsMs)]);
-    // First whether there are such kinds, then their objects.
+    // The CRD informers sync first, and then start the informers of their resources.
     for (const _ of ['definitions', 'objects']) await this.#factory.synced(limit).catch(() => {});
   }
 

@@ -3,11 +3,11 @@ import type { ReferenceGrant } from './types.js';
 
 export interface Reference {
   readonly from: { readonly group: string; readonly kind: string; readonly namespace: string };
-  /** Of the core group. */
+  /** An object in the core API group. */
   readonly to: { readonly kind: 'Secret' | 'Service'; readonly namespace: string; readonly name: string };
 }
 
-/** Who may refer to objects of other namespaces, as those namespaces' ReferenceGrants say. */
+/** Checks cross-namespace references against the target namespace's ReferenceGrants. */
 export class Grants {
   readonly #byNamespace = new Map<string, Persisted<ReferenceGrant>[]>();
 

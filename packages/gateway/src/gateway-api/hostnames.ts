@@ -1,10 +1,13 @@
-/** Whether every host that `specific` means is one of `general`: names, `*.wildcards` of any depth, or '' for all hosts. */
+/**
+ * Whether `general` matches every host that `specific` does. Each is a hostname, a `*.` wildcard of
+ * any depth, or '' for all hosts.
+ */
 export function covers(general: string, specific: string): boolean {
   if (general === '' || general === specific) return true;
   return general.startsWith('*.') && specific.endsWith(general.slice(1));
 }
 
-/** The hosts that a listener and a route have in common; undefined: none. */
+/** The narrower of two hostnames, or undefined if they do not intersect. */
 export function intersection(one: string, other: string): string | undefined {
   if (covers(one, other)) return other;
   return covers(other, one) ? one : undefined;

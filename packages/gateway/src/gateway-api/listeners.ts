@@ -5,7 +5,7 @@ import type { Grants } from './grants.js';
 import { rejectionOf } from './rejections.js';
 import { apiGroup, type Gateway, type GroupKindRef, type Listener } from './types.js';
 
-/** A listener, and what became of it. */
+/** A listener with its validation results. */
 export interface JudgedListener {
   readonly listener: Listener;
   /** In lower case; '' for every host. */
@@ -13,7 +13,7 @@ export interface JudgedListener {
   readonly kinds: readonly GroupKindRef[];
   readonly verdicts: readonly Verdict[];
   readonly isAccepted: boolean;
-  /** Which server requests for it come by; undefined: it is not served. */
+  /** The server that handles the listener; undefined if it is not programmed. */
   readonly server: 'http' | 'https' | undefined;
   /** `namespace/name` of the Secret. */
   readonly certificate: string | undefined;
@@ -21,12 +21,12 @@ export interface JudgedListener {
 
 export interface ListenerDeps {
   readonly grants: Grants;
-  /** What is wrong with a Secret, by `namespace/name`; undefined: nothing. */
+  /** Returns why the Secret `namespace/name` is unusable, or undefined if it is valid. */
   secretProblemOf(key: string): string | undefined;
 }
 
 const httpRoute: GroupKindRef = { group: apiGroup, kind: 'HTTPRoute' };
-/** What the two servers are to the outside, whatever port of this machine they listen on. */
+/** The external ports of the two servers, regardless of which local ports they bind. */
 const ports: Readonly<Record<string, number>> = { HTTP: 80, HTTPS: 443 };
 
 export function judgeListeners(gateway: Persisted<Gateway>, deps: ListenerDeps): readonly JudgedListener[] {
@@ -89,7 +89,9 @@ function selectorProblem(selector: LabelSelector | undefined): string | undefine
   }
 }
 
-/** A request must belong to one listener. Of those that cannot be told apart, none is served. */
+/**
+ * Computes `Conflicted`. A request must match one listener, so all conflicting ones are rejected.
+ */
 function conflictOf(listener: Listener, all: readonly Listener[]): Verdict {
   const isKnown = ({ protocol }: Listener) => Object.hasOwn(ports, protocol);
   const others = isKnown(listener) ? all.filter((one) => one !== listener && one.port === listener.port && isKnown(one)) : [];
@@ -101,7 +103,7 @@ function conflictOf(listener: Listener, all: readonly Listener[]): Verdict {
   return bad('Conflicted', 'NoConflicts', '');
 }
 
-/** The first reference counts: there is one certificate a listener. */
+/** Resolves the first certificateRef; a listener has only one certificate. */
 function certificateOf(
   { metadata }: Persisted<Gateway>,
   { tls }: Listener,

@@ -7,15 +7,15 @@ import {
 } from '@flotilla/api';
 import { type Informer, type InformerFactory, keyOf } from '@flotilla/client';
 
-/** Who wants to know that something is other than before. */
+/** Change callbacks. */
 export interface Listeners {
-  /** What objects say, or whether there are such kinds. */
+  /** An object was added or deleted, its spec changed, or a CRD was installed or removed. */
   changed(): void;
-  /** No more than a status or metadata. */
+  /** Only an object's status or metadata changed. */
   touched(): void;
 }
 
-/** Objects of a kind that users may define, and may remove again: whatever there is at the moment. */
+/** Watches a custom resource whose CRD may be installed or removed at any time. */
 export class OptionalKind<T extends KubernetesObject> {
   readonly #factory: InformerFactory;
   readonly #types: readonly ResourceType<T>[];
@@ -23,7 +23,7 @@ export class OptionalKind<T extends KubernetesObject> {
   readonly #listeners: Listeners;
   #served: { readonly type: ResourceType<T>; readonly informer: Informer<T>; readonly stop: () => void } | undefined;
 
-  /** @param types the versions that are understood, the best first */
+  /** @param types the supported API versions, in order of preference */
   constructor(factory: InformerFactory, types: readonly ResourceType<T>[], listeners: Listeners) {
     this.#factory = factory;
     this.#types = types;
@@ -40,7 +40,7 @@ export class OptionalKind<T extends KubernetesObject> {
     this.#definitions.synced(new AbortController().signal).then(listeners.changed);
   }
 
-  /** Whether `list` tells all there is. */
+  /** Whether `list` is complete. */
   get hasSynced(): boolean {
     return this.#definitions.hasSynced && this.#served?.informer.hasSynced !== false;
   }
@@ -50,7 +50,7 @@ export class OptionalKind<T extends KubernetesObject> {
     return this.#served?.type;
   }
 
-  /** As it is now. */
+  /** Returns the informer's current version of an object. */
   readonly latest = (object: Persisted<T>): Persisted<T> | undefined => this.#served?.informer.get(keyOf(object));
 
   list(): readonly Persisted<T>[] {
@@ -72,7 +72,7 @@ export class OptionalKind<T extends KubernetesObject> {
     const informer = this.#factory.informer(type);
     const gone = new AbortController();
     const { changed, touched } = this.#listeners;
-    informer.synced(gone.signal).then(changed, () => {}); // of an empty list nothing else tells
+    informer.synced(gone.signal).then(changed, () => {}); // an empty list calls no handler
     const removeHandler = informer.addHandler({
       ...{ added: changed, deleted: changed },
       updated: ({ metadata }, next) => (metadata.generation === next.metadata.generation ? touched() : changed()),

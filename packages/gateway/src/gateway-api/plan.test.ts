@@ -11,11 +11,11 @@ import { routeConditions } from './route-conditions.js';
 import type { Gateway, GatewayClass, HTTPRoute, Listener, ReferenceGrant, RouteMatch, RouteRule } from './types.js';
 
 let made = 0;
-/** Each is a minute younger than the one before. */
+/** Builds an object that is one minute newer than the previous one. */
 function object<T extends KubernetesObject>(name: string, spec: object, namespace = 'n'): Persisted<T> {
   const creationTimestamp = new Date(Date.UTC(2026, 0, 1, 0, ++made)).toISOString();
   const metadata = { name, namespace, uid: `${made}`, resourceVersion: '1', creationTimestamp };
-  return { apiVersion: '', kind: '', metadata, spec } as unknown as Persisted<T>; // the specification is the kind's
+  return { apiVersion: '', kind: '', metadata, spec } as unknown as Persisted<T>; // callers pass a spec of kind T
 }
 
 const ours = object<GatewayClass>('flotilla', { controllerName: 'flotilla.local/gateway' }, '');
@@ -85,10 +85,10 @@ const requests: readonly (readonly [string, Record<string, string>, string | und
   ['GET test/b', {}, undefined],
 ];
 for (const [request, headers, service] of requests)
-  test(`${request} ${JSON.stringify(headers)} leads to ${service}`, () =>
+  test(`routes ${request} ${JSON.stringify(headers)} to ${service}`, () =>
     assert.equal(serviceFor(precedence, request, headers), service));
 
-test('a request belongs to the most specific listener of a Gateway alone', () => {
+test('a request matches only routes of the most specific listener', () => {
   const gateway = web(http(), http({ name: 'wild', hostname: '*.foo.test' }), http({ name: 'one', hostname: 'a.foo.test' }));
   const { rules, gateways } = plan(gateway, [
     route([], [to('any', path('PathPrefix', '/any')), to('any-rest')], { sectionName: 'http' }),
@@ -109,7 +109,7 @@ test('a request belongs to the most specific listener of a Gateway alone', () =>
   ]);
 });
 
-test('of an Ingress and a route that say the same, the older one counts', () => {
+test('the older object wins when an Ingress and an HTTPRoute have the same host and path', () => {
   const ingress = (name: string) => {
     const backend = { service: { name, port: { number: 80 } } };
     const rules = [{ host: 'foo.test', http: { paths: [{ path: '/', pathType: 'Prefix', backend }] } }];
@@ -125,7 +125,7 @@ test('of an Ingress and a route that say the same, the older one counts', () => 
   assert.match(conflicts.join(), /^"foo.test\/" conflicts with the older HTTPRoute "n\/r\d+", which takes precedence$/);
 });
 
-/** `http: Accepted=False/PortUnavailable, …`: what is not as it should be. */
+/** Lists each listener's failing conditions, such as `http: Accepted/PortUnavailable`. */
 function complaints({ gateways }: Plan): readonly string[] {
   return gateways.flatMap(({ listeners }) =>
     listeners.map(({ listener, verdicts }) => {
@@ -254,7 +254,7 @@ for (const [what, listener, given, reason] of attachments)
     assert.equal(verdicts.find(({ type }) => type === 'Accepted')?.reason, reason);
   });
 
-test('Gateways that ask for what is not there are told so', () => {
+test('Gateway conditions report unusable addresses, a parametersRef and missing listeners', () => {
   const reasons = (spec: object, addresses = ['192.0.2.1']) => {
     const gateway = object<Gateway>('web', { gatewayClassName: 'flotilla', listeners: [http()], ...spec });
     const [planned] = plan(gateway, []).gateways;
@@ -269,7 +269,7 @@ test('Gateways that ask for what is not there are told so', () => {
   assert.deepEqual(reasons({ listeners: [] }), ['ListenersNotValid', 'Invalid']);
 });
 
-test('thousands of routes are planned in no time that anybody waits for', () => {
+test('plans 3,000 routes in under 2 s of CPU time', () => {
   const routes = Array.from({ length: 3_000 }, (_, i) =>
     route([`h${i % 100}.test`], [to('a', path('PathPrefix', `/p${i}`)), to('b')]),
   );

@@ -14,7 +14,7 @@ import { apiGroup, type Gateway, type GatewayClass, type HTTPRoute, type ParentR
 
 export const controllerName = 'flotilla.local/gateway';
 
-/** Everything that says what is to be served. */
+/** The Gateway API objects from which a plan is computed. */
 export interface GatewayObjects {
   readonly classes: readonly Persisted<GatewayClass>[];
   readonly gateways: readonly Persisted<Gateway>[];
@@ -32,15 +32,15 @@ export interface PlannedGateway {
 export interface PlannedRoute {
   readonly route: Persisted<HTTPRoute>;
   readonly compiled: CompiledRoute;
-  /** Those that are Gateways of ours. */
+  /** The parentRefs that refer to this controller's Gateways. */
   readonly parents: readonly { readonly parentRef: ParentRef; readonly attached: Attached }[];
 }
 
-/** What is served, and what can be told of the objects that say it. */
+/** The rules and certificates to serve, and the data for status updates. */
 export interface Plan {
   readonly rules: readonly Rule[];
   readonly certificates: readonly CertificateClaim[];
-  /** Of this controller, as all that follows. */
+  /** Only this controller's classes; `gateways` likewise. */
   readonly classes: readonly Persisted<GatewayClass>[];
   readonly gateways: readonly PlannedGateway[];
   readonly routes: readonly PlannedRoute[];
@@ -56,7 +56,7 @@ export interface PlanDeps {
   readonly compile: CompilePattern;
 }
 
-/** Pure: the same objects make the same plan. */
+/** Computes the plan. A pure function of its arguments. */
 export function planGateways(objects: GatewayObjects, deps: PlanDeps): Plan {
   const planner = new Planner(new Grants(objects.grants), deps);
   const classes = objects.classes.filter(({ spec }) => spec?.controllerName === controllerName);
@@ -135,12 +135,12 @@ class Planner {
 
 const nothing: CompiledRoute = { parts: [], problems: new Map(), ruleCount: 0, doubts: [], destinations: [] };
 
-/** Whether the route has a rule that is as it should be; if not, the others are not served either. */
+/** Whether the route has at least one valid rule. If not, none of its rules are served. */
 export function isServed({ problems, ruleCount }: CompiledRoute): boolean {
   return problems.size < ruleCount;
 }
 
-/** A route that names a Gateway twice is attached to a listener once. */
+/** Deduplicates by listener, since several parentRefs may select the same one. */
 function uniqueListeners<A extends { readonly listener: JudgedListener }>(attachments: readonly A[]): Iterable<A> {
   return new Map(attachments.map((one) => [one.listener, one])).values();
 }

@@ -7,7 +7,7 @@ export function classVerdict({ spec }: GatewayClass): Verdict {
   return bad('Accepted', 'InvalidParameters', 'parametersRef is not supported');
 }
 
-/** What is wrong with a Gateway as a whole, so that none of its listeners is served; undefined: nothing. */
+/** Returns the condition that rejects a Gateway with all its listeners, if there is one. */
 export function rejectionOf({ spec }: Persisted<Gateway>): Verdict | undefined {
   if (spec.infrastructure?.parametersRef !== undefined)
     return bad('Accepted', 'InvalidParameters', 'parametersRef is not supported');

@@ -8,8 +8,8 @@ import type { BackendRef, MirrorFilter, RouteRule } from './types.js';
 import { weightedChoice } from './weighted-choice.js';
 
 /**
- * What a rule does with its requests.
- * @param prefix what their paths begin with, if that is all the rule says of them
+ * Compiles a rule's filters, backends and timeouts.
+ * @param prefix the rule's path prefix, if its only match is a PathPrefix
  * @throws RouteProblem
  */
 export function actionOf(
@@ -34,7 +34,7 @@ export function actionOf(
   };
 }
 
-/** A redirect that changes nothing: of the method, it may, so that it is no mistake for sure. */
+/** Whether a redirect leaves the URL unchanged. Not an error, since it may change the method. */
 export function leadsToItself({ filters = [] }: RouteRule): boolean {
   return filters.some(({ requestRedirect: one }) => {
     if (one === undefined) return false;
@@ -55,12 +55,15 @@ function mirrorOf({ percent, fraction }: MirrorFilter, destination: Destination)
   return { destination, isDue: () => next() === true };
 }
 
-/** Of both limits the shorter one: a request is sent to one pod. 0: none; undefined: nothing is said of it. */
+/**
+ * The shorter of the two timeouts, since a request goes to one pod.
+ * @returns 0 if disabled; undefined if neither is set
+ */
 function timeoutOf({ request, backendRequest }: RouteRule['timeouts'] = {}): number | undefined {
   const limits = [request, backendRequest].flatMap((text) => (text === undefined ? [] : durationMs(text)));
   if (limits.length === 0) return undefined;
   const shortest = Math.min(...limits.filter((ms) => ms > 0));
-  return shortest > timerMsMax ? 0 : shortest; // whoever allows more allows everything
+  return shortest > timerMsMax ? 0 : shortest; // a timeout beyond the timer range is disabled
 }
 
 function durationMs(text: string): number {

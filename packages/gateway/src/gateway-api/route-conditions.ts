@@ -5,7 +5,7 @@ import type { CompiledRoute } from './compile-route.js';
 import { bad, good, type Verdict } from './conditions.js';
 import { isServed, type PlannedRoute } from './plan.js';
 
-/** What a route is told of one of its parents. */
+/** Computes a route's status conditions for one parent. */
 export function routeConditions(
   { compiled }: PlannedRoute,
   { verdict }: Attached,

@@ -4,13 +4,13 @@ import type { Rule } from '../routing/rule.js';
 import { RouteProblem } from './route-problem.js';
 import type { HTTPRoute, RouteMatch, ValueMatch } from './types.js';
 
-/** The part of a rule that says which requests it is for, but for their host. */
+/** A rule's match conditions, except the host. */
 export type MatchPart = Pick<Rule, 'path' | 'pathType' | 'isPath' | 'match'>;
 
 const methods = ['GET', 'HEAD', 'POST', 'PUT', 'DELETE', 'CONNECT', 'OPTIONS', 'TRACE', 'PATCH'];
 const expression = 'RegularExpression';
 
-/** Whether serving the route takes regular expressions. */
+/** Whether the route uses regular expressions. */
 export function hasPatterns({ spec }: HTTPRoute): boolean {
   return JSON.stringify(spec ?? {}).includes(`"${expression}"`); // works for a malformed route too
 }
@@ -41,7 +41,7 @@ function readPath(
   return type === 'Exact' ? { pathType: type, path: value } : { pathType: 'Prefix', path: value.replace(/\/+$/, '') };
 }
 
-/** Of several for one name, the first counts. */
+/** Compiles header or query parameter matches. If a name repeats, only the first entry counts. */
 function testsOf(matches: readonly ValueMatch[], compile: CompilePattern): readonly ValueTest[] {
   const firsts = matches.filter(({ name }, i) => matches.findIndex((one) => one.name === name) === i);
   return firsts.map(({ type = 'Exact', name, value }) => {

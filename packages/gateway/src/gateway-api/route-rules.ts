@@ -6,7 +6,7 @@ import { covers } from './hostnames.js';
 import type { JudgedListener } from './listeners.js';
 import type { HTTPRoute } from './types.js';
 
-/** Hosts of one server, but for those that another listener has taken. */
+/** A hostname on one server, excluding `others`, which belong to more specific listeners. */
 interface Site {
   readonly server: 'http' | 'https';
   readonly host: string;
@@ -14,8 +14,9 @@ interface Site {
 }
 
 /**
- * A route's rules for the hosts of the listeners that it is attached to.
- * @param attachments each with all listeners of its Gateway: a request is for the most specific one alone
+ * Expands a route into rules for the hostnames of the listeners that it is attached to.
+ * @param attachments each with all listeners of its Gateway, since a request matches only the most
+ *   specific one
  */
 export function routeRules(
   route: Persisted<HTTPRoute>,

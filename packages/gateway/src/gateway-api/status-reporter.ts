@@ -20,11 +20,11 @@ export interface StatusReporterDeps {
   readonly recorder: Pick<EventRecorder, 'warning'>;
   readonly backends: Pick<Backends, 'find'>;
   readonly kinds: Pick<GatewayKinds, 'classes' | 'gateways' | 'routes'>;
-  /** Where all Gateways are reached. */
+  /** The published addresses, which all Gateways share. */
   readonly addresses: readonly string[];
 }
 
-/** Writes into the Gateway API's objects what became of them, if they do not say so already. */
+/** Updates the status of GatewayClasses, Gateways and HTTPRoutes when it differs. */
 export class StatusReporter {
   readonly #deps: StatusReporterDeps;
   readonly #warned = new WeakSet<Persisted>();
@@ -44,7 +44,7 @@ export class StatusReporter {
     for (const one of routes) await this.#write(kinds.routes, one.route, (latest) => this.#routeStatus(one, latest, now), signal);
   }
 
-  /** Once for each version of an object. */
+  /** Emits a Warning event once per object version. */
   #warn(object: Persisted, message: string): void {
     if (!this.#warned.has(object)) this.#deps.recorder.warning(object, 'Malformed', message);
     this.#warned.add(object);
@@ -66,7 +66,7 @@ export class StatusReporter {
     };
   }
 
-  /** What other controllers have written stays where it is. */
+  /** Preserves the `status.parents` entries of other controllers. */
   #routeStatus(planned: PlannedRoute, { status, metadata }: HTTPRoute, now: string): HTTPRoute['status'] {
     const before = status?.parents ?? [];
     const ours = before.filter((one) => one.controllerName === controllerName);
@@ -80,7 +80,7 @@ export class StatusReporter {
     return { ...status, parents: [...before.filter((one) => one.controllerName !== controllerName), ...next] };
   }
 
-  /** Of an object that has changed since it was planned, the next plan tells. */
+  /** Skips an object whose generation changed since planning; the next plan covers it. */
   async #write<T extends KubernetesObject & { readonly status?: object }>(
     { type, latest: latestOf }: Pick<OptionalKind<T>, 'type' | 'latest'>,
     planned: Persisted<T>,
@@ -100,7 +100,7 @@ export class StatusReporter {
     try {
       await this.#deps.client.resource(type).updateStatus({ ...latest, status }, { signal });
     } catch (error) {
-      // Somebody else has written it, or it is gone: the next change tells.
+      // The object was updated or deleted, and that watch event triggers another report.
       if (signal.aborted || hasReason(error, 'Conflict', 'NotFound')) return;
       this.#deps.log.warn({ err: error, kind: latest.kind, name: latest.metadata.name }, 'failed to update status');
     }

@@ -1,6 +1,9 @@
 import type { Condition, KubernetesObject, LabelSelector, ResourceType } from '@flotilla/api';
 
-/** The parts of the Gateway API that are read here. Its definitions are the user's, so that any member may be missing. */
+/**
+ * This file declares the subset of the Gateway API that the gateway reads. Users install the CRDs,
+ * so any field may be missing.
+ */
 export const apiGroup = 'gateway.networking.k8s.io';
 
 export interface GatewayClass extends KubernetesObject {
@@ -160,7 +163,7 @@ export interface ReferenceGrant extends KubernetesObject {
 const of = <T extends KubernetesObject>(version: string, kind: string, plural: string, namespaced = true) =>
   ({ group: apiGroup, version, kind, plural, namespaced }) as ResourceType<T>;
 
-/** Each kind in the versions that are understood, the best first. */
+/** The supported API versions of each kind, in order of preference. */
 export const gatewayTypes = {
   classes: [of<GatewayClass>('v1', 'GatewayClass', 'gatewayclasses', false)],
   gateways: [of<Gateway>('v1', 'Gateway', 'gateways')],

@@ -3,10 +3,13 @@ export interface Weighted<T> {
   readonly weight: number;
 }
 
-/** Steps of this part of a circle fall evenly on it, however many there have been. */
+/** The golden ratio's fractional part, whose multiples modulo 1 are always evenly distributed. */
 const goldenPart = (Math.sqrt(5) - 1) / 2;
 
-/** Gives out the items in proportion to their weights, well mixed. @returns undefined each time when all weights are 0 */
+/**
+ * Returns a function that picks items in proportion to their weights, evenly interleaved. It
+ * returns undefined if all weights are 0.
+ */
 export function weightedChoice<T>(items: readonly Weighted<T>[]): () => T | undefined {
   const [only] = items;
   if (items.length === 1 && only !== undefined && only.weight > 0) return () => only.item;

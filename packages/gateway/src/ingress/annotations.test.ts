@@ -37,7 +37,7 @@ async function warned(name: string, expected: RegExp): Promise<void> {
   );
 }
 
-test('basic authentication follows its Secret', async () => {
+test('basic authentication uses the current contents of its Secret', async () => {
   const { storage } = gateway.cluster;
   await gateway.ingress('auth', 'web', { 'auth-type': 'basic', 'auth-secret': 'users', 'auth-realm': 'Staff' });
   await warned('auth', /secret "default\/users" not found/);
@@ -58,7 +58,7 @@ test('basic authentication follows its Secret', async () => {
   await eventually('the old password is rejected', async () => (await codeOf('auth', '/', { auth: 'md5:sé:same' })) === 401);
 });
 
-test('source ranges apply to the peer address, and a range does not admit what a node forwards', async () => {
+test('source ranges check the peer address, and a CIDR does not allow traffic masqueraded by a node', async () => {
   const { storage } = gateway.cluster;
   storage.create(kinds.nodes, '', {
     metadata: { name: 'n' },
@@ -112,7 +112,7 @@ test('no spelling of a restricted path falls through to an open rule', async () 
     assert.equal(await codeOf('site', path), 503, path);
 });
 
-test('other annotations, canaries and unknown classes get an event', async () => {
+test('unsupported annotations, canaries and unknown classes get an event', async () => {
   const defaultBackend = { service: { name: 'web', port: { number: 80 } } };
   gateway.cluster.storage.create(kinds.ingresses, 'default', {
     metadata: { name: 'lost' },
@@ -134,7 +134,7 @@ test('other annotations, canaries and unknown classes get an event', async () =>
   await warned('lost', /^UnknownIngressClass: .*"nginx" does not exist/);
 });
 
-test('HTTPS redirects lead to the matching port', async () => {
+test('ssl-redirect redirects to the HTTPS port that matches the HTTP port', async () => {
   await Promise.all([
     gateway.ingress('tls', 'web', { 'ssl-redirect': 'true' }, { tls: [{ hosts: ['tls'] }] }),
     gateway.ingress('no-tls', 'web', { 'ssl-redirect': 'true' }),

@@ -4,7 +4,10 @@ import type { Access, BasicAuth } from '../access/access.js';
 import { SourceRanges } from '../access/source-ranges.js';
 import type { ProxyOptions } from '../forward/exchange.js';
 
-/** What an Ingress's annotations ask for. @see https://kubernetes.github.io/ingress-nginx/user-guide/nginx-configuration/annotations/ */
+/**
+ * The settings from an Ingress's annotations.
+ * @see https://kubernetes.github.io/ingress-nginx/user-guide/nginx-configuration/annotations/
+ */
 export interface Annotations {
   readonly usesRegex: boolean;
   readonly rewriteTarget: string | undefined;
@@ -26,7 +29,7 @@ const controllerKey =
 /** Names that restrict access, or can do so: snippets, middlewares and plugins are opaque. */
 const restrictionName =
   /^(?!limit-|enable-global-auth).*(?:auth|jwt|(?:white|black|allow|deny)-?list|inbound-cidrs|snippet|middlewares|plugins|modsecurity|owasp|satisfy|ssl-passthrough|proxy-ssl-(?:verify|secret)$)/;
-/** Values that describe what the gateway does anyway. */
+/** Annotation values that match the gateway's fixed behavior, and so need no warning. */
 const builtIn: Readonly<Record<string, string>> = {
   'proxy-buffering': 'off',
   'proxy-request-buffering': 'off',

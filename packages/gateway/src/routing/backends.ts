@@ -8,7 +8,7 @@ const serviceNameLabel = 'kubernetes.io/service-name';
 const serviceIndex = 'service';
 const http2Protocols = ['kubernetes.io/h2c', 'h2c', 'grpc'];
 
-/** Finds the pods of a backend as the informers have them. */
+/** Resolves backends to endpoints from the Service and EndpointSlice informers. */
 export class Backends {
   /** Cached by Service, then by port, until that Service or its EndpointSlices change. */
   readonly #found = new Map<string, Map<string | number | undefined, Backend>>();
@@ -26,7 +26,7 @@ export class Backends {
     slices.addHandler({ added: onSlice, updated: (before, after) => [before, after].forEach(onSlice), deleted: onSlice });
   }
 
-  /** @returns why there is none */
+  /** @returns the backend, or an error message */
   find(namespace: string, { service }: IngressBackend): Backend | string {
     if (service === undefined) return 'resource backends are not supported; use a Service';
     const key = joinKey(namespace, service.name);
@@ -64,13 +64,13 @@ export function hasInvalidPort({ ports }: EndpointSlice): boolean {
   return (ports ?? []).some(({ port }) => port !== undefined && parsePort(port) === undefined);
 }
 
-/** Whether a name is the one that cluster DNS has for a Service, whatever the cluster's domain. */
+/** Whether `name` is the cluster DNS name of the Service `key`, in any cluster domain. */
 function isNameOf(name = '', key: string): boolean {
   const [namespace, service] = key.split('/');
   return `${name.toLowerCase()}.`.startsWith(`${service}.${namespace}.svc.`);
 }
 
-/** Ready ones; a pod that ends is not ready any more, and goes on answering what it has. */
+/** The ready endpoints. A terminating pod is unready, and only finishes its current requests. */
 function endpointsOf({ ports, endpoints }: Persisted<EndpointSlice>, portName: string): readonly Endpoint[] {
   const port = parsePort(ports?.find(({ name = '' }) => name === portName)?.port);
   if (port === undefined) return [];

@@ -10,7 +10,10 @@ export type CompilePattern = (pattern: string) => (text: string, budget?: MatchB
 /** The matcher returns the capture groups, the whole match first, or undefined if the path does not match. */
 export type CompilePathPattern = (pattern: string) => (path: string, budget?: MatchBudget) => readonly string[] | undefined;
 
-/** For the Gateway API: the whole text must match. @throws Error */
+/**
+ * For the Gateway API: the whole text must match.
+ * @throws Error
+ */
 export const compilePattern: CompilePattern = (pattern) => {
   const compiled = compile(pattern);
   const prefix = literalPrefix(pattern);
@@ -21,7 +24,10 @@ export const compilePattern: CompilePattern = (pattern) => {
   };
 };
 
-/** For ingress-nginx paths: case-insensitive and anchored at the start. @throws Error */
+/**
+ * For ingress-nginx paths: case-insensitive and anchored at the start.
+ * @throws Error
+ */
 export const compilePathPattern: CompilePathPattern = (pattern) => {
   const compiled = compile(`(?is)^${pattern}`);
   const prefix = literalPrefix(pattern).toLowerCase();

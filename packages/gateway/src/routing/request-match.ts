@@ -9,19 +9,19 @@ export interface MatchBudget {
 }
 
 export interface ValueTest {
-  /** Of a header: in lower case. */
+  /** A header name in lower case, or a query parameter name. */
   readonly name: string;
   isValue(value: string, budget?: MatchBudget): boolean;
 }
 
-/** What a request must have beside its host and path: all of it. */
+/** Match conditions other than host and path. All must hold. */
 export interface RequestMatch {
   readonly method: string | undefined;
   readonly headers: readonly ValueTest[];
   readonly queryParams: readonly ValueTest[];
 }
 
-/** A request, as rules are asked about it. */
+/** A request prepared for rule matching, with its regular expression budget. */
 export class Asked implements MatchBudget {
   /** Without its port, in lower case. */
   readonly host: string;
@@ -58,7 +58,7 @@ export class Asked implements MatchBudget {
       if (value === undefined || !isValue(typeof value === 'string' ? value : value.join(', '), this)) return false;
     }
     for (const { name, isValue } of queryParams) {
-      const value = this.#queryOf().get(name); // the first, of several
+      const value = this.#queryOf().get(name); // the first value if repeated
       if (value === null || !isValue(value, this)) return false;
     }
     return true;

@@ -2,7 +2,7 @@ import type { Backend } from '../forward/backend.js';
 import type { Backends } from './backends.js';
 import type { Destination, Missing } from './rule.js';
 
-/** Who answers at a destination now. */
+/** Resolves a destination to its current endpoints, or to the reason why it cannot be used. */
 export function resolveBackend(
   { namespace, backend, refusal, isInternal }: Destination,
   backends: Pick<Backends, 'find'>,

@@ -12,22 +12,22 @@ import { resolveBackend } from './resolve-backend.js';
 import type { Destination, Rule } from './rule.js';
 import type { RoutingTable } from './table.js';
 
-/** A request's rule, and its path as rules see it. */
+/** The matched rule, with the request's normalized and decoded paths. */
 export interface Found {
   readonly rule: Rule;
   readonly path: string;
   readonly decodedPath: string;
 }
 
-/** Who answers a request, and how it is asked. */
+/** The backend for a request, and the changes to apply when forwarding it. */
 export interface Way {
   readonly backend: Backend;
-  /** Undefined: as the client has asked. */
+  /** The rewritten path and query; undefined to keep the client's. */
   readonly url: string | undefined;
   readonly change: Change | undefined;
 }
 
-/** Without dots that lead elsewhere, and without anything that is written in more than one way. */
+/** Fast path: matches paths without dot segments, escapes or repeated slashes. */
 const plainPath = /^(?:\/[\w~-][\w.~-]*)*\/?(?=\?|$)/;
 
 function pathsOf(request: IncomingMessage): Omit<Found, 'rule'> {
@@ -37,7 +37,11 @@ function pathsOf(request: IncomingMessage): Omit<Found, 'rule'> {
   return { path: requestUrl(request).pathname, decodedPath: decodePath(url.replace(/[?#].*/s, '')) };
 }
 
-/** Turns `GET http://host/path` into a path and a Host header (RFC 9112, 3.2.2), so that the pod sees what was routed. @throws LocalReply */
+/**
+ * Turns `GET http://host/path` into a path and a Host header (RFC 9112, 3.2.2), so that the pod
+ * sees what was routed.
+ * @throws LocalReply
+ */
 function toOriginForm(request: IncomingMessage): void {
   const [, host, rest] = /^https?:\/\/([^/?#@]+)(?:\/|(?=\?|$))(.*)$/is.exec(request.url ?? '') ?? [];
   if (host === undefined) throw new LocalReply(400, 'the request target must be a path or an HTTP URL');
@@ -45,7 +49,7 @@ function toOriginForm(request: IncomingMessage): void {
   request.url = `/${rest}`;
 }
 
-/** Finds what is to become of each request. */
+/** Matches requests to rules and resolves their backends. */
 export class Router {
   readonly #table: (server: 'http' | 'https') => RoutingTable;
   readonly #backends: Pick<Backends, 'find'>;
@@ -69,7 +73,10 @@ export class Router {
     return { rule, path, decodedPath };
   }
 
-  /** To one of the rule's backends, in turn. @throws LocalReply */
+  /**
+   * Picks and resolves the rule's next backend by weight.
+   * @throws LocalReply
+   */
   next({ rule, path, decodedPath }: Found, request: IncomingMessage): Way {
     const { action } = rule;
     const destination = action.choose();

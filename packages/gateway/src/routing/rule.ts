@@ -6,47 +6,50 @@ import type { ProxyOptions } from '../forward/exchange.js';
 import type { Redirect } from '../forward/redirect.js';
 import type { MatchBudget, RequestMatch } from './request-match.js';
 
-/** The object that says a rule. */
+/** The Ingress or HTTPRoute that defines a rule. */
 export interface Owner {
   readonly kind: 'Ingress' | 'HTTPRoute';
   readonly namespace: string;
   readonly name: string;
   readonly uid: string;
-  /** Of two that say different things of the same requests, the one with the lesser age text counts: the older one, or the first by name. */
+  /** A sort key for conflicts, where the lowest wins: creation time, then namespace and name. */
   readonly age: string;
 }
 
-/** Why nobody is there, with the Gateway API's reason for its `ResolvedRefs` condition. */
+/** Why a backend cannot be used, with the reason for the `ResolvedRefs` condition. */
 export interface Missing {
   readonly reason: string;
   readonly message: string;
 }
 
-/** Where a request may go, by name; the pods behind it are looked up for each request. */
+/** A backend reference. Its endpoints are looked up per request. */
 export interface Destination {
   readonly namespace: string;
   readonly backend: IngressBackend;
-  /** Why no request may go there, whatever is behind the name. */
+  /** Set if the reference or its rule is invalid or not permitted. */
   readonly refusal?: Missing;
-  /** Only pods are meant, not what an ExternalName names: that could be what nobody has granted. */
+  /** Rejects ExternalName Services, which could be used to bypass ReferenceGrants. */
   readonly isInternal?: boolean;
-  /** What becomes of requests on their way there, and of the answers. */
+  /** Changes to requests to this backend and to their responses. */
   readonly change?: Change;
 }
 
 export interface Mirror {
   readonly destination: Destination;
-  /** Whether this request is one of those that are copied. */
+  /** Whether to mirror the current request. Each call advances the sampling. */
   isDue(): boolean;
 }
 
-/** What is done with the requests that a rule is for. */
+/** How the requests that match a rule are handled. */
 export interface Action {
-  /** Whose turn it is. @returns undefined when the rule has no backends */
+  /**
+   * Picks the next backend by weight.
+   * @returns undefined if the rule has no backends
+   */
   choose(): Destination | undefined;
-  /** The status code when a backend is not there at all; one without endpoints is always 503. */
+  /** The status code for an unresolvable backend. One without endpoints always gives 503. */
   readonly missingCode: 500 | 503;
-  /** Answers in the place of the backends. */
+  /** If set, requests are redirected instead of forwarded. */
   readonly redirect?: Redirect;
   readonly access?: Access | undefined;
   readonly proxy?: ProxyOptions;
@@ -54,27 +57,27 @@ export interface Action {
   readonly rewrite?: (decodedPath: string, query: string) => string;
   readonly cors?: Cors;
   readonly mirrors?: readonly Mirror[];
-  /** How long the whole answer may take; 0: as long as it wants. */
+  /** The timeout for the whole response; 0 disables it. */
   readonly timeoutMs?: number;
 }
 
-/** What Ingresses and HTTPRoutes are made into: which requests, and what is done with them. */
+/** A routing rule compiled from an Ingress or HTTPRoute: match conditions and an action. */
 export interface Rule {
   readonly owner: Owner;
   /** `foo.example.com`, `*.example.com`, or '' for every host. In lower case. */
   readonly host: string;
-  /** Which of the hosts that match are meant; undefined: all. */
+  /** Further restricts the hosts that `host` matches. */
   readonly isForHost?: (host: string) => boolean;
-  /** `rest`: whatever no other rule is for. A prefix has no slash at its end. */
+  /** `rest` matches what no other rule does. A `Prefix` path has no trailing slash. */
   readonly pathType: 'Exact' | 'Pattern' | 'Prefix' | 'rest';
   readonly path: string;
   /** Replaces the comparison with `path`; `pathType` then only ranks the rule. */
   readonly isPath?: (path: string, budget?: MatchBudget) => boolean;
-  /** What else the request must have. */
+  /** Method, header and query parameter conditions. */
   readonly match?: RequestMatch;
-  /** Of a default backend: it is for what others leave over, and no conflict when they leave nothing. */
+  /** Marks a default backend, which is not reported as a conflict when it is shadowed. */
   readonly isLeftover?: boolean;
-  /** Which server it is for; undefined: both. */
+  /** The server that the rule applies to; undefined for both. */
   readonly server?: 'http' | 'https';
   readonly action: Action;
 }

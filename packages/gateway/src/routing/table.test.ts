@@ -62,10 +62,10 @@ const cases: readonly (readonly [string, string, string | undefined])[] = [
 ];
 
 for (const [host, path, service] of cases) {
-  test(`${host}${path} leads to ${service}`, () => assert.equal(find(table, host, path), service));
+  test(`routes ${host}${path} to ${service}`, () => assert.equal(find(table, host, path), service));
 }
 
-test('without a rule for it and without a default, a request leads nowhere', () => {
+test('finds no rule for an unknown host without a default backend', () => {
   assert.equal(find(tableOf(ingress('a.b', [['/', 'Prefix', 'x']])), 'c.d', '/'), undefined);
 });
 

@@ -4,12 +4,12 @@ import type { Rule } from './rule.js';
 
 const pathTypes: readonly Rule['pathType'][] = ['Exact', 'Pattern', 'Prefix', 'rest'];
 
-/** All rules, by host: the most specific one that matches is the request's. */
+/** Indexes rules by host, and finds the most specific one that matches a request. */
 export class RoutingTable {
-  /** Under '' are the rules without a host, under `*.example.com` those of a wildcard. */
+  /** By host. The key is '' for rules without a host, and `*.example.com` for a wildcard. */
   readonly #hosts = new Map<string, Rule[]>();
   #hasWildcards = false;
-  /** What older Ingresses and routes have taken, by uid. */
+  /** Conflict messages, by the UID of the object that lost. */
   readonly #taken = new Map<string, string[]>();
 
   constructor(rules: readonly Rule[]) {
@@ -22,7 +22,7 @@ export class RoutingTable {
       if (host.startsWith('*')) this.#hasWildcards = true;
       if (rule.match === undefined) this.#noteConflict(known, rule);
     }
-    // Sorting keeps the order of equals, which is that of age.
+    // The sort is stable, so equally specific rules stay oldest first.
     for (const all of this.#hosts.values()) all.sort(bySpecificity);
   }
 
@@ -36,7 +36,7 @@ export class RoutingTable {
     return found ?? firstOf(this.#hosts.get(''), asked);
   }
 
-  /** What an object asks for in vain, since an older one has it. */
+  /** Describes the rules of an object that are shadowed by an older object. */
   conflictsOf(uid: string): readonly string[] {
     return this.#taken.get(uid) ?? [];
   }
@@ -65,7 +65,7 @@ function matches(rule: Rule, asked: Asked): boolean {
   return rule.match === undefined || asked.has(rule.match);
 }
 
-/** A prefix matches whole elements: `/foo` is one of `/foo/bar`, not of `/foobar`. */
+/** Prefixes match whole segments: `/foo` matches `/foo/bar`, but not `/foobar`. */
 function matchesPath({ owner, pathType, path, isPath }: Rule, request: Asked): boolean {
   const asked = owner.kind === 'Ingress' ? request.decodedPath : request.path;
   if (isPath !== undefined) return isPath(asked, request);
@@ -74,7 +74,7 @@ function matchesPath({ owner, pathType, path, isPath }: Rule, request: Asked): b
   return pathType === 'rest' || asked === path;
 }
 
-/** The Gateway API's order: by the path, then by how much else is asked of the request. */
+/** Gateway API precedence: path, then method, then number of header and query matches. */
 function bySpecificity(a: Rule, b: Rule): number {
   return (
     pathTypes.indexOf(a.pathType) - pathTypes.indexOf(b.pathType) ||

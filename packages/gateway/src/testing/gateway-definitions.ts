@@ -7,7 +7,7 @@ const version = {
   schema: { openAPIV3Schema: { type: 'object', properties: { spec: anything, status: anything } } },
 };
 
-/** A definition that lets any object in, under the names of the Gateway API's own. */
+/** A CRD with a Gateway API name and a schema that accepts any object. */
 function definitionFor(kind: string, plural: string, scope = 'Namespaced'): CustomResourceDefinition {
   return {
     ...{ apiVersion: 'apiextensions.k8s.io/v1', kind: 'CustomResourceDefinition' },
@@ -36,7 +36,7 @@ export const gatewayDefinitions = {
   ...{ classes: made(crds.classes), gateways: made(crds.gateways), routes: made(crds.routes), grants: made(crds.grants) },
 };
 
-/** As `kubectl apply` of the definitions does it. */
+/** Installs the Gateway API CRDs. */
 export function define({ definitions, storage }: FakeCluster): void {
   for (const definition of Object.values(gatewayDefinitions)) definitions.add(definition);
   const conditions = [{ type: 'Established', status: 'True' }];
@@ -47,7 +47,7 @@ export function define({ definitions, storage }: FakeCluster): void {
     });
 }
 
-/** With everything that is of these kinds. */
+/** Removes the Gateway API CRDs and all their objects. */
 export function undefine({ definitions, storage }: FakeCluster): void {
   for (const definition of Object.values(gatewayDefinitions)) {
     for (const { metadata } of storage.list(definition)) storage.delete(definition, metadata.namespace ?? '', metadata.name, {});

@@ -8,7 +8,10 @@ import type { TestGateway } from './test-gateway.js';
 
 export const nginxPorts = { http: 9_080, https: 9_443 } as const;
 
-/** Starts nginx beside a test gateway, as a streaming proxy. @param servers the body of a `server` block, by host name */
+/**
+ * Starts nginx beside a test gateway, as a streaming proxy.
+ * @param servers the body of a `server` block, by host name
+ */
 export async function startNginx(gateway: TestGateway, servers: Readonly<Record<string, string>>): Promise<void> {
   const dir = mkdtempSync(join(tmpdir(), 'flotilla-nginx-'));
   const listen = `listen ${gateway.host}:${nginxPorts.http}; listen ${gateway.host}:${nginxPorts.https} ssl http2;`;

@@ -26,14 +26,14 @@ export interface Answer {
   readonly headers: IncomingHttpHeaders;
 }
 
-/** The daemon in a test's own process, with an API server that is none and pods that are HTTP servers of the test. */
+/** Runs the gateway in the test process, with a fake API server and local HTTP servers as pods. */
 export class TestGateway {
   readonly host = `127.5.${(process.pid >> 8) & 255}.${process.pid & 255 || 1}`;
   readonly authority = new TestAuthority();
   readonly cluster: FakeCluster;
   readonly options: Options;
   readonly #stop = new AbortController();
-  /** In the order in which they are called. */
+  /** Cleanup functions, called in order. */
   readonly stops: (() => unknown)[] = [];
 
   private constructor(cluster: FakeCluster) {
@@ -48,7 +48,7 @@ export class TestGateway {
     };
   }
 
-  /** @param prepare what is in the cluster before the daemon is */
+  /** @param prepare populates the cluster before the gateway starts */
   static async start(
     prepare: (cluster: FakeCluster) => void = () => {},
     publishAddresses?: readonly string[],
@@ -75,7 +75,10 @@ export class TestGateway {
     for (const end of this.stops) await end();
   }
 
-  /** A pod of its own for each listener. @returns its port */
+  /**
+   * Starts an HTTP and WebSocket server as a fake pod.
+   * @returns its port
+   */
   async startPod(listener: RequestListener): Promise<number> {
     const server = createServer(listener).listen(0, '127.0.0.1');
     await once(server, 'listening');
@@ -88,7 +91,7 @@ export class TestGateway {
     return (server.address() as AddressInfo).port;
   }
 
-  /** A Service with one pod a port, and what its port speaks. */
+  /** Creates a Service with one endpoint for each of `ports`. */
   serve(name: string, ports: readonly number[], appProtocol?: string, namespace = 'default'): void {
     this.cluster.storage.create(kinds.services, namespace, {
       metadata: { name },

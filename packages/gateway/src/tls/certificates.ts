@@ -6,17 +6,17 @@ import { ownerOf } from '../routing/rule.js';
 interface Made {
   readonly version: string;
   readonly context?: SecureContext;
-  /** Why it is no certificate with its key. */
+  /** Why the certificate and key are invalid. */
   readonly problem?: string;
 }
 
-/** Somebody says which certificate a host has. */
+/** An Ingress's or Gateway's request to serve a certificate for a host. */
 export interface CertificateClaim {
-  /** In lower case; `*.example.com`, or '' for hosts that nobody else names. */
+  /** A lower-case hostname, a wildcard such as `*.example.com`, or '' as the fallback. */
   readonly host: string;
   /** `namespace/name` of the Secret. */
   readonly secret: string;
-  /** See `Owner`: of two claims to a host, the older one with a valid certificate counts. */
+  /** See `Owner`. The oldest claim with a valid certificate wins. */
   readonly age: string;
 }
 
@@ -49,7 +49,10 @@ export class Certificates {
     for (const key of this.#made.keys()) if (!used.has(key)) this.#made.delete(key);
   }
 
-  /** @param host as TLS names it; '' when it does not @returns undefined when no good certificate is there for the host */
+  /**
+   * @param host the SNI server name; '' if there is none
+   * @returns undefined if the host has no valid certificate
+   */
   find(host: string): SecureContext | undefined {
     for (const key of this.#keysFor(host.toLowerCase())) {
       const secret = this.#secret(key);
@@ -59,7 +62,7 @@ export class Certificates {
     return undefined;
   }
 
-  /** What is wrong with a Secret; undefined: nothing. */
+  /** Returns why a Secret is unusable, or undefined if it is valid. */
   problemOf(key: string): string | undefined {
     const secret = this.#secret(key);
     if (secret === undefined) return `secret "${key}" not found`;
@@ -67,7 +70,7 @@ export class Certificates {
     return problem === undefined ? undefined : `secret "${key}" has no valid certificate and key: ${problem}`;
   }
 
-  /** The host's own, then those of wildcards from the narrowest on, then those without a host. */
+  /** Yields Secret keys by precedence: exact host, wildcards from the narrowest, then no host. */
   *#keysFor(host: string): Iterable<string> {
     yield* this.#hosts.get(host) ?? [];
     for (let dot = host.indexOf('.'); dot >= 0; dot = host.indexOf('.', dot + 1))
@@ -75,7 +78,7 @@ export class Certificates {
     yield* this.#hosts.get('') ?? [];
   }
 
-  /** Once for each version of a Secret. */
+  /** Builds the TLS context, cached per Secret version. */
   #make(key: string, secret: Persisted<Secret>): Made {
     const version = `${secret.metadata.uid}/${secret.metadata.resourceVersion}`;
     const known = this.#made.get(key);
@@ -86,7 +89,7 @@ export class Certificates {
   }
 }
 
-/** The problem is what OpenSSL says. */
+/** Builds a TLS context, or returns OpenSSL's error. */
 function contextOrProblem({ data = {} }: Secret): Omit<Made, 'version'> {
   const read = (name: string) => Buffer.from(data[name] ?? '', 'base64');
   // OpenSSL accepts empty values, and then fails every handshake.
