@@ -5,7 +5,10 @@ export interface Address {
   readonly port: number;
 }
 
-/** Reads `127.0.0.1:8404` or `[::1]:8404`. @throws ConfigError */
+/**
+ * Parses `127.0.0.1:8404` or `[::1]:8404`.
+ * @throws ConfigError
+ */
 export function parseAddress(flag: string, text: string): Address {
   const match = /^(?:\[([0-9a-fA-F:.%]+)\]|([^:[\]\s/]+)):(\d{1,5})$/.exec(text);
   const host = match?.[1] ?? match?.[2];

@@ -11,7 +11,10 @@ interface Watched {
   readonly check: HealthCheck | undefined;
 }
 
-/** The backends with their checks. They may be replaced by others at any time; connections to those that leave go on to their end. */
+/**
+ * A set of backends with their health checkers. The set can be replaced at any time; connections to
+ * removed backends stay open until they finish.
+ */
 export class BackendGroup {
   readonly pool = new Pool([], 'roundrobin');
   readonly #check: HealthCheck;
@@ -40,7 +43,10 @@ export class BackendGroup {
     return this.#section;
   }
 
-  /** A backend that stays keeps its health and connections. @returns those whose checks are new, to be started with `run` */
+  /**
+   * Replaces the backends. Those that remain keep their health state and connections.
+   * @returns the backends with a new checker, which the caller must start with `run`
+   */
   replace(section: BackendSection): readonly Backend[] {
     const before = this.#watched;
     const now = section.servers.map((spec) => this.#watch(spec, before));

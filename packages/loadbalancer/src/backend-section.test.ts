@@ -5,7 +5,7 @@ import { serverDefaults } from './server-options.js';
 
 const base = { options: serverDefaults, balance: 'leastconn', queueTimeoutMs: 5_000 } as const;
 
-test("the lines of HAProxy's backends are understood", () => {
+test('parses the balance, timeout queue, default-server and server lines of an HAProxy backend', () => {
   const text = `backend apiservers
     mode tcp
     balance roundrobin   # in turn

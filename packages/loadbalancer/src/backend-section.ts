@@ -12,23 +12,24 @@ export interface ServerSpec {
 }
 
 export interface Timeouts {
-  /** How long a connection waits for a server that has room. */
+  /** How long a connection may be queued while all servers are at `maxconn`. */
   readonly queueTimeoutMs: number;
   readonly connectTimeoutMs?: number;
 }
 
-/** Who serves, and how connections are shared out: all that may change while the balancer runs. */
+/** The servers, algorithm and timeouts of a backend section, which can be reloaded at runtime. */
 export interface BackendSection extends Timeouts {
   readonly servers: readonly ServerSpec[];
   readonly balance: Balance;
 }
 
-/** Keywords of HAProxy that say what holds here anyway, or what only it can do with HTTP. */
+/** HAProxy keywords that are ignored, because they are already in effect or apply only to HTTP. */
 const withoutMeaning = new Set(['mode', 'option', 'log', 'http-check']);
 
 /**
- * Reads the lines of a `backend` of HAProxy: `balance`, `default-server`, `server NAME HOST:PORT …`, `timeout queue`.
- * @param base what holds where the file says nothing
+ * Parses an HAProxy `backend` section: `balance`, `default-server`, `server NAME HOST:PORT …` and
+ * `timeout queue`.
+ * @param base the defaults for settings that the file omits
  * @throws ConfigError naming file and line
  */
 export function parseBackendSection(
@@ -54,7 +55,7 @@ export function parseBackendSection(
   return checkServers({ servers, balance, queueTimeoutMs }, path);
 }
 
-/** @throws ConfigError when there is none, or one twice */
+/** @throws ConfigError if there is no server, or a duplicate */
 export function checkServers(section: BackendSection, where: string): BackendSection {
   const { servers } = section;
   if (servers.length === 0) throw new ConfigError(`${where}: list at least one backend as host:port`);

@@ -35,7 +35,7 @@ for (const [title, checks, states] of [
 
 const portOf = (picked: Backend | 'full' | undefined) => (typeof picked === 'object' ? picked.port : picked);
 
-test('least connections prefers the emptier, and alternates between equals', () => {
+test('leastconn picks the least loaded backend, and alternates between equals', () => {
   const [a, b, c] = [backend(1), backend(2), backend(3)];
   for (const each of [a, b, c]) observe(each, '+');
   const pool = new Pool([a, b, c], 'leastconn');
@@ -51,7 +51,7 @@ test('least connections prefers the emptier, and alternates between equals', () 
   );
 });
 
-test('round robin ignores load, skips the fallen, and falls back to unknown, then to down', () => {
+test('prefers backends that are up, then unknown, then down', () => {
   const [a, b, c] = [backend(1), backend(2), backend(3)];
   observe(a, 'x');
   observe(b, '+');

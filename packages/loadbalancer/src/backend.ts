@@ -1,16 +1,16 @@
 import type { Relayed } from '@flotilla/process';
 import { type ServerOptions, serverDefaults } from './server-options.js';
 
-/** `unknown` until the first check has an answer. */
+/** `unknown` until the first health check completes. */
 export type BackendState = 'unknown' | 'up' | 'down';
 
 /**
- * What one check found. `unready`: something answers there but asks not to be used (an HTTP error, a certificate
- * that does not verify). `unreachable`: nobody answers (refused, timed out, reset).
+ * The result of a health check. `unready`: the server responds, but with a failing status or a
+ * certificate that does not verify. `unreachable`: the connection was refused, reset or timed out.
  */
 export interface CheckResult {
   readonly outcome: 'ok' | 'unready' | 'unreachable';
-  /** For people: `200 OK`, `connect ECONNREFUSED 127.11.2.1:6443`. */
+  /** Human-readable, such as `200 OK` or `connect ECONNREFUSED 127.11.2.1:6443`. */
   readonly detail: string;
   readonly latencyMs: number;
 }
@@ -20,12 +20,12 @@ export interface Transition {
   readonly to: BackendState;
 }
 
-/** One API server: its health, decided here and nowhere else, and the connections that it serves. */
+/** One backend server: its health state machine and its connections. */
 export class Backend {
   readonly host: string;
   readonly port: number;
   readonly connections = new Set<Relayed>();
-  /** Clients that are being connected to it. */
+  /** The number of connection attempts in progress. */
   connecting = 0;
   options: ServerOptions;
   #state: BackendState = 'unknown';
@@ -33,10 +33,10 @@ export class Backend {
   #streak = 0;
   #unreachableStreak = 0;
   #everUp = false;
-  /** It was down before it was up: what it had in memory is gone. */
+  /** The backend has recovered from a failure, so its caches are cold and slow start applies. */
   #cameBack = false;
   #lastCheck: CheckResult | undefined;
-  /** Connections ever established, connects that failed, bytes of closed connections. */
+  /** Cumulative counters. The byte counts cover only closed connections. */
   readonly totals = { connections: 0, connectFailures: 0, bytesFromClient: 0, bytesFromBackend: 0 };
 
   constructor(address: { host: string; port: number }, options: Partial<ServerOptions>, nowMs: number) {
@@ -59,12 +59,12 @@ export class Backend {
     return this.connections.size + this.connecting;
   }
 
-  /** Its share beside the others'; after a failure it grows from a hundredth, so that a cold server is not run over. */
+  /** The effective weight. During slow start it rises from 1 %, to protect a cold server. */
   weight(nowMs: number): number {
     return this.options.weight * this.#warmth(nowMs);
   }
 
-  /** Whether it may have one more connection now. */
+  /** Whether the backend is below `maxconn`, which slow start also scales. */
   hasRoom(nowMs: number): boolean {
     const { maxconn } = this.options;
     return maxconn === 0 || this.load < Math.max(1, Math.floor(maxconn * this.#warmth(nowMs)));
@@ -76,7 +76,7 @@ export class Backend {
     return Math.min(1, Math.max(0.01, (nowMs - this.#sinceMs) / slowstartMs));
   }
 
-  /** Wall clock of the last change of state. */
+  /** The wall-clock time of the last state change. */
   get sinceMs(): number {
     return this.#sinceMs;
   }
@@ -85,25 +85,28 @@ export class Backend {
     return this.#lastCheck;
   }
 
-  /** It has been seen ready at least once; before, it is probably still starting. */
+  /** Whether the backend has ever been up. If not, it is probably still starting. */
   get everUp(): boolean {
     return this.#everUp;
   }
 
-  /** Some checks already speak for the other state, or for death: the next one is worth having soon. */
+  /** Whether recent checks point to a state change or to `dead`, so the next should come sooner. */
   get inTransition(): boolean {
     return this.#streak > 0 || (this.#unreachableStreak > 0 && !this.dead);
   }
 
   /**
-   * Nobody has answered there for a whole streak of checks: established connections lead nowhere. A backend that is merely
-   * down may be shutting down gracefully or explaining to its clients why it is not ready.
+   * Whether `fall` consecutive checks found the backend unreachable, so that its connections are
+   * presumed broken. A backend that is only down may be draining, or returning useful errors.
    */
   get dead(): boolean {
     return this.#unreachableStreak >= this.options.fall;
   }
 
-  /** Takes in a check. The first one ever decides at once, and so does the first success; later ones need a streak. */
+  /**
+   * Records a check result. Until the backend has first been up, one result changes the state;
+   * afterwards it takes `rise` or `fall` consecutive ones.
+   */
   observe(check: CheckResult, nowMs: number): Transition | undefined {
     this.#lastCheck = check;
     this.#unreachableStreak = check.outcome === 'unreachable' ? this.#unreachableStreak + 1 : 0;
@@ -118,7 +121,7 @@ export class Backend {
     return this.#streak < needed ? undefined : this.#change(target, nowMs);
   }
 
-  /** A client's connect failed on the backend's side: no new connections until checks pass again, whatever the last one said. */
+  /** Marks the backend down after a failed client connection, until its checks pass again. */
   eject(detail: string, nowMs: number): Transition | undefined {
     if (this.#state === 'down') return undefined;
     this.#lastCheck = { outcome: 'unreachable', detail, latencyMs: 0 };

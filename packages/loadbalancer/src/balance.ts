@@ -1,6 +1,6 @@
 import { ConfigError } from '@flotilla/process';
 
-/** How connections are shared out, by HAProxy's names. */
+/** The load balancing algorithms, under HAProxy's names. */
 export const balances = ['roundrobin', 'static-rr', 'leastconn', 'source', 'first'] as const;
 export type Balance = (typeof balances)[number];
 

@@ -51,7 +51,7 @@ async function open(port: number): Promise<Socket> {
   return socket;
 }
 
-/** Everything until FIN; rejects on RST. */
+/** Reads until FIN; rejects on RST. */
 function readAll(socket: Socket): Promise<string> {
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];
@@ -61,7 +61,7 @@ function readAll(socket: Socket): Promise<string> {
   });
 }
 
-test('connections go round the backends, and a refused one is retried on the next and ejected', async (t) => {
+test('balances round-robin, and ejects a backend that refuses a connection and retries on the next', async (t) => {
   const [a, b, dead] = await Promise.all(['a', 'b', 'dead'].map((name) => startServer(t, (socket) => socket.end(name))));
   dead!.server.close();
   await once(dead!.server, 'close');
@@ -79,7 +79,7 @@ test('connections go round the backends, and a refused one is retried on the nex
   assert.equal(balancer.totals.unserved, 0);
 });
 
-test('a FIN crosses alone: the answer to a half-closed request arrives whole', async (t) => {
+test('propagates a half-close and still relays the response', async (t) => {
   const server = await startServer(t, (socket) => {
     readAll(socket).then((request) => socket.end(`got ${request.length}`));
   });
@@ -89,7 +89,7 @@ test('a FIN crosses alone: the answer to a half-closed request arrives whole', a
   assert.equal(await readAll(socket), 'got 100000');
 });
 
-test('a RST of either side becomes a RST of the other', async (t) => {
+test('propagates a RST in both directions', async (t) => {
   const served: Socket[] = [];
   const server = await startServer(t, (socket) => {
     served.push(socket);
@@ -111,7 +111,7 @@ test('a RST of either side becomes a RST of the other', async (t) => {
   assert.equal((await reset)[0].code, 'ECONNRESET');
 });
 
-test('a client that does not read stops its backend from sending: nothing piles up here', async (t) => {
+test('applies backpressure to the backend when the client does not read', async (t) => {
   let sent = 0;
   const chunk = Buffer.alloc(256 * 1024);
   const server = await startServer(t, (socket) => {
@@ -124,7 +124,7 @@ test('a client that does not read stops its backend from sending: nothing piles 
   const { port, backends } = await startBalancer(t, [server.port]);
   const socket = await open(port);
   let relayed = -1;
-  // Progress stops once every buffer on the way is full; two equal readings in a row, 50 ms apart, say so.
+  // Progress stops once all buffers are full. Detect that by two equal readings 50 ms apart.
   for (;;) {
     const now = [...(backends[0]?.connections ?? [])][0]?.bytesFromBackend ?? 0;
     if (now > 0 && now === relayed) break;
@@ -135,7 +135,7 @@ test('a client that does not read stops its backend from sending: nothing piles 
   socket.destroy();
 });
 
-test('connections to a dead backend are cut, those to a merely unready one are not', async (t) => {
+test('resets connections to a dead backend, but not to an unready one', async (t) => {
   const server = await startServer(t, (socket) => socket.write('watching'));
   const { port, backends, balancer } = await startBalancer(t, [server.port, server.port]);
   const backend = backends[0]!;
@@ -151,7 +151,7 @@ test('connections to a dead backend are cut, those to a merely unready one are n
   assert.equal((await cut)[0].code, 'ECONNRESET');
 });
 
-test('a dead backend is let go even while a client that reads nothing blocks its stream', async (t) => {
+test('resets the connection to a dead backend even when it is blocked by backpressure', async (t) => {
   const chunk = Buffer.alloc(1024 * 1024);
   const server = await startServer(t, (socket) => {
     for (let i = 0; i < 64; i++) socket.write(chunk);
@@ -164,12 +164,12 @@ test('a dead backend is let go even while a client that reads nothing blocks its
   for (let i = 0; i < 3; i++) {
     balancer.checked(backend, backend.observe({ outcome: 'unreachable', detail: '', latencyMs: 1 }, 0));
   }
-  await balancer.close(60_000); // ends only when the connection has
+  await balancer.close(60_000); // resolves only once the connection has closed
   assert.equal(backend.connections.size, 0);
   socket.destroy();
 });
 
-test('without any backend the client sees a RST', async (t) => {
+test('resets the client connection if no backend is reachable', async (t) => {
   const gone = await startServer(t, () => {});
   gone.server.close();
   await once(gone.server, 'close');
@@ -179,7 +179,7 @@ test('without any backend the client sees a RST', async (t) => {
   assert.equal(balancer.totals.unserved, 1);
 });
 
-test('above the limit connections are refused, and counted', async (t) => {
+test('refuses and counts connections above maxConnections', async (t) => {
   const server = await startServer(t, (socket) => socket.write('hello'));
   const { port, balancer } = await startBalancer(t, [server.port], 'leastconn', 1);
   const first = await open(port);
@@ -190,7 +190,7 @@ test('above the limit connections are refused, and counted', async (t) => {
   first.destroy();
 });
 
-test('beyond maxconn connections wait their turn, or until their time is over', async (t) => {
+test('queues connections above maxconn in order, and resets those above maxqueue', async (t) => {
   const served: Socket[] = [];
   const server = await startServer(t, (socket) => {
     served.push(socket);
@@ -212,7 +212,7 @@ test('beyond maxconn connections wait their turn, or until their time is over', 
   second.destroy();
 });
 
-test('draining lets a connection finish, and then resets what is left', async (t) => {
+test('draining lets an open connection finish and refuses new ones', async (t) => {
   const served: Socket[] = [];
   const server = await startServer(t, (socket) => {
     served.push(socket);
@@ -229,7 +229,7 @@ test('draining lets a connection finish, and then resets what is left', async (t
   await assert.rejects(open(port), /ECONNREFUSED/);
 });
 
-test('the last backend keeps its connections, however slow, until another one is up', async (t) => {
+test('keeps connections to a dead backend until another backend is up', async (t) => {
   const server = await startServer(t, (socket) => socket.pipe(socket));
   const { port, backends, balancer } = await startBalancer(t, [server.port, server.port]);
   const socket = await open(port);

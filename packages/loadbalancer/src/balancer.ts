@@ -18,7 +18,7 @@ export interface BalancerDeps {
   readonly clock: Clock;
   readonly log: Logger;
   readonly timeouts: () => Timeouts;
-  /** Called when a connect told something about a backend's health: a check should follow now. */
+  /** Requests an immediate health check, after a connection attempt suggested a state change. */
   readonly suspect: (backend: Backend) => void;
 }
 
@@ -29,7 +29,7 @@ export class Balancer {
   readonly #clients = new Set<Socket>();
   readonly #waitingRoom: ConnectionQueue;
   #drained: (() => void) | undefined;
-  /** Connections accepted; refused because too many were open; closed because no backend could be reached. */
+  /** Connections accepted, refused at the connection limit, and reset for lack of a backend. */
   readonly totals = { accepted: 0, refused: 0, unserved: 0 };
 
   constructor(deps: BalancerDeps) {
@@ -41,17 +41,20 @@ export class Balancer {
     return this.#clients.size;
   }
 
-  /** Connections that wait for a backend with room. */
+  /** The number of connections waiting for a backend below `maxconn`. */
   get queued(): number {
     return this.#waitingRoom.size;
   }
 
-  /** The backends are others now, or may take more. */
+  /** Wakes all queued connections, after the backends or their capacity changed. */
   changed(): void {
     this.#waitingRoom.callAll();
   }
 
-  /** @returns the port @throws ConfigError when it cannot be bound */
+  /**
+   * @returns the bound port
+   * @throws ConfigError if the port cannot be bound
+   */
   async listen({ host, port, maxConnections }: Listener): Promise<number> {
     const server = createServer({ allowHalfOpen: true, pauseOnConnect: true, noDelay: true }, (client) => this.#accept(client));
     server.maxConnections = maxConnections;
@@ -59,7 +62,7 @@ export class Balancer {
     await listen(server, port, host);
     this.#servers.push(server);
     server.on('error', (error) => this.#deps.log.error({ err: error }, 'listener failed'));
-    return (server.address() as AddressInfo).port; // a TCP server has no other kind
+    return (server.address() as AddressInfo).port; // always an AddressInfo for a TCP server
   }
 
   /** Stops accepting at once, lets connections finish for up to `drainMs`, then resets what is left. */
@@ -100,7 +103,7 @@ export class Balancer {
     this.totals.accepted++;
     this.#clients.add(client);
     client.setKeepAlive(true, keepAliveDelayMs);
-    const ignore = () => {}; // a client that left while we connect: `close` follows and ends the matter
+    const ignore = () => {}; // the client may disconnect while we dial; `close` cleans up
     client.on('error', ignore);
     client.once('close', () => {
       this.#clients.delete(client);
@@ -112,14 +115,14 @@ export class Balancer {
     });
   }
 
-  /** Tries backends until one accepts; nothing of the client was read yet, so trying the next one is safe. */
+  /** Tries backends until one accepts. Retrying is safe: no client data has been read yet. */
   async #serve(client: Socket): Promise<void> {
     const { pool, clock } = this.#deps;
     const tried = new Set<Backend>();
     let called = false;
     while (!client.destroyed) {
       const asking = { client: client.remoteAddress ?? '', nowMs: clock.wallMs() };
-      // Who comes while others wait waits behind them.
+      // A new connection must not overtake queued ones.
       const backend = this.#waitingRoom.size > 0 && !called ? 'full' : pool.pick(tried, asking);
       if (backend === undefined) break;
       if (backend === 'full') {
@@ -143,7 +146,7 @@ export class Balancer {
     return this.#waitingRoom.wait(timeouts().queueTimeoutMs, (left) => client.once('close', left), again);
   }
 
-  /** @returns whether the client is served, or gone */
+  /** @returns true if the backend accepted, even if the client has since disconnected */
   async #connect(client: Socket, backend: Backend): Promise<boolean> {
     const { clock, suspect, timeouts } = this.#deps;
     backend.connecting++;
@@ -193,7 +196,7 @@ export class Balancer {
   }
 }
 
-/** Running out of descriptors or ports here says nothing about the backend. */
+/** Excludes local errors, such as running out of file descriptors or ports. */
 function isBackendsFault(error: unknown): boolean {
   const code = error instanceof Error && 'code' in error ? String(error.code) : '';
   return ['ECONNREFUSED', 'ECONNRESET', 'EHOSTUNREACH', 'EHOSTDOWN', 'ENETUNREACH', 'ETIMEDOUT'].includes(code);

@@ -40,7 +40,7 @@ export function splitLines(text: string, path: string, token: RegExp, unquote: (
   });
 }
 
-/** The entry of a table, which a word such as "constructor" does not find by inheritance. */
+/** Looks up an own property, so that a word such as "constructor" finds nothing inherited. */
 export function lookUp<T>(table: Readonly<Record<string, T>>, word: string): T | undefined {
   return Object.hasOwn(table, word) ? table[word] : undefined;
 }

@@ -19,7 +19,7 @@ const options: Options = {
   ...{ virtualRouterId: 51, priority: 100, preempt: true, advertInt: 500 },
 };
 
-test('addresses of both families are understood', () => {
+test('parses IPv4 and IPv6 backend addresses and --stats-address', () => {
   const { servers } = readConfig(options).proxies[0]!.backend;
   assert.deepEqual(
     servers.map(({ address }) => address),
@@ -50,7 +50,7 @@ for (const [change, message] of [
   });
 }
 
-test('a flag that a file replaces is rejected beside it', () => {
+test('rejects a flag combined with the configuration file that replaces it', () => {
   assert.throws(() => readConfig({ ...options, haproxyConfig: 'f' }, (option) => option === 'healthCheckCa'), {
     message: /^--health-check-ca cannot be combined with --haproxy-config/,
   });

@@ -12,7 +12,7 @@ import { parseServerOptions, readTime, type ServerOptions, serverDefaults } from
 import { type Login, readLogin } from './stats-login.js';
 import type { VirtualIpConfig } from './virtual-ip/virtual-ip-config.js';
 
-/** The flags as commander hands them over. */
+/** The flags as parsed by commander. */
 export interface Options {
   readonly haproxyConfig?: string;
   readonly keepalivedConfig?: string;
@@ -46,13 +46,13 @@ export interface Options {
 export interface Config extends HaproxyConfig {
   readonly virtualIp: VirtualIpConfig | undefined;
   readonly healthCheckCa: string | undefined;
-  /** undefined where `--stats-address ""` switched the page off. */
+  /** The address of the stats server; undefined if it is disabled. */
   readonly stats: Address | undefined;
-  /** Who may see it; undefined: everybody. */
+  /** Basic authentication for the stats server; undefined for public access. */
   readonly statsLogin: Login | undefined;
 }
 
-/** As HAProxy does without `timeout queue`: as long as a connect may take. */
+/** As in HAProxy without `timeout queue`, this is about as long as a connect may take. */
 const queueTimeoutMsDefault = 5_000;
 
 /** The flags that each file replaces. */
@@ -94,7 +94,10 @@ export function readConfig(options: Options, isGiven: (option: string) => boolea
   };
 }
 
-/** Reads the files again on every call. @throws ConfigError */
+/**
+ * Reads the proxy configuration, rereading its files on every call.
+ * @throws ConfigError
+ */
 export function readProxies(options: Options, warn: Warn): HaproxyConfig {
   const { haproxyConfig: file, keepalivedConfig, backends, backendFile } = options;
   if (file !== undefined) return parseHaproxyConfig(readText('--haproxy-config', file), file, warn);

@@ -1,11 +1,11 @@
 import type { Clock } from '@flotilla/base';
 
 interface Waiting {
-  /** @param served false: its time is over, or it has left */
+  /** @param served false if the wait timed out or the client disconnected */
   readonly settle: (served: boolean) => void;
 }
 
-/** Connections that wait for a server with room, in the order in which they came. */
+/** A FIFO queue of connections that wait for a backend below `maxconn`. */
 export class ConnectionQueue {
   readonly #clock: Clock;
   #waiting: Waiting[] = [];
@@ -19,8 +19,9 @@ export class ConnectionQueue {
   }
 
   /**
-   * @param again it was called before, but somebody else was faster: it does not go to the end
-   * @returns whether there may be room now; false after `timeoutMs`, or when `left` resolves
+   * Queues a connection.
+   * @param again it was woken before but lost the slot, so it goes to the front
+   * @returns true if a slot may be free; false after `timeoutMs`, or when `left` calls back
    */
   wait(timeoutMs: number, left: (callback: () => void) => void, again: boolean): Promise<boolean> {
     return new Promise((resolve) => {
@@ -38,7 +39,7 @@ export class ConnectionQueue {
     });
   }
 
-  /** There is room for one more, or something else has changed. */
+  /** Wakes the first queued connection. */
   callNext(): void {
     this.#waiting[0]?.settle(true);
   }

@@ -45,7 +45,7 @@ async function start(t: TestContext, trust: 'nobody' | 'the server' | 'another C
   return { backend, checker, clock, next, ready, server, connections: () => connections };
 }
 
-test('checks follow each other on one connection, faster while the state is in doubt', async (t) => {
+test('reuses one connection for checks, and checks faster during a state transition', async (t) => {
   const { backend, checker, clock, next, ready, connections } = await start(t, 'nobody');
   await next(() => checker.run());
   assert.equal(backend.state, 'up');
@@ -70,7 +70,7 @@ test('a backend that was never up is checked often at first', async (t) => {
   assert.equal(backend.everUp, true);
 });
 
-test('a server that is gone is unreachable, and dead after a streak', async (t) => {
+test('marks a stopped server dead after consecutive unreachable checks', async (t) => {
   const { backend, checker, clock, next, server } = await start(t, 'the server');
   await next(() => checker.run());
   assert.equal(backend.state, 'up');

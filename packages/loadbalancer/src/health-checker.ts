@@ -6,7 +6,7 @@ import type { Backend, CheckResult, Transition } from './backend.js';
 import { checkBodyBytesMax, startupChecks, transitionSpeedup } from './limits.js';
 
 export interface HealthCheck {
-  /** `tcp` connects, `tls` also shakes hands, `none` always passes. Default: `https`. */
+  /** `tcp` connects, `tls` also completes a handshake, `none` always passes. Default: `https`. */
   readonly protocol?: 'none' | 'tcp' | 'tls' | 'http' | 'https';
   /** Default: the backend's. */
   readonly port?: number | undefined;
@@ -48,7 +48,10 @@ export class HealthChecker {
     this.#client = this.#connectTrusting(check.ca);
   }
 
-  /** From the next check on. @param ca PEM */
+  /**
+   * Replaces the CA, starting with the next check.
+   * @param ca PEM
+   */
   trust(ca: string): void {
     const before = this.#client;
     this.#client = this.#connectTrusting(ca);
@@ -66,7 +69,7 @@ export class HealthChecker {
     });
   }
 
-  /** Checks now; used at the start and whenever a client's connect gave reason to look. */
+  /** Runs a check now, or right after the one in progress. */
   run(): void {
     if (this.#closed) return;
     if (this.#running) {
@@ -126,7 +129,7 @@ export class HealthChecker {
     }
   }
 
-  /** @returns what succeeded */
+  /** @returns the detail text of a successful check */
   #connect(protocol: 'tcp' | 'tls'): Promise<string> {
     const { ca, timeoutMs, port = this.#backend.port } = this.#check;
     const target = { host: this.#backend.host, port };

@@ -1,12 +1,15 @@
-/** How long a TCP connect to a backend may take: within one host network it takes microseconds, across a lossy one a SYN retry fits. */
+/** Backend connect timeout, long enough for one SYN retransmission on a lossy network. */
 export const connectTimeoutMs = 3_000;
-/** The first TCP keep-alive probe; finds peers whose host vanished without FIN or RST. */
+/** TCP keepalive delay, to detect peers that vanished without a FIN or RST. */
 export const keepAliveDelayMs = 15_000;
-/** While a backend is on its way up or down, it is checked this many times as often. */
+/** Divides the check interval while a backend is changing state, unless `fastinter` is set. */
 export const transitionSpeedup = 4;
-/** A whole cluster starts together: for its first ten seconds a backend that was never up is checked often. */
+/** A backend that was never up is checked often for ten seconds, to speed up cluster startup. */
 export const startupChecks = { everyMs: 200, count: 50 };
-/** An HTTP answer to a health check is one word; more than this is not read. */
+/** The most that is read of a health check's response body, which is normally one word. */
 export const checkBodyBytesMax = 64 * 1024;
-/** Half the default file descriptor limit of Node.js on Linux (hard limit 1,048,576 on most; soft 1,024 is raised by Node.js). */
+/**
+ * The default connection limit. It relies on Node.js raising the soft file descriptor limit (1,024)
+ * to the hard limit, which is 1,048,576 on most Linux hosts.
+ */
 export const connectionsMaxDefault = 10_000;

@@ -28,13 +28,13 @@ async function startServer(t: TestContext, name: string): Promise<number> {
   return (server.address() as { port: number }).port;
 }
 
-/** What the server says that a connection leads to. */
+/** Returns the name of the backend that a connection reaches. */
 async function ask(socket: Socket): Promise<string> {
   socket.write('?');
   return String((await once(socket, 'data'))[0]);
 }
 
-/** @returns the port that the log tells */
+/** @returns the listening port, from the balancer's log */
 async function listening(balancer: ChildProcess): Promise<number> {
   let log = '';
   for await (const chunk of balancer.stdout ?? []) {
@@ -45,7 +45,7 @@ async function listening(balancer: ChildProcess): Promise<number> {
   throw new Error(log);
 }
 
-test('backends are replaced while connections go on', async (t) => {
+test('reloads --backend-file without closing open connections', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-balancer-'));
   t.after(() => rmSync(folder, { recursive: true }));
   const [a, b] = [await startServer(t, 'a'), await startServer(t, 'b')];

@@ -83,7 +83,7 @@ async function run(options: Options, context: DaemonContext, isGiven?: (option: 
   const { clock, log } = context;
   const config = readConfig(options, isGiven, (message) => log.warn({}, message));
   if (options.check === true) return log.info({}, 'the configuration is valid');
-  // The guides' keepalived.conf tracks "killall -0 haproxy" or "pidof haproxy".
+  // The keepalived.conf in common HA guides tracks "killall -0 haproxy" or "pidof haproxy".
   if (options.haproxyConfig !== undefined) process.title = 'haproxy';
   const check = { path: options.healthCheckPath, timeoutMs: options.healthCheckTimeout, ca: config.healthCheckCa };
   const proxies = new Proxies(config.proxies, check, context);
@@ -94,7 +94,7 @@ async function run(options: Options, context: DaemonContext, isGiven?: (option: 
   const { virtualIp } = config;
   if (virtualIp !== undefined && virtualIp.secret === undefined)
     log.warn({}, 'any host on this network can claim the virtual IP; set --virtual-ip-key-file');
-  // With keepalived.conf, its tracked scripts alone decide.
+  // With keepalived.conf, only its tracked scripts determine this host's health.
   const isFit = () => options.keepalivedConfig !== undefined || proxies.areReady;
   const floating = virtualIp && (await VirtualIp.open(virtualIp, { clock, log, isFit }));
 

@@ -14,7 +14,7 @@ function up(port: number, options: Partial<ServerOptions> = {}): Backend {
   return backend;
 }
 
-/** The ports of so many choices; each connection stays open when `held`. */
+/** Returns the ports of `count` picks. With `held`, each pick adds an open connection. */
 function picks(pool: Pool, count: number, { held = false, client = '', nowMs = 0 } = {}): readonly (number | string)[] {
   return Array.from({ length: count }, () => {
     const picked = pool.pick(new Set(), { client, nowMs });
@@ -24,7 +24,7 @@ function picks(pool: Pool, count: number, { held = false, client = '', nowMs = 0
   });
 }
 
-describe('connections are shared out', () => {
+describe('load balancing algorithms', () => {
   for (const [balance, weights, held, expected] of [
     ['roundrobin', [5, 1, 1], false, [1, 1, 2, 1, 3, 1, 1]],
     ['static-rr', [2, 1, 0], false, [1, 2, 1, 1, 2, 1, 1]],
@@ -37,7 +37,7 @@ describe('connections are shared out', () => {
     });
   }
 
-  test('source: a client comes back to where it was, and clients spread', () => {
+  test('source: maps each client to a stable backend, spread by weight', () => {
     const pool = new Pool([up(1), up(2), up(3, { weight: 4 })], 'source');
     const clients = Array.from({ length: 200 }, (_, i) => `10.0.${i % 7}.${i}`);
     const first = clients.map((client) => picks(pool, 1, { client })[0]);
@@ -49,12 +49,12 @@ describe('connections are shared out', () => {
     assert.ok(count(1) > 10 && count(2) > 10 && count(3) > count(1) + count(2), [1, 2, 3].map(count).join());
   });
 
-  test('first: the next one when the first is full, and nobody when all are', () => {
+  test('first: moves to the next backend at maxconn, and returns full when all are', () => {
     const pool = new Pool([up(1, { maxconn: 2 }), up(2, { maxconn: 1 })], 'first');
     assert.deepEqual(picks(pool, 4, { held: true }), [1, 1, 2, 'full']);
   });
 
-  test('a backup waits until no other is up', () => {
+  test('uses a backup server only when no other is up', () => {
     const [main, backup] = [up(1), up(2, { backup: true })];
     const pool = new Pool([main, backup], 'roundrobin');
     assert.deepEqual(picks(pool, 2), [1, 1]);
@@ -62,7 +62,7 @@ describe('connections are shared out', () => {
     assert.deepEqual(picks(pool, 2), [2, 2]);
   });
 
-  test('slowstart: who comes back gets his share little by little', () => {
+  test('slowstart: ramps up the weight and maxconn of a recovered backend', () => {
     const back = up(2, { slowstartMs: 10_000, maxconn: 100, rise: 1 });
     const pool = new Pool([up(1), back], 'roundrobin');
     const share = (nowMs: number) => picks(pool, 100, { nowMs }).filter((port) => port === 2).length;

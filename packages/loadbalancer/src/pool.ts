@@ -1,22 +1,22 @@
 import type { Backend } from './backend.js';
 import type { Balance } from './balance.js';
 
-/** Whose connection it is, and when: what some ways of sharing out look at. */
+/** The client IP, for `source` balancing, and the time, for slow start. */
 export interface Asking {
   readonly client: string;
   readonly nowMs: number;
 }
 
 /**
- * Chooses the backend of the next connection. When none is up, the others get their chance (unknown before down):
- * an API server that is not ready still explains itself with a `Status`, and one that just started need not wait
- * for its next health check.
+ * Picks the backend for each connection. If none is up, it falls back to unknown and then to down
+ * backends: an unready API server still returns a useful `Status`, and one that just started need
+ * not wait for its next health check.
  */
 export class Pool {
   #backends: readonly Backend[];
   #balance: Balance;
   #next = 0;
-  /** Of weighted rounds: how far each is ahead of its turn. */
+  /** Each backend's current weight in smooth weighted round-robin. */
   readonly #credits = new Map<Backend, number>();
 
   constructor(backends: readonly Backend[], balance: Balance) {
@@ -28,14 +28,14 @@ export class Pool {
     return this.#backends;
   }
 
-  /** From the next connection on. */
+  /** Replaces the backends and the algorithm for new connections. */
   replace(backends: readonly Backend[], balance: Balance): void {
     this.#backends = backends;
     this.#balance = balance;
     this.#credits.clear();
   }
 
-  /** @returns undefined when every backend is in `tried`; `full` when those that could serve have no room now */
+  /** @returns undefined if no untried backend is left; `full` if all candidates are at `maxconn` */
   pick(tried: ReadonlySet<Backend>, asking: Asking = { client: '', nowMs: 0 }): Backend | 'full' | undefined {
     for (const state of ['up', 'unknown', 'down'] as const) {
       for (const backup of [false, true]) {
@@ -66,7 +66,7 @@ export class Pool {
     }
   }
 
-  /** Walks the ring from where the last choice left it, so that equal loads alternate. */
+  /** Least connections by weight. Starts after the last pick, so that equal loads alternate. */
   #emptiest(free: readonly Backend[], nowMs: number): Backend | undefined {
     let best: Backend | undefined;
     const ring = this.#backends.map((_, step) => this.#backends[(this.#next + step) % this.#backends.length]);
@@ -77,7 +77,7 @@ export class Pool {
     return best;
   }
 
-  /** Smooth weighted rounds: 5, 1, 1 become a a b a c a a, not a a a a a b c. */
+  /** Smooth weighted round-robin: weights 5, 1, 1 give a a b a c a a, not a a a a a b c. */
   #nextInTurn(free: readonly Backend[], weightOf: (backend: Backend) => number): Backend | undefined {
     let best: Backend | undefined;
     let total = 0;
@@ -96,7 +96,7 @@ export class Pool {
   }
 }
 
-/** A client comes to the same backend for as long as the same ones are up. */
+/** Hashes the client IP. The mapping is stable while the same backends are available. */
 function byHash(free: readonly Backend[], client: string): Backend | undefined {
   const total = free.reduce((sum, { options }) => sum + options.weight, 0);
   let hash = 2_166_136_261; // FNV-1a

@@ -7,7 +7,7 @@ import { Balancer, type Listener } from './balancer.js';
 import type { HealthCheck } from './health-checker.js';
 import { collectStats, type Stats } from './stats.js';
 
-/** A group of servers and the addresses that lead to it. */
+/** A backend section and the listeners that forward to it. */
 export interface ProxyConfig {
   /** The section's name in haproxy.cfg; empty for the one that flags describe. */
   readonly name: string;
@@ -26,7 +26,7 @@ export class Proxies {
   readonly #running: readonly Running[];
   readonly #log: Logger;
 
-  /** @param check for servers that have none of their own */
+  /** @param check the default health check for servers without their own */
   constructor(configs: readonly ProxyConfig[], check: HealthCheck, { clock, log }: { clock: Clock; log: Logger }) {
     this.#log = log;
     this.#running = configs.map((config) => {
@@ -63,7 +63,10 @@ export class Proxies {
     }
   }
 
-  /** Replaces the servers; open connections continue. @throws ConfigError if the listeners differ, and then changes nothing */
+  /**
+   * Replaces the servers; open connections continue.
+   * @throws ConfigError if the listeners differ, in which case nothing changes
+   */
   replace(configs: readonly ProxyConfig[]): void {
     const shape = ({ name, listeners }: ProxyConfig) => [name, listeners];
     if (

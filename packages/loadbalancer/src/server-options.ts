@@ -1,25 +1,25 @@
 import { ConfigError, parseDuration } from '@flotilla/process';
 import { lookUp } from './config-lines.js';
 
-/** What may be said of one server, by HAProxy's names and with its meanings. */
+/** Per-server options, with HAProxy's names and semantics. */
 export interface ServerOptions {
-  /** Its share of connections beside the others', 0 to 256; 0: no new ones. */
+  /** Relative share of connections, 0 to 256. With 0, the server gets no new connections. */
   readonly weight: number;
-  /** Connections at a time; more wait. 0: no limit. */
+  /** Maximum concurrent connections; more are queued. 0 means unlimited. */
   readonly maxconn: number;
-  /** Connections that may wait for it; 0: no limit. */
+  /** Maximum queued connections. 0 means unlimited. */
   readonly maxqueue: number;
-  /** Between two checks. */
+  /** The health check interval. */
   readonly interMs: number;
-  /** The same on the way up or down; undefined: a quarter of `interMs`. */
+  /** The check interval during a state transition. Default: a quarter of `interMs`. */
   readonly fastinterMs: number | undefined;
-  /** The same while it is down; undefined: `interMs`. */
+  /** The check interval while the server is down. Default: `interMs`. */
   readonly downinterMs: number | undefined;
-  /** Successes in a row that put it back in. */
+  /** Consecutive successful checks that mark the server up. */
   readonly rise: number;
-  /** Failures in a row that take it out. */
+  /** Consecutive failed checks that mark the server down. */
   readonly fall: number;
-  /** How long its share grows after it came back. */
+  /** How long the weight takes to ramp up after the server recovers. */
   readonly slowstartMs: number;
   /** Only used when no other is up. */
   readonly backup: boolean;
@@ -47,16 +47,16 @@ const times: Readonly<Record<string, readonly [member: Member, minMs: number]>> 
 };
 
 /**
- * Reads `weight 2 inter 1s backup`.
+ * Parses server options such as `weight 2 inter 1s backup`.
  * @param where names the flag or line in errors
- * @param base what holds where nothing is said
+ * @param base the defaults for omitted options
  * @throws ConfigError
  */
 export function parseServerOptions(where: string, words: readonly string[], base: ServerOptions): ServerOptions {
   const changes: Partial<Record<Member, number | boolean>> = {};
   for (let i = 0; i < words.length; i++) {
     const word = words[i] ?? '';
-    if (word === 'check') continue; // all are
+    if (word === 'check') continue; // checks are on by default
     if (word === 'backup') {
       changes.backup = true;
       continue;
@@ -70,7 +70,7 @@ export function parseServerOptions(where: string, words: readonly string[], base
       throw new ConfigError(`${where}: unknown option "${word}", want ${known}`);
     }
   }
-  return { ...base, ...changes } as ServerOptions; // each member has its own kind of value above
+  return { ...base, ...changes } as ServerOptions; // each field was given its own type above
 }
 
 function readCount(where: string, name: string, text: string, min: number, max: number): number {
@@ -89,7 +89,7 @@ export function readTime(where: string, name: string, text: string, minMs: numbe
     const ms = /^\d+$/.test(text) ? Number(text) : parseDuration(days === undefined ? text : `${Number(days) * 24}h`);
     if (ms >= minMs && ms < 2 ** 31) return ms; // the limit of HAProxy's timers and of Node.js's
   } catch {
-    // told below
+    // Reported below.
   }
   throw new ConfigError(`${where}: ${name}: want a time such as 2s or 500ms, not "${text}"`);
 }

@@ -7,7 +7,10 @@ export interface Login {
   readonly password: string;
 }
 
-/** @param text `user:password` @throws ConfigError */
+/**
+ * @param text `user:password`
+ * @throws ConfigError
+ */
 export function readLogin(where: string, text: string): Login {
   const colon = text.indexOf(':');
   if (colon < 1) throw new ConfigError(`${where}: want user:password`);

@@ -3,7 +3,10 @@ import type { BackendStats, Stats } from './stats.js';
 
 const links = '<p><a href="/stats.json">stats.json</a> · <a href="/metrics">metrics</a> · <a href="/healthz">healthz</a></p>';
 
-/** One table, which the browser reloads. @param hasLinks whether the other pages are served beside it */
+/**
+ * Renders the auto-refreshing stats page.
+ * @param hasLinks whether to link to `/stats.json`, `/metrics` and `/healthz`
+ */
 export function renderPage(stats: Stats, refreshMs = 5_000, hasLinks = true): string {
   return `<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><meta http-equiv="refresh" content="${Math.round(refreshMs / 1_000)}"><title>Load balancer</title>

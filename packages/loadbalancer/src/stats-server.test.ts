@@ -12,7 +12,7 @@ import { collectStats } from './stats.js';
 import { registerStats } from './stats-metrics.js';
 import { serveStats } from './stats-server.js';
 
-test('the stats server tells people, scripts and Prometheus the same', async (t) => {
+test('serves the backend state as HTML, JSON and Prometheus metrics, with health endpoints', async (t) => {
   const backend = new Backend({ host: '127.71.0.3', port: 6443 }, { fall: 3, rise: 2 }, 0);
   backend.observe({ outcome: 'unready', detail: '500 <etcd failed>', latencyMs: 1.23 }, 1_000);
   const pool = new Pool([backend], 'leastconn');
@@ -44,7 +44,7 @@ test('the stats server tells people, scripts and Prometheus the same', async (t)
   assert.equal((await get('/nowhere')).status, 404);
 });
 
-test('numbers are for those with a login, health is for everybody', async (t) => {
+test('--stats-auth protects stats and metrics, but not the health endpoints', async (t) => {
   const deps = { read: () => assert.fail(), checks: {}, metrics: createMetrics(), log: silentLogger };
   const login = { user: 'admin', password: 'a:b' };
   const server = await serveStats({ host: '127.71.0.3', port: 0 }, { ...deps, login });
@@ -60,7 +60,7 @@ test('numbers are for those with a login, health is for everybody', async (t) =>
   assert.deepEqual(await Promise.all([get('/metrics', 'admin:a:b'), get('/healthz'), get('/readyz')]), [200, 200, 200]);
 });
 
-test('a taken stats port is one clear sentence', async (t) => {
+test('fails with a bind error if the stats port is in use', async (t) => {
   const other = createServer();
   other.listen(0, '127.71.0.3');
   await once(other, 'listening');

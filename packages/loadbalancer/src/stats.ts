@@ -15,10 +15,10 @@ export interface BackendStats {
   readonly bytesFromBackend: number;
 }
 
-/** What the stats page, `/stats.json` and `/metrics` show; computed when somebody asks. */
+/** The data for the stats page, `/stats.json` and `/metrics`, computed per request. */
 export interface Stats {
   readonly active: number;
-  /** Waiting for a backend with room. */
+  /** Connections waiting for a backend below `maxconn`. */
   readonly queued: number;
   readonly accepted: number;
   readonly refused: number;
@@ -27,7 +27,7 @@ export interface Stats {
 }
 
 interface Proxy {
-  /** If not empty, it is put before each backend's address. */
+  /** If not empty, it prefixes each backend's address. */
   readonly name: string;
   readonly balancer: Balancer;
   readonly backends: readonly Backend[];

@@ -50,7 +50,7 @@ export const initialSettings: Settings = {
 
 interface Directive {
   readonly sections: readonly Section['kind'][];
-  /** How many arguments it takes, at least and at most. */
+  /** The minimum and maximum number of arguments. */
   readonly args: readonly [min: number, max: number];
   /** @param line its words are the arguments */
   read(line: Line, before: Settings): Partial<Settings>;
@@ -85,7 +85,7 @@ const directives: Readonly<Record<string, Directive>> = {
   'timeout connect': single(proxies, (text, where) => ({ connectTimeoutMs: readTime(where, 'timeout connect', text, 1) })),
   'timeout queue': single(proxies, (text, where) => ({ queueTimeoutMs: readTime(where, 'timeout queue', text, 1) })),
   'timeout check': single(proxies, (text, where) => ({ checkTimeoutMs: readTime(where, 'timeout check', text, 1) })),
-  // The balancer always behaves as these ask.
+  // These request behavior that is always on.
   'option redispatch': flag(proxies),
   'option tcpka': flag(proxies),
   'option clitcpka': flag(proxies),

@@ -76,7 +76,7 @@ for (const [guide, lines, expected] of [
     assert.equal(protocol.startsWith('http') ? `${protocol} ${method} ${path} ${statuses}` : protocol, expected);
   });
 
-test('statistics, monitor URIs, quotes and every form of bind', () => {
+test('parses stats sections, monitor URIs, quoting and every form of bind', () => {
   const { proxies, statsListeners } = parse(`listen api
   bind :1,127.0.0.1:2
   bind :::3 v4v6
@@ -135,7 +135,7 @@ for (const [text, message] of [
 ] as const)
   test(`rejected: ${text.split('\n').at(-1)}`, () => assert.throws(() => parse(text), { name: 'ConfigError', message }));
 
-test('a file that is cut off anywhere is read or rejected, never a crash', () => {
+test('a file truncated at any position either parses or throws ConfigError', () => {
   const text = `${preamble}option httpchk GET "/healthz"\nhttp-check send meth GET uri /\nserver a a:1 check port 2 verify none`;
   for (let length = 0; length < text.length; length++)
     try {

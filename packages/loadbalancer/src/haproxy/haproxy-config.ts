@@ -15,7 +15,10 @@ export interface HaproxyConfig {
 
 type Proxy = Section & { readonly settings: Settings };
 
-/** Reads a whole haproxy.cfg. @throws ConfigError naming the file and line */
+/**
+ * Parses a haproxy.cfg.
+ * @throws ConfigError naming the file and line
+ */
 export function parseHaproxyConfig(text: string, path: string, warn: Warn): HaproxyConfig {
   const { global, sections } = readSections(splitSections(text, path), warn);
   const frontends = sections.filter(({ kind }) => kind !== 'backend');

@@ -34,7 +34,11 @@ const byDirective = Object.fromEntries(
   Object.entries(reasons).flatMap(([reason, directives]) => directives.map((directive) => [directive, reason])),
 );
 
-/** @param directive such as `daemon` or `option tcplog` @returns undefined unless it can be ignored with a warning */
+/**
+ * Returns the reason why a directive is ignored with a warning.
+ * @param directive such as `daemon` or `option tcplog`
+ * @returns undefined if the directive cannot be ignored
+ */
 export function whyIgnored(directive: string): string | undefined {
   return lookUp(byDirective, directive);
 }

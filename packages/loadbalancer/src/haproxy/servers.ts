@@ -6,7 +6,7 @@ import type { HealthCheck } from '../health-checker.js';
 import { parseServerOptions, type ServerOptions, serverDefaults } from '../server-options.js';
 import type { Settings } from './directives.js';
 
-/** The options of a `server` line that say how it is checked. */
+/** The health check options of a `server` line. */
 interface CheckOptions {
   isChecked: boolean;
   withTls: boolean;
@@ -34,7 +34,10 @@ export function readServers(settings: Settings): readonly ServerSpec[] {
   });
 }
 
-/** Applies the options that belong to the check. @returns the others */
+/**
+ * Applies a line's health check options to `check`.
+ * @returns the remaining words
+ */
 function takeCheckOptions({ where, words }: Line, check: CheckOptions): readonly string[] {
   const rest: string[] = [];
   for (let i = 0; i < words.length; i++) {

@@ -26,7 +26,10 @@ export class BlockReader {
     });
   }
 
-  /** The last directive with this name. @throws ConfigError unless it has between `min` and `max` arguments */
+  /**
+   * The last directive with this name.
+   * @throws ConfigError unless it has between `min` and `max` arguments
+   */
   directive(name: string, min = 1, max = min): (Block & { readonly value: string }) | undefined {
     const found = this.all(name).at(-1);
     if (found === undefined) return undefined;
@@ -60,7 +63,11 @@ export class BlockReader {
     throw new ConfigError(`${found.where}: ${name}: want seconds from 0.01 to ${max}, not "${found.value}"`);
   }
 
-  /** @param ignored the reason for each directive that only gets a warning @throws ConfigError for any other that was not read */
+  /**
+   * Reports the directives that were not read.
+   * @param ignored the reason for each directive that only gets a warning
+   * @throws ConfigError for any other unread directive
+   */
   finish(warn: Warn, ignored: Readonly<Record<string, string>> = {}): void {
     for (const { where, words } of this.#unread) {
       const [name = ''] = words;

@@ -18,7 +18,7 @@ export function parseBlocks(text: string, path: string): readonly Block[] {
     for (const word of tokens) {
       const siblings = open.at(-1)?.children ?? top;
       if (word === '{') {
-        const header = siblings.pop(); // it may be on the line before
+        const header = siblings.pop(); // the header may be on the previous line
         if (header === undefined || header.children !== undefined) throw new ConfigError(`${where}: unexpected "{"`);
         const block = { ...header, children: [] };
         siblings.push(block);

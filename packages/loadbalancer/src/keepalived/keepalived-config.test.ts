@@ -44,7 +44,7 @@ function parse(source: string) {
   return { ...parseKeepalivedConfig(source, 'f', (message) => warnings.push(message)), warnings };
 }
 
-test('instance, peers, authentication and tracked script', () => {
+test('parses a vrrp_instance with peers, authentication and a tracked script', () => {
   assert.deepEqual(parse(text), {
     addresses: [
       { address: '10.0.0.10', prefixLength: 24, ipOptions: ['label', 'eth0:1'] },
@@ -88,7 +88,7 @@ for (const [from, to, message] of [
   test(`rejected: ${to || `no ${from}`}`, () =>
     assert.throws(() => parse(text.replace(from, to)), { name: 'ConfigError', message }));
 
-test('a file with any one character missing is read or rejected, never a crash', () => {
+test('a file with any one character removed either parses or throws ConfigError', () => {
   for (let at = 0; at < text.length; at++)
     try {
       assert.ok(parse(text.slice(0, at) + text.slice(at + 1)).addresses.length > 0);

@@ -24,7 +24,10 @@ const ignoredInInstance = {
 };
 const priorityMax = 254;
 
-/** Reads a keepalived.conf with one `vrrp_instance`. @throws ConfigError naming the file and line */
+/**
+ * Parses a keepalived.conf with one `vrrp_instance`.
+ * @throws ConfigError naming the file and line
+ */
 export function parseKeepalivedConfig(text: string, path: string, warn: Warn): VirtualIpConfig {
   const file = new BlockReader({ where: path, children: [...parseBlocks(text, path)] });
   const globals = new BlockReader({ where: path, children: [...file.entries('global_defs')] });

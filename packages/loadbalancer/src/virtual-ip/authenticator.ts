@@ -25,7 +25,10 @@ export class Authenticator {
   /** The last counter of each trusted session. Only a restart of a peer adds an entry. */
   readonly #peers = new Map<string, number>();
 
-  /** @param scope separates groups that share a secret @param address this host's IP address */
+  /**
+   * @param scope separates groups that share a secret
+   * @param address this host's IP address
+   */
   constructor(secret: string, scope: string, address: string) {
     this.#key = Buffer.from(hkdfSync('sha256', secret, '', `flotilla virtual IP ${scope}`, 32));
     this.#address = address;

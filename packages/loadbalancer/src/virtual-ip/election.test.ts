@@ -25,7 +25,10 @@ class Network {
     this.hosts.delete(host);
   }
 
-  /** Runs for five seconds and injects one packet every 100 ms. @returns the holders after each step */
+  /**
+   * Runs for five seconds and injects one packet every 100 ms.
+   * @returns the hosts that hold the virtual IP after each step
+   */
   run(injected: readonly Packet[] = []): readonly string[] {
     return Array.from({ length: 50 }, (_, step) => {
       this.#nowMs += 100;
@@ -38,7 +41,7 @@ class Network {
   }
 }
 
-test('a host without the key cannot make the holder yield', () => {
+test('a host without the key cannot make the master release the virtual IP', () => {
   for (const secret of [undefined, 'other']) {
     const network = new Network();
     network.start(1, 'key');
@@ -48,7 +51,7 @@ test('a host without the key cannot make the holder yield', () => {
   }
 });
 
-test('replayed packets do not keep a dead holder in office, even after the receiver restarts', () => {
+test('replayed packets from a dead master do not prevent failover, even after the receiver restarts', () => {
   const network = new Network();
   network.start(1, 'key');
   network.start(2, 'key', 200);
@@ -60,7 +63,7 @@ test('replayed packets do not keep a dead holder in office, even after the recei
   assert.deepEqual(new Set(network.run(replay).slice(20)), new Set('1'));
 });
 
-test('adding the key host by host keeps one holder, in any order', () => {
+test('rolling out the key host by host keeps exactly one master, in any order', () => {
   for (const order of ['123', '132', '213', '231', '312', '321']) {
     const network = new Network();
     for (const host of [1, 2, 3]) network.start(host, undefined);

@@ -20,8 +20,9 @@ export interface ElectionEffects {
 const overridingPriority = 255;
 
 /**
- * Connects a `VirtualRouter` to packets. A balancer with a key never obeys an unauthenticated advertisement. It does send them, with an
- * overriding priority, so balancers without a key yield to it and a mixed group has one holder during a rolling upgrade.
+ * Connects a `VirtualRouter` to the network. A balancer with a key ignores unauthenticated
+ * advertisements. It still sends them, with an overriding priority, so that balancers without a key
+ * yield to it and a mixed group has one master during a rolling upgrade.
  */
 export class Election {
   readonly router: VirtualRouter;

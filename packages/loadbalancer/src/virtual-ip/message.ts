@@ -1,6 +1,8 @@
 import type { Advertisement } from './router.js';
 
-/** Between ours only: what VRRP says, in a UDP packet, which needs no raw socket. */
+/**
+ * A VRRP-like advertisement. It is sent over UDP to avoid raw sockets, so only Flotilla reads it.
+ */
 export interface Message extends Advertisement {
   /** Several virtual routers may share a network. */
   readonly routerId: number;
@@ -20,7 +22,10 @@ export function encodeMessage({ routerId, priority, intervalMs, virtualAddress }
   return buffer;
 }
 
-/** @param sender the address that the packet came from @returns undefined for what is none of ours */
+/**
+ * @param sender the packet's source IP
+ * @returns undefined if the packet is not an advertisement
+ */
 export function decodeMessage(buffer: Buffer, sender: string): Message | undefined {
   if (buffer.length !== length || buffer.readUInt32BE(0) !== magic) return undefined;
   return {

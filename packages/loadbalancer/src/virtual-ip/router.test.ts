@@ -9,7 +9,10 @@ const stepMs = 10;
 class Network {
   nowMs = 0;
   readonly hosts: readonly Host[];
-  /** How long the address was held by several that could hear each other, or by nobody although somebody was fit. */
+  /**
+   * The longest time with several masters among connected hosts, and with none despite a healthy
+   * host.
+   */
   readonly longestMs = { several: 0, nobody: 0 };
   readonly #drops: () => boolean;
   #wrong = { several: 0, nobody: 0 };
@@ -75,7 +78,7 @@ class Host {
   }
 }
 
-describe('an address that floats', () => {
+describe('the virtual IP', () => {
   const started = (...args: ConstructorParameters<typeof Network>) => {
     const network = new Network(...args);
     for (const i of network.hosts.keys()) network.fit(i, true);
@@ -83,12 +86,12 @@ describe('an address that floats', () => {
     return network;
   };
 
-  test('is held by the highest priority, and among equals by the first', () => {
+  test('is held by the highest priority, and among equals by the first to advertise', () => {
     assert.deepEqual(started([100, 150, 50]).holders(), [1]);
     assert.deepEqual(started([100, 100, 100]).holders(), [0]);
   });
 
-  test('moves at once when its holder is not fit, within 2 s when it falls silent, and comes back', () => {
+  test('fails over within 400 ms if the master is unhealthy, within 2 s if it is partitioned, and fails back', () => {
     const network = started([150, 100]);
     network.fit(0, false);
     network.run(400);
@@ -104,7 +107,7 @@ describe('an address that floats', () => {
     assert.deepEqual(network.holders(), [0]);
   });
 
-  test('stays where it is without preemption', () => {
+  test('does not fail back without preemption', () => {
     const network = started([150, 100], { preempt: false });
     network.fit(0, false);
     network.run(1_000);
@@ -113,7 +116,7 @@ describe('an address that floats', () => {
     assert.deepEqual(network.holders(), [1]);
   });
 
-  test('is never held by two, nor by nobody, for 3 s, whatever fails', () => {
+  test('never has two masters or none for 3 s under random faults and packet loss', () => {
     for (let seed = 1; seed <= 20; seed++) {
       const random = seededRandom(seed);
       const network = new Network([150, 100, 100], { preempt: seed % 2 === 0, drops: () => random.next() < 0.1 });

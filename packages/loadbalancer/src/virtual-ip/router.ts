@@ -1,33 +1,36 @@
-/** `fault`: not fit to hold the address, however alone it is. */
+/** The VRRP state. `fault`: unhealthy, and so never master, even if it is the only host. */
 export type Role = 'fault' | 'backup' | 'master';
 
 export interface RouterSettings {
-  /** 1 to 254; the highest that is healthy holds the address. */
+  /** 1 to 254. The healthy host with the highest priority becomes master. */
   readonly priority: number;
-  /** Whether it takes the address from a lower one that holds it. */
+  /** Whether to take over from a master with a lower priority. */
   readonly preempt: boolean;
-  /** Between two advertisements. */
+  /** The advertisement interval. */
   readonly intervalMs: number;
-  /** This host's own; where two equals hold the virtual one at once, the higher keeps it. */
+  /** This host's IP. Between two masters of equal priority, the higher IP wins. */
   readonly address: string;
 }
 
-/** What a master says, again and again. Priority 0: it gives the address up. */
+/** The master's periodic advertisement. Priority 0 means that it is resigning. */
 export interface Advertisement {
   readonly priority: number;
   readonly intervalMs: number;
   readonly address: string;
 }
 
-/** What has to be done, in this order. `take` and `leave` are about the address, `announce` tells the neighbours where it is. */
+/**
+ * Effects to perform in order. `take` and `leave` add and remove the virtual IP, and `announce`
+ * sends gratuitous ARP.
+ */
 export type Action = 'take' | 'announce' | 'advertise' | 'resign' | 'leave';
 
-/** So many advertisements may be lost before a master counts as gone. */
+/** The master is presumed down after this many missed advertisements. */
 const silentIntervals = 3;
 
 /**
- * Who of several hosts has an address that all of them could have: the rules of VRRP (RFC 5798, section 6.4). Synchronous and without a clock
- * of its own.
+ * The VRRP state machine (RFC 5798, section 6.4), which elects the holder of a virtual IP. It is
+ * synchronous, and callers pass in the time.
  */
 export class VirtualRouter {
   readonly #settings: RouterSettings;
@@ -45,12 +48,12 @@ export class VirtualRouter {
     return this.#role;
   }
 
-  /** When `tick` has something to do. */
+  /** The time at which `tick` must next be called. */
   get dueMs(): number {
     return this.#dueMs;
   }
 
-  /** Says whether this host could serve who comes to the address. */
+  /** Updates this host's health. An unhealthy master resigns. */
   healthy(fit: boolean, nowMs: number): readonly Action[] {
     if (fit === (this.#role !== 'fault')) return [];
     const was = this.#role;
@@ -72,7 +75,7 @@ export class VirtualRouter {
     if (this.#role === 'fault') return [];
     if (this.#role === 'master') {
       if (other.priority === 0) return ['advertise'];
-      // Who wins tells everybody anew: the neighbours may have believed the other.
+      // The winner announces again, because ARP caches may point to the other master.
       return this.#yieldsTo(other) ? ['leave', ...this.#wait(nowMs, other.intervalMs)] : ['advertise', 'announce'];
     }
     if (other.priority === 0) this.#dueMs = nowMs + this.#skewMs(other.intervalMs);
@@ -86,7 +89,7 @@ export class VirtualRouter {
     return [];
   }
 
-  /** The higher the priority, the sooner it steps in. */
+  /** VRRP's skew time: a backup with a higher priority takes over sooner. */
   #skewMs(intervalMs: number): number {
     return ((256 - this.priority) * intervalMs) / 256;
   }

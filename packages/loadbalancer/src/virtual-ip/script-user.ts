@@ -16,7 +16,8 @@ interface Script {
 }
 
 /**
- * Who runs a script, by keepalived's rules: the configured user, else `keepalived_script` if it exists.
+ * Returns the user for a script, as keepalived does: the configured one, else `keepalived_script`
+ * if it exists.
  * @returns undefined for this process's user
  * @throws ConfigError
  */

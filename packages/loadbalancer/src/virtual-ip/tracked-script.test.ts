@@ -20,7 +20,7 @@ test("weights change the priority as keepalived's do", () => {
   assert.deepEqual([priority(200, true), priority(-200, false)], [254, 1]);
 });
 
-test('the first run decides, later ones need a streak, and a timeout is a failure', async (t) => {
+test('the first run sets the state, later changes need rise or fall runs, and a timeout is a failure', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'flotilla-script-'));
   const file = join(directory, 'check');
   const clock = new ManualClock();

@@ -17,7 +17,7 @@ export interface ScriptConfig {
   readonly user: readonly string[] | undefined;
   /** `enable_script_security` */
   readonly mustBeSecure: boolean;
-  /** `init_fail`: the first success needs a streak too. */
+  /** `init_fail`: the script starts as failed, and needs `rise` successes to pass. */
   readonly startsFailed: boolean;
 }
 
@@ -85,7 +85,7 @@ export class TrackedScript {
     try {
       if (pid !== undefined) process.kill(-pid, 'SIGKILL');
     } catch {
-      // it has just exited
+      // The process has already exited.
     }
   }
 

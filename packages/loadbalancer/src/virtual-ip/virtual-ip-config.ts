@@ -9,7 +9,7 @@ export interface VirtualIp {
 
 /** One virtual router, from the `--virtual-ip` flags or from keepalived.conf. */
 export interface VirtualIpConfig {
-  /** They move together. The first one identifies the group in advertisements. */
+  /** The virtual IPs, which move together. The first identifies the group in advertisements. */
   readonly addresses: readonly [VirtualIp, ...VirtualIp[]];
   /** Undefined selects the interface whose subnet contains the first address. */
   readonly interfaceName: string | undefined;
@@ -22,7 +22,7 @@ export interface VirtualIpConfig {
   readonly secret: string | undefined;
   /** Default: the interface's address. */
   readonly sourceAddress: string | undefined;
-  /** Who receives advertisements. With none, they are multicast. */
+  /** Unicast peers for advertisements. If empty, advertisements are multicast. */
   readonly peers: readonly string[];
   readonly scripts: readonly ScriptConfig[];
 }

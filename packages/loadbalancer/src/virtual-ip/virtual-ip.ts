@@ -18,24 +18,24 @@ import type { VirtualIpConfig } from './virtual-ip-config.js';
 export interface FloatingDeps {
   readonly clock: Clock;
   readonly log: Logger;
-  /** Whether this host can serve the address's clients, whatever the tracked scripts say. */
+  /** Whether this host can serve the virtual IP, independently of the tracked scripts. */
   readonly isFit: () => boolean;
 }
 
 type FloatingOptions = VirtualIpConfig & FloatingDeps & { readonly networkInterface: NetworkInterface; readonly address: string };
 
-/** Of those for private use (RFC 2365); packets do not leave the network. */
+/** An administratively scoped multicast group (RFC 2365); packets stay on the local network. */
 const group = '239.255.86.82';
 const port = 8_682;
-/** Between two questions whether this host is fit. */
+/** The interval at which this host's health is polled. */
 const fitnessMs = 200;
 const warningIntervalMs = 60_000;
-/** Between checks that the holder still has its addresses. */
+/** The interval at which the master verifies that it still has its addresses. */
 const verifyIntervalMs = 1_000;
-/** A host that failed to add an address leaves it to the others for this long. */
+/** A host that failed to add an address stays out of the election for this long. */
 const standDownMs = 10_000;
 
-/** Holds an address while this host should have it, and lets go when another one does. */
+/** Runs the election, and adds or removes the virtual IPs on this host accordingly. */
 export class VirtualIp {
   readonly #options: FloatingOptions;
   readonly #election: Election;
@@ -48,7 +48,7 @@ export class VirtualIp {
   /** Changes that are queued or running. */
   #pendingChanges = 0;
   #cancel: Cancel = () => {};
-  /** The system does one thing after the other. */
+  /** Serializes address changes. */
   #work: Promise<void> = Promise.resolve();
   readonly #waiting: ('take' | 'announce' | 'leave')[] = [];
 
@@ -66,7 +66,7 @@ export class VirtualIp {
     );
     socket.on('message', (packet, { address }) => this.#election.receive(packet, address, this.#nowMs));
     socket.on('error', (error) => options.log.error({ err: error }, 'the virtual IP socket failed'));
-    // A process that was killed may have left it here.
+    // Remove any address left behind by a killed process.
     this.#enqueue('leave');
     for (const script of scripts) script.run();
     this.#look();
@@ -101,7 +101,7 @@ export class VirtualIp {
     return new VirtualIp({ ...config, ...deps, networkInterface, address }, socket, scripts);
   }
 
-  /** Gives it up at once, so that nobody has to wait for the silence. */
+  /** Resigns and releases the virtual IP, so that a backup takes over without a timeout. */
   async close(): Promise<void> {
     this.#cancel();
     for (const script of this.#scripts) script.close();
