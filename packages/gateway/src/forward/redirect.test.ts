@@ -3,15 +3,16 @@ import { test } from 'node:test';
 import { changedPath } from './change.js';
 import { locationOf, type Redirect } from './redirect.js';
 
-// Cases of the Gateway API's `replacePrefixMatch`, with trailing slashes removed from prefixes.
+// The caller has removed trailing slashes from the prefix and its replacement.
 const prefixes: readonly (readonly [string, string, string, string])[] = [
-  ['/foo/bar', '/foo', '/xyz', '/xyz/bar'],
-  ['/foo', '/foo', '/xyz', '/xyz'],
-  ['/foo/', '/foo', '/xyz', '/xyz/'],
-  ['/foo/bar', '/foo', '', '/bar'],
-  ['/foo/', '/foo', '', '/'],
-  ['/foo', '/foo', '', '/'],
-  ['/foo', '', '/xyz', '/xyz/foo'],
+  ['/', '', '/v2', '/v2/'],
+  ['/cart', '', '/v2', '/v2/cart'],
+  ['/shop', '/shop', '', '/'],
+  ['/shop', '/shop', '/v2', '/v2'],
+  ['/shop/', '/shop', '', '/'],
+  ['/shop/', '/shop', '/v2', '/v2/'],
+  ['/shop/cart/7', '/shop', '', '/cart/7'],
+  ['/shop/cart/7', '/shop/cart', '/v2', '/v2/7'],
 ];
 for (const [path, prefix, replacement, changed] of prefixes)
   test(`replacing the prefix ${prefix || 'nothing'} with ${replacement || 'nothing'} turns ${path} into ${changed}`, () =>
