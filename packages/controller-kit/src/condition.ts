@@ -1,4 +1,4 @@
-/** What the conditions of all kinds have. */
+/** The fields that the conditions of all kinds share. */
 export interface ConditionLike {
   readonly type: string;
   readonly status: string;
@@ -18,8 +18,8 @@ export function microTimestamp(wallMs: number): string {
 }
 
 /**
- * The list with this condition in it. `lastTransitionTime` moves to `now` only when the status changes.
- * The same list comes back when it says so already.
+ * Returns the list with this condition set. `lastTransitionTime` moves to `now` only when the
+ * status changes. Returns the same list if status, reason and message are unchanged.
  */
 export function withCondition<C extends ConditionLike>(conditions: readonly C[], condition: C, now: string): readonly C[] {
   const old = conditions.find(({ type }) => type === condition.type);
@@ -30,7 +30,7 @@ export function withCondition<C extends ConditionLike>(conditions: readonly C[],
   return conditions.map((one) => (one === old ? next : one));
 }
 
-/** Without members that are zero or absent, as the API writes the counts of a status. */
+/** Omits fields that are zero or undefined, as the API does for the counts of a status. */
 export function withoutZeroes<T extends object>(counts: T): Partial<T> {
-  return Object.fromEntries(Object.entries(counts).filter(([, value]) => value !== 0 && value !== undefined)) as Partial<T>; // a part of T
+  return Object.fromEntries(Object.entries(counts).filter(([, value]) => value !== 0 && value !== undefined)) as Partial<T>; // a subset of T
 }

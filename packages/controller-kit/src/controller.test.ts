@@ -5,7 +5,7 @@ import { done, runController, WorkQueue } from './index.js';
 
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 
-test('a failed key comes again, a key may ask to come again, and workers run at once', async () => {
+test('retries a failed key, honors requeueAfterMs, and runs workers concurrently', async () => {
   const clock = new ManualClock();
   const queue = new WorkQueue({ clock });
   const stop = new AbortController();
@@ -45,7 +45,7 @@ test('a failed key comes again, a key may ask to come again, and workers run at 
   assert.equal(clock.pending, 0);
 });
 
-test('a key that wants to come again at once lets others have a turn first', async () => {
+test('requeueAfterMs 0 yields to the event loop before the next reconcile', async () => {
   const clock = new ManualClock();
   const queue = new WorkQueue({ clock });
   const stop = new AbortController();
@@ -62,7 +62,7 @@ test('a key that wants to come again at once lets others have a turn first', asy
   await controller;
 });
 
-test('a bug ends the controller', async () => {
+test('an AssertionError in a reconcile stops the controller', async () => {
   const queue = new WorkQueue({ clock: new ManualClock() });
   queue.add('a');
   const reconcile = () => Promise.reject(new AssertionError('broken'));

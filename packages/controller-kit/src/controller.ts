@@ -3,28 +3,32 @@ import { hasCause, hasReason } from '@flotilla/api';
 import { AssertionError, type Logger } from '@flotilla/base';
 import type { WorkQueue } from './work-queue.js';
 
-/** What a reconcile asks for besides being done. */
+/** The result of a successful reconcile. */
 export interface ReconcileResult {
-  /** Look at the key again after this time, though nothing may have changed. */
+  /** Requeues the key after this delay, even if nothing has changed. */
   readonly requeueAfterMs?: number;
 }
 
 export const done: ReconcileResult = {};
 
 export interface ControllerOptions {
-  /** As in logs and in `--controllers`. */
+  /** The name in logs and in `--controllers`. */
   readonly name: string;
   readonly queue: WorkQueue;
-  /** How many keys are worked on at once. */
+  /** The number of keys that are reconciled concurrently. */
   readonly workers: number;
-  /** Makes the world fit the key's object. Throwing means: again, later. An AssertionError is a bug and ends the controller. */
+  /**
+   * Reconciles the key's object. An error requeues the key with backoff, except an AssertionError,
+   * which is a bug and stops the controller.
+   */
   reconcile(key: string, signal: AbortSignal): Promise<ReconcileResult>;
   readonly log: Logger;
 }
 
 /**
- * Works on the queue's keys until the signal aborts; the reconciles under way then run to their end (they get the signal).
- * @throws AssertionError of a reconcile
+ * Processes the queue until the signal aborts. Reconciles in progress receive the signal and are
+ * awaited.
+ * @throws AssertionError from a reconcile
  */
 export async function runController(options: ControllerOptions, signal: AbortSignal): Promise<void> {
   const { queue } = options;
@@ -46,7 +50,8 @@ async function work(options: ControllerOptions, signal: AbortSignal): Promise<vo
     try {
       const result = await options.reconcile(key, signal);
       queue.forget(key);
-      // Never at once: a key that comes back for ever would let nothing else of the process have a turn, not even what it waits for.
+      // At least 1 ms: a key that always requeues immediately would starve the event loop,
+      // including the work that it waits for.
       if (result.requeueAfterMs !== undefined) queue.addAfter(key, Math.max(1, result.requeueAfterMs));
     } catch (error) {
       if (error instanceof AssertionError) throw error;
@@ -59,7 +64,7 @@ async function work(options: ControllerOptions, signal: AbortSignal): Promise<vo
   }
 }
 
-/** Losing a race against another writer is everyday life; the rest an operator may want to see. */
+/** Logs routine write races at debug level, and other errors as warnings. */
 function report({ name, log, queue }: ControllerOptions, key: string, error: unknown): void {
   const fields = { controller: name, key, failures: queue.failures(key) + 1, err: error };
   if (hasReason(error, 'Conflict', 'AlreadyExists', 'NotFound') || isNamespaceTerminating(error))
@@ -67,7 +72,7 @@ function report({ name, log, queue }: ControllerOptions, key: string, error: unk
   else log.warn(fields, 'reconcile failed; retrying');
 }
 
-/** The server refuses to create anything in a namespace that is being deleted: no use in trying again. */
+/** Whether a create was rejected because its namespace is terminating. A retry cannot succeed. */
 export function isNamespaceTerminating(error: unknown): boolean {
   return hasCause(error, 'NamespaceTerminating');
 }

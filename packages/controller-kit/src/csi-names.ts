@@ -1,18 +1,18 @@
 import { createHash } from 'node:crypto';
 
-/** A volume as its CSI driver knows it. */
+/** Identifies a volume to its CSI driver. */
 export interface CsiVolume {
   readonly driver: string;
   /** `volumeHandle` of a PersistentVolume. */
   readonly handle: string;
 }
 
-/** What the VolumeAttachment is called by which the volume is attached to the node; whoever looks for it computes its name. */
+/** The deterministic name of the VolumeAttachment for this volume and node. */
 export function attachmentName({ driver, handle }: CsiVolume, nodeName: string): string {
   return `csi-${createHash('sha256').update(`${handle}${driver}${nodeName}`).digest('hex')}`;
 }
 
-/** As in `volumesInUse` and `volumesAttached` of a node's status. */
+/** The unique volume name in a node's `status.volumesInUse` and `status.volumesAttached`. */
 export function attachedVolumeName({ driver, handle }: CsiVolume): string {
   return `kubernetes.io/csi/${driver}^${handle}`;
 }

@@ -1,6 +1,6 @@
 import type { Clock } from '@flotilla/base';
 
-/** It took too long; whether it was done is unknown. */
+/** An operation timed out. It may or may not have taken effect. */
 export class DeadlineError extends Error {
   override readonly name = 'DeadlineError';
 }

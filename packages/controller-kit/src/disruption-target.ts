@@ -2,7 +2,10 @@ import type { Persisted, Pod, PodCondition } from '@flotilla/api';
 import { timestamp } from './condition.js';
 import { podCondition } from './pod-state.js';
 
-/** Tells those that replace a pod why it goes (KEP-3329): to be written before the pod is deleted. */
+/**
+ * Builds the DisruptionTarget condition (KEP-3329), which tells workload controllers why a pod is
+ * terminated. Write it before deleting the pod.
+ */
 export function disruptionTarget(pod: Persisted<Pod>, reason: string, message: string, wallMs: number): PodCondition {
   const type = 'DisruptionTarget';
   const { generation } = pod.metadata;

@@ -2,7 +2,10 @@ import type { Clock, Random } from '@flotilla/base';
 
 const nsPerMs = 1_000_000;
 
-/** As Kubernetes names events: after their object, and the nanosecond. Clocks here know milliseconds; the rest is chance. */
+/**
+ * Names an event as Kubernetes does: the object's name and a timestamp in nanoseconds. The clock
+ * has millisecond resolution, so the remaining digits are random.
+ */
 export function eventName(objectName: string, clock: Clock, random: Random): string {
   const ns = BigInt(Math.floor(clock.wallMs())) * BigInt(nsPerMs) + BigInt(Math.floor(random.next() * nsPerMs));
   return `${objectName}.${ns.toString(16)}`;

@@ -6,7 +6,7 @@ import { FakeCluster } from '@flotilla/client/testing';
 import { eventually } from '@flotilla/testing';
 import { EventRecorder } from './index.js';
 
-test('repeats raise the count of one event, others are events of their own, floods are cut off', async () => {
+test('counts repeated events, records distinct ones separately, and limits floods', async () => {
   const cluster = await FakeCluster.start();
   const client = cluster.client();
   const map = await client

@@ -7,7 +7,7 @@ import { EventSender } from './event-sender.js';
 
 export interface EventRecorderOptions {
   readonly events: ResourceClient<Event>;
-  /** Who reports: `deployment-controller`. */
+  /** The source component, such as `deployment-controller`. */
   readonly component: string;
   readonly host?: string;
   readonly clock: Clock;
@@ -15,14 +15,14 @@ export interface EventRecorderOptions {
   readonly log: Logger;
 }
 
-/** An event as it stands, however often it has happened. */
+/** A recorded event and its repeat count. */
 interface Recorded {
   name: string;
   readonly firstTimestamp: string;
   count: number;
 }
 
-/** Different messages of one reason, of late. */
+/** Recent distinct messages with the same object, type and reason. */
 interface Similar {
   readonly messages: Set<string>;
   latestMs: number;
@@ -43,17 +43,23 @@ interface Report {
 
 /** Events waiting to be sent. */
 const pendingEventsMax = 500;
-/** Different events remembered for counting, and objects for the limit below. */
+/** The size of each LRU cache: recorded events, similar messages and rate limits. */
 const rememberedMax = 4_096;
-/** As in Kubernetes: 25 events about one object at once, then one in five minutes. */
+/** The rate limit per object, as in Kubernetes: a burst of 25 events, then one per 5 minutes. */
 const eventsBurst = 25;
 const eventRefillMs = 5 * 60_000;
-/** As in Kubernetes: of so many messages of one reason, about one object and within this time, the last ones share an event. */
+/**
+ * As in Kubernetes: once an object has this many distinct messages for one reason within
+ * `similarMs`, later ones are aggregated into one event.
+ */
 const similarMax = 10;
 const similarMs = 10 * 60_000;
 const combined = '(combined from similar events): ';
 
-/** Tells people what happened to an object (`kubectl describe`). Repeats of an event raise its count. Never throws, never waits. */
+/**
+ * Records events, as shown by `kubectl describe`. A repeated event increments its count. Never
+ * throws or blocks.
+ */
 export class EventRecorder {
   readonly #options: EventRecorderOptions;
   readonly #sender: EventSender;
@@ -66,12 +72,12 @@ export class EventRecorder {
     this.#sender = new EventSender(pendingEventsMax, options.log);
   }
 
-  /** @param fieldPath the part of the object that it is about: `spec.containers{web}` */
+  /** @param fieldPath the part of the object that the event is about: `spec.containers{web}` */
   normal(object: Persisted, reason: string, message: string, fieldPath?: string): void {
     this.#report({ object, type: 'Normal', reason, message, fieldPath });
   }
 
-  /** As `normal`, for what somebody may have to look after. */
+  /** Like `normal`, but records an event of type Warning. */
   warning(object: Persisted, reason: string, message: string, fieldPath?: string): void {
     this.#report({ object, type: 'Warning', reason, message, fieldPath });
   }
@@ -116,7 +122,7 @@ export class EventRecorder {
         await events.patch(recorded.name, { count, lastTimestamp, message }, { namespace, type: 'merge' });
         return;
       } catch (error) {
-        if (!hasReason(error, 'NotFound')) throw error; // events live for an hour: it is made anew
+        if (!hasReason(error, 'NotFound')) throw error; // events expire after an hour; create it again
       }
       recorded.name = eventName(event.involvedObject.name ?? '', clock, random);
     }
@@ -164,7 +170,7 @@ export class EventRecorder {
   }
 }
 
-/** Keeps the most recently used. */
+/** Inserts into an LRU cache, and evicts the least recently used entry if it is full. */
 function remember<V>(map: Map<string, V>, key: string, value: V): void {
   map.delete(key);
   map.set(key, value);

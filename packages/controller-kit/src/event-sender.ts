@@ -1,6 +1,9 @@
 import { BoundedQueue, type Logger } from '@flotilla/base';
 
-/** Sends what is to be written of events, one after the other. What finds no room is dropped: events inform people, nothing depends on them. */
+/**
+ * Sends event writes one at a time. When the queue is full, writes are dropped: events are
+ * informational and nothing depends on them.
+ */
 export class EventSender {
   readonly #pending: BoundedQueue<() => Promise<unknown>>;
   readonly #log: Logger;
@@ -11,7 +14,7 @@ export class EventSender {
     this.#log = log;
   }
 
-  /** Never throws, never waits. */
+  /** Never throws or blocks. */
   send(request: () => Promise<unknown>): void {
     this.#pending.push(request);
     if (!this.#sending) void this.#sendAll();

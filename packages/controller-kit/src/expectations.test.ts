@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { ManualClock } from '@flotilla/base';
 import { ControllerExpectations } from './index.js';
 
-test('is satisfied once everything expected was seen', () => {
+test('is satisfied once all expected creations and deletions are observed', () => {
   const expectations = new ControllerExpectations(new ManualClock());
   assert.equal(expectations.satisfied('a', '1'), true);
   expectations.expectCreations('a', ['p', 'q']);
@@ -21,7 +21,7 @@ test('is satisfied once everything expected was seen', () => {
   assert.equal(expectations.satisfied('a', '1'), true);
 });
 
-test('an object that came and went unseen is not waited for, once the cache is past its creation', () => {
+test('drops an expected creation once the cache reaches its resourceVersion', () => {
   const expectations = new ControllerExpectations(new ManualClock());
   expectations.expectCreations('a', ['p', 'q']);
   expectations.creationAnswered('a', 'p', '99');
@@ -31,7 +31,7 @@ test('an object that came and went unseen is not waited for, once the cache is p
   assert.equal(expectations.satisfied('a', '100'), true);
 });
 
-test('what is not seen within five minutes is given up', () => {
+test('unmet expectations expire after five minutes', () => {
   const clock = new ManualClock();
   const expectations = new ControllerExpectations(clock);
   expectations.expectCreations('a', ['p']);

@@ -1,19 +1,19 @@
 import type { Clock } from '@flotilla/base';
 
 interface Expected {
-  /** By name; the resourceVersion is known once the server has answered. */
+  /** Pending creations by name, with their resourceVersion once the server has responded. */
   readonly creations: Map<string, string | undefined>;
-  /** By uid. */
+  /** Pending deletions by UID. */
   readonly deletions: Set<string>;
   readonly sinceMs: number;
 }
 
-/** An expectation that is not met in this time was wrong: the controller looks again. */
+/** Unmet expectations expire after this time, so that the controller syncs again. */
 const expectationTimeoutMs = 5 * 60_000;
 
 /**
- * What a controller did and its cache does not show yet. Until it does, the controller must not count on the cache:
- * it would create again what it has just created. Keys are the controller's own.
+ * Tracks a controller's creates and deletes that its cache does not show yet. Until it does, the
+ * controller must not act on the cache, or it would create duplicates. Keys are work queue keys.
  */
 export class ControllerExpectations {
   readonly #clock: Clock;
@@ -23,7 +23,7 @@ export class ControllerExpectations {
     this.#clock = clock;
   }
 
-  /** Call before the creates, since the watch may be faster than the answer. */
+  /** Call before the creates, because the watch event may arrive before the response. */
   expectCreations(key: string, names: readonly string[]): void {
     for (const name of names) this.#pending(key).creations.set(name, undefined);
   }
@@ -32,17 +32,20 @@ export class ControllerExpectations {
     for (const uid of uids) this.#pending(key).deletions.add(uid);
   }
 
-  /** Whether the object was neither seen nor given up yet. */
+  /** Whether the creation is still pending: neither observed nor failed. */
   expectsCreation(key: string, name: string): boolean {
     return this.#byKey.get(key)?.creations.has(name) === true;
   }
 
-  /** The cache shows the object; or its creation failed and it will never be there. */
+  /** Call when the cache shows the object, or when its creation has failed. */
   creationObserved(key: string, name: string): void {
     this.#byKey.get(key)?.creations.delete(name);
   }
 
-  /** The server has answered: a cache that has come this far and does not show the object has missed its whole life. */
+  /**
+   * Records the resourceVersion of a create response. If the cache reaches it without showing the
+   * object, the cache missed both its creation and its deletion.
+   */
   creationAnswered(key: string, name: string, resourceVersion: string): void {
     const creations = this.#byKey.get(key)?.creations;
     if (creations?.has(name) === true) creations.set(name, resourceVersion);
@@ -52,7 +55,7 @@ export class ControllerExpectations {
     this.#byKey.get(key)?.deletions.delete(uid);
   }
 
-  /** Whether the cache, which shows everything up to this resourceVersion, shows everything that was done. */
+  /** Whether the cache at this resourceVersion meets all expectations, or they have expired. */
   satisfied(key: string, cacheVersion: string): boolean {
     const expected = this.#byKey.get(key);
     if (expected === undefined) return true;
@@ -67,7 +70,7 @@ export class ControllerExpectations {
     this.#byKey.delete(key);
   }
 
-  /** A round of work that is over gives way to the next one. */
+  /** Returns the key's expectations, and starts new ones if they are satisfied or expired. */
   #pending(key: string): Expected {
     const known = this.#byKey.get(key);
     if (known !== undefined && !this.satisfied(key, '')) return known;
@@ -77,7 +80,10 @@ export class ControllerExpectations {
   }
 }
 
-/** Whether a cache that is at `cacheVersion` shows what was written as `version`. Both are decimal numbers, maybe too big for a float. */
+/**
+ * Whether a cache at `cacheVersion` includes the write with resourceVersion `version`. Both are
+ * decimal integers that may be too large for a float.
+ */
 export function hasReached(version: string, cacheVersion: string): boolean {
   return version.length === cacheVersion.length ? version <= cacheVersion : version.length < cacheVersion.length;
 }

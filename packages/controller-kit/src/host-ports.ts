@@ -1,6 +1,6 @@
 import type { Pod } from '@flotilla/api';
 
-/** A port of its node that a pod takes for itself. */
+/** A hostPort that a pod reserves on its node. */
 export interface HostPort {
   /** `0.0.0.0` for all addresses. */
   readonly ip: string;
@@ -17,7 +17,7 @@ export function hostPortsOf(pod: Pod): readonly HostPort[] {
   );
 }
 
-/** Whether two pods cannot both have them: the wildcard address collides with every address. */
+/** Whether two host ports conflict. The wildcard address conflicts with every address. */
 export function hostPortsCollide(a: HostPort, b: HostPort): boolean {
   if (a.port !== b.port || a.protocol !== b.protocol) return false;
   return a.ip === b.ip || a.ip === '0.0.0.0' || b.ip === '0.0.0.0';

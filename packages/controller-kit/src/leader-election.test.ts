@@ -20,7 +20,7 @@ async function setUp(t: TestContext) {
   return { cluster, leases, options };
 }
 
-test('whoever leads holds the Lease in kube-system, under its host and a part of its own, and gives it back', async (t) => {
+test('the leader holds the Lease in kube-system as host_uuid, and releases it when it stops', async (t) => {
   const { leases, options } = await setUp(t);
   const holder = async () => (await leases.get('kube-scheduler', { namespace: 'kube-system' })).spec?.holderIdentity ?? '';
   const stop = new AbortController();
@@ -34,7 +34,7 @@ test('whoever leads holds the Lease in kube-system, under its host and a part of
   assert.equal(await holder(), '');
 });
 
-test('without an election it leads at once and asks nobody', async (t) => {
+test('with leader election disabled, leads immediately without API requests', async (t) => {
   const { cluster, options } = await setUp(t);
   let led = false;
   const lead = async () => {

@@ -5,15 +5,15 @@ import { LeaderElector, type LeaderElectorOptions } from './leader-elector.js';
 import { leaseLock } from './lease-lock.js';
 
 export interface LeaderElectionOptions extends Omit<LeaderElectorOptions, 'lock' | 'identity'> {
-  /** False: this process leads at once, whoever else does. */
+  /** If false, this process leads immediately, without an election. */
   readonly enabled: boolean;
   readonly leases: ResourceClient<Lease>;
-  /** Of the Lease in kube-system that the candidates share. */
+  /** The name of the Lease in kube-system that the candidates share. */
   readonly leaseName: string;
   /** Override `leaseName` and kube-system, as `--leader-elect-resource-name` and `-namespace` do. */
   readonly resourceName?: string;
   readonly resourceNamespace?: string;
-  /** First part of the identity; a random second part tells the processes of a host apart. */
+  /** The prefix of the identity. A random suffix distinguishes the processes of one host. */
   readonly hostName: string;
 }
 
@@ -21,8 +21,8 @@ export interface LeaderElectionOptions extends Omit<LeaderElectorOptions, 'lock'
 export const leaseNamespace = 'kube-system';
 
 /**
- * Leads, once it is this process's turn, until the signal aborts.
- * @throws LeadershipLostError, which must end the process; whatever `lead` throws
+ * Runs `lead` once this process is elected, until the signal aborts.
+ * @throws LeadershipLostError, which must exit the process; any error from `lead`
  */
 export async function runElected(
   { enabled, leases, leaseName, resourceName, resourceNamespace, hostName, ...options }: LeaderElectionOptions,

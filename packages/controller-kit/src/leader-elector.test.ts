@@ -7,13 +7,13 @@ import { LeaderElector, LeadershipLostError, type LeaseLock } from './index.js';
 
 type Spec = NonNullable<Lease['spec']>;
 
-/** The one lease of a test. Its writes are compare-and-swap, and `cut` makes it unreachable for one identity. */
+/** An in-memory Lease with compare-and-swap writes. It is unreachable for identities in `cut`. */
 class FakeLease {
   current: Persisted<Lease> | undefined;
   readonly cut = new Set<string>();
-  /** Their writes arrive; the answers get lost. */
+  /** Identities whose writes succeed, but whose responses are lost. */
   readonly unanswered = new Set<string>();
-  /** Replaces updates. */
+  /** If set, runs instead of each update. */
   fault: (() => Promise<never>) | undefined;
   watched = true;
   readonly #listeners = new Set<(lease: Persisted<Lease>) => void>();
@@ -103,7 +103,7 @@ async function pass(clock: ManualClock, ms: number): Promise<void> {
   }
 }
 
-test('one leads; when it stops cleanly, the other takes over at once', async () => {
+test('a standby takes over immediately when the leader stops cleanly', async () => {
   const clock = new ManualClock();
   const lease = new FakeLease();
   const a = new Candidate('a', lease, clock);
@@ -124,7 +124,7 @@ test('one leads; when it stops cleanly, the other takes over at once', async () 
 });
 
 for (const watched of [true, false]) {
-  test(`a leader cut off gives up before the other ${watched ? 'sees' : 'finds out without a watch that'} its lease ran out`, async () => {
+  test(`isolated leader stops before peer ${watched ? 'sees' : 'finds out without a watch that'} its lease expired`, async () => {
     const clock = new ManualClock();
     const lease = new FakeLease();
     lease.watched = watched;
@@ -148,7 +148,7 @@ for (const watched of [true, false]) {
   });
 }
 
-test('two that start at once: one leads', async () => {
+test('exactly one of two candidates that start together leads', async () => {
   const clock = new ManualClock();
   const lease = new FakeLease();
   const candidates = [new Candidate('a', lease, clock), new Candidate('b', lease, clock)];
@@ -158,7 +158,7 @@ test('two that start at once: one leads', async () => {
   await settled();
 });
 
-test('who took the lease without hearing so leads at the next attempt, not when the lease would have run out', async () => {
+test('a candidate whose acquire response is lost leads at its next attempt, before the lease expires', async () => {
   const clock = new ManualClock();
   const lease = new FakeLease();
   lease.unanswered.add('a');

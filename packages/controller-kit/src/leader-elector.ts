@@ -8,11 +8,11 @@ export interface LeaderElectorOptions {
   readonly lock: LeaseLock;
   /** Unique to this process: `host_uuid`. */
   readonly identity: string;
-  /** How long a leader that went silent keeps the lease. */
+  /** How long the lease stays valid without a renewal. */
   readonly leaseDurationMs?: number;
   /** How long a leader tries to renew, from when a renewal is due, before it stops leading. */
   readonly renewDeadlineMs?: number;
-  /** Between two attempts to acquire or renew. */
+  /** The interval between attempts to acquire or renew. */
   readonly retryPeriodMs?: number;
   readonly clock: Clock;
   readonly random: Random;
@@ -20,7 +20,7 @@ export interface LeaderElectorOptions {
   onLeading?(leading: boolean): void;
 }
 
-/** Another process may lead now. There is no way back to a clean state but to end this one. */
+/** Another process may be the leader now. The only safe recovery is to exit. */
 export class LeadershipLostError extends Error {
   override readonly name = 'LeadershipLostError';
 }
@@ -28,12 +28,13 @@ export class LeadershipLostError extends Error {
 /** After lost leadership, how long `lead` may take to release local resources such as addresses. */
 const cleanupMs = 500;
 const jitterFactor = 1.2;
-/** An attempt that hangs is cut short, so that there is time for another one, over another connection. */
+/** An attempt that hangs times out early, leaving time to retry on another connection. */
 const attemptsPerDeadline = 3;
 
 /**
- * At most one of the processes that share a Lease leads at a time. A lease runs out by this process's own clock, counted from
- * when it saw the lease change: clocks of hosts need not agree, only run equally fast.
+ * Elects at most one leader among the processes that share a Lease. Expiry is measured on the local
+ * clock from when a change of the lease was observed, so it tolerates clock skew between hosts, but
+ * not different clock rates.
  */
 export class LeaderElector {
   readonly #options: LeaderElectorOptions;
@@ -57,9 +58,9 @@ export class LeaderElector {
   }
 
   /**
-   * Waits to become leader, then leads until the signal aborts; `lead` must then return, and the lease is released so that
-   * the next one takes over at once.
-   * @throws LeadershipLostError; whatever `lead` throws
+   * Acquires the lease, then runs `lead` until the signal aborts. `lead` must then return, and the
+   * lease is released so that another candidate takes over immediately.
+   * @throws LeadershipLostError; any error from `lead`
    */
   async run(lead: (signal: AbortSignal) => Promise<void>, signal: AbortSignal): Promise<void> {
     if (!(await this.#acquire(signal))) return;
@@ -73,7 +74,7 @@ export class LeaderElector {
     try {
       const renewing = this.#renew(stop.signal);
       const leading = lead(stop.signal);
-      // Whichever ends first, in whichever way, ends the other.
+      // Whichever settles first stops the other.
       await Promise.race([leading, renewing])
         .finally(() => stop.abort(signal.reason))
         .catch(async (error: unknown) => {
@@ -118,7 +119,7 @@ export class LeaderElector {
     }
   }
 
-  /** Until the lease that we know can be taken, but at least one retry period. */
+  /** Waits until the observed lease can be acquired, but at least one retry period. */
   async #waitForChance(signal: AbortSignal): Promise<void> {
     const { clock, random } = this.#options;
     const retryMs = this.#retryPeriodMs * (1 + random.next() * (jitterFactor - 1));
@@ -132,7 +133,7 @@ export class LeaderElector {
     signal.removeEventListener('abort', onAbort);
   }
 
-  /** One try to take, or to keep, the lease. */
+  /** Makes one attempt to acquire or renew the lease. */
   async #attempt(signal: AbortSignal): Promise<boolean> {
     const { lock, clock, log } = this.#options;
     const limitMs = this.#renewDeadlineMs / attemptsPerDeadline;
@@ -192,7 +193,7 @@ export class LeaderElector {
     return false;
   }
 
-  /** The common case takes one request: nobody else writes our lease. */
+  /** Usually a single update without a read, because only the holder writes the lease. */
   async #renewOnce(signal: AbortSignal): Promise<boolean> {
     const { lock, clock } = this.#options;
     const last = this.#observed;
@@ -209,7 +210,7 @@ export class LeaderElector {
   async #release(): Promise<void> {
     const { lock, clock, log } = this.#options;
     const giveBack = async (signal: AbortSignal) => {
-      const last = await lock.get(signal); // a renewal cut short may have been written nevertheless
+      const last = await lock.get(signal); // an aborted renewal may still have been written
       if (last === undefined || !this.#isOurs(last)) return;
       const renewTime = microTimestamp(clock.wallMs());
       await lock.update(last, { ...last.spec, holderIdentity: '', leaseDurationSeconds: 1, renewTime }, signal);
@@ -235,8 +236,8 @@ export class LeaderElector {
   }
 
   /**
-   * There is none, or it was given back, or has run out since we first saw it in this state; or it is ours, taken by an attempt whose answer
-   * did not come in time.
+   * Whether the lease is missing, released, expired since its last observed change, or already held
+   * by this process after an attempt that timed out.
    */
   #canTake(lease: Persisted<Lease> | undefined): boolean {
     if ((lease?.spec?.holderIdentity ?? '') === '' || this.#isOurs(lease)) return true;

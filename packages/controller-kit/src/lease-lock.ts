@@ -7,22 +7,22 @@ type LeaseSpec = NonNullable<Lease['spec']>;
 export interface LeaseLock {
   /** For logs: `kube-system/kube-scheduler`. */
   readonly name: string;
-  /** @returns undefined when there is none */
+  /** @returns undefined if the Lease does not exist */
   get(signal: AbortSignal): Promise<Persisted<Lease> | undefined>;
   /** @throws StatusError AlreadyExists */
   create(spec: LeaseSpec, signal: AbortSignal): Promise<Persisted<Lease>>;
-  /** @throws StatusError Conflict, when `last` is not the last state any more */
+  /** @throws StatusError Conflict if `last` is stale */
   update(last: Persisted<Lease>, spec: LeaseSpec, signal: AbortSignal): Promise<Persisted<Lease>>;
-  /** Tells of every change that is seen, until the signal aborts. May miss some, and may tell none. */
+  /** Reports changes until the signal aborts. Best effort: it may miss some or all of them. */
   observe(listener: (lease: Persisted<Lease> | undefined) => void, signal: AbortSignal): Promise<void>;
 }
 
-/** A lease in the cluster. */
+/** A lock backed by a Lease in the API server. */
 export function leaseLock(leases: ResourceClient<Lease>, namespace: string, name: string): LeaseLock {
   return {
     name: `${namespace}/${name}`,
     async get(signal) {
-      // Not `get`: a lease that does not exist yet is no error here, and one request serves both cases.
+      // A list instead of `get`, so that a Lease that does not exist yet is not an error.
       const list = await leases.list({ namespace, fieldSelector: `metadata.name=${name}`, signal });
       return list.items[0];
     },

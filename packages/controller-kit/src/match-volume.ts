@@ -12,19 +12,22 @@ import {
 type Claim = Persisted<PersistentVolumeClaim>;
 type Volume = Persisted<PersistentVolume>;
 
-/** Whether pods of a node can use the volume at all. */
+/** Whether the node satisfies the volume's node affinity. */
 export function isReachableFrom({ spec }: PersistentVolume, node: Node): boolean {
   const required = spec?.nodeAffinity?.required;
   return required === undefined || required.nodeSelectorTerms.some((term) => matchesTerm(term, node));
 }
 
-/** Whether the volume is this claim's, or set aside for one of its name. */
+/** Whether the volume's claimRef names this claim: it is bound or pre-bound to it. */
 export function isMeantFor({ spec }: PersistentVolume, { metadata }: Claim): boolean {
   const { name, namespace, uid = '' } = spec?.claimRef ?? {};
   return name === metadata.name && namespace === metadata.namespace && (uid === '' || uid === metadata.uid);
 }
 
-/** What keeps a claim from a volume; undefined: nothing. Their classes matter unless the volume was set aside for it. */
+/**
+ * Why the claim cannot bind to the volume, or undefined if it can. Storage classes are not compared
+ * for a pre-bound volume.
+ */
 export function mismatchOf(volume: Volume, claim: Claim): string | undefined {
   const { spec } = volume;
   const { resources, accessModes = [], volumeMode = 'Filesystem', volumeAttributesClassName = '' } = claim.spec;
@@ -38,8 +41,9 @@ export function mismatchOf(volume: Volume, claim: Claim): string | undefined {
 }
 
 /**
- * The volume that suits a claim best: one that is set aside for it, else the smallest that is free, of those with the fewest other uses.
- * @param delayed only what is set aside: the scheduler chooses the rest, with the node
+ * Finds the best volume for a claim: a pre-bound one, or else the available one with the fewest
+ * access modes and then the smallest capacity.
+ * @param delayed consider only pre-bound volumes; the scheduler picks others along with the node
  */
 export function findVolume(claim: Claim, volumes: readonly Volume[], delayed: boolean): Volume | undefined {
   const { selector } = claim.spec;

@@ -9,7 +9,7 @@ export function isControlledBy(object: Pick<KubernetesObject, 'metadata'>, owner
   return controllerOf(object)?.uid === owner.metadata.uid;
 }
 
-/** What an object made by `owner`'s controller carries. */
+/** The controller owner reference for an object that `owner` manages. */
 export function controllerReference(owner: Persisted, type: GroupVersionKind): OwnerReference {
   const { name, uid } = owner.metadata;
   return { apiVersion: apiVersionOf(type), kind: type.kind, name, uid, controller: true, blockOwnerDeletion: true };

@@ -2,12 +2,12 @@ import type { Pod, PodCondition } from '@flotilla/api';
 
 type PodState = Pick<Pod, 'metadata' | 'status'>;
 
-/** Its containers have ended for good. */
+/** Whether the pod's phase is Succeeded or Failed. */
 export function podIsTerminal(pod: PodState): boolean {
   return pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed';
 }
 
-/** Neither ended nor being deleted: it counts as a replica. */
+/** Whether the pod counts as a replica: it is neither terminal nor being deleted. */
 export function podIsActive(pod: PodState): boolean {
   return !podIsTerminal(pod) && pod.metadata.deletionTimestamp === undefined;
 }
@@ -25,7 +25,9 @@ export function podIsAvailable(pod: PodState, minReadySeconds: number, nowMs: nu
   return podIsReady(pod) && msUntilAvailable(pod, minReadySeconds, nowMs) === 0;
 }
 
-/** @returns how long a ready pod must stay so until it is available, 0 when it is, undefined when it is not ready */
+/**
+ * @returns milliseconds until a ready pod is available, 0 if it is, undefined if it is not ready
+ */
 export function msUntilAvailable(pod: PodState, minReadySeconds: number, nowMs: number): number | undefined {
   const ready = podCondition(pod, 'Ready');
   if (ready?.status !== 'True') return undefined;

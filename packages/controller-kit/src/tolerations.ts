@@ -9,14 +9,14 @@ export function untoleratedTaint(
   return taints?.find((taint) => effects.includes(taint.effect) && !(tolerations ?? []).some((each) => tolerates(each, taint)));
 }
 
-/** Effects that keep a pod off a node; PreferNoSchedule only makes it less welcome. */
+/** Taint effects that keep a pod off a node. PreferNoSchedule only lowers the node's score. */
 export const hardEffects: readonly string[] = ['NoSchedule', 'NoExecute'];
 
 export function tolerates(toleration: Toleration, taint: Taint): boolean {
   if ((toleration.effect ?? '') !== '' && toleration.effect !== taint.effect) return false;
   if ((toleration.key ?? '') !== '' && toleration.key !== taint.key) return false;
   const operator = toleration.operator || 'Equal';
-  // No key with Exists means every taint; with Equal it is not valid and matches none.
+  // An empty key matches every taint with Exists. With Equal it is invalid and matches none.
   if (operator === 'Exists') return true;
   return operator === 'Equal' && toleration.key === taint.key && (toleration.value ?? '') === (taint.value ?? '');
 }

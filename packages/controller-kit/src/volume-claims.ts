@@ -1,20 +1,20 @@
 import type { ObjectReference, Persisted, PersistentVolumeClaim } from '@flotilla/api';
 
-/** What claims, volumes and those who look after them tell one another; the names are Kubernetes'. */
+/** Kubernetes' annotations for volume binding and provisioning. */
 export const volumeAnnotations = {
-  /** On a claim: it has its volume for good. */
+  /** On a claim: binding has completed. */
   bindCompleted: 'pv.kubernetes.io/bind-completed',
-  /** On claims and volumes that were not meant for one another by whoever made them. */
+  /** On a claim or volume: a controller chose the binding; it was not pre-bound by a user. */
   boundByController: 'pv.kubernetes.io/bound-by-controller',
-  /** On a claim: where its first pod will run. */
+  /** On a claim: the node that the scheduler selected for its first pod. */
   selectedNode: 'volume.kubernetes.io/selected-node',
-  /** On a claim: who is to make a volume for it. */
+  /** On a claim: the provisioner that must create its volume. */
   provisioner: 'volume.kubernetes.io/storage-provisioner',
-  /** On a volume: who made it, and deletes it. */
+  /** On a volume: the provisioner that created it and must delete it. */
   provisionedBy: 'pv.kubernetes.io/provisioned-by',
 } as const;
 
-/** How a volume says whose it is. */
+/** The `spec.claimRef` of a volume that is bound to this claim. */
 export function claimReference({ metadata }: Persisted<PersistentVolumeClaim>): ObjectReference {
   const { name, namespace = '', uid, resourceVersion } = metadata;
   return { apiVersion: 'v1', kind: 'PersistentVolumeClaim', name, namespace, uid, resourceVersion };

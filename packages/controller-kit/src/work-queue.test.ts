@@ -3,14 +3,14 @@ import { test } from 'node:test';
 import { ManualClock } from '@flotilla/base';
 import { WorkQueue } from './index.js';
 
-test('a key waits once, and is never handed out twice at a time', async () => {
+test('deduplicates waiting keys, and gives a key to one worker at a time', async () => {
   const queue = new WorkQueue({ clock: new ManualClock() });
   queue.add('a');
   queue.add('b');
   queue.add('a');
   assert.equal(queue.length, 2);
   assert.equal(await queue.take(), 'a');
-  queue.add('a'); // while it is being worked on
+  queue.add('a'); // while it is being processed
   assert.equal(await queue.take(), 'b');
   let third: string | undefined;
   const taking = queue.take().then((key) => {
@@ -25,7 +25,7 @@ test('a key waits once, and is never handed out twice at a time', async () => {
   assert.equal(queue.length, 0);
 });
 
-test('of several delays for a key the earliest counts', async () => {
+test('the earliest of several delays for a key applies', async () => {
   const clock = new ManualClock();
   const queue = new WorkQueue({ clock });
   queue.addAfter('a', 100);
@@ -40,7 +40,7 @@ test('of several delays for a key the earliest counts', async () => {
   assert.equal(clock.pending, 0);
 });
 
-test('failures double the delay up to the limit, and success forgets them', async () => {
+test('the backoff doubles up to its limit, and forget resets it', async () => {
   const clock = new ManualClock();
   const queue = new WorkQueue({ clock, retry: { baseMs: 10, maxMs: 35 } });
   for (const delayMs of [10, 20, 35, 35]) {
@@ -59,7 +59,7 @@ test('failures double the delay up to the limit, and success forgets them', asyn
   assert.equal(queue.length, 1);
 });
 
-test('shutting down lets takers go, drops what waits, and leaves no timer', async () => {
+test('shutDown resolves pending takes, drops waiting keys and cancels timers', async () => {
   const clock = new ManualClock();
   const queue = new WorkQueue({ clock });
   const taking = queue.take();
@@ -71,7 +71,7 @@ test('shutting down lets takers go, drops what waits, and leaves no timer', asyn
   assert.equal(clock.pending, 0);
 });
 
-test('whoever measures is told what becomes of keys', async () => {
+test('notifies the observer of adds, takes, retries and completions', async () => {
   const told: string[] = [];
   const observer = {
     added: (key: string) => told.push(`added ${key}`),

@@ -1,19 +1,19 @@
 import type { BackoffLimits, Cancel, Clock } from '@flotilla/base';
 
-/** Is told what becomes of keys, to measure it. */
+/** Receives work queue events, for metrics. */
 export interface WorkQueueObserver {
-  /** It waits, perhaps for a worker that is at it already. */
+  /** The key was added, possibly while a worker is still processing it. */
   added(key: string): void;
   taken(key: string): void;
   done(key: string): void;
-  /** A key is to be added again later. */
+  /** A key was added with a delay. */
   retried(): void;
 }
 
 export interface WorkQueueOptions {
   readonly clock: Clock;
   readonly observer?: WorkQueueObserver;
-  /** Delays of a key that keeps failing; default 5 ms doubling to 60 s. */
+  /** The backoff of a failing key. By default 5 ms, doubling up to 60 s. */
   readonly retry?: BackoffLimits;
 }
 
@@ -25,16 +25,15 @@ interface Delayed {
 }
 
 /**
- * Keys to work on, with the invariants of client-go's work queue:
- * - a key that waits is there once, however often it was added (`dirty`);
- * - a key is handed out to one worker at a time (`processing`); added meanwhile, it waits again after `done`;
- * - first in, first out.
+ * A FIFO queue of keys with the invariants of client-go's work queue. A waiting key is queued once,
+ * however often it is added (`dirty`). A key is processed by one worker at a time (`processing`);
+ * if it is added meanwhile, it is queued again after `done`.
  */
 export class WorkQueue {
   readonly #clock: Clock;
   readonly #observer: WorkQueueObserver | undefined;
   readonly #retry: BackoffLimits;
-  /** Keys that must be worked on; those of them that are not being processed are in `#queue`, in this order. */
+  /** Keys that need processing. Those that no worker holds are also in `#queue`, in this order. */
   readonly #dirty = new Set<string>();
   readonly #processing = new Set<string>();
   readonly #queue = new Set<string>();
@@ -94,12 +93,15 @@ export class WorkQueue {
     return this.#failures.get(key) ?? 0;
   }
 
-  /** The key succeeded (or is given up): its next failure is the first again. */
+  /** Resets the key's backoff, after it has succeeded or been abandoned. */
   forget(key: string): void {
     this.#failures.delete(key);
   }
 
-  /** The next key, when there is one; undefined once the queue is shut down. Every key taken must be given to `done`. */
+  /**
+   * Waits for the next key, which the caller must pass to `done`. Resolves to undefined once the
+   * queue is shut down.
+   */
   take(): Promise<string | undefined> {
     if (this.#shutDown) return Promise.resolve(undefined);
     return new Promise((resolve) => {
@@ -116,7 +118,7 @@ export class WorkQueue {
     this.#handOut();
   }
 
-  /** Drops everything that waits and lets the takers go. */
+  /** Drops all waiting keys, and resolves pending `take` calls with undefined. */
   shutDown(): void {
     this.#shutDown = true;
     for (const { cancel } of this.#delayed.values()) cancel();
